@@ -24,7 +24,7 @@ pub(crate) struct ChainSettings {
 impl ChainSettings {
     /// Checks the options, and fills in the defaults.
     ///
-    /// Only a devnet that serves the Ethereum API produces empty blocks by default. Other devnets keep a constant height while
+    /// Only a devnet with the Ethereum API or with vaults produces empty blocks by default. Other devnets keep a constant height while
     /// they are idle, which scripts and benchmarks rely on.
     pub(crate) fn new(options: &Options, serves_ethereum: bool) -> Result<Self, DevnetError> {
         let protocol_version = options.protocol_version.unwrap_or(RULES_LATEST);
@@ -37,9 +37,14 @@ impl ChainSettings {
             let why = "--contracts needs protocol version 3. Omit --protocol-version or --contracts";
             return Err(DevnetError::Invalid(why.to_owned()));
         }
+        if protocol_version < 3 && options.private {
+            let why = "--private needs protocol version 3. Omit --protocol-version or --private";
+            return Err(DevnetError::Invalid(why.to_owned()));
+        }
         let mode = options.contracts.unwrap_or(ContractMode::Open);
         let contracts = (protocol_version >= 3).then(|| ContractSettings::new(mode, EVM_CHAIN_ID));
-        let max_idle_ms = options.max_idle_ms.unwrap_or(if serves_ethereum { IDLE_MS } else { 0 });
+        let max_idle_ms =
+            options.max_idle_ms.unwrap_or(if serves_ethereum || options.private { IDLE_MS } else { 0 });
         Ok(Self {
             protocol_version,
             contracts,

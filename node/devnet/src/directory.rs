@@ -120,7 +120,8 @@ fn entries(dir: &Path) -> Result<Vec<PathBuf>, DevnetError> {
 mod tests {
     use super::*;
 
-    const PLAN: Plan = Plan { version: 1, validators: 1, base_port: 26600, ethereum_port: None };
+    const PLAN: Plan =
+        Plan { version: 1, validators: 1, base_port: 26600, ethereum_port: None, vault_port: None };
 
     #[test]
     fn a_folder_has_one_devnet_at_a_time() {

@@ -110,7 +110,11 @@ impl Links {
             return invalid(format!("--bandwidth must be at least {LEAST_MEGABITS} Mbit/s"));
         } else if plan.validators > VALIDATORS_MAX {
             return invalid(format!("--delay and --bandwidth support at most {VALIDATORS_MAX} validators"));
-        } else if plan.base_port.checked_add(plan.validators * (plan.validators + 1)).is_none() {
+        } else if plan
+            .base_port
+            .checked_add(plan.port_count() + plan.validators * (plan.validators - 1))
+            .is_none()
+        {
             return invalid(
                 "--base-port is too high for the additional ports of --delay and --bandwidth".to_owned(),
             );
@@ -134,7 +138,7 @@ impl Links {
     /// Returns the other validators, each with the address at which `from` dials it. These ports follow the validators' own.
     fn doors(&self, from: u16) -> impl Iterator<Item = (u16, SocketAddr)> {
         let Plan { validators, base_port, .. } = self.plan;
-        let ports = base_port + 2 * validators + from * (validators - 1)..;
+        let ports = base_port + self.plan.port_count() + from * (validators - 1)..;
         self.plan
             .indices()
             .filter(move |to| *to != from)
@@ -222,7 +226,10 @@ mod tests {
             megabits_per_second: megabits.to_vec(),
             ..Options::default()
         };
-        Links::new(&options, Plan { version: 1, validators, base_port: 3_000, ethereum_port: None })
+        Links::new(
+            &options,
+            Plan { version: 1, validators, base_port: 3_000, ethereum_port: None, vault_port: None },
+        )
     }
 
     #[test]

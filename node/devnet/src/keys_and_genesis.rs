@@ -3,6 +3,7 @@
 use crate::chain_settings::ChainSettings;
 use crate::directory::Folder;
 use crate::error::DevnetError;
+use crate::private_data;
 use crate::topology::Plan;
 use crate::wallets;
 use quorate_genesis::{Genesis, GenesisAccount, GenesisError, KeyFile, KeyKind, member};
@@ -32,6 +33,7 @@ pub(crate) fn generate(folder: &Folder, plan: Plan, settings: ChainSettings) -> 
     for index in plan.indices() {
         let (name, home) = (Plan::name(index), dir.join(Plan::name(index)));
         cards.push(member::create(&home, &name, &plan.p2p(index).to_string(), None)?);
+        keep_identity(dir, index)?;
     }
     let mut accounts: Vec<_> = ACCOUNTS
         .iter()
@@ -49,6 +51,10 @@ pub(crate) fn generate(folder: &Folder, plan: Plan, settings: ChainSettings) -> 
                 account.roles = account.roles | Roles::DEPLOYER;
             }
         }
+        for (index, name) in (0..).zip(private_data::NAMES).filter(|_| plan.vault_port.is_some()) {
+            let organisation = Some(private_data::organisation_id(dir, index)?);
+            accounts.push(GenesisAccount { organisation, ..account(dir, name, Roles::MEMBER)? });
+        }
         Genesis::merge_with_contracts(cards, accounts, parameters, contracts, "devnet", now())?
     } else {
         Genesis::merge(cards, accounts, parameters, "devnet", now())?.by_rules(protocol_version)?
@@ -65,9 +71,10 @@ pub(crate) fn furnish(dir: &Path, plan: Plan, index: u16) -> Result<(), DevnetEr
     let demo_accounts = ACCOUNTS.map(|name| account_path(Path::new(".."), name));
     let config = format!(
         "rpc_listen = \"{}\"\np2p_listen = \"{}\"\ncache_bytes = {CACHE_BYTES}\nhistory = true\n# Anyone who can open the \
-         explorer can send transactions from these accounts.\ndemo_accounts = {demo_accounts:?}\n",
+         explorer can send transactions from these accounts.\ndemo_accounts = {demo_accounts:?}\n{}",
         plan.rpc(index),
-        plan.p2p(index)
+        plan.p2p(index),
+        private_data::furnish(dir, plan, index)?
     );
     let files = [(home.join("config.toml"), config), (genesis_path(&home), read_text(&genesis_path(dir))?)];
     Ok(files
@@ -121,7 +128,8 @@ mod tests {
     fn every_home_is_a_validators() {
         let dir = tempfile::tempdir().unwrap();
         let folder = Folder::open(dir.path(), false).unwrap();
-        let plan = Plan { version: 1, validators: 4, base_port: 26600, ethereum_port: None };
+        let plan =
+            Plan { version: 1, validators: 4, base_port: 26600, ethereum_port: None, vault_port: None };
         generate(&folder, plan, usual()).unwrap();
         assert_eq!(folder.generated().unwrap(), Some(plan));
         for index in plan.indices() {
@@ -143,8 +151,12 @@ mod tests {
     fn keys_of_two_cards_do_not_go_together() {
         let dir = tempfile::tempdir().unwrap();
         let folder = Folder::open(dir.path(), false).unwrap();
-        generate(&folder, Plan { version: 1, validators: 2, base_port: 26600, ethereum_port: None }, usual())
-            .unwrap();
+        generate(
+            &folder,
+            Plan { version: 1, validators: 2, base_port: 26600, ethereum_port: None, vault_port: None },
+            usual(),
+        )
+        .unwrap();
         let [own, other] = [0, 1].map(|i| dir.path().join(Plan::name(i)).join("keys/network.json"));
         std::fs::remove_file(&own).unwrap();
         std::fs::rename(other, own).unwrap();

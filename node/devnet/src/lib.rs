@@ -9,6 +9,7 @@
 //!      genesis.json      the genesis document, also copied into each validator's directory
 //!      accounts/         keys of the demo accounts
 //!      identities/       copies of the identity keys, which real members keep offline
+//!      tokens/           with `--private`, a token for each organisation's vault
 //!      validator-I/      a node's home directory, with node.log
 //!      devnet.json       process ids, addresses and accounts, for scripts
 //!      devnet.sock       the control socket for `quorate devnet --restart` and `--join`
@@ -23,6 +24,8 @@ mod keys_and_genesis;
 mod manifest;
 mod monitor;
 mod options;
+mod private_data;
+mod private_start;
 mod readiness;
 mod ready_message;
 mod topology;
@@ -33,6 +36,7 @@ mod wallets;
 pub use emulated_links::{parse_bandwidth, parse_delay};
 pub use manifest::{DemoAccount, Ethereum, Manifest, Seat};
 pub use options::Options;
+pub use private_data::{DemoOrganisation, PrivateSetup};
 pub use validator_changes::{join, restart};
 pub use wallets::Wallet;
 

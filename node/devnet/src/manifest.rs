@@ -3,6 +3,7 @@
 use crate::directory::Folder;
 use crate::error::DevnetError;
 use crate::keys_and_genesis::{account_path, genesis_path};
+use crate::private_data::PrivateSetup;
 use crate::topology::Plan;
 use crate::validator_process::Validator;
 use crate::wallets::{self, Wallet};
@@ -31,6 +32,9 @@ pub struct Manifest {
     /// The settings for Ethereum tools, if the chain started with protocol version 3.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ethereum: Option<Ethereum>,
+    /// The organisations, vaults and collection, if the devnet was created with `--private`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub private: Option<PrivateSetup>,
 }
 
 /// The settings with which Ethereum tools use a devnet.
@@ -106,6 +110,7 @@ impl Manifest {
             validators: validators.iter().map(seat).collect(),
             accounts: accounts.collect(),
             has_emulated_links: false,
+            private: None,
             ethereum: genesis.contracts().map(|settings| Ethereum {
                 url: validators.iter().find_map(ethereum_url),
                 chain_id: settings.evm_chain_id,

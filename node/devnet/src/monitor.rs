@@ -5,6 +5,8 @@ use crate::directory::Folder;
 use crate::emulated_links::Links;
 use crate::error::DevnetError;
 use crate::manifest::{Manifest, load_genesis};
+use crate::private_data::PrivateSetup;
+use crate::private_start::{PrivateStart, Progress};
 use crate::readiness::{self, Report};
 use crate::ready_message;
 use crate::topology::Plan;
@@ -32,6 +34,7 @@ pub(crate) struct Supervisor<'a> {
     plan: Plan,
     links: Option<Links>,
     genesis: Genesis,
+    private: Option<PrivateSetup>,
     output: Output,
     program: PathBuf,
     validators: Vec<Validator>,
@@ -48,6 +51,7 @@ impl<'a> Supervisor<'a> {
         output: Output,
     ) -> Result<Self, DevnetError> {
         let genesis = load_genesis(folder)?;
+        let private = PrivateSetup::load(folder.absolute(), plan)?;
         let program = validator_process::program()?;
         let control = control_socket::listen(folder.absolute())?;
         let mut validators = Vec::new();
@@ -64,15 +68,25 @@ impl<'a> Supervisor<'a> {
             ));
             validators.push(validator);
         }
-        let supervisor =
-            Self { folder, plan, links, genesis, output, program, validators, control, ready: false };
+        let supervisor = Self {
+            folder,
+            plan,
+            links,
+            genesis,
+            private,
+            output,
+            program,
+            validators,
+            control,
+            ready: false,
+        };
         supervisor.manifest().write(folder)?;
         Ok(supervisor)
     }
 
     fn manifest(&self) -> Manifest {
         let manifest = Manifest::new(&self.genesis, self.folder, self.plan, &self.validators);
-        Manifest { has_emulated_links: self.links.is_some(), ..manifest }
+        Manifest { has_emulated_links: self.links.is_some(), private: self.private.clone(), ..manifest }
     }
 
     /// Watches until it is told to stop or too few validators start; then all have ended.
@@ -85,8 +99,9 @@ impl<'a> Supervisor<'a> {
 
     async fn watch(&mut self) -> Result<(), DevnetError> {
         let mut stop = std::pin::pin!(stop_signals()?.received());
+        let private = self.private.clone().map(|setup| PrivateStart::new(setup, self.genesis.chain_id()));
         let mut reports =
-            readiness::watch(self.plan).map_err(DevnetError::system("cannot start a thread"))?;
+            readiness::watch(self.plan, private).map_err(DevnetError::system("cannot start a thread"))?;
         loop {
             tokio::select! {
                 () = &mut stop => return Ok(()),
@@ -110,7 +125,20 @@ impl<'a> Supervisor<'a> {
                 ));
                 Ok(())
             }
-            Report::Ready => {
+            Report::Private(Progress::Waiting(condition)) => {
+                self.output.progress(&format!("waiting for {condition}"));
+                Ok(())
+            }
+            Report::Private(Progress::Failed(cause)) => Err(DevnetError::State(format!(
+                "cannot set up private data: {cause}. Start again, or pass --fresh to delete the devnet and start over"
+            ))),
+            Report::Private(Progress::Done { connected: false }) => {
+                self.output.progress(
+                    "warning: the members' vaults have not reached each other. To see why, run `quorate private status`",
+                );
+                self.on_report(Report::Ready)
+            }
+            Report::Ready | Report::Private(Progress::Done { connected: true }) => {
                 self.ready = true;
                 let manifest = self.manifest();
                 let explorer = manifest.validators.first().map(|seat| format!("{}/explorer", seat.rpc));

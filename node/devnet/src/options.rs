@@ -26,6 +26,10 @@ pub struct Options {
     pub protocol_version: Option<u16>,
     /// The contract mode with which a new chain starts. The default is `open`.
     pub contracts: Option<ContractMode>,
-    /// The chain parameter `max_idle_ms` of a new chain. The default is 1000 if the Ethereum API is served, and 0 otherwise.
+    /// The chain parameter `max_idle_ms` of a new chain. The default is 1000 if the Ethereum API is served or `private`
+    /// is set, and 0 otherwise.
     pub max_idle_ms: Option<u32>,
+    /// Whether a new devnet gets three organisations with vaults, and a collection of private records. An existing devnet
+    /// keeps its vaults without this option.
+    pub private: bool,
 }

@@ -1,5 +1,6 @@
 //! Polls the validators until a quorum of them can commit a block.
 
+use crate::private_start::{PrivateStart, Progress};
 use crate::topology::Plan;
 use quorate_rpc_client::types::node::Status;
 use quorate_rpc_client::{Client, ClientError};
@@ -16,12 +17,20 @@ const GRACE: Duration = Duration::from_secs(3);
 const REPORTS_MAX: usize = 16;
 
 /// What the asking has found.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Report {
     /// So many validators vote and see a quorum.
     Waiting { ready: usize, quorum: usize },
-    /// A quorum does: the last report.
+    /// A quorum does: the last report of a devnet without vaults.
     Ready,
+    /// A quorum is ready, and the setup of private data has reached this state.
+    Private(Progress),
+}
+
+impl Report {
+    const fn is_last(&self) -> bool {
+        !matches!(self, Self::Waiting { .. } | Self::Private(Progress::Waiting(_)))
+    }
 }
 
 /// A client that does not wait long.
@@ -29,24 +38,27 @@ pub(crate) fn client(plan: Plan, index: u16) -> Result<Client, ClientError> {
     Client::with_timeout(&plan.url(index), ANSWER_TIMEOUT)
 }
 
-/// Polls the validators on a separate thread, until a quorum is ready or the receiver is dropped.
-pub(crate) fn watch(plan: Plan) -> std::io::Result<mpsc::Receiver<Report>> {
+/// Polls the validators on a separate thread, until the devnet is ready or the receiver is dropped.
+pub(crate) fn watch(
+    plan: Plan,
+    mut private: Option<PrivateStart>,
+) -> std::io::Result<mpsc::Receiver<Report>> {
     let clients: Vec<Client> = plan.indices().filter_map(|index| client(plan, index).ok()).collect();
     report_changes(ASK_EVERY, move || {
         // The validator set may have changed, so the quorum is taken from the node with the highest block.
         let furthest =
             clients.iter().filter_map(|client| client.health().ok()).max_by_key(|health| health.height);
         let quorum = furthest.map_or_else(|| plan.quorum(), |health| health.quorum as usize);
-        let ready =
-            clients.iter().filter(|client| client.status().is_ok_and(|s| is_ready(&s, quorum))).count();
-        if ready < quorum {
-            return Report::Waiting { ready, quorum };
-        }
+        let ready: Vec<_> =
+            clients.iter().filter(|client| client.status().is_ok_and(|s| is_ready(&s, quorum))).collect();
+        let Some(node) = ready.first().filter(|_| ready.len() >= quorum) else {
+            return Report::Waiting { ready: ready.len(), quorum };
+        };
         let began = Instant::now();
         while began.elapsed() < GRACE && clients.iter().any(|client| client.status().is_err()) {
             std::thread::sleep(ASK_EVERY);
         }
-        Report::Ready
+        private.as_mut().map_or(Report::Ready, |private| Report::Private(private.advance(node)))
     })
 }
 
@@ -57,15 +69,16 @@ fn report_changes(
 ) -> std::io::Result<mpsc::Receiver<Report>> {
     let (reports, receiver) = mpsc::channel(REPORTS_MAX);
     let run = move || {
-        let mut last = None;
+        let mut last: Option<Report> = None;
         while !reports.is_closed() {
             let report = poll();
-            if last.replace(report) != Some(report) && reports.blocking_send(report).is_err() {
+            if last.as_ref() != Some(&report) && reports.blocking_send(report.clone()).is_err() {
                 return;
             }
-            if report == Report::Ready {
+            if report.is_last() {
                 return;
             }
+            last = Some(report);
             std::thread::sleep(interval);
         }
     };

@@ -3,6 +3,7 @@
 use crate::directory::Folder;
 use crate::keys_and_genesis::{BALANCE, account_path};
 use crate::manifest::Manifest;
+use crate::private_data::{DemoOrganisation, PrivateSetup, token_path};
 use quorate_platform::output::quoted;
 
 /// Returns the shell command that runs this program again, which is `cargo run` if Cargo started it.
@@ -31,7 +32,9 @@ pub(crate) fn ready(manifest: &Manifest, folder: &Folder) -> String {
             account.name
         ));
     }
-    if let Some(command) = transfer(manifest, folder) {
+    if let Some(setup) = &manifest.private {
+        lines.extend(for_private_data(setup, folder));
+    } else if let Some(command) = transfer(manifest, folder) {
         let hint = "To send a first payment, run this command in another terminal:".to_owned();
         lines.extend([String::new(), hint, format!("  {command}"), String::new()]);
     }
@@ -58,6 +61,32 @@ fn for_ethereum_tools(manifest: &Manifest) -> Vec<String> {
     for seat in &manifest.validators {
         lines.extend(seat.ethereum.iter().map(|url| format!("ethereum   {url}  ({})", seat.name)));
     }
+    lines
+}
+
+/// Returns the lines with the vaults and the collection, and three commands that show who can read a record.
+fn for_private_data(setup: &PrivateSetup, folder: &Folder) -> Vec<String> {
+    let [seller, buyer, outsider] = &setup.organisations[..] else { return Vec::new() };
+    let PrivateSetup { collection, collection_name, .. } = setup;
+    let vault =
+        |one: &DemoOrganisation| format!("vault      {}  ({}, organisation {})", one.rpc, one.name, one.id);
+    let command = |one: &DemoOrganisation, arguments: String| {
+        let token = quoted(&token_path(folder.given(), &one.name));
+        format!("  QUORATE_TOKEN=$(cat {token}) {} private {arguments} --rpc {}", program(), one.rpc)
+    };
+    let key = quoted(&account_path(folder.given(), &seller.name));
+    let mut lines: Vec<_> = setup.organisations.iter().map(vault).collect();
+    lines.extend([
+        format!("collection {collection}  ({collection_name}, shared by the seller and the buyer)"),
+        String::new(),
+        "To write a private record as the seller, run this command in another terminal:".to_owned(),
+        command(seller, format!("put {collection} item=bolts price=120 --key {key}")),
+        "The buyer can read it:".to_owned(),
+        command(buyer, format!("list {collection}")),
+        "The outsider cannot:".to_owned(),
+        command(outsider, format!("list {collection}")),
+        String::new(),
+    ]);
     lines
 }
 

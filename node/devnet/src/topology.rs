@@ -17,6 +17,10 @@ const VALIDATORS: u16 = 4;
 const BASE_PORT: u16 = 26600;
 /// The first port of the Ethereum API on a devnet with the default base port.
 const ETHEREUM_PORT: u16 = 8545;
+/// The number of validators that run a vault in a devnet with private data.
+const VAULTS: u16 = 3;
+/// The number of ports that are set aside for the vaults. It is even, so that every API keeps an even offset.
+const VAULT_PORTS: u16 = 4;
 /// The plan's form.
 const VERSION: u32 = 1;
 /// How long the validators of a devnet that was killed may hold their ports: they end with their parent.
@@ -37,6 +41,10 @@ pub(crate) struct Plan {
     /// The first port of the Ethereum API, if it is served. It can change between starts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) ethereum_port: Option<u16>,
+    /// The port of the first vault, if the devnet has vaults. It follows the ports of the validators that the devnet was
+    /// created with.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) vault_port: Option<u16>,
 }
 
 impl Plan {
@@ -46,9 +54,12 @@ impl Plan {
         // Devnets with their own base ports run side by side, so they must not share a default port.
         let is_usual = base_port == BASE_PORT && options.protocol_version.is_none_or(|version| version >= 3);
         let usual_port = generated.map_or(is_usual.then_some(ETHEREUM_PORT), |plan| plan.ethereum_port);
+        let validators = options.validators.or(generated.map(|plan| plan.validators)).unwrap_or(VALIDATORS);
+        let after_validators = base_port.saturating_add(validators.saturating_mul(2));
         let wanted = Self {
             version: VERSION,
-            validators: options.validators.or(generated.map(|plan| plan.validators)).unwrap_or(VALIDATORS),
+            validators,
+            vault_port: generated.map_or(options.private.then_some(after_validators), |plan| plan.vault_port),
             base_port,
             ethereum_port: options.ethereum_port.or(usual_port).filter(|port| *port != 0),
         };
@@ -63,6 +74,13 @@ impl Plan {
                 generated.base_port
             )));
         }
+        if options.private && wanted.vault_port.is_none() {
+            return Err(DevnetError::State(format!(
+                "the existing devnet in {} was created without --private. Omit --private to resume it, pass --fresh to \
+                 delete it and start over, or choose another --dir",
+                options.dir.display()
+            )));
+        }
         wanted.checked()
     }
 
@@ -70,7 +88,13 @@ impl Plan {
         if !(1..=VALIDATORS_MAX).contains(&self.validators) {
             return Err(DevnetError::Invalid(format!("--validators must be between 1 and {VALIDATORS_MAX}")));
         }
-        let last = u32::from(self.base_port) + 2 * u32::from(self.validators) - 1;
+        if self.vault_port.is_some() && self.validators < VAULTS {
+            return Err(DevnetError::Invalid(format!(
+                "--private needs at least {VAULTS} validators, because each organisation runs its vault in its own node. \
+                 Raise or omit --validators"
+            )));
+        }
+        let last = u32::from(self.base_port) + u32::from(self.port_count()) - 1;
         if self.base_port == 0 || last > u32::from(u16::MAX) {
             return Err(DevnetError::Invalid(format!(
                 "invalid --base-port: the devnet would use the ports {} to {last}, but ports must be \
@@ -106,14 +130,33 @@ impl Plan {
         format!("validator-{index}")
     }
 
+    /// Returns the number of consecutive ports that the validators and vaults take.
+    pub(crate) const fn port_count(self) -> u16 {
+        2 * self.validators + if self.vault_port.is_some() { VAULT_PORTS } else { 0 }
+    }
+
+    /// Returns the first of a validator's two ports. Validators that joined later come after the vaults.
+    const fn first_port(self, index: u16) -> u16 {
+        let port = self.base_port + 2 * index;
+        match self.vault_port {
+            Some(vault_port) if port >= vault_port => port + VAULT_PORTS,
+            _ => port,
+        }
+    }
+
+    /// Returns the address of the vault in a validator's node, if it has one.
+    pub(crate) fn vault(self, index: u16) -> Option<SocketAddr> {
+        Some((Ipv4Addr::LOCALHOST, self.vault_port.filter(|_| index < VAULTS)? + index).into())
+    }
+
     /// Where validator `index` serves clients.
     pub(crate) const fn rpc(self, index: u16) -> SocketAddr {
-        SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), self.base_port + 2 * index)
+        SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), self.first_port(index))
     }
 
     /// Where validator `index` serves peers.
     pub(crate) const fn p2p(self, index: u16) -> SocketAddr {
-        SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), self.base_port + 2 * index + 1)
+        SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), self.first_port(index) + 1)
     }
 
     /// Returns the address of a validator's Ethereum API, if the devnet serves that API.
@@ -149,7 +192,8 @@ impl Plan {
 
     fn check_ports_from(self, first: u16) -> Result<(), DevnetError> {
         let deadline = Instant::now() + PORTS_FREE;
-        for address in (first..self.validators).flat_map(|index| [self.rpc(index), self.p2p(index)]) {
+        let addresses = |index| [self.rpc(index), self.p2p(index)].into_iter().chain(self.vault(index));
+        for address in (first..self.validators).flat_map(addresses) {
             while let Err(error) = TcpListener::bind(address) {
                 if error.kind() != ErrorKind::AddrInUse {
                     return Err(DevnetError::system("cannot listen on 127.0.0.1")(error));
@@ -195,6 +239,20 @@ mod tests {
         assert_eq!(port(asked(9000), Some(released)), Some(Some(9000)));
         assert_eq!(port(asked(0), None), Some(None));
         assert_eq!([26_597, 26_607, 65_533].map(|first| port(asked(first), None)), [None; 3]);
+    }
+
+    #[test]
+    fn vaults_keep_their_ports_when_a_private_devnet_resumes_or_grows() {
+        let private = |validators| Options { private: true, ..options(Some(validators), Some(3000)) };
+        let made = Plan::new(&private(3), None).unwrap();
+        let ports = [0, 2, 3].map(|index| made.vault(index).map(|address| address.port()));
+        assert_eq!(ports, [Some(3006), Some(3008), None]);
+        let grown = Plan { validators: 4, ..made };
+        assert_eq!((grown.rpc(2).port(), grown.rpc(3).port(), grown.port_count()), (3004, 3010, 12));
+        assert_eq!(Plan::new(&options(None, None), Some(grown)).unwrap(), grown);
+        assert!(Plan::new(&private(2), None).unwrap_err().to_string().contains("at least 3"));
+        let error = Plan::new(&private(3), Some(Plan { vault_port: None, ..made })).unwrap_err().to_string();
+        assert!(error.contains("without --private"), "{error}");
     }
 
     #[test]

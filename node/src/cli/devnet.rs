@@ -40,9 +40,13 @@ pub(crate) struct DevnetArgs {
     #[arg(long, value_name = "VERSION", conflicts_with_all = ["restart", "join"])]
     protocol_version: Option<u16>,
     /// The idle time in milliseconds after which a new chain produces an empty block, or 0 for no empty blocks [default: 1000 with
-    /// the Ethereum API, whose clients wait for confirmations, and otherwise 0].
+    /// --private or the Ethereum API, whose clients wait for confirmations, and otherwise 0].
     #[arg(long, value_name = "MS", conflicts_with_all = ["restart", "join"])]
     max_idle_ms: Option<u32>,
+    /// Set up private data in a new devnet. The first three validators become a seller, a buyer and an outsider, each with a
+    /// vault, a funded account and a token. The first two share a collection. The vaults take four more ports.
+    #[arg(long, conflicts_with_all = ["restart", "join"])]
+    private: bool,
     /// Delete the existing devnet in the directory, including its chain and keys, and start a new one.
     #[arg(long)]
     fresh: bool,
@@ -75,6 +79,7 @@ pub(crate) fn run(args: &DevnetArgs, output: Output) -> Result<(), CliError> {
     options.validators = args.validators;
     options.base_port = args.base_port;
     options.fresh = args.fresh;
+    options.private = args.private;
     options.ethereum_port = args.ethereum_port;
     options.contracts = args.contracts;
     options.protocol_version = args.protocol_version;

@@ -7,6 +7,7 @@ use quorate_platform::ErrorContext;
 use quorate_platform::files::read_bytes;
 use quorate_rpc_client::{Access, Client};
 use std::path::{Path, PathBuf};
+use url::{Host, Url};
 
 #[derive(Debug, Args)]
 pub(crate) struct NodeAddress {
@@ -35,6 +36,20 @@ impl NodeAddress {
     pub(crate) fn client(&self) -> Result<Client, CliError> {
         Ok(Client::with_access(&self.rpc, self.credentials.access()?)?)
     }
+
+    pub(crate) const fn has_token(&self) -> bool {
+        self.credentials.token.is_some()
+    }
+
+    /// Returns whether requests are hidden from the network, because they use TLS or stay on this machine.
+    pub(crate) fn is_confidential(&self) -> bool {
+        Url::parse(&self.rpc).is_ok_and(|url| match url.host() {
+            _ if url.scheme() == "https" => true,
+            Some(Host::Ipv4(address)) => address.is_loopback(),
+            Some(Host::Ipv6(address)) => address.is_loopback(),
+            host => host == Some(Host::Domain("localhost")),
+        })
+    }
 }
 
 impl Credentials {
@@ -61,4 +76,24 @@ fn read_identity(path: &Path) -> Result<Vec<u8>, CliError> {
     let file = read_certificates(path)?;
     pem::private_key(&file).map_err(|error| CliError::in_file(path, error))?;
     Ok(file)
+}
+
+#[test]
+fn only_tls_and_loopback_are_confidential() {
+    let is_confidential = |url: &str| {
+        let credentials = Credentials { token: None, tls_ca: None, tls_identity: None };
+        NodeAddress { rpc: url.to_owned(), credentials }.is_confidential()
+    };
+    for url in ["https://node.example", "http://127.0.0.1:26600", "http://[::1]:26600", "http://LOCALHOST"] {
+        assert!(is_confidential(url), "{url}");
+    }
+    for url in [
+        "http://node.example",
+        "http://192.0.2.1",
+        "http://127.0.0.1.example",
+        "http://localhost.example",
+        "localhost",
+    ] {
+        assert!(!is_confidential(url), "{url}");
+    }
 }

@@ -1,50 +1,44 @@
 //! `quorate query`. With `--json` it prints what the node answered, unchanged. With `--genesis` it believes only what is
 //! proven.
 
+mod block_queries;
 mod contracts;
 mod lists;
 mod moment;
 mod paging;
 mod pruned;
+mod state_queries;
 mod text_output;
 
 pub(super) use lists::{ADDRESS_COLUMNS, Period};
 pub(super) use moment::Moment;
-pub(super) use paging::{bad_response, fetch};
+pub(super) use paging::{Paging, bad_response, fetch};
 pub(super) use pruned::{explain_missing_state, explain_pruned};
+pub(super) use state_queries::{Read, age, read, state_with_height};
 
+use super::amounts::{AssetArg, Units};
 use super::links::AccountArg;
 use super::node_address::NodeAddress;
 use super::trust::Trust;
-use serde::Deserialize;
-
-use super::amounts::{AssetArg, Units};
 use crate::error::CliError;
+use block_queries::{block, names};
 use clap::Subcommand;
-use moment::Selected;
 use quorate_platform::output::Output;
-use quorate_rpc_client::Verified;
-use quorate_rpc_client::types::block::{
-    Block, BlockCall, BlockView, TransactionAnswer, Tx, parse_id_or_hash,
-};
-use quorate_rpc_client::types::call::Provable;
+use quorate_rpc_client::types::block::{Block, BlockView, TransactionAnswer, Tx, parse_id_or_hash};
 use quorate_rpc_client::types::contracts::{AnyAddress, ContractSettingsOf};
 use quorate_rpc_client::types::epochs::Epochs;
 use quorate_rpc_client::types::node::{NetInfo, StatusOf, UnconfirmedTxs};
-use quorate_rpc_client::types::recovery::span;
 use quorate_rpc_client::types::search::{Cursor, TxSearch};
-use quorate_rpc_client::types::state::{
-    Account, Asset, ConsensusParams, Data, StateAnswer, StateCall, Validators,
-};
+use quorate_rpc_client::types::state::{Account, Asset, ConsensusParams, Data};
 use quorate_rpc_client::types::status::{PendingNonce, TxState, TxStatus};
 use quorate_rpc_client::types::sync::{Search, SyncOf};
 use quorate_rpc_client::types::{At, Call};
 use quorate_types::codec::Bytes;
 use quorate_types::instruction::DATA_KEY_BYTES_MAX;
 use quorate_types::proof::LightClient;
-use quorate_types::validator::VALIDATORS_MAX;
-use quorate_types::{AccountId, AssetId, Epoch, Height, TimestampMs, TransactionId};
+use quorate_types::{AccountId, AssetId, Epoch, Height, TransactionId};
 use serde_json::{Value, json};
+use state_queries::{state, validators};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum QueryCommand {
@@ -217,11 +211,6 @@ pub(crate) enum QueryCommand {
     },
 }
 
-/// How long ago a block was made, in words.
-pub(crate) fn age(at: TimestampMs) -> String {
-    span(quorate_platform::clock::now().0.saturating_sub(at.0))
-}
-
 pub(crate) fn run(command: &QueryCommand, output: Output) -> Result<(), CliError> {
     match command {
         QueryCommand::Live { node } => {
@@ -359,164 +348,6 @@ fn ask<C: Call>(
         return Ok(output.answer("", &node.call(C::METHOD, &json!(call))?)?);
     }
     Ok(output.text(&text(&node.ask(call)?))?)
-}
-
-/// What was read of the state.
-struct Read<T> {
-    value: Option<T>,
-    height: Height,
-    timestamp_ms: TimestampMs,
-    is_proven: bool,
-    /// For programs: what the node answered, or what is proven.
-    json: Value,
-}
-
-fn read<C: StateCall + Clone>(
-    node: &NodeAddress,
-    trust: &Trust,
-    call: C,
-) -> Result<Read<C::Value>, CliError> {
-    if let Some(mut client) = trust.client(node)? {
-        let Verified { value, height, timestamp_ms } = trust.ask(&mut client, |client| client.state(call))?;
-        let json = json!({ "height": height, "timestamp_ms": timestamp_ms, "value": value });
-        return Ok(Read { value, height, timestamp_ms, is_proven: true, json });
-    }
-    let json: Value = node.client()?.call(C::METHOD, &json!(call))?;
-    let answer = C::Answer::deserialize(&json);
-    let answer = answer.map_err(|error| {
-        CliError::Usage(format!(
-            "cannot parse the node's response: {error}. The node may run an incompatible release"
-        ))
-    })?;
-    let StateAnswer { value, height, timestamp_ms, .. } = answer;
-    Ok(Read { value: Some(value), height, timestamp_ms, is_proven: false, json })
-}
-
-/// Runs a state query and prints its result. `call` creates the request for the height that `moment` selects.
-fn state<C: StateCall + Clone>(
-    node: &NodeAddress,
-    trust: &Trust,
-    moment: Option<&Moment>,
-    call: impl FnOnce(At) -> C,
-    text: fn(&C::Value, &Units) -> String,
-    output: Output,
-) -> Result<(), CliError> {
-    let text = |value: &C::Value, _| Ok(text(value, &Units::of(node, trust)?));
-    state_with_height(node, trust, moment, call, text, output)
-}
-
-/// Runs a state query as [`state`] does, and gives `text` the height of the result.
-fn state_with_height<C: StateCall + Clone>(
-    node: &NodeAddress,
-    trust: &Trust,
-    moment: Option<&Moment>,
-    call: impl FnOnce(At) -> C,
-    text: impl FnOnce(&C::Value, Height) -> Result<String, CliError>,
-    output: Output,
-) -> Result<(), CliError> {
-    let selected = moment.map_or_else(|| Ok(Selected::default()), |moment| moment.select(node, trust));
-    let selected = selected.map_err(|error| explain_pruned(error, node))?;
-    let call = call(selected.height);
-    let mut read = read(node, trust, call.clone())
-        .map_err(|error| explain_missing_state(error, node, selected.height))?;
-    if read.is_proven && selected.note.is_some() {
-        read.json["time_proven"] = json!(selected.is_proven);
-    }
-    show(&read, &call.name(), |value| text(value, read.height), output)?;
-    Ok(selected.note.map_or(Ok(()), |note| output.text(&note))?)
-}
-
-fn show<T>(
-    read: &Read<T>,
-    name: &str,
-    text: impl FnOnce(&T) -> Result<String, CliError>,
-    output: Output,
-) -> Result<(), CliError> {
-    if output.is_json() {
-        return Ok(output.answer("", &read.json)?);
-    }
-    let (height, age) = (read.height, age(read.timestamp_ms));
-    let when =
-        if read.is_proven { format!("proven for height {height}") } else { format!("at height {height}") };
-    match &read.value {
-        Some(value) => Ok(output.text(&format!("{}{when}, {age} ago", text(value)?))?),
-        None => Ok(output.text(&format!("there is no {name}: {when}, {age} ago"))?),
-    }
-}
-
-/// All of them: a page of the API has a hundred.
-fn validators(node: &NodeAddress, trust: &Trust, output: Output) -> Result<(), CliError> {
-    let mut all = read(node, trust, Validators::default())?;
-    let mut page = 2;
-    while let Some(set) = &mut all.value
-        && set.validators.len() < (set.total as usize).min(VALIDATORS_MAX)
-    {
-        let call = Validators { page, height: At::Height(all.height), ..Validators::default() };
-        let more = read(node, trust, call)?;
-        let Some(seats) = more.value.map(|set| set.validators).filter(|seats| !seats.is_empty()) else {
-            break;
-        };
-        set.validators.extend(seats);
-        // Proven, the value has a place of its own.
-        let place = if all.is_proven { "/value/validators" } else { "/validators" };
-        if let Some(shown) = all.json.pointer_mut(place) {
-            *shown = json!(set.validators);
-        }
-        page += 1;
-    }
-    show(&all, "validator set", |set| Ok(text_output::validators(set)), output)
-}
-
-/// Prints what is proven of a block; `text` gives its time as well.
-fn block<C: BlockCall>(
-    node: &NodeAddress,
-    trust: &Trust,
-    call: C,
-    text: impl FnOnce(&C::Value, &Units, Option<&LightClient>) -> (TimestampMs, String),
-    output: Output,
-) -> Result<(), CliError> {
-    let Some(mut client) = trust.client(node)? else {
-        if output.is_json() {
-            return Ok(output.answer("", &node.client()?.call(C::METHOD, &json!(call))?)?);
-        }
-        let (value, _) = node.client()?.ask(&call)?.split();
-        let (at, text) = text(&value, &Units::of(node, trust)?, None);
-        return Ok(output.text(&format!("{text}created {} ago", age(at)))?);
-    };
-    if !output.is_json() {
-        client = client.reporting(headers_left);
-    }
-    let found = trust.ask(&mut client, |client| client.block(call))?;
-    let json = json!({ "height": found.height, "timestamp_ms": found.timestamp_ms, "value": found.value });
-    if output.is_json() {
-        return Ok(output.answer("", &json)?);
-    }
-    let (_, text) = text(&found.value, &Units::of(node, trust)?, Some(client.trusted()));
-    Ok(output.text(&format!(
-        "{text}proven for height {}, created {} ago",
-        found.height,
-        age(found.timestamp_ms)
-    ))?)
-}
-
-/// A line for every 10,000 headers; a page has 100.
-fn headers_left(left: u64) {
-    if left >= 10_000 && left % 10_000 < 100 {
-        Output::new(false).progress(&format!(
-            "verifying the headers from this block to the end of its epoch: {left} remaining"
-        ));
-    }
-}
-
-/// The names of an epoch's validators by seat: as proven, or as the node says. Older nodes say none.
-fn names(node: &NodeAddress, trusted: Option<&LightClient>, epoch: Epoch) -> Option<Vec<String>> {
-    if let Some(trusted) = trusted {
-        return Some(
-            trusted.validators(epoch).ok()?.validators().iter().map(|seat| seat.name.to_string()).collect(),
-        );
-    }
-    let found = node.client().ok()?.ask(&Epochs { before: Some(epoch.next()), per_page: 1 }).ok()?;
-    Some(found.epochs.into_iter().find(|one| one.epoch == epoch)?.names)
 }
 
 /// Parameters as they are typed.

@@ -76,7 +76,7 @@ impl<'a> Publisher<'a> {
     }
 
     fn commit(&self, instruction: &Instruction) -> Result<(), CliError> {
-        commit_as(&self.chain.node, self.account, &self.keys, instruction, self.output)
+        commit_as(&self.chain.node, self.account, &self.keys, instruction, self.output).map(drop)
     }
 
     /// Deletes those of the entries that exist.

@@ -1,6 +1,7 @@
 //! Formats contract settings, Ethereum addresses and the results of contract calls as text.
 
 use crate::cli::amounts::Units;
+use crate::cli::receipts::private_event_row;
 use quorate_platform::output::table;
 use quorate_rpc_client::types::At;
 use quorate_rpc_client::types::block::TransactionAnswer;
@@ -69,6 +70,7 @@ pub(super) fn transaction_rows(answer: &TransactionAnswer, units: &Units) -> Vec
                 .then(|| ("signer", format!("{name} ({})", word.as_str().unwrap_or_default()))),
         );
     }
+    rows.extend(answer.committed.receipt.events.iter().filter_map(private_event_row));
     for event in &answer.committed.receipt.events {
         match event {
             Event::ContractRan { gas_used, contracts, logs, balances, .. } => {

@@ -32,7 +32,7 @@ pub(crate) struct Paging {
     #[arg(long)]
     all: bool,
     #[command(flatten)]
-    pub(super) node: NodeAddress,
+    pub(crate) node: NodeAddress,
 }
 
 /// Requests one page of many. It waits and retries if the node asks for that, so that a long download survives a rate limit.
@@ -43,7 +43,9 @@ pub(crate) fn fetch<T: DeserializeOwned>(
 ) -> Result<T, CliError> {
     for _ in 1..ATTEMPTS {
         match client.call(method, params) {
-            Err(ClientError::Rpc(error)) if matches!(error.reason(), "busy" | "rate_limited") => {
+            Err(ClientError::Rpc(error))
+                if matches!(error.reason(), "busy" | "rate_limited" | "vault_catching_up") =>
+            {
                 std::thread::sleep(error.retry_after().unwrap_or_default().min(LONGEST_PAUSE));
             }
             answer => return Ok(answer?),
@@ -59,7 +61,7 @@ pub(crate) fn bad_response(cause: impl std::fmt::Display) -> CliError {
 
 impl Paging {
     /// Prints one page or all pages. `heading` precedes the first item, and `line` formats each item.
-    pub(super) fn print<T: DeserializeOwned, C: Call<Answer = Page<T>>>(
+    pub(crate) fn print<T: DeserializeOwned, C: Call<Answer = Page<T>>>(
         &self,
         call: &C,
         heading: &str,

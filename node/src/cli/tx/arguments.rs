@@ -8,7 +8,7 @@ use clap::Args;
 use quorate_rpc_client::types::Time;
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
 use quorate_types::codec::DecodeError;
-use quorate_types::{AccountId, Address, ChainId, Instruction, Step};
+use quorate_types::{AccountId, Address, ChainId, CollectionId, Commitment, Instruction, Step};
 use std::path::PathBuf;
 
 /// How a transaction is sent.
@@ -43,6 +43,10 @@ pub(crate) struct SigningArgs {
     /// Fail if the block's time is before this time. The transaction does not wait for it.
     #[arg(long, value_name = "TIME")]
     pub(super) require_time_from: Option<Time>,
+    /// Fail unless this private record is current, which means committed and not replaced, erased or expired. Repeat the
+    /// option for several records.
+    #[arg(long, value_name = "COLLECTION:COMMITMENT", value_parser = private_record)]
+    pub(super) require_private: Vec<(CollectionId, Commitment)>,
     /// The transaction's nonce (the account's sequence number) [default: the next nonce, from the node].
     #[arg(long, value_name = "N")]
     pub(super) nonce: Option<u64>,
@@ -71,8 +75,8 @@ impl SigningArgs {
         &self.sending.node
     }
 
-    /// Returns the steps that enforce the time options.
-    pub(super) fn time_conditions(&self) -> Result<Vec<Step>, CliError> {
+    /// Returns the steps that enforce the `--require` options.
+    pub(super) fn conditions(&self) -> Result<Vec<Step>, CliError> {
         let from = self.require_time_from.map(Time::start);
         let before = self.require_time_before.map(Time::start);
         if from.zip(before).is_some_and(|(from, before)| from >= before) {
@@ -82,12 +86,27 @@ impl SigningArgs {
         }
         let from = from.map(|time_ms| Instruction::RequireTimeFrom { time_ms });
         let before = before.map(|time_ms| Instruction::RequireTimeBefore { time_ms });
-        Ok(from.into_iter().chain(before).map(Step::from).collect())
+        let current = |&(collection, commitment)| Instruction::RequirePrivate { collection, commitment };
+        Ok(from
+            .into_iter()
+            .chain(before)
+            .chain(self.require_private.iter().map(current))
+            .map(Step::from)
+            .collect())
     }
 }
 
+fn private_record(text: &str) -> Result<(CollectionId, Commitment), String> {
+    let (collection, commitment) =
+        text.split_once(':').ok_or("expected the collection's id, a colon and the record's commitment")?;
+    Ok((
+        collection.parse().map_err(|error| format!("invalid collection id: {error}"))?,
+        commitment.parse().map_err(|error| format!("invalid commitment: {error}"))?,
+    ))
+}
+
 /// Parses an account's address, and names the mistake in a text that looks like an Ethereum address.
-pub(super) fn account_id(text: &str) -> Result<AccountId, String> {
+pub(crate) fn account_id(text: &str) -> Result<AccountId, String> {
     text.parse::<AccountId>().map_err(|error| match text.parse::<Address>() {
         Ok(address) if address.is_asset() => {
             "this address is reserved for an asset, which is not an account and cannot receive payments"

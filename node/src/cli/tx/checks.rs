@@ -4,7 +4,7 @@
 
 use crate::cli::contract_output::{missing_function, revert_text};
 use crate::cli::links::{name, unlinked_asset, unlinked_receiver};
-use crate::cli::receipts::failure;
+use crate::cli::receipts::failure_with_advice;
 use crate::error::CliError;
 use quorate_abi::Abi;
 use quorate_rpc_client::Client;
@@ -81,8 +81,8 @@ pub(super) fn failure_of(
     let empty = Abi::default();
     let abi = abi.unwrap_or(&empty);
     let details = revert_data(receipt).map(|data| format!(" with {}", revert_text(data, abi)));
-    let reason =
-        receipt.error.map_or_else(|| "no reason given".to_owned(), failure) + &details.unwrap_or_default();
+    let reason = receipt.error.map_or_else(|| "no reason given".to_owned(), failure_with_advice)
+        + &details.unwrap_or_default();
     let is_unexplained = matches!(receipt.error, Some(ExecutionError::Reverted | ExecutionError::Halted))
         && revert_data(receipt).is_none();
     let step = receipt.instruction.and_then(|index| steps.get(usize::from(index))).filter(|_| is_unexplained);

@@ -24,7 +24,7 @@ use super::node_address::NodeAddress;
 use super::trust::Trust;
 use crate::error::CliError;
 use arguments::SendingArgs;
-pub(super) use arguments::{SigningArgs, bad};
+pub(super) use arguments::{SigningArgs, account_id, bad};
 use checks::{check_transfers, lost_roles};
 use clap::Subcommand;
 use commands::InstructionCommand;
@@ -36,6 +36,7 @@ use quorate_keys::OpenKey;
 use quorate_platform::files::check_out;
 use quorate_platform::output::Output;
 use quorate_rpc_client::Client;
+use quorate_rpc_client::types::block::CommittedView;
 use quorate_rpc_client::types::contract_calls::created_address;
 use quorate_rpc_client::types::idempotency::protect;
 use quorate_rpc_client::types::transaction_file::TransactionFile;
@@ -45,7 +46,8 @@ use quorate_types::transaction::ChainTag;
 use quorate_types::{AccountId, ChainId, Height, Instruction, Nonce, Step, Transaction, TransactionBody};
 use send::Signed;
 pub(super) use send::may_pass;
-use sender::{next_nonce, open_keys, random, sender};
+use sender::{next_nonce, random};
+pub(super) use sender::{open_keys, sender};
 use std::path::PathBuf;
 
 #[derive(Debug, Subcommand)]
@@ -66,8 +68,10 @@ pub(crate) enum TxCommand {
     /// A `call_contract` step has an `address`, and optionally `input` in hex, an amount as `value`, and `gas`. The field
     /// `time_ms` of a time condition can be a date such as "2027-03-31T17:00Z".
     Steps {
-        /// The JSON file with the list of instructions.
-        file: PathBuf,
+        /// The JSON file with the list of instructions. Several files are joined in order, such as the step that `quorate
+        /// private put --step-out` has written and a payment.
+        #[arg(value_name = "FILE", required = true)]
+        files: Vec<PathBuf>,
         #[command(flatten)]
         signing: SigningArgs,
     },
@@ -139,7 +143,10 @@ pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), CliError> {
         }),
         TxCommand::Message { file } => attach::message(&file, output),
         TxCommand::Attach(args) => attach::attach(&args, output),
-        TxCommand::Steps { file, signing } => make(&signing, None, output, |_, _| steps::read(&file, output)),
+        TxCommand::Steps { files, signing } => make(&signing, None, output, |_, _| {
+            let lists: Result<Vec<_>, _> = files.iter().map(|file| steps::read(file, output)).collect();
+            Ok(lists?.concat())
+        }),
         TxCommand::Sign { file, keys, unlocking, online, abis, node, trust } => {
             // A pipe can be read only once.
             if file.is_file() {
@@ -177,7 +184,11 @@ pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), CliError> {
 }
 
 /// Returns the node's chain id, after comparing it with those that `source` names.
-fn chain_of(node: &Client, expected: [Option<ChainId>; 2], source: &str) -> Result<ChainId, CliError> {
+pub(super) fn chain_of(
+    node: &Client,
+    expected: [Option<ChainId>; 2],
+    source: &str,
+) -> Result<ChainId, CliError> {
     let chain = node.status()?.chain_id;
     expected.into_iter().flatten().find(|expected| *expected != chain).map_or(Ok(chain), |expected| {
         Err(CliError::Usage(format!(
@@ -215,7 +226,7 @@ fn make(
         output.progress(&moved);
     }
     if !steps.is_empty() {
-        steps.splice(0..0, args.time_conditions()?);
+        steps.splice(0..0, args.conditions()?);
         // ECDSA keys and external signers are deterministic, so two commands with equal steps would create the same transaction.
         let is_deterministic = keys.is_empty() || keys.iter().any(|key| key.secret().is_none());
         let random = is_deterministic.then(random).transpose()?;
@@ -272,7 +283,7 @@ pub(super) fn commit_alone(
     instruction: &Instruction,
     output: Output,
 ) -> Result<(), CliError> {
-    send::commit(node, || alone(node, key, instruction.clone()), output)
+    send::commit(node, || alone(node, key, instruction.clone()), output).map(drop)
 }
 
 /// Commits one instruction of an account that may need several keys, and prints no receipt.
@@ -282,12 +293,13 @@ pub(super) fn commit_as(
     keys: &[OpenKey],
     instruction: &Instruction,
     output: Output,
-) -> Result<(), CliError> {
+) -> Result<Option<CommittedView>, CliError> {
     let chain = node.status()?.chain_id;
     let sign = || {
         let body =
             TransactionBody::new(chain, account, next_nonce(node, account)?, vec![instruction.clone()]);
         let mut file = TransactionFile::new(chain, body.map_err(bad("the step"))?);
+        check_version(node, &file.body, keys.iter().map(OpenKey::public))?;
         file::add_signatures(&mut file, keys)?;
         file::to_transaction(file, node)
     };

@@ -4,7 +4,7 @@
 //! only when it is certain that the one before can never be committed, as its nonce went to somebody else.
 
 use super::{checks, contracts};
-use crate::cli::receipts::failure;
+use crate::cli::receipts::{failure_with_advice, private_event_row};
 use crate::error::CliError;
 use quorate_abi::Abi;
 use quorate_platform::ErrorContext;
@@ -35,24 +35,24 @@ pub(super) fn anew(
     with_next_nonce(|| send(node, &make()?, Signed::Now, wait, abi, output))
 }
 
-/// The same until it is committed, without a word of that.
+/// Sends a transaction as [`anew`] does, and returns its place in the chain without printing it.
 pub(super) fn commit(
     node: &Client,
     make: impl Fn() -> Result<Transaction, CliError>,
     output: Output,
-) -> Result<(), CliError> {
+) -> Result<Option<CommittedView>, CliError> {
     with_next_nonce(|| match deliver(node, &make()?, Signed::Now, true, output)? {
         Some(CommittedView { height, receipt, .. }) if receipt.status != Outcome::Success => {
             Err(CliError::ReceiptFailed {
                 height: height.0,
-                reason: receipt.error.map(failure).unwrap_or_default(),
+                reason: receipt.error.map(failure_with_advice).unwrap_or_default(),
             })
         }
-        _ => Ok(()),
+        committed => Ok(committed),
     })
 }
 
-fn with_next_nonce(send: impl Fn() -> Result<(), CliError>) -> Result<(), CliError> {
+fn with_next_nonce<T>(send: impl Fn() -> Result<T, CliError>) -> Result<T, CliError> {
     let deadline = Instant::now() + TRY_FOR;
     loop {
         match send() {
@@ -222,6 +222,7 @@ pub(super) fn report(
         if let Event::AssetCreated { asset, .. } = event {
             rows.push(("asset", asset.to_string()));
         }
+        rows.extend(private_event_row(event));
     }
     let (deployed, mut json) = (contracts::deployed(receipt, steps), json!(committed));
     rows.extend(deployed.iter().map(|address| ("contract", address.checksummed())));

@@ -9,11 +9,11 @@ use quorate_rpc_client::{Client, ClientError};
 use quorate_types::{AccountId, Nonce};
 use std::path::PathBuf;
 
-pub(super) fn open_keys(files: &[PathBuf], unlocking: &Unlocking) -> Result<Vec<OpenKey>, CliError> {
+pub(crate) fn open_keys(files: &[PathBuf], unlocking: &Unlocking) -> Result<Vec<OpenKey>, CliError> {
     files.iter().map(|path| unlocking.open(path)).collect()
 }
 
-pub(super) fn sender(account: Option<AccountId>, keys: &[OpenKey]) -> Result<AccountId, CliError> {
+pub(crate) fn sender(account: Option<AccountId>, keys: &[OpenKey]) -> Result<AccountId, CliError> {
     let first = keys.first().map(|key| AccountId::from(key.public()));
     account.or(first).ok_or_else(|| CliError::Usage("no signing key was given. Pass --key FILE".to_owned()))
 }

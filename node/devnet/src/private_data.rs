@@ -1,0 +1,164 @@
+//! The three organisations of `quorate devnet --private`, and the files of their vaults.
+//!
+//! Each organisation is that of one of the first three validators, and its vault runs in that validator's node.
+
+use crate::error::DevnetError;
+use crate::keys_and_genesis::{account_path, identity_path};
+use crate::topology::Plan;
+use crate::validator_process;
+use quorate_genesis::{KeyFile, KeyKind};
+use quorate_platform::ErrorContext;
+use quorate_platform::files::folder_of;
+use quorate_platform::interruption::create_file;
+use quorate_types::codec::{DecodeError, List, Text};
+use quorate_types::private::{Member, Terms};
+use quorate_types::{AccountId, CollectionId, OrganisationId, PublicKey, TimestampMs};
+use serde::{Deserialize, Serialize};
+use std::io::Write;
+use std::path::{Path, PathBuf};
+
+/// The names of the organisations' accounts and tokens, in the order of their validators.
+pub(crate) const NAMES: [&str; 3] = ["seller", "buyer", "outsider"];
+/// The number of organisations that are members of the collection. They come first in [`NAMES`].
+const MEMBERS: u8 = 2;
+const COLLECTION_NAME: &str = "invoices";
+/// The deadline of the collection's first terms, which is the start of the year 2100. A constant deadline gives the
+/// collection the same id at every start.
+const TERMS_UNTIL: TimestampMs = TimestampMs(4_102_444_800_000);
+
+/// The organisations and the collection of a devnet that was created with `--private`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct PrivateSetup {
+    /// The id of the collection that the first two organisations share.
+    pub collection: CollectionId,
+    /// The name with which the collection was created.
+    pub collection_name: String,
+    /// The seller, the buyer and the outsider.
+    pub organisations: Vec<DemoOrganisation>,
+}
+
+/// An organisation of a devnet, with its vault, account and token.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct DemoOrganisation {
+    /// The name of the organisation's account and token: `seller`, `buyer` or `outsider`.
+    pub name: String,
+    /// The organisation's id.
+    pub id: OrganisationId,
+    /// The index of the validator whose node runs the vault.
+    pub validator: u16,
+    /// The URL of that node's client API.
+    pub rpc: String,
+    /// The `address:port` on which other vaults connect.
+    pub vault_address: String,
+    /// The public key with which the vault was created.
+    pub vault_key: PublicKey,
+    /// The file with the organisation's identity key.
+    pub identity_file: PathBuf,
+    /// The address of the organisation's funded account.
+    pub account: AccountId,
+    /// The key file of that account.
+    pub key_file: PathBuf,
+    /// The file with a token that may read, write and erase in all collections of the vault.
+    pub token_file: PathBuf,
+    /// Whether the organisation is a member of the collection under its first terms.
+    pub member: bool,
+}
+
+impl PrivateSetup {
+    /// Reads the setup from the keys in a devnet's directory. Returns `None` if the devnet has no vaults.
+    pub(crate) fn load(dir: &Path, plan: Plan) -> Result<Option<Self>, DevnetError> {
+        let mut organisations = Vec::new();
+        for (index, name) in (0..).zip(NAMES) {
+            let Some(address) = plan.vault(index) else { return Ok(None) };
+            let key_file = account_path(dir, name);
+            organisations.push(DemoOrganisation {
+                name: name.to_owned(),
+                id: organisation_id(dir, index)?,
+                validator: index,
+                rpc: plan.url(index),
+                vault_address: address.to_string(),
+                vault_key: KeyFile::load(&vault_key_copy(dir, index), KeyKind::Network)?.public(),
+                identity_file: identity_path(dir, index),
+                account: KeyFile::load(&key_file, KeyKind::Account)?.public().into(),
+                key_file,
+                token_file: token_path(dir, name),
+                member: index < u16::from(MEMBERS),
+            });
+        }
+        let collection = first_terms(&organisations)?.id();
+        Ok(Some(Self { collection, collection_name: COLLECTION_NAME.to_owned(), organisations }))
+    }
+}
+
+/// Returns the terms with which the collection is created.
+pub(crate) fn first_terms(organisations: &[DemoOrganisation]) -> Result<Terms, DevnetError> {
+    let member =
+        |one: &DemoOrganisation| Member { organisation: one.id, writes: true, since_ms: TimestampMs::ZERO };
+    let mut members: Vec<_> = organisations.iter().filter(|one| one.member).map(member).collect();
+    members.sort_unstable_by_key(|member| member.organisation);
+    Ok(Terms {
+        name: Text::new(COLLECTION_NAME).map_err(unencodable)?,
+        version: 1,
+        members: List::new(members).map_err(unencodable)?,
+        copies: MEMBERS,
+        erasers: MEMBERS,
+        lifetime_ms: 0,
+        until_ms: TERMS_UNTIL,
+    })
+}
+
+pub(crate) fn unencodable(error: DecodeError) -> DevnetError {
+    DevnetError::State(format!("cannot set up private data: {error}"))
+}
+
+pub(crate) fn organisation_id(dir: &Path, index: u16) -> Result<OrganisationId, DevnetError> {
+    Ok(OrganisationId(KeyFile::load(&identity_path(dir, index), KeyKind::Identity)?.public().0))
+}
+
+pub(crate) fn token_path(dir: &Path, name: &str) -> PathBuf {
+    dir.join("tokens").join(name)
+}
+
+/// Returns the path at which a vault key outlives its node's directory.
+fn vault_key_copy(dir: &Path, index: u16) -> PathBuf {
+    dir.join("identities").join(Plan::name(index) + "-vault.json")
+}
+
+/// Creates the vault key and the token that a node's directory lacks, and returns the `[vault]` table of its configuration.
+/// The result is empty for a node without a vault.
+pub(crate) fn furnish(dir: &Path, plan: Plan, index: u16) -> Result<String, DevnetError> {
+    let Some((address, name)) = plan.vault(index).zip(NAMES.get(usize::from(index))) else {
+        return Ok(String::new());
+    };
+    let home = dir.join(Plan::name(index));
+    let (copy, key_file) = (vault_key_copy(dir, index), home.join("vault.key"));
+    if !copy.exists() {
+        KeyFile::generate(KeyKind::Network).write_new(&copy)?;
+    }
+    if !key_file.exists() {
+        KeyFile::load(&copy, KeyKind::Network)?.write_new(&key_file)?;
+    }
+    if !home.join("tokens.toml").exists() {
+        add_token(&home, name, &token_path(dir, name))?;
+    }
+    Ok(format!("\n[vault]\norganisation = \"{}\"\nlisten = \"{address}\"\n", organisation_id(dir, index)?))
+}
+
+fn add_token(home: &Path, name: &str, path: &Path) -> Result<(), DevnetError> {
+    let program = validator_process::program()?;
+    let mut command = validator_process::command(&program);
+    command.args(["token", "add", name, "--collection", "all", "--private", "read,write,erase", "--home"]);
+    let done = command.arg(home).output().map_err(DevnetError::file("start", &program))?;
+    if !done.status.success() {
+        let cause = String::from_utf8_lossy(&done.stderr);
+        return Err(DevnetError::State(format!("`quorate token add` failed: {}", cause.trim_end())));
+    }
+    let tokens = folder_of(path);
+    std::fs::create_dir_all(tokens).map_err(DevnetError::file("create the directory", tokens))?;
+    if path.exists() {
+        std::fs::remove_file(path).map_err(DevnetError::file("delete", path))?;
+    }
+    create_file(path, 0o600, |file| file.write_all(&done.stdout).map_err(DevnetError::file("write", path)))
+}

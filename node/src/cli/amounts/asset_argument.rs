@@ -1,0 +1,124 @@
+//! An asset on the command line, given by its id, its symbol or its ERC-20 address.
+
+use super::lookup::Units;
+use crate::cli::links::{name, unlinked_asset};
+use crate::error::CliError;
+use quorate_rpc_client::Client;
+use quorate_rpc_client::types::contracts::{AnyAddress, EthereumAddress, EthereumAddressView};
+use quorate_rpc_client::types::lists::ListAssets;
+use quorate_rpc_client::types::state::AssetView;
+use quorate_types::contracts::asset_address;
+use quorate_types::instruction::SYMBOL_BYTES_MAX;
+use quorate_types::text::shown;
+use quorate_types::{AccountId, Address, AssetId};
+use std::str::FromStr;
+
+/// An asset as it is typed.
+#[derive(Clone, Debug)]
+pub(crate) enum AssetArg {
+    Id(AssetId),
+    Symbol(String),
+    /// The ERC-20 address of a linked asset.
+    Token(Address),
+}
+
+/// Returns the asset in a node's response about an address. It needs no proof, because the address is derived from the id.
+fn linked_asset(address: Address, found: Option<EthereumAddressView>) -> Result<AssetId, CliError> {
+    let asset = found.and_then(|found| found.asset).filter(|asset| asset_address(*asset) == address);
+    asset.ok_or_else(|| CliError::Usage(format!("{}. Until then, give its id", unlinked_asset(address))))
+}
+
+impl FromStr for AssetArg {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        if text.len() <= SYMBOL_BYTES_MAX {
+            return Ok(Self::Symbol(text.to_owned()));
+        }
+        if text.starts_with("0x") && text.len() == 42 {
+            return match text.parse::<Address>() {
+                Ok(address) if address.is_asset() => Ok(Self::Token(address)),
+                Ok(_) => Err("not the address of a native asset, which starts with 0xffffffff".to_owned()),
+                Err(error) => Err(format!("invalid Ethereum address: {error}")),
+            };
+        }
+        text.parse()
+            .map(Self::Id)
+            .map_err(|error| format!("too long for a symbol, and not an asset id: {error}"))
+    }
+}
+
+impl AssetArg {
+    /// Returns the asset's id. A symbol must belong to exactly one asset, because any issuer can reuse it.
+    pub(crate) fn find(&self, client: &Client) -> Result<AssetId, CliError> {
+        let symbol = match self {
+            Self::Id(id) => return Ok(*id),
+            Self::Token(address) => {
+                let found = client.ask(&EthereumAddress::new(AnyAddress::Ethereum(*address)))?;
+                return linked_asset(*address, Some(found.value));
+            }
+            Self::Symbol(symbol) => symbol,
+        };
+        let mut call = ListAssets::default();
+        call.symbol = Some(symbol.clone());
+        call.limit = Some(10);
+        let page = client.ask(&call)?;
+        let choice = |asset: &AssetView| {
+            let issuer = asset.issuer.map_or_else(|| "the genesis document".to_owned(), AccountId::bech32m);
+            format!("  {}  {} issued by {issuer}", asset.id, shown(&asset.symbol))
+        };
+        match &page.items[..] {
+            [asset] if page.next.is_none() => Ok(asset.id),
+            [] => Err(CliError::Usage(format!(
+                "no asset has the symbol {symbol:?}. List the assets with: quorate query assets"
+            ))),
+            assets => Err(CliError::Usage(format!(
+                "several assets have the symbol {symbol:?}. Give the id of one instead:\n{}{}",
+                assets.iter().map(choice).collect::<Vec<_>>().join("\n"),
+                if page.next.is_some() { "\nList the others with: quorate query assets" } else { "" }
+            ))),
+        }
+    }
+
+    /// Returns the id of an asset for a step that only its issuer can send, such as `link`. A symbol selects one of the
+    /// sender's own assets.
+    pub(crate) fn of_issuer(
+        &self,
+        sender: AccountId,
+        verb: &str,
+        units: &Units,
+    ) -> Result<AssetId, CliError> {
+        let symbol = match self {
+            Self::Id(id) => return Ok(*id),
+            Self::Token(address) => {
+                return linked_asset(
+                    *address,
+                    units.ask(EthereumAddress::new(AnyAddress::Ethereum(*address)))?,
+                );
+            }
+            Self::Symbol(symbol) => symbol,
+        };
+        let id = quorate_types::codec::Text::new(symbol.as_str())
+            .map(|symbol| quorate_types::state::asset_id(sender, &symbol))
+            .map_err(|error| CliError::Usage(format!("invalid asset symbol: {error}")))?;
+        units.label(id)?.map(|_| id).ok_or_else(|| {
+            CliError::Usage(format!(
+                "only an asset's issuer can {verb} it, and {} has issued no asset with the symbol {symbol:?}. Check the \
+                 symbol and --key",
+                name(sender)
+            ))
+        })
+    }
+
+    /// Checks that the asset which a node has chosen for a symbol has that symbol.
+    pub(crate) fn check_symbol(&self, proven: &str) -> Result<(), CliError> {
+        match self {
+            Self::Symbol(symbol) if symbol.to_lowercase() != proven.to_lowercase() => {
+                Err(CliError::Usage(format!(
+                    "the node returned the asset {proven:?} for the symbol {symbol:?}. Give the asset's id instead"
+                )))
+            }
+            _ => Ok(()),
+        }
+    }
+}

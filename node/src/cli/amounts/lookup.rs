@@ -1,0 +1,193 @@
+//! Looks up the symbols and decimals of assets, and formats amounts with them.
+
+use super::unit::Unit;
+use crate::cli::node_address::NodeAddress;
+use crate::cli::trust::Trust;
+use crate::error::CliError;
+use quorate_rpc_client::types::description::{AssetLabel, assets_of};
+use quorate_rpc_client::types::state::{Account, AccountView, Asset, StateCall};
+use quorate_rpc_client::{Client, VerifyingClient};
+use quorate_types::{AccountId, Amount, AssetId, ChainId, TransactionBody};
+use serde_json::{Map, Value};
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+
+/// The fields of instructions, events and responses that hold an account's address.
+const ADDRESS_FIELDS: [&str; 9] =
+    ["account", "actor", "from", "holder", "issuer", "namespace", "owner", "sponsor", "to"];
+
+/// Who says what assets are.
+enum Source {
+    /// Nobody is there to ask.
+    Nobody,
+    Believed(Client),
+    Proven(Box<RefCell<VerifyingClient>>),
+}
+
+/// The units of assets.
+pub(crate) struct Units {
+    source: Source,
+    known: RefCell<BTreeMap<AssetId, Option<AssetLabel>>>,
+}
+
+impl Units {
+    /// Of whatever asset but the native one: only the number of its smallest units can be said.
+    pub(crate) fn unknown() -> Self {
+        Self { source: Source::Nobody, known: RefCell::default() }
+    }
+
+    /// As a node says, or proves where there is a genesis document to go by.
+    pub(crate) fn of(node: &NodeAddress, trust: &Trust) -> Result<Self, CliError> {
+        let source = match trust.client(node)? {
+            Some(client) => Source::Proven(Box::new(RefCell::new(client))),
+            None => Source::Believed(node.client()?),
+        };
+        Ok(Self { source, known: RefCell::default() })
+    }
+
+    /// The chain of the genesis document, if there is one to go by.
+    pub(crate) fn proven_chain(&self) -> Option<ChainId> {
+        match &self.source {
+            Source::Proven(client) => Some(client.borrow().trusted().chain()),
+            Source::Nobody | Source::Believed(_) => None,
+        }
+    }
+
+    pub(super) fn ask<C: StateCall + Clone>(&self, call: C) -> Result<Option<C::Value>, CliError> {
+        match &self.source {
+            Source::Nobody => Ok(None),
+            Source::Believed(client) => match client.ask(&call) {
+                Ok(answer) => Ok(Some(answer.value)),
+                Err(error) if error.reason() == Some("not_found") => Ok(None),
+                Err(error) => Err(error.into()),
+            },
+            Source::Proven(client) => Ok(client.borrow_mut().state(call).map_err(CliError::unproven)?.value),
+        }
+    }
+
+    /// What an asset is counted in; `None`: there is no such asset, or nobody to ask.
+    pub(crate) fn unit(&self, asset: AssetId) -> Result<Option<Unit>, CliError> {
+        if asset == AssetId::NATIVE {
+            return Ok(Some(Unit::native()));
+        }
+        Ok(self
+            .label(asset)?
+            .map(|label| Unit { symbol: label.symbol.to_string(), decimals: label.decimals }))
+    }
+
+    /// Returns the issuer, symbol and decimals of an issued asset, or `None` if there is no such asset.
+    pub(crate) fn label(&self, asset: AssetId) -> Result<Option<AssetLabel>, CliError> {
+        if asset == AssetId::NATIVE {
+            return Ok(None);
+        }
+        if let Some(known) = self.known.borrow().get(&asset) {
+            return Ok(known.clone());
+        }
+        let label = self.ask(Asset::new(asset))?.as_ref().and_then(AssetLabel::of);
+        self.known.borrow_mut().insert(asset, label.clone());
+        Ok(label)
+    }
+
+    /// Returns the labels of the existing issued assets that a transaction names.
+    pub(crate) fn labels(&self, body: &TransactionBody) -> Result<Vec<AssetLabel>, CliError> {
+        assets_of(body).into_iter().filter_map(|asset| self.label(asset).transpose()).collect()
+    }
+
+    /// Returns the words that follow a symbol, because different issuers can use the same one.
+    fn issued_by(&self, asset: AssetId) -> String {
+        self.label(asset)
+            .ok()
+            .flatten()
+            .map_or_else(String::new, |label| format!(" issued by {}", label.issuer.bech32m()))
+    }
+
+    /// An amount in words. What cannot be looked up is counted in its smallest units, and said to be.
+    pub(crate) fn words(&self, asset: AssetId, amount: Amount) -> String {
+        match self.unit(asset) {
+            Ok(Some(unit)) => unit.count(amount) + &self.issued_by(asset),
+            _ => format!("{amount} units"),
+        }
+    }
+
+    /// Formats an amount as [`Self::words`] does, and adds the smallest units that are signed and the asset's id.
+    pub(crate) fn exactly(&self, asset: AssetId, amount: Amount) -> String {
+        match self.unit(asset) {
+            Ok(Some(unit)) if asset == AssetId::NATIVE => unit.count(amount),
+            Ok(Some(unit)) if unit.decimals > 0 => {
+                format!(
+                    "{} ({amount} units of the asset {asset}){}",
+                    unit.count(amount),
+                    self.issued_by(asset)
+                )
+            }
+            Ok(Some(unit)) => format!("{} (the asset {asset}){}", unit.count(amount), self.issued_by(asset)),
+            _ => format!("{amount} units of the asset {asset}"),
+        }
+    }
+
+    /// JSON with its amounts in words: those of instructions and events.
+    pub(crate) fn in_words(&self, json: &Value) -> Value {
+        match json {
+            Value::Array(items) => items.iter().map(|item| self.in_words(item)).collect(),
+            Value::Object(object) => {
+                let read = |name: &str| object.get(name).and_then(Value::as_str);
+                let asset = read("asset").and_then(|id| id.parse().ok());
+                // One that is just made says by itself what it is.
+                let new = object.get("decimals").and_then(Value::as_u64).and_then(|n| u8::try_from(n).ok());
+                let new = new
+                    .zip(read("symbol"))
+                    .map(|(decimals, symbol)| Unit { symbol: symbol.to_owned(), decimals });
+                let word = |(name, value): (&String, &Value)| {
+                    let amount = value.as_str().and_then(|text| text.parse().ok()).map(Amount);
+                    let word = match (name.as_str(), amount, asset, &new) {
+                        ("amount" | "at_least" | "before" | "after", Some(amount), Some(asset), _) => {
+                            Some(self.words(asset, amount))
+                        }
+                        ("supply" | "supply_max", Some(amount), _, Some(unit)) => Some(unit.count(amount)),
+                        _ if ADDRESS_FIELDS.contains(&name.as_str()) => {
+                            value.as_str().and_then(|text| text.parse().ok()).map(AccountId::bech32m)
+                        }
+                        _ => None,
+                    };
+                    (name.clone(), word.map_or_else(|| self.in_words(value), Value::String))
+                };
+                Value::Object(object.iter().map(word).collect::<Map<_, _>>())
+            }
+            other => other.clone(),
+        }
+    }
+
+    /// The asset of this symbol that an account holds.
+    pub(super) fn held(&self, account: AccountId, symbol: &str) -> Result<AssetId, CliError> {
+        let account: Option<AccountView> = self.ask(Account::new(account))?;
+        let (balances, all) =
+            account.map_or_else(Default::default, |account| (account.balances, account.holdings));
+        if balances.len() < all as usize {
+            return Err(CliError::Usage(format!(
+                "the account holds {all} assets, too many to look up {symbol:?} by its symbol. Name the \
+                 asset with --asset ID"
+            )));
+        }
+        let mut found = Vec::new();
+        for asset in balances.iter().map(|balance| balance.asset).chain([AssetId::NATIVE]) {
+            if !found.contains(&asset) && self.unit(asset)?.is_some_and(|unit| unit.symbol == symbol) {
+                found.push(asset);
+            }
+        }
+        match found[..] {
+            [asset] => Ok(asset),
+            [] => Err(CliError::Usage(format!(
+                "the account holds no asset with the symbol {symbol:?}. Check the symbol, or name the \
+                 asset with --asset ID"
+            ))),
+            _ => {
+                let ids: Vec<_> =
+                    found.iter().map(|asset| format!("{asset}{}", self.issued_by(*asset))).collect();
+                Err(CliError::Usage(format!(
+                    "the account holds several assets with the symbol {symbol:?}. Choose one with --asset {}",
+                    ids.join(" or ")
+                )))
+            }
+        }
+    }
+}

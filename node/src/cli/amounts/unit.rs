@@ -1,0 +1,65 @@
+//! The symbol and decimals of one asset, and the conversion of its amounts to and from text.
+
+use crate::error::CliError;
+use quorate_ledger::NATIVE_SYMBOL;
+use quorate_types::Amount;
+
+/// What one asset is counted in.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Unit {
+    pub(crate) symbol: String,
+    pub(crate) decimals: u8,
+}
+
+impl Unit {
+    /// Of the asset that genesis hands out.
+    pub(crate) fn native() -> Self {
+        Self { symbol: NATIVE_SYMBOL.to_owned(), decimals: 0 }
+    }
+
+    /// An amount as people count it.
+    pub(crate) fn count(&self, amount: Amount) -> String {
+        format!("{} {}", amount.with_decimals(self.decimals), self.symbol)
+    }
+
+    pub(super) fn read(&self, number: &str) -> Result<Amount, CliError> {
+        self.check_unambiguous(number)?;
+        Amount::from_decimal(number, self.decimals).ok_or_else(|| {
+            let Self { symbol, decimals } = self;
+            CliError::Usage(format!(
+                "{number} {symbol} has too many decimals or is too large. {symbol} has {decimals} \
+                 decimals, and an amount must be below 2^128 of its smallest units"
+            ))
+        })
+    }
+
+    /// Rejects a number such as `1.000`, whose point may separate thousands. If the asset has three decimals or more, the
+    /// point is a decimal point, because that is how its amounts are displayed.
+    fn check_unambiguous(&self, number: &str) -> Result<(), CliError> {
+        let Self { symbol, decimals } = self;
+        match number.split_once('.') {
+            Some((whole, group))
+                if group.len() == 3 && *decimals < 3 && !whole.trim_start_matches('0').is_empty() =>
+            {
+                let other = Amount::from_decimal(number, *decimals)
+                    .map_or_else(String::new, |amount| format!(", or \"{}\"", self.count(amount)));
+                Err(CliError::Usage(format!(
+                    "{number} {symbol} is ambiguous: {symbol} has {decimals} decimals, so the point may separate thousands. \
+                     Write \"{whole}{group} {symbol}\"{other}"
+                )))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Whether it is called what somebody calls it.
+    pub(super) fn check(&self, symbol: Option<&str>) -> Result<(), CliError> {
+        match symbol.filter(|symbol| *symbol != self.symbol) {
+            Some(other) => Err(CliError::Usage(format!(
+                "the asset's symbol is {:?}, but the amount is given in {other:?}",
+                self.symbol
+            ))),
+            None => Ok(()),
+        }
+    }
+}

@@ -1,0 +1,53 @@
+//! `quorate private key`.
+
+use crate::error::CliError;
+use clap::{Args, Subcommand};
+use quorate_config::ConfigFile;
+use quorate_config::vault::{KEY_FILE, KEY_KIND};
+use quorate_genesis::KeyFile;
+use quorate_platform::output::{Output, table};
+use serde_json::json;
+use std::path::PathBuf;
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum KeyCommand {
+    /// Create the key file of a vault.
+    ///
+    /// The vault uses this key to connect to other vaults and to sign storage receipts. The command never overwrites a
+    /// key. Publish the public key with `quorate private vaults set`.
+    #[command(visible_alias = "generate")]
+    New(Location),
+    /// Show the public key of a vault.
+    Show(Location),
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Location {
+    /// The node directory. The key file is the one that its config.toml names, or DIR/vault.key.
+    #[arg(long, env = "QUORATE_HOME", value_name = "DIR", required_unless_present = "file")]
+    home: Option<PathBuf>,
+    /// The key file, such as a second one for a key rotation. It takes precedence over --home.
+    #[arg(long, value_name = "FILE")]
+    file: Option<PathBuf>,
+}
+
+impl Location {
+    fn path(&self) -> Result<PathBuf, CliError> {
+        let (None, Some(home)) = (&self.file, &self.home) else {
+            return Ok(self.file.clone().unwrap_or_default());
+        };
+        let table = ConfigFile::load(home)?.vault;
+        Ok(table.map_or_else(|| home.join(KEY_FILE), |table| table.key_path(home)))
+    }
+}
+
+pub(super) fn run(command: &KeyCommand, output: Output) -> Result<(), CliError> {
+    let (KeyCommand::New(location) | KeyCommand::Show(location)) = command;
+    let path = location.path()?;
+    if matches!(command, KeyCommand::New(_)) {
+        KeyFile::generate(KEY_KIND).write_new(&path)?;
+    }
+    let key = KeyFile::load(&path, KEY_KIND)?.public();
+    let rows = [("vault key", key.to_string()), ("file", path.display().to_string())];
+    Ok(output.answer(&table(&rows), &json!({ "key": key, "file": path.to_string_lossy() }))?)
+}

@@ -1,0 +1,181 @@
+//! `quorate private collection propose`: turns options into the first or the next version of a collection's terms.
+
+use super::chain_state::ChainState;
+use super::terms_file::TermsFile;
+use super::terms_text;
+use super::vault_access::find_collection;
+use crate::cli::tx::bad;
+use crate::error::CliError;
+use clap::Args;
+use quorate_input::duration::ambiguity_warning;
+use quorate_platform::clock::now;
+use quorate_platform::files::write_out;
+use quorate_platform::output::{Output, quoted};
+use quorate_rpc_client::types::Time;
+use quorate_types::codec::{List, Text};
+use quorate_types::private::{MEMBERS_MAX, Member, Terms};
+use quorate_types::{OrganisationId, TimestampMs};
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
+
+/// The time that the members have to sign and submit a proposal without `--until`, which is seven days.
+const SIGNING_TIME_MS: u64 = 7 * 86_400_000;
+
+/// Write the terms of a new collection, or its next version, to a file.
+///
+/// Each member then signs the file with `quorate private collection sign`. A next version starts from the current terms, so
+/// give only the changes. The name, the members and all other terms are public.
+#[derive(Debug, Args)]
+pub(crate) struct ProposeArgs {
+    /// The terms file to create.
+    #[arg(long, value_name = "FILE")]
+    out: PathBuf,
+    /// The existing collection whose terms change.
+    #[arg(long, value_name = "COLLECTION")]
+    collection: Option<String>,
+    /// The collection's name, of at most 64 bytes.
+    #[arg(long, value_name = "TEXT", required_unless_present = "collection")]
+    name: Option<String>,
+    /// An organisation that writes and reads. Repeat the option for each one, including your own.
+    #[arg(long, visible_alias = "writer", value_name = "ORGANISATION", value_delimiter = ',')]
+    member: Vec<OrganisationId>,
+    /// An organisation that only reads, such as a permanent auditor.
+    #[arg(long, value_name = "ORGANISATION", value_delimiter = ',')]
+    reader: Vec<OrganisationId>,
+    /// A member that leaves the collection.
+    #[arg(long, value_name = "ORGANISATION", value_delimiter = ',', requires = "collection")]
+    remove: Vec<OrganisationId>,
+    /// The time of the oldest records that a member may read, such as 2027-01-31, or `all` [default: now for a member that
+    /// joins an existing collection].
+    #[arg(long, value_name = "ORGANISATION=TIME", value_parser = since)]
+    since: Vec<(OrganisationId, TimestampMs)>,
+    /// The number of members that must store a record before it is committed [default: 2, or 1 with a single member].
+    #[arg(long, value_name = "N")]
+    copies: Option<u8>,
+    /// The number of members that must agree to erase a record [default: all members].
+    #[arg(long, value_name = "N")]
+    erasers: Option<u8>,
+    /// The time after which a new record expires and is deleted, such as 90days, or `never` [default: never].
+    #[arg(long, value_name = "DURATION")]
+    lifetime: Option<String>,
+    /// The latest time at which the terms can be adopted [default: in seven days].
+    #[arg(long, value_name = "TIME")]
+    until: Option<Time>,
+    #[command(flatten)]
+    chain: ChainState,
+}
+
+pub(super) fn run(args: &ProposeArgs, output: Output) -> Result<(), CliError> {
+    let chain = &args.chain;
+    let chain_id = chain.chain_id(None, "the node")?;
+    let id = args.collection.as_ref().map(|text| find_collection(&chain.node, text)).transpose()?;
+    let unknown =
+        |id| CliError::Usage(format!("the chain has no collection {id}. Check --collection and --rpc"));
+    let current = id.map(|id| chain.collection(id)?.ok_or_else(|| unknown(id))).transpose()?;
+    // The instant after the latest block excludes every existing record, and is valid whatever this machine's clock says.
+    let joining =
+        current.as_ref().map_or(TimestampMs::ZERO, |(_, time)| TimestampMs(time.0.saturating_add(1)));
+    let previous = current.map(|(view, _)| view.terms);
+    let terms = terms(args, previous.as_ref(), joining, output)?;
+    terms.check(now().max(joining)).map_err(|error| CliError::Usage(format!("invalid terms: {error}")))?;
+    if terms.until_ms <= now() {
+        return Err(CliError::Usage("--until must be in the future".to_owned()));
+    }
+    terms.members.iter().try_for_each(|member| chain.check_organisation(member.organisation))?;
+    let collection = id.unwrap_or_else(|| terms.id());
+    let file = TermsFile { chain_id, collection, terms, previous, signatures: Vec::new() };
+    write_out(&args.out, &file.to_bytes(), |_| false)?;
+    let label = |id| chain.label(id);
+    let text = format!(
+        "{}\n{}\nTo sign:  quorate private collection sign {} --identity FILE",
+        terms_text::proposal(&file, &label),
+        terms_text::signers(&file, &label),
+        quoted(&args.out)
+    );
+    Ok(output.answer(&text, &file.summary())?)
+}
+
+fn terms(
+    args: &ProposeArgs,
+    previous: Option<&Terms>,
+    joining: TimestampMs,
+    output: Output,
+) -> Result<Terms, CliError> {
+    let members = members(args, previous, joining)?;
+    // A count that had its default value follows the number of members. Any other count is kept if it still fits.
+    let count = |get: fn(&Terms) -> u8, default: fn(usize) -> usize| {
+        let chosen = previous.filter(|terms| usize::from(get(terms)) != default(terms.members.len()));
+        let count =
+            chosen.map_or_else(|| default(members.len()), |terms| members.len().min(get(terms).into()));
+        u8::try_from(count).unwrap_or(u8::MAX)
+    };
+    let name = args.name.as_deref().or(previous.map(|terms| &*terms.name)).unwrap_or_default();
+    let lifetime_ms = args.lifetime.as_deref().map(|text| lifetime_ms(text, output)).transpose()?;
+    Ok(Terms {
+        name: Text::new(name).map_err(bad("--name"))?,
+        version: previous.map_or(1, |terms| terms.version.saturating_add(1)),
+        copies: args.copies.unwrap_or_else(|| count(|terms| terms.copies, |members| members.min(2))),
+        erasers: args.erasers.unwrap_or_else(|| count(|terms| terms.erasers, |members| members)),
+        lifetime_ms: lifetime_ms.or(previous.map(|terms| terms.lifetime_ms)).unwrap_or(0),
+        until_ms: args.until.map_or_else(|| TimestampMs(now().0.saturating_add(SIGNING_TIME_MS)), Time::last),
+        members: List::new(members).map_err(bad("the members"))?,
+    })
+}
+
+/// Applies the options to the previous members, and returns the result in ascending order.
+fn members(
+    args: &ProposeArgs,
+    previous: Option<&Terms>,
+    joining: TimestampMs,
+) -> Result<Vec<Member>, CliError> {
+    let mut named = BTreeSet::new();
+    if let Some(id) =
+        args.member.iter().chain(&args.reader).chain(&args.remove).find(|id| !named.insert(**id))
+    {
+        return Err(CliError::Usage(format!(
+            "{id} is named twice. Give it one of --member, --reader and --remove"
+        )));
+    }
+    let before = previous.iter().flat_map(|terms| terms.members.iter());
+    let mut members: BTreeMap<_, _> = before.map(|member| (member.organisation, *member)).collect();
+    for organisation in args.member.iter().chain(&args.reader).copied() {
+        let new = Member { organisation, writes: false, since_ms: joining };
+        members.entry(organisation).or_insert(new).writes = args.member.contains(&organisation);
+    }
+    let no_member = |option, id| CliError::Usage(format!("{option} names {id}, which is not a member"));
+    for id in &args.remove {
+        members.remove(id).ok_or_else(|| no_member("--remove", *id))?;
+    }
+    for (id, since) in &args.since {
+        members.get_mut(id).ok_or_else(|| no_member("--since", *id))?.since_ms = *since;
+    }
+    if !(1..=MEMBERS_MAX).contains(&members.len()) {
+        return Err(CliError::Usage(format!(
+            "the collection would have {} members, but must have 1 to {MEMBERS_MAX}. Name each with --member or --reader",
+            members.len()
+        )));
+    }
+    Ok(members.into_values().collect())
+}
+
+fn lifetime_ms(text: &str, output: Output) -> Result<u64, CliError> {
+    if text == "never" {
+        return Ok(0);
+    }
+    if let Some(warning) = ambiguity_warning("--lifetime", text) {
+        output.progress(&format!("warning: {warning}"));
+    }
+    let milliseconds =
+        humantime::parse_duration(text).ok().and_then(|time| u64::try_from(time.as_millis()).ok());
+    milliseconds.filter(|ms| *ms > 0).ok_or_else(|| {
+        CliError::Usage(format!(
+            "invalid --lifetime {text:?}. Give a duration such as 90days or 12h, or `never`"
+        ))
+    })
+}
+
+fn since(text: &str) -> Result<(OrganisationId, TimestampMs), String> {
+    let (id, time) = text.split_once('=').ok_or("expected an organisation's id, `=`, and a time or `all`")?;
+    let time = if time == "all" { TimestampMs::ZERO } else { time.parse::<Time>()?.start() };
+    Ok((id.parse().map_err(|error| format!("invalid organisation id: {error}"))?, time))
+}

@@ -1,0 +1,86 @@
+//! `quorate private put`.
+
+use super::field_input;
+use super::signing::{SenderArgs, write_step};
+use super::vault_access::{CollectionArgs, ask};
+use crate::cli::query::bad_response;
+use crate::error::CliError;
+use clap::{ArgGroup, Args};
+use quorate_platform::files::check_out;
+use quorate_platform::output::{Output, quoted};
+use quorate_rpc_client::types::Time;
+use quorate_rpc_client::types::private::{PrivatePut, PrivatePutView};
+use quorate_types::private::commitment;
+use quorate_types::{Commitment, Instruction};
+use serde_json::json;
+use std::path::PathBuf;
+
+/// Write a private record, and print its commitment.
+///
+/// Your vault stores the fields and delivers them to the other members. When enough members have stored them, the command
+/// commits the record's salted hash, which is called its commitment. If too few members respond, nothing reaches the chain.
+///
+/// Other users of this machine can see command-line arguments, so give confidential values in a file or on standard input.
+#[derive(Debug, Args)]
+#[command(group = ArgGroup::new("destination").required(true).multiple(true).args(["keys", "step_out"]))]
+pub(crate) struct PutArgs {
+    #[command(flatten)]
+    target: CollectionArgs,
+    /// A field of the record. NAME=@FILE takes the bytes of a file, and NAME=@- those of standard input. Write @@ for a
+    /// value that starts with @.
+    #[arg(value_name = "NAME=VALUE", required_unless_present = "fields")]
+    values: Vec<String>,
+    /// A JSON file with an object of fields, or - for standard input. Each value is a string, or {"base64": "…"}.
+    #[arg(long, value_name = "FILE")]
+    fields: Option<PathBuf>,
+    /// The commitment of the current record that this one replaces. The old record stays readable until it is erased.
+    #[arg(long, value_name = "COMMITMENT")]
+    replaces: Option<Commitment>,
+    /// The latest time at which the record can be committed, such as 2027-03-31T17:00Z [default: in one hour].
+    #[arg(long, value_name = "TIME")]
+    until: Option<Time>,
+    /// Leave the record pending, and write its step to this file for `quorate tx steps`. The members can already read a
+    /// pending record. Only the account that --account or --key names can commit it.
+    #[arg(long, value_name = "FILE")]
+    step_out: Option<PathBuf>,
+    #[command(flatten)]
+    sender: SenderArgs,
+}
+
+pub(super) fn run(args: &PutArgs, output: Output) -> Result<(), CliError> {
+    let fields = field_input::read(args.fields.as_deref(), &args.values)?;
+    // The vault checks the limits too, but a record that is too large would first be uploaded.
+    fields.clone().into_contents([0; 32]).map_err(|error| CliError::Usage(error.to_string()))?;
+    args.step_out.as_deref().map_or(Ok(()), |path| check_out(path, |_| false))?;
+    let sender = args.sender.open()?;
+    let (client, collection) = args.target.open()?;
+    let mut call = PrivatePut::new(collection, fields, sender.account);
+    call.replaces = args.replaces;
+    call.until_ms = args.until.map(Time::last);
+    let stored = ask(&client, &call)?;
+    if !is_requested(&call, &stored) {
+        return Err(bad_response("its step does not commit the requested record"));
+    }
+    let mut result = json!({ "collection": collection, "commitment": stored.commitment });
+    if let Some(path) = &args.step_out {
+        write_step(path, &stored.step)?;
+        result["step"] = json!(stored.step);
+        output.progress(&format!(
+            "the record is pending. To commit it:  quorate tx steps {} --key FILE",
+            quoted(path)
+        ));
+    } else {
+        sender.commit(&client, &stored.step.instruction, &mut result, output)?;
+    }
+    Ok(output.answer(&stored.commitment.to_string(), &result)?)
+}
+
+/// Checks the step before the account signs it, because a compromised node could return a transfer instead.
+fn is_requested(call: &PrivatePut, stored: &PrivatePutView) -> bool {
+    let Instruction::PutPrivate { collection, written_by, digest, replaces, .. } = stored.step.instruction
+    else {
+        return false;
+    };
+    (collection, replaces, stored.step.actor) == (call.collection, call.replaces, Some(call.actor))
+        && commitment(collection, written_by, digest) == stored.commitment
+}

@@ -1,0 +1,112 @@
+//! The keys with which `quorate private` signs, and the confirmation that precedes an irrevocable signature.
+
+use crate::cli::account_keys::Unlocking;
+use crate::cli::tx::{account_id, commit_as, open_keys, sender};
+use crate::error::CliError;
+use clap::Args;
+use quorate_genesis::{GenesisError, KeyFile, KeyFileError, KeyKind};
+use quorate_keys::OpenKey;
+use quorate_platform::ErrorContext;
+use quorate_platform::files::write_out;
+use quorate_platform::output::Output;
+use quorate_rpc_client::Client;
+use quorate_types::crypto::SecretKey;
+use quorate_types::{AccountId, Instruction, Step};
+use serde_json::{Value, json};
+use std::io::{BufRead, IsTerminal, Read};
+use std::path::{Path, PathBuf};
+
+/// The account that sends a command's transaction.
+#[derive(Debug, Args)]
+pub(crate) struct SenderArgs {
+    /// The key file of the account that sends the transaction. Repeat the option for a multisig account.
+    #[arg(long = "key", value_name = "FILE")]
+    keys: Vec<PathBuf>,
+    /// The address of that account [default: the address of the first --key].
+    #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
+    account: Option<AccountId>,
+    #[command(flatten)]
+    pub(super) unlocking: Unlocking,
+}
+
+/// An account with its opened keys.
+pub(super) struct Sender {
+    pub(super) account: AccountId,
+    keys: Vec<OpenKey>,
+}
+
+impl SenderArgs {
+    pub(super) fn has_keys(&self) -> bool {
+        !self.keys.is_empty()
+    }
+
+    /// Opens the keys. A command calls this first, so that a wrong passphrase has no other effect.
+    pub(super) fn open(&self) -> Result<Sender, CliError> {
+        let keys = open_keys(&self.keys, &self.unlocking)?;
+        Ok(Sender { account: sender(self.account, &keys)?, keys })
+    }
+}
+
+impl Sender {
+    /// Commits one instruction, and adds the transaction's `id` and `height` to the command's JSON result.
+    pub(super) fn commit(
+        &self,
+        client: &Client,
+        instruction: &Instruction,
+        result: &mut Value,
+        output: Output,
+    ) -> Result<(), CliError> {
+        if let Some(committed) = commit_as(client, self.account, &self.keys, instruction, output)? {
+            output.progress(&format!(
+                "committed at height {} in transaction {}",
+                committed.height, committed.id
+            ));
+            result["id"] = json!(committed.id);
+            result["height"] = json!(committed.height);
+        }
+        Ok(())
+    }
+}
+
+/// Writes a file for `quorate tx steps` that contains one step.
+pub(super) fn write_step(path: &Path, step: &Step) -> Result<(), CliError> {
+    Ok(write_out(path, format!("{:#}\n", json!([step])).as_bytes(), |_| false)?)
+}
+
+/// Reads an organisation's identity key. It is a validator's identity key file, or else an Ed25519 key file in the form of
+/// an account key, which can be encrypted.
+pub(super) fn identity_key(path: &Path, unlocking: &Unlocking) -> Result<SecretKey, CliError> {
+    match KeyFile::load(path, KeyKind::Identity) {
+        Err(
+            GenesisError::Key(KeyFileError::Kind { found: KeyKind::Account, .. })
+            | GenesisError::InFile { .. },
+        ) => unlocking.secret(path),
+        loaded => Ok(loaded?.into_secret()),
+    }
+}
+
+/// Shows `details` and asks for confirmation on the terminal, unless the user has passed `--yes`.
+pub(super) fn confirm(details: &str, question: &str, yes: bool, output: Output) -> Result<(), CliError> {
+    let asks = !yes && std::io::stdin().is_terminal();
+    // A person who is asked must see the details even with --json.
+    let output = if asks { Output::new(false) } else { output };
+    output.progress(details);
+    if yes {
+        return Ok(());
+    }
+    if !asks {
+        return Err(CliError::Usage(
+            "nothing was signed, because there is no terminal on which to ask for confirmation. To confirm, pass --yes"
+                .to_owned(),
+        ));
+    }
+    output.progress(&format!("{question} Type yes to confirm:"));
+    let mut answer = String::new();
+    let read = std::io::stdin().lock().take(1024).read_line(&mut answer);
+    read.map_err(CliError::system("cannot read the confirmation"))?;
+    if answer.trim().eq_ignore_ascii_case("yes") {
+        Ok(())
+    } else {
+        Err(CliError::Usage("nothing was signed, because the answer was not yes".to_owned()))
+    }
+}

@@ -1,0 +1,142 @@
+//! The file in which a collection's proposed terms travel between the members and collect their signatures.
+
+use crate::cli::tx::bad;
+use crate::error::CliError;
+use quorate_input::FileKind;
+use quorate_platform::ErrorContext;
+use quorate_platform::files::read_json;
+use quorate_types::codec::List;
+use quorate_types::private::{Terms, TermsSignature};
+use quorate_types::{ChainId, CollectionId, Instruction, OrganisationId, TimestampMs};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use std::path::{Path, PathBuf};
+
+/// Proposed terms with the signatures that they have so far.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) struct TermsFile {
+    pub(super) chain_id: ChainId,
+    pub(super) collection: CollectionId,
+    pub(super) terms: Terms,
+    /// The terms that these replace. No signature covers them, so a command compares them with the chain if it can.
+    pub(super) previous: Option<Terms>,
+    pub(super) signatures: Vec<TermsSignature>,
+}
+
+impl TermsFile {
+    /// Reads a file, and merges the signatures of other copies into it.
+    pub(super) fn read(path: &Path, copies: &[PathBuf]) -> Result<Self, CliError> {
+        let mut file = Self::read_one(path)?;
+        for other in copies {
+            let copy = Self::read_one(other)?;
+            if (copy.chain_id, copy.collection, &copy.terms) != (file.chain_id, file.collection, &file.terms)
+            {
+                let problem = format!(
+                    "its terms differ from those in {}, so the signatures cannot be merged",
+                    path.display()
+                );
+                return Err(CliError::in_file(other, problem));
+            }
+            copy.signatures.into_iter().for_each(|signed| file.add(signed));
+        }
+        Ok(file)
+    }
+
+    fn read_one(path: &Path) -> Result<Self, CliError> {
+        let mut file: Self = read_json(path, FileKind::TRANSACTION)?;
+        file.check().map_err(|problem| {
+            CliError::in_file(
+                path,
+                format!("{problem}. Create a new file with `quorate private collection propose`"),
+            )
+        })?;
+        std::mem::take(&mut file.signatures).into_iter().for_each(|signed| file.add(signed));
+        Ok(file)
+    }
+
+    /// Checks everything that needs neither a node nor a clock.
+    pub(super) fn check(&self) -> Result<(), String> {
+        self.terms.check(TimestampMs(u64::MAX)).map_err(|error| error.to_string())?;
+        if self.previous.as_ref().map_or(0, |previous| previous.version) != self.terms.version - 1 {
+            return Err(
+                "`previous` must hold the version before these terms, or null for version 1".to_owned()
+            );
+        }
+        let mut versions = self.previous.iter().chain([&self.terms]);
+        if versions.any(|terms| terms.version == 1 && terms.id() != self.collection) {
+            return Err(
+                "the version 1 terms do not match the collection's id, so the file was changed".to_owned()
+            );
+        }
+        for signed in &self.signatures {
+            let signer = signed.organisation;
+            if !self.terms.verify(self.chain_id, self.collection, signed) {
+                return Err(format!(
+                    "the signature of {signer} does not match the terms, so the file was changed"
+                ));
+            }
+            if !self.may_sign(signer) {
+                return Err(format!("{signer} has signed, but is not a member"));
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns whether an organisation is a member of the new or the previous terms.
+    pub(super) fn may_sign(&self, organisation: OrganisationId) -> bool {
+        self.previous.iter().chain([&self.terms]).any(|terms| terms.member(organisation).is_some())
+    }
+
+    /// Adds a signature, unless its organisation has already signed.
+    pub(super) fn add(&mut self, signed: TermsSignature) {
+        if let Err(index) = self.signatures.binary_search_by_key(&signed.organisation, |one| one.organisation)
+        {
+            self.signatures.insert(index, signed);
+        }
+    }
+
+    fn unsigned(&self, terms: &Terms) -> Vec<OrganisationId> {
+        let members = terms.members.iter().map(|member| member.organisation);
+        members.filter(|id| self.signatures.iter().all(|signed| signed.organisation != *id)).collect()
+    }
+
+    /// Returns the members of the new terms that have not signed. All of them must.
+    pub(super) fn missing_members(&self) -> Vec<OrganisationId> {
+        self.unsigned(&self.terms)
+    }
+
+    /// Returns how many leaving members must sign in addition to the new ones, so that a majority of the previous members
+    /// has signed. The list has the leaving members that have not signed.
+    pub(super) fn missing_leavers(&self) -> (usize, Vec<OrganisationId>) {
+        let Some(previous) = &self.previous else { return (0, Vec::new()) };
+        let mut leavers = self.unsigned(previous);
+        leavers.retain(|id| self.terms.member(*id).is_none());
+        let members = previous.members.len();
+        ((members / 2 + 1).saturating_sub(members - leavers.len()), leavers)
+    }
+
+    pub(super) fn is_complete(&self) -> bool {
+        self.missing_members().is_empty() && self.missing_leavers().0 == 0
+    }
+
+    pub(super) fn instruction(&self) -> Result<Instruction, CliError> {
+        let signatures = List::new(self.signatures.clone()).map_err(bad("the signatures"))?;
+        Ok(Instruction::SetCollection { collection: self.collection, terms: self.terms.clone(), signatures })
+    }
+
+    pub(super) fn to_bytes(&self) -> Vec<u8> {
+        format!("{:#}\n", json!(self)).into_bytes()
+    }
+
+    /// Returns the JSON result of a command that has read or written the file.
+    pub(super) fn summary(&self) -> Value {
+        json!({
+            "collection": self.collection,
+            "terms": self.terms,
+            "previous": self.previous,
+            "signed_by": self.signatures.iter().map(|signed| signed.organisation).collect::<Vec<_>>(),
+            "missing": self.missing_members(),
+            "complete": self.is_complete(),
+        })
+    }
+}

@@ -1,0 +1,137 @@
+//! Describes a collection's terms, and the changes that a proposal makes, to the people who sign them.
+
+use super::terms_file::TermsFile;
+use quorate_platform::output::table;
+use quorate_types::private::{Member, Terms};
+use quorate_types::{CollectionId, OrganisationId, TimestampMs};
+
+/// A function that formats an organisation for display.
+pub(super) type Label<'a> = &'a dyn Fn(OrganisationId) -> String;
+
+/// Returns the table rows that describe terms.
+pub(super) fn rows(collection: CollectionId, terms: &Terms, label: Label<'_>) -> Vec<(&'static str, String)> {
+    let mut rows = vec![
+        ("collection", collection.to_string()),
+        ("name", format!("{:?}", &*terms.name)),
+        ("version", terms.version.to_string()),
+    ];
+    for member in terms.members.iter() {
+        rows.push(("member", format!("{}\n  {}", label(member.organisation), rights(member))));
+    }
+    let members = terms.members.len();
+    rows.extend([
+        (
+            "copies",
+            format!("{} of {members} members must store a record before it is committed", terms.copies),
+        ),
+        ("erasers", format!("{} of {members} members must agree to erase a record", terms.erasers)),
+        ("lifetime", lifetime(terms)),
+    ]);
+    rows
+}
+
+/// Describes a proposal with its changes and warnings.
+pub(super) fn proposal(file: &TermsFile, label: Label<'_>) -> String {
+    let terms = &file.terms;
+    let mut all = vec![("chain", file.chain_id.to_string())];
+    all.extend(rows(file.collection, terms, label));
+    all.push(("deadline", format!("these terms can be adopted until {}", terms.until_ms.utc())));
+    if let Some(previous) = &file.previous {
+        let changes = changes(previous, terms, label);
+        all.extend(changes.is_empty().then(|| ("change", "none".to_owned())));
+        all.extend(changes.into_iter().map(|change| ("change", change)));
+        all.extend(old_records(previous, terms, label).into_iter().map(|text| ("WARNING", text)));
+    }
+    if terms.members.len() > 1 && terms.copies == 1 {
+        all.push(("WARNING", "a writer can commit a record that no other member ever receives".to_owned()));
+    }
+    if terms.members.len() > 1 && terms.erasers == 1 {
+        all.push(("WARNING", "one member or one stolen vault key can erase every record".to_owned()));
+    }
+    table(&all)
+}
+
+/// Lists the members that have signed a proposal, and those that still must.
+pub(super) fn signers(file: &TermsFile, label: Label<'_>) -> String {
+    let mut rows: Vec<_> =
+        file.signatures.iter().map(|signed| ("signed by", label(signed.organisation))).collect();
+    rows.extend(file.missing_members().into_iter().map(|id| ("must sign", label(id))));
+    if let (count @ 1.., leavers) = file.missing_leavers() {
+        let leavers: Vec<_> = leavers.into_iter().map(label).collect();
+        let text =
+            format!("{count} of these, for a majority of the current members:\n{}", leavers.join("\n"));
+        rows.push(("must sign", text));
+    }
+    table(&rows)
+}
+
+fn rights(member: &Member) -> String {
+    let writes = if member.writes { "writes" } else { "does not write" };
+    format!("{writes}, and reads {}", records_from(member.since_ms))
+}
+
+fn records_from(since: TimestampMs) -> String {
+    if since == TimestampMs::ZERO {
+        "all records".to_owned()
+    } else {
+        format!("the records from {} on", since.utc())
+    }
+}
+
+fn lifetime(terms: &Terms) -> String {
+    const DAY_MS: u64 = 86_400_000;
+    match terms.lifetime_ms {
+        0 => "new records never expire".to_owned(),
+        ms if ms > DAY_MS && ms.is_multiple_of(DAY_MS) => {
+            format!("new records expire after {} days", ms / DAY_MS)
+        }
+        ms => format!(
+            "new records expire after {}",
+            humantime::format_duration(std::time::Duration::from_millis(ms))
+        ),
+    }
+}
+
+fn changes(old: &Terms, new: &Terms, label: Label<'_>) -> Vec<String> {
+    let mut changes = Vec::new();
+    for member in new.members.iter() {
+        match old.member(member.organisation) {
+            None => changes.push(format!("{} joins", label(member.organisation))),
+            Some(before) if before != member => changes.push(format!(
+                "{}\n  before: {}\n  after: {}",
+                label(member.organisation),
+                rights(before),
+                rights(member)
+            )),
+            Some(_) => {}
+        }
+    }
+    for member in old.members.iter().filter(|member| new.member(member.organisation).is_none()) {
+        changes.push(format!("{} leaves, and keeps the records that it has", label(member.organisation)));
+    }
+    let settings = |terms: &Terms| {
+        [
+            ("name", format!("{:?}", &*terms.name)),
+            ("copies", terms.copies.to_string()),
+            ("erasers", terms.erasers.to_string()),
+            ("lifetime", lifetime(terms)),
+        ]
+    };
+    for ((name, before), (_, after)) in settings(old).into_iter().zip(settings(new)) {
+        changes.extend((before != after).then(|| format!("{name}: {after} (before: {before})")));
+    }
+    changes
+}
+
+/// Names the organisations that gain access to records which may exist before the new terms are adopted.
+fn old_records(old: &Terms, new: &Terms, label: Label<'_>) -> Vec<String> {
+    let gains = |member: &&Member| !old.may_read(member.organisation, member.since_ms);
+    let warning = |member: &Member| {
+        let records = records_from(member.since_ms);
+        format!(
+            "{}\n  gains access to {records}, including those that already exist",
+            label(member.organisation)
+        )
+    };
+    new.members.iter().filter(gains).map(warning).collect()
+}

@@ -1,0 +1,242 @@
+//! `quorate private vaults`: signs, publishes and shows an organisation's vault descriptor.
+
+use super::chain_state::ChainState;
+use super::signing::{SenderArgs, identity_key};
+use crate::cli::query;
+use crate::cli::tx::bad;
+use crate::error::CliError;
+use clap::{ArgGroup, Args, Subcommand};
+use quorate_input::FileKind;
+use quorate_platform::ErrorContext;
+use quorate_platform::files::{check_out, read_json, write_out};
+use quorate_platform::output::{Output, quoted, table};
+use quorate_rpc_client::types::private::{VaultsOf, VaultsView};
+use quorate_types::codec::{List, Text};
+use quorate_types::crypto::check_registrable;
+use quorate_types::private::{VAULT_KEYS_MAX, VaultAddress, VaultDescriptor};
+use quorate_types::text::shown;
+use quorate_types::{ChainId, Instruction, OrganisationId, PublicKey, Signature};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use std::net::SocketAddr;
+use std::path::PathBuf;
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum VaultsCommand {
+    /// Sign and publish the keys and addresses of your vaults.
+    ///
+    /// The list of an organisation's vaults is its vault descriptor. A key that is left out is revoked. To rotate a key,
+    /// --add the new one, restart the node with it, and --remove the old one.
+    ///
+    /// If the identity key is on a machine without a network, pass --offline and --out there. Then publish the file with
+    /// `quorate private vaults submit`.
+    Set(Box<SetArgs>),
+    /// Publish a vault descriptor that was signed on another machine.
+    Submit {
+        /// The file that `quorate private vaults set --out` has written.
+        #[arg(requires = "keys")]
+        file: PathBuf,
+        #[command(flatten)]
+        sender: SenderArgs,
+        #[command(flatten)]
+        chain: ChainState,
+    },
+    /// Show the keys and addresses of an organisation's vaults.
+    Show {
+        /// The organisation's id.
+        organisation: OrganisationId,
+        #[command(flatten)]
+        chain: ChainState,
+    },
+}
+
+#[derive(Debug, Args)]
+#[command(group = ArgGroup::new("change").required(true).multiple(true))]
+#[command(group = ArgGroup::new("destination").required(true).args(["keys", "out"]))]
+pub(crate) struct SetArgs {
+    /// The file with your organisation's identity key. For a validator's organisation, it is the validator's identity key.
+    #[arg(long, value_name = "FILE")]
+    identity: PathBuf,
+    /// A vault of the complete new list. Repeat the option for up to 4 vaults.
+    #[arg(long, value_name = "KEY@HOST:PORT", value_parser = vault, group = "change", conflicts_with_all = ["add", "remove"])]
+    vault: Vec<VaultAddress>,
+    /// Add a vault to the current list, or change the address of a listed key.
+    #[arg(long, value_name = "KEY@HOST:PORT", value_parser = vault, group = "change")]
+    add: Vec<VaultAddress>,
+    /// Revoke a key of the current list.
+    #[arg(long, value_name = "KEY", group = "change")]
+    remove: Vec<PublicKey>,
+    /// Revoke all keys, which cuts off all vaults of the organisation.
+    #[arg(long, group = "change", conflicts_with_all = ["vault", "add", "remove"])]
+    revoke_all: bool,
+    /// The descriptor's serial number, which must exceed the current one [default: the next one].
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
+    serial: Option<u64>,
+    /// Write the signed descriptor to this file instead of publishing it.
+    #[arg(long, value_name = "FILE")]
+    out: Option<PathBuf>,
+    /// Contact no node. You must then give the complete list, the serial number and the chain id.
+    #[arg(long, requires_all = ["out", "serial", "chain_id"], conflicts_with_all = ["add", "remove", "keys"])]
+    offline: bool,
+    /// The id of the chain for which the descriptor is signed [default: the node's chain].
+    #[arg(long, value_name = "ID")]
+    chain_id: Option<ChainId>,
+    #[command(flatten)]
+    sender: SenderArgs,
+    #[command(flatten)]
+    chain: ChainState,
+}
+
+/// A signed descriptor, as it travels from the identity key to a machine with a node.
+#[derive(Debug, Serialize, Deserialize)]
+struct DescriptorFile {
+    chain_id: ChainId,
+    descriptor: VaultDescriptor,
+    signature: Signature,
+}
+
+pub(super) fn run(command: &VaultsCommand, output: Output) -> Result<(), CliError> {
+    match command {
+        VaultsCommand::Set(args) => set(args, output),
+        VaultsCommand::Submit { file: path, sender, chain } => {
+            let file: DescriptorFile = read_json(path, FileKind::TRANSACTION)?;
+            if !file.descriptor.verify(file.chain_id, &file.signature) {
+                let problem = "the signature does not match the descriptor, so the file was changed after signing. Sign a \
+                               new one with `quorate private vaults set`";
+                return Err(CliError::in_file(path, problem));
+            }
+            chain.chain_id(Some(file.chain_id), "the file")?;
+            compare(chain.vaults(file.descriptor.organisation)?.as_ref(), &file.descriptor, output)?;
+            publish(file, sender, chain, output)
+        }
+        VaultsCommand::Show { organisation, chain } => {
+            chain.client()?;
+            let text = |view: &VaultsView, _| Ok(described(&view.descriptor, chain.label(*organisation)));
+            query::state_with_height(
+                &chain.node,
+                &chain.trust,
+                None,
+                |_| VaultsOf::new(*organisation),
+                text,
+                output,
+            )
+        }
+    }
+}
+
+fn set(args: &SetArgs, output: Output) -> Result<(), CliError> {
+    args.out.as_deref().map_or(Ok(()), |path| check_out(path, |_| false))?;
+    let identity = identity_key(&args.identity, &args.sender.unlocking)?;
+    let organisation = OrganisationId(identity.public().0);
+    let (chain_id, current) = match args.chain_id.filter(|_| args.offline) {
+        Some(chain_id) => (chain_id, None),
+        None => {
+            let chain_id = args.chain.chain_id(args.chain_id, "--chain-id")?;
+            args.chain.check_organisation(organisation)?;
+            (chain_id, args.chain.vaults(organisation)?)
+        }
+    };
+    let next_serial = current.as_ref().map_or(1, |current| current.serial.saturating_add(1));
+    let vaults = new_list(args, current.as_ref().map_or(&[], |current| &current.vaults))?;
+    let vaults = List::new(vaults).map_err(bad("the vaults"))?;
+    let descriptor = VaultDescriptor { organisation, serial: args.serial.unwrap_or(next_serial), vaults };
+    compare(current.as_ref(), &descriptor, output)?;
+    let file = DescriptorFile { chain_id, signature: descriptor.sign(chain_id, &identity), descriptor };
+    let Some(path) = &args.out else { return publish(file, &args.sender, &args.chain, output) };
+    write_out(path, format!("{:#}\n", json!(file)).as_bytes(), |_| false)?;
+    let text = described(&file.descriptor, organisation.to_string());
+    let next = format!("To publish it:  quorate private vaults submit {} --key FILE", quoted(path));
+    Ok(output.answer(&format!("{text}\n{next}"), &json!(file))?)
+}
+
+/// Applies the options to the current list, and returns the vaults in the order that the chain requires.
+fn new_list(args: &SetArgs, current: &[VaultAddress]) -> Result<Vec<VaultAddress>, CliError> {
+    if let Some(key) = args.remove.iter().find(|key| current.iter().all(|vault| vault.key != **key)) {
+        return Err(CliError::Usage(format!(
+            "cannot remove the key {key}, because the organisation does not list it. See `quorate private vaults show`"
+        )));
+    }
+    let is_complete = args.revoke_all || !args.vault.is_empty();
+    let is_kept = |old: &&VaultAddress| {
+        !is_complete && !args.remove.contains(&old.key) && args.add.iter().all(|new| new.key != old.key)
+    };
+    let mut vaults: Vec<_> =
+        current.iter().filter(is_kept).chain(&args.vault).chain(&args.add).cloned().collect();
+    vaults.sort_unstable_by_key(|vault| vault.key);
+    if !vaults.is_sorted_by(|a, b| a.key < b.key) {
+        return Err(CliError::Usage("a vault key is given twice. Each key has one address".to_owned()));
+    }
+    if vaults.len() > VAULT_KEYS_MAX {
+        return Err(CliError::Usage(format!(
+            "the list would have {} vaults, but an organisation can have at most {VAULT_KEYS_MAX}. Revoke one with --remove",
+            vaults.len()
+        )));
+    }
+    Ok(vaults)
+}
+
+/// Rejects an outdated serial number, and warns of the signatures that the new descriptor invalidates.
+fn compare(current: Option<&VaultDescriptor>, new: &VaultDescriptor, output: Output) -> Result<(), CliError> {
+    let Some(current) = current else { return Ok(()) };
+    if new.serial <= current.serial {
+        return Err(CliError::Usage(format!(
+            "the descriptor has the serial number {}, but the chain already has {}. Sign one with a higher --serial",
+            new.serial, current.serial
+        )));
+    }
+    for key in current.vaults.iter().map(|vault| vault.key) {
+        let change = match new.index_of(key) {
+            None => "is revoked",
+            index if index != current.index_of(key) => "moves to another position in the list",
+            _ => continue,
+        };
+        output.progress(&format!(
+            "warning: the key {key} {change}, so uncommitted steps with its signature will fail. Repeat `quorate private \
+             put` or `quorate private erase` for those records"
+        ));
+    }
+    Ok(())
+}
+
+fn publish(
+    file: DescriptorFile,
+    sender: &SenderArgs,
+    chain: &ChainState,
+    output: Output,
+) -> Result<(), CliError> {
+    let text = described(&file.descriptor, chain.label(file.descriptor.organisation));
+    let mut result = json!(file);
+    let step = Instruction::SetVaults { descriptor: file.descriptor, signature: file.signature };
+    sender.open()?.commit(&chain.client()?, &step, &mut result, output)?;
+    Ok(output.answer(&text, &result)?)
+}
+
+fn described(descriptor: &VaultDescriptor, organisation: String) -> String {
+    let mut rows = vec![("organisation", organisation), ("serial", descriptor.serial.to_string())];
+    rows.extend(
+        descriptor.vaults.iter().map(|vault| ("vault", format!("{}@{}", vault.key, shown(&vault.address)))),
+    );
+    rows.extend(descriptor.vaults.is_empty().then(|| ("vault", "none".to_owned())));
+    table(&rows)
+}
+
+fn vault(text: &str) -> Result<VaultAddress, String> {
+    let (key, address) =
+        text.split_once('@').ok_or("expected a vault key and its address, as KEY@HOST:PORT")?;
+    let key: PublicKey = key.parse().map_err(|error| format!("invalid vault key: {error}"))?;
+    check_registrable(key)
+        .map_err(|_| "this is not a usable Ed25519 key. `quorate private key show` prints the key")?;
+    if !quorate_genesis::is_host_port(address) || address.contains('@') {
+        return Err("the address must have the form HOST:PORT, such as vault.example.org:26700".to_owned());
+    }
+    if address.parse::<SocketAddr>().is_ok_and(|address| address.ip().is_unspecified()) {
+        return Err(
+            "other vaults cannot connect to this address. Give the host's name or its public address"
+                .to_owned(),
+        );
+    }
+    Ok(VaultAddress {
+        key,
+        address: Text::new(address).map_err(|error| format!("invalid address: {error}"))?,
+    })
+}
