@@ -95,6 +95,14 @@ impl<'a> Indexer<'a> {
                         self.list(Table::Publishers, &[hash, &namespace.0], exists);
                     }
                 }
+                // Collections are never removed. Queries skip those that an organisation has left.
+                #[cfg(feature = "v0_5")]
+                (StateKey::Collection(id), Some(StateValue::Collection(entry))) => {
+                    self.list(Table::Collections, &[&id.0], true);
+                    for member in entry.terms.members.iter() {
+                        self.list(Table::Memberships, &[&member.organisation.0, &id.0], true);
+                    }
+                }
                 _ => {}
             }
         }

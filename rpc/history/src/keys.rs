@@ -1,4 +1,5 @@
-//! The tables of the index and the layout of their keys. A change here needs a new `FORMAT` in `store/manifest.rs`.
+//! The tables of the index and the layout of their keys. A change here needs a new `FORMAT` in `store/manifest.rs`,
+//! unless it only adds a table for state entries that earlier releases cannot read.
 //!
 //! The keys of a *versioned* table end with an inverted height, so the first key at or after a height is the version
 //! that was valid then. The keys of a *positional* table end with a transaction's height and index.
@@ -25,6 +26,12 @@ pub(crate) enum Table {
     Members = 6,
     /// Namespace, key.
     Data = 7,
+    /// Collection id.
+    #[cfg(feature = "v0_5")]
+    Collections = 8,
+    /// Organisation id, id of a collection of which it is or was a member.
+    #[cfg(feature = "v0_5")]
+    Memberships = 9,
     /// Hash of a contract's code as text, account that has published an ABI or sources for it.
     #[cfg(feature = "v0_5")]
     Publishers = 15,

@@ -7,9 +7,9 @@
 //!  ledger's journal ─► follower ─► indexer ─► store (memory, sorted runs) ─► query ─► API
 //! ```
 //!
-//! The lists of assets, holders, organisations, accounts and data entries are always indexed. With [`Options::history`],
-//! the index also has every version of the state and its Merkle tree, and a summary and search terms for each transaction.
-//! The terms include the addresses and first topics of logs.
+//! The lists of assets, holders, organisations, accounts, data entries and collections are always indexed. With
+//! [`Options::history`], the index also has every version of the state and its Merkle tree, and a summary and search
+//! terms for each transaction. The terms include the addresses and first topics of logs.
 //!
 //! | File | Content |
 //! | --- | --- |

@@ -2,6 +2,8 @@
 
 #[cfg(feature = "v0_5")]
 mod contracts;
+#[cfg(feature = "v0_5")]
+mod private_data;
 
 use crate::error::Result;
 use crate::keys::{Position, Table, damaged, short_hash};
@@ -68,6 +70,8 @@ impl Term {
         }
         #[cfg(feature = "v0_5")]
         terms.extend(Self::of_contracts(transaction, receipt));
+        #[cfg(feature = "v0_5")]
+        terms.extend(Self::of_private_data(receipt));
         terms.sort_unstable();
         terms.dedup();
         terms

@@ -49,7 +49,8 @@ call! {
 }
 
 call! {
-    /// Lists committed transactions with their amounts and memos, by period, account, asset, memo, document or contract.
+    /// Lists committed transactions with their amounts and memos, by period, account, asset, memo, document, contract
+    /// or collection.
     #[derive(Default)]
     #[non_exhaustive]
     ListTransactions = "list_transactions" -> Page<TransactionRow> {
@@ -80,6 +81,14 @@ call! {
         #[cfg(feature = "v0_5")]
         #[serde(default, skip_serializing_if = "Option::is_none")]
         topic: Option<quorate_types::Word>,
+        /// A collection whose terms the transaction set, or in which it committed or erased a private record.
+        #[cfg(feature = "v0_5")]
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        collection: Option<quorate_types::CollectionId>,
+        /// The commitment of a private record that the transaction committed or erased.
+        #[cfg(feature = "v0_5")]
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        commitment: Option<quorate_types::Commitment>,
         /// The start of the period. The default is the start of the chain.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         from: Option<Time>,

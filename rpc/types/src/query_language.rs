@@ -6,14 +6,17 @@
 //!           / "account" "=" ADDRESS                              who acted, or was touched
 //!           / "asset" "=" ID
 //!           / "data" "=" HEX                                     what the key of a data entry begins with
+//!           / "collection" "=" ID                                a collection of private records
+//!           / "commitment" "=" HEX                               a private record
 //!           / "status" "=" ( "success" / "failed" )
 //!           / "height" ( "=" / "<" / "<=" / ">" / ">=" ) NUMBER
 //! ```
-//! Values may stand in single quotes. Type, asset and data have to hold of one event, and where there are such
-//! conditions, so have accounts that did not act themselves. Only `account` and `height` may be there more than once.
+//! Values may stand in single quotes. The conditions `type`, `asset`, `data`, `collection` and `commitment` must all match
+//! the same event. If there is such a condition, that event must also name each account that did not act itself. Only
+//! `account` and `height` may appear more than once.
 
 use quorate_types::receipt::{Event, ReceiptStatus};
-use quorate_types::{AccountId, AssetId, Height, Transaction};
+use quorate_types::{AccountId, AssetId, Digest, Height, Transaction};
 use std::str::FromStr;
 
 /// The maximum length of a query, in bytes.
@@ -31,6 +34,8 @@ pub struct Filter {
     event: Option<String>,
     asset: Option<AssetId>,
     data: Option<Vec<u8>>,
+    collection: Option<Digest>,
+    commitment: Option<Digest>,
     success: Option<bool>,
     /// The lowest height that matches.
     pub first: Height,
@@ -47,6 +52,8 @@ impl Default for Filter {
             event: None,
             asset: None,
             data: None,
+            collection: None,
+            commitment: None,
             success: None,
             first: Height(1),
             last: Height(u64::MAX),
@@ -72,7 +79,8 @@ impl Filter {
             *account == body.account || body.sponsor == Some(*account) || body.parties().contains(account)
         };
         let touched: Vec<_> = self.accounts.iter().filter(|account| !acts(account)).collect();
-        let of_events = self.event.is_some() || self.asset.is_some() || self.data.is_some();
+        let is_private = self.collection.is_some() || self.commitment.is_some();
+        let of_events = self.event.is_some() || self.asset.is_some() || self.data.is_some() || is_private;
         if !of_events {
             let is_touched = |account: &AccountId| {
                 receipt.events.iter().any(|event| event.all_accounts().any(|one| one == *account))
@@ -86,7 +94,16 @@ impl Filter {
                     .data
                     .as_ref()
                     .is_none_or(|data| event.data_key().is_some_and(|key| key.starts_with(data)))
+                && (!is_private || self.matches_private_data(event))
                 && touched.iter().all(|account| event.all_accounts().any(|one| one == **account))
+        })
+    }
+
+    /// Returns whether an event concerns private data, and matches the conditions `collection` and `commitment`.
+    fn matches_private_data(&self, event: &Event) -> bool {
+        private_ids(event).is_some_and(|(collection, commitment)| {
+            self.collection.is_none_or(|wanted| wanted == collection)
+                && self.commitment.is_none_or(|wanted| Some(wanted) == commitment)
         })
     }
 
@@ -114,6 +131,8 @@ impl Filter {
             "account" => self.accounts.push(value.parse().map_err(|error| said(&error))?),
             "asset" => once(name, &mut self.asset, value.parse().map_err(|error| said(&error))?)?,
             "data" => once(name, &mut self.data, hex::decode(value).map_err(|error| said(&error))?)?,
+            "collection" => once(name, &mut self.collection, value.parse().map_err(|error| said(&error))?)?,
+            "commitment" => once(name, &mut self.commitment, value.parse().map_err(|error| said(&error))?)?,
             "status" if value == "success" => once(name, &mut self.success, true)?,
             "status" if value == "failed" => once(name, &mut self.success, false)?,
             "height" => {
@@ -130,7 +149,7 @@ impl Filter {
             _ => {
                 return Err(format!(
                     "unknown condition {name} = {value:?}. The fields are type, account, asset, data, \
-                     height and status (success or failed)"
+                     collection, commitment, height and status (success or failed)"
                 ));
             }
         }
@@ -152,6 +171,19 @@ fn concerns(event: &Event, asset: AssetId, holders: &[&AccountId]) -> bool {
         #[cfg(feature = "v0_5")]
         Event::AddressLinked { address, id } => address.is_asset() && id.0 == asset.0,
         _ => event.asset() == Some(asset),
+    }
+}
+
+/// Returns the collection that an event concerns, and the record's commitment if it concerns one.
+const fn private_ids(event: &Event) -> Option<(Digest, Option<Digest>)> {
+    match event {
+        #[cfg(feature = "v0_5")]
+        Event::CollectionSet { collection, .. } => Some((Digest(collection.0), None)),
+        #[cfg(feature = "v0_5")]
+        Event::PrivatePut { collection, commitment } | Event::PrivateErased { collection, commitment } => {
+            Some((Digest(collection.0), Some(Digest(commitment.0))))
+        }
+        _ => None,
     }
 }
 
@@ -202,7 +234,7 @@ mod tests {
     use quorate_types::crypto::SecretKey;
     use quorate_types::instruction::Instruction;
     use quorate_types::receipt::Receipt;
-    use quorate_types::{Amount, ChainId, Digest, Nonce, TransactionBody};
+    use quorate_types::{Amount, ChainId, Nonce, TransactionBody};
 
     fn filter(text: &str) -> Filter {
         text.parse().unwrap()

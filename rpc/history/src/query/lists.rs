@@ -9,6 +9,8 @@ use quorate_rpc_types::lists::{
     Order, Page,
 };
 #[cfg(feature = "v0_5")]
+use quorate_rpc_types::private::{CollectionRow, ListCollections};
+#[cfg(feature = "v0_5")]
 use quorate_rpc_types::publishers::{ListPublishers, PUBLICATION_PREFIX, PublisherRow};
 use quorate_rpc_types::state::{After, Asset, AssetView, Organisation, OrganisationView, StateCall};
 use quorate_types::codec::Bytes;
@@ -200,6 +202,27 @@ impl Query<'_> {
                 _ => return Ok(None),
             };
             Ok(Some(row))
+        })
+    }
+
+    /// Lists all collections, or those of which an organisation is a member.
+    ///
+    /// # Errors
+    /// Fails like [`Self::list_assets`], or if the organisation does not exist.
+    #[cfg(feature = "v0_5")]
+    pub fn list_collections(&self, call: &ListCollections) -> Result<Page<CollectionRow>> {
+        use quorate_types::state::PrivateReader;
+        let list = match call.member {
+            Some(id) => self.require_organisation(id).map(|()| Table::Memberships.key(&[&id.0]))?,
+            None => Table::Collections.key(&[]),
+        };
+        self.page(&Range::new(list, call.cursor.as_ref(), call.order, call.limit), |state, key| {
+            let collection = quorate_types::CollectionId(id(key));
+            let Some(entry) = state.collection_entry(collection)? else { return Ok(None) };
+            if call.member.is_some_and(|member| entry.terms.member(member).is_none()) {
+                return Ok(None);
+            }
+            Ok(Some(CollectionRow::new(collection, entry.terms, state.collection_head(collection)?.count)))
         })
     }
 

@@ -45,6 +45,10 @@ impl<'a> Filter<'a> {
             (None, Some(_)) => return Err(HistoryError::Invalid("topic also needs contract".to_owned())),
             (address, None) => terms.extend(address.map(Term::contract)),
         }
+        #[cfg(feature = "v0_5")]
+        terms.extend(
+            call.collection.map(Term::collection).into_iter().chain(call.commitment.map(Term::record)),
+        );
         Ok(Self { call, words, terms })
     }
 

@@ -1,0 +1,29 @@
+//! The search terms of collections and private records.
+
+use super::Term;
+use crate::keys::short_hash;
+use quorate_types::receipt::{Event, Receipt};
+use quorate_types::{CollectionId, Commitment};
+
+impl Term {
+    /// The transaction set the collection's terms, or committed or erased one of its records.
+    pub(crate) fn collection(collection: CollectionId) -> Self {
+        Self(short_hash(48, &[&collection.0]))
+    }
+
+    /// The transaction committed or erased the record.
+    pub(crate) fn record(commitment: Commitment) -> Self {
+        Self(short_hash(49, &[&commitment.0]))
+    }
+
+    /// Returns a transaction's terms for collections and records.
+    pub(super) fn of_private_data(receipt: &Receipt) -> impl Iterator<Item = Self> {
+        let records = receipt.events.iter().filter_map(|event| match event {
+            Event::PrivatePut { commitment, .. } | Event::PrivateErased { commitment, .. } => {
+                Some(Self::record(*commitment))
+            }
+            _ => None,
+        });
+        receipt.events.iter().filter_map(Event::collection).map(Self::collection).chain(records)
+    }
+}

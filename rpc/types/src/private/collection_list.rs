@@ -1,0 +1,48 @@
+//! The method that lists the collections. It returns only public facts, so it needs no token for private data.
+
+use crate::call::call;
+use crate::lists::{Order, Page};
+use quorate_types::private::Terms;
+use quorate_types::{CollectionId, OrganisationId};
+use serde::{Deserialize, Serialize};
+
+call! {
+    /// Lists the collections of private records by id, with their public terms.
+    #[derive(Default)]
+    #[non_exhaustive]
+    ListCollections = "list_collections" -> Page<CollectionRow> {
+        /// Lists only the collections whose current terms name this organisation as a member.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        member: Option<OrganisationId>,
+        /// The order of the items. The default is `asc`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        order: Option<Order>,
+        /// The value of `next` in the previous response. The default is the first page.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        cursor: Option<String>,
+        /// The maximum number of items, from 1 to 100. The default is 30.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        limit: Option<u32>,
+    }
+}
+
+/// A collection in a list.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct CollectionRow {
+    /// The collection's id.
+    pub id: CollectionId,
+    /// The collection's current terms.
+    pub terms: Terms,
+    /// The number of committed records, including replaced, erased and expired ones.
+    pub records: u64,
+}
+
+impl CollectionRow {
+    /// Describes the collection `id`, in which `records` records have been committed.
+    #[must_use]
+    pub const fn new(id: CollectionId, terms: Terms, records: u64) -> Self {
+        Self { id, terms, records }
+    }
+}
