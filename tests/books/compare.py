@@ -30,6 +30,8 @@ TABLES = {
     name: (re.findall(r"`(\w+)`", columns), re.findall(r"\*\*`(\w+)`", columns))
     for name, columns in re.findall(r"^\| `(\w+)` \| [^|]+ \| (\*\*.*) \|$", MANUAL, re.MULTILINE)
 }
+#: The workload has no private data. `rpc/tests/native_api_v3/private_sql.rs` checks the rows of these tables.
+PRIVATE_TABLES = {"collections", "private_records"}
 LAST_MS = 4 * 10**12
 ROLES = ("admin", "issuer", "member", "auditor", "deployer")
 
@@ -50,6 +52,8 @@ def read_tables(database: Database) -> Tables:
     tables = {}
     for name, (columns, key) in TABLES.items():
         tables[name] = database.rows(f"SELECT * FROM {name} ORDER BY {', '.join(key)}")
+        if name in PRIVATE_TABLES and not tables[name]:
+            continue
         assert tables[name], f"the workload has left {name} empty"
         same(f"the columns of {name}", list(tables[name][0]), columns)
     for column in ("verified_height", "node_height", "checked_ms"):

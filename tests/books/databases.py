@@ -23,7 +23,7 @@ Row = dict[str, Any]
 PASSWORD = "only-for-tests"
 AMOUNTS = {"amount", "balance", "sender_balance", "recipient_balance", "supply", "supply_max", "size", "held"}
 BYTES = {"memo", "key", "value", "metadata"}
-JSON = {"instructions", "data", "keys"}
+JSON = {"instructions", "data", "keys", "members"}
 
 
 def plain(row: Row) -> Row:

@@ -1,5 +1,6 @@
 //! The rows of consecutive blocks, which are written in one database transaction.
 
+use crate::private_data::PrivateChange;
 use crate::store::Change;
 use crate::tables::{Row, Table, Value};
 use quorate_types::{AccountId, AssetId, BlockHash, Height, ResultHash};
@@ -91,6 +92,8 @@ pub(crate) struct Rows {
     pub(crate) changes: Changes,
     /// The facts about implicit accounts, in the order of the chain.
     pub(crate) implicit: Vec<Implicit>,
+    /// The changes to collections and private records, in the order of the chain.
+    pub(crate) private: Vec<PrivateChange>,
 }
 
 /// The rows of the blocks after `parent`, up to and including `last`.
@@ -118,6 +121,7 @@ impl Batch {
         self.rows.events.extend(next.rows.events);
         self.rows.movements.extend(next.rows.movements);
         self.rows.implicit.extend(next.rows.implicit);
+        self.rows.private.extend(next.rows.private);
         for ((table, _), (change, row)) in next.rows.changes.0 {
             self.rows.changes.add(table, change, row);
         }

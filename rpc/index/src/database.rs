@@ -3,13 +3,18 @@
 use crate::batch::{Batch, Changes, Link, Movement, Rows};
 use crate::error::IndexError;
 use crate::location::Location;
+use crate::private_data::{PrivateChange, PrivateChangeKind, collection_row, record_row};
 use crate::store::{Change, Store};
-use crate::tables::Value::{self, Id, Null, Number};
-use crate::tables::{ASSETS, BALANCES, BLOCKS, CHAIN, EVENTS, MOVEMENTS, Row, TRANSACTIONS, Table};
+use crate::tables::Value::{self, Bool, Id, Null, Number};
+use crate::tables::{
+    ASSETS, BALANCES, BLOCKS, CHAIN, COLLECTIONS, EVENTS, MOVEMENTS, PRIVATE_RECORDS, Row, TRANSACTIONS,
+    Table,
+};
 use crate::{genesis, implicit_accounts};
 use quorate_genesis::Genesis;
 use quorate_types::genesis::GenesisState;
-use quorate_types::{AccountId, AssetId, ChainId, Height};
+use quorate_types::private::RecordEntry;
+use quorate_types::{AccountId, AssetId, ChainId, CollectionId, Commitment, Height, TimestampMs};
 use std::collections::{BTreeMap, HashMap};
 use std::hash::Hash;
 use std::str::FromStr;
@@ -142,9 +147,10 @@ impl Database {
     }
 
     fn write(&mut self, rows: Rows) -> Result<(), IndexError> {
-        let Rows { blocks, transactions, events, movements, mut changes, implicit } = rows;
+        let Rows { blocks, transactions, events, movements, mut changes, implicit, private } = rows;
         implicit_accounts::write(&mut *self.store, &implicit)?;
         let movements = self.settle(movements, &mut changes)?;
+        self.add_private_rows(&private, &mut changes)?;
         for (table, rows) in
             [(&BLOCKS, blocks), (&TRANSACTIONS, transactions), (&EVENTS, events), (&MOVEMENTS, movements)]
         {
@@ -181,6 +187,49 @@ impl Database {
             }
         }
         Ok(amounts)
+    }
+
+    /// Adds the rows of collections and private records to `changes`. It numbers new records and sets their expiry times.
+    fn add_private_rows(&mut self, all: &[PrivateChange], changes: &mut Changes) -> Result<(), IndexError> {
+        let ids = || all.iter().map(|change| change.collection);
+        let key = |id: CollectionId| vec![Id(id.0)];
+        let mut counts = self.amounts((&COLLECTIONS, "records"), ids(), key)?;
+        let mut lifetimes = self.amounts((&COLLECTIONS, "lifetime_ms"), ids(), key)?;
+        let narrow = |number: u128| u64::try_from(number).unwrap_or(u64::MAX);
+        for &PrivateChange { collection, height, ref kind } in all {
+            let count = counts.entry(collection).or_default();
+            let lifetime_ms = lifetimes.entry(collection).or_default();
+            let record_key = |commitment: Commitment| vec![Id(collection.0), Id(commitment.0)];
+            match *kind {
+                PrivateChangeKind::Terms(ref terms) => {
+                    *lifetime_ms = terms.lifetime_ms.into();
+                    changes.put(&COLLECTIONS, collection_row(collection, terms, narrow(*count), height));
+                }
+                PrivateChangeKind::Put { commitment, writer, time_ms, replaces } => {
+                    *count += 1;
+                    let expiry_ms = if *lifetime_ms == 0 { 0 } else { u128::from(time_ms.0) + *lifetime_ms };
+                    let record = RecordEntry {
+                        number: narrow(*count),
+                        previous: Commitment::NONE,
+                        writer,
+                        time_ms,
+                        expiry_ms: TimestampMs(narrow(expiry_ms)),
+                        replaced_by: Commitment::NONE,
+                        erased: false,
+                    };
+                    changes.put(&PRIVATE_RECORDS, record_row(collection, commitment, &record, height));
+                    changes.update(&COLLECTIONS, key(collection), &[("records", Value::integer(*count))]);
+                    if let Some(replaced) = replaces {
+                        let columns = [("replaced_by", Id(commitment.0))];
+                        changes.update(&PRIVATE_RECORDS, record_key(replaced), &columns);
+                    }
+                }
+                PrivateChangeKind::Erased(commitment) => {
+                    changes.update(&PRIVATE_RECORDS, record_key(commitment), &[("erased", Bool(true))]);
+                }
+            }
+        }
+        Ok(())
     }
 
     /// Returns the rows of the movements with their running balances, and adds the new balances and supplies to `changes`.

@@ -2,9 +2,13 @@
 
 use crate::batch::{Movement, Rows};
 use crate::error::IndexError;
+use crate::private_data::{collection_row, record_row};
 use crate::rows::{account_row, asset_row, data_row, document_row, organisation_row};
 use crate::tables::Value::{self, Bool, Id, Integer, Null, Text};
-use crate::tables::{ACCOUNTS, ASSETS, CHAIN, DATA_ENTRIES, DOCUMENTS, FROZEN_HOLDERS, ORGANISATIONS};
+use crate::tables::{
+    ACCOUNTS, ASSETS, CHAIN, COLLECTIONS, DATA_ENTRIES, DOCUMENTS, FROZEN_HOLDERS, ORGANISATIONS,
+    PRIVATE_RECORDS,
+};
 use quorate_genesis::Genesis;
 use quorate_types::genesis::GenesisState;
 use quorate_types::state::{DataEntry, StateKey, StateValue};
@@ -107,6 +111,16 @@ fn add_entry(rows: &mut Rows, state: &GenesisState, key: &StateKey, value: &Stat
         }
         (StateKey::Document(account, digest), StateValue::Document(document)) => {
             rows.changes.put(&DOCUMENTS, document_row(*account, *digest, document));
+        }
+        (StateKey::Collection(id), StateValue::Collection(entry)) => {
+            let records = match state.entries.get(&StateKey::CollectionHead(*id)) {
+                Some(StateValue::CollectionHead(head)) => head.count,
+                _ => 0,
+            };
+            rows.changes.put(&COLLECTIONS, collection_row(*id, &entry.terms, records, height));
+        }
+        (StateKey::PrivateRecord(collection, commitment), StateValue::PrivateRecord(record)) => {
+            rows.changes.put(&PRIVATE_RECORDS, record_row(*collection, *commitment, record, height));
         }
         _ => {}
     }

@@ -30,6 +30,7 @@ mod genesis;
 mod implicit_accounts;
 mod location;
 mod postgres;
+mod private_data;
 mod rows;
 mod sqlite;
 mod store;

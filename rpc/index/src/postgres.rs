@@ -9,10 +9,11 @@ use std::error::Error;
 use std::io::Write;
 use tokio_postgres_rustls::MakeRustlsConnect;
 
-const MIGRATIONS: [&str; 3] = [
+const MIGRATIONS: [&str; 4] = [
     include_str!("../migrations/postgres/0001_tables.sql"),
     include_str!("../migrations/0002_postings.sql"),
     include_str!("../migrations/postgres/0003_contracts.sql"),
+    include_str!("../migrations/postgres/0004_private_data.sql"),
 ];
 /// The advisory lock's key is "quorate" in ASCII. The timeouts keep a hanging indexer from blocking another one for ever.
 const BEGIN: &str = "BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL idle_in_transaction_session_timeout = '60s'; \

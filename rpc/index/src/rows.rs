@@ -4,6 +4,7 @@
 //! which is the next instruction of its kind, because events are in the order of their instructions.
 
 use crate::batch::{Batch, Changes, Implicit, Link, Movement, Rows};
+use crate::private_data::PrivateChange;
 use crate::tables::Value::{self, Bool, Bytes, Id, Null, Number, Text};
 use crate::tables::{ACCOUNTS, ASSETS, DATA_ENTRIES, DOCUMENTS, FROZEN_HOLDERS, ORGANISATIONS, Row};
 use quorate_rpc_client::types::movements::Movement as Moved;
@@ -158,6 +159,7 @@ fn add_transaction(
         let step = if needs_instruction(event) { Some(steps.find(|step| emits(step, event))?) } else { None };
         add_movements(rows, event, step, height, (index, event_index));
         add_implicit(&mut rows.implicit, event, step, height);
+        rows.private.extend(PrivateChange::of_event(header, event, step.map(|step| &step.instruction)));
         match step {
             Some(step) => {
                 apply_instruction(&mut rows.changes, header, body.actor(step), event, &step.instruction)
@@ -178,7 +180,9 @@ fn needs_instruction(event: &Event) -> bool {
         | Event::AssetCreated { .. }
         | Event::DataPut { .. }
         | Event::ParametersSet { .. }
-        | Event::DocumentAnchored { .. } => true,
+        | Event::DocumentAnchored { .. }
+        | Event::CollectionSet { .. }
+        | Event::PrivatePut { .. } => true,
         Event::OrganisationStatusSet { .. }
         | Event::AccountRegistered { .. }
         | Event::AccountRolesSet { .. }
@@ -196,8 +200,6 @@ fn needs_instruction(event: &Event) -> bool {
         | Event::ContractFailed { .. }
         | Event::AddressLinked { .. }
         | Event::VaultsSet { .. }
-        | Event::CollectionSet { .. }
-        | Event::PrivatePut { .. }
         | Event::PrivateErased { .. } => false,
     }
 }
@@ -212,6 +214,8 @@ fn emits(step: &Step, event: &Event) -> bool {
             | (Instruction::SetParameters { .. }, Event::ParametersSet { .. })
             | (Instruction::PutData { .. }, Event::DataPut { .. })
             | (Instruction::AnchorDocument { .. }, Event::DocumentAnchored { .. })
+            | (Instruction::SetCollection { .. }, Event::CollectionSet { .. })
+            | (Instruction::PutPrivate { .. }, Event::PrivatePut { .. })
     )
 }
 

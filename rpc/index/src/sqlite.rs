@@ -10,10 +10,11 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-const MIGRATIONS: [&str; 3] = [
+const MIGRATIONS: [&str; 4] = [
     include_str!("../migrations/sqlite/0001_tables.sql"),
     include_str!("../migrations/0002_postings.sql"),
     include_str!("../migrations/sqlite/0003_contracts.sql"),
+    include_str!("../migrations/sqlite/0004_private_data.sql"),
 ];
 /// How long a statement waits for another writer before it fails and the indexer retries.
 const LOCK_WAIT: Duration = Duration::from_secs(10);
@@ -234,7 +235,7 @@ impl Store for Sqlite {
         column: &str,
         keys: &[Row],
     ) -> Result<Vec<Option<String>>, IndexError> {
-        let sql = format!("SELECT {column} FROM {} WHERE {}", table.name, key_condition(table));
+        let sql = format!("SELECT CAST({column} AS TEXT) FROM {} WHERE {}", table.name, key_condition(table));
         self.with(|connection| {
             let mut statement = connection.prepare_cached(&sql)?;
             let one = |key: &Row| {

@@ -23,7 +23,8 @@ pub(crate) enum Value {
 pub(crate) type Row = Vec<Value>;
 
 impl Value {
-    /// Converts a height, count or timestamp. None of them reaches 2^63 on a valid chain.
+    /// Converts a height, count or timestamp. Only a collection's lifetime and a record's expiry time can exceed 2^63 - 1,
+    /// and are then stored as that value.
     pub(crate) fn integer(value: impl TryInto<i64>) -> Self {
         Self::Integer(value.try_into().unwrap_or(i64::MAX))
     }
@@ -185,4 +186,24 @@ pub(crate) const DOCUMENTS: Table = Table {
     name: "documents",
     key_length: 2,
     columns: &["account", "digest", "size", "metadata", "metadata_text", "height", "timestamp_ms"],
+};
+pub(crate) const COLLECTIONS: Table = Table {
+    name: "collections",
+    key_length: 1,
+    columns: &["id", "name", "version", "members", "copies", "erasers", "lifetime_ms", "records", "height"],
+};
+pub(crate) const PRIVATE_RECORDS: Table = Table {
+    name: "private_records",
+    key_length: 2,
+    columns: &[
+        "collection",
+        "commitment",
+        "number",
+        "writer",
+        "timestamp_ms",
+        "expiry_ms",
+        "replaced_by",
+        "erased",
+        "height",
+    ],
 };
