@@ -25,6 +25,8 @@ use quorate_ledger::{CommittedBlock, Reader, Tip, TransactionRecord};
 use quorate_rpc_types::epochs::{Epochs, EpochsView};
 use quorate_rpc_types::links::LinksView;
 use quorate_rpc_types::node::{ConsensusView, Health, NetInfoView, Status, UnconfirmedTxs, UnconfirmedView};
+#[cfg(feature = "v0_5")]
+use quorate_rpc_types::private::CollectionStatus;
 use quorate_rpc_types::recovery::RecoveryView;
 use quorate_rpc_types::search::{FoundTransactions, TxSearch};
 use quorate_rpc_types::state::{Account, Asset, ConsensusParams, Data, Organisation, Rules};
@@ -33,6 +35,8 @@ use quorate_rpc_types::submit::EvidenceView;
 use quorate_rpc_types::sync::SyncView;
 use quorate_rpc_types::{At, Call, SavedProof, Time};
 use quorate_types::rejection::Rejection;
+#[cfg(feature = "v0_5")]
+use quorate_types::{CollectionId, OrganisationId};
 use quorate_types::{Epoch, TimestampMs, Transaction, TransactionId};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -221,6 +225,16 @@ impl Backend for ApiBackend {
 
     fn net_info(&self) -> NetInfoView {
         self.api.net_info()
+    }
+
+    #[cfg(feature = "v0_5")]
+    fn vault_organisation(&self) -> Option<OrganisationId> {
+        self.api.vault.get().map(|vault| vault.organisation())
+    }
+
+    #[cfg(feature = "v0_5")]
+    fn vault_status(&self, collection: CollectionId) -> Option<CollectionStatus> {
+        self.api.vault.get()?.last_status(collection)
     }
 
     fn sync(&self) -> SyncView {

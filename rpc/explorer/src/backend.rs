@@ -9,6 +9,8 @@ use quorate_ledger::{CommittedBlock, Reader, Tip, TransactionRecord};
 use quorate_rpc_types::epochs::{Epochs, EpochsView};
 use quorate_rpc_types::links::LinksView;
 use quorate_rpc_types::node::{ConsensusView, Health, NetInfoView, Status, UnconfirmedTxs, UnconfirmedView};
+#[cfg(feature = "v0_5")]
+use quorate_rpc_types::private::CollectionStatus;
 use quorate_rpc_types::recovery::RecoveryView;
 use quorate_rpc_types::search::{FoundTransactions, TxSearch};
 use quorate_rpc_types::state::{Account, Asset, ConsensusParams, Data, Organisation, Rules};
@@ -16,6 +18,8 @@ use quorate_rpc_types::status::TxStatusView;
 use quorate_rpc_types::submit::EvidenceView;
 use quorate_rpc_types::sync::SyncView;
 use quorate_rpc_types::{At, Call, SavedProof};
+#[cfg(feature = "v0_5")]
+use quorate_types::{CollectionId, OrganisationId};
 use quorate_types::{Epoch, TimestampMs, Transaction, TransactionId, ValidatorIndex, ValidatorSet};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -115,6 +119,18 @@ pub trait Backend: Send + Sync + 'static {
     /// Returns the measurements of the connections to peers.
     fn links(&self) -> LinksView {
         LinksView::default()
+    }
+
+    /// Returns the organisation whose vault runs in this node, if any.
+    #[cfg(feature = "v0_5")]
+    fn vault_organisation(&self) -> Option<OrganisationId> {
+        None
+    }
+
+    /// Returns the last reports that this node's vault has collected for a collection. It must not send a request.
+    #[cfg(feature = "v0_5")]
+    fn vault_status(&self, _collection: CollectionId) -> Option<CollectionStatus> {
+        None
     }
 
     /// Returns the blocks and state snapshots that the node stores, and its sync progress.

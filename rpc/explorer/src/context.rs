@@ -13,6 +13,7 @@ use quorate_rpc_types::Call;
 use quorate_rpc_types::lists::ListAssets;
 use quorate_rpc_types::state::PER_PAGE_MAX;
 use quorate_types::AssetId;
+use quorate_types::state::{StateKey, StateValue};
 use std::sync::Arc;
 use tokio::sync::oneshot;
 
@@ -39,6 +40,12 @@ impl Explorer {
     /// Returns the ledger, for reads that take microseconds. Use [`Self::read`] for longer ones.
     pub(crate) fn reader(&self) -> &Reader {
         self.backend.reader()
+    }
+
+    /// Returns whether the chain uses a protocol version that has private data.
+    pub(crate) fn has_private_data(&self) -> bool {
+        cfg!(feature = "v0_5")
+            && matches!(self.reader().get(&StateKey::Rules), Ok(Some(StateValue::Rules(rules))) if rules.version >= 3)
     }
 
     /// Returns the names of accounts, organisations and assets for one page. Use [`Self::render`] for a long list.

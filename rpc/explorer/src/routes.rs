@@ -2,6 +2,7 @@
 
 use crate::backend::Backend;
 use crate::components::error_page::PageError;
+use crate::components::layout;
 use crate::config::ExplorerConfig;
 use crate::context::Explorer;
 use crate::error::ExplorerError;
@@ -15,10 +16,11 @@ use crate::pages::{
 use crate::static_files::{LIVE, MODULE, STYLE, VERIFIER, VERIFY};
 use crate::{live_updates, security_headers};
 use axum::Router;
+use axum::extract::{Request, State};
 use axum::http::Uri;
-use axum::middleware::map_response;
+use axum::middleware::{Next, from_fn_with_state, map_response};
+use axum::response::Response;
 use axum::routing::get;
-use maud::PreEscaped;
 use std::sync::Arc;
 
 /// Builds the explorer's routes, and spawns the task that renders live pages until [`Backend::stopping`] fires.
@@ -38,8 +40,8 @@ use std::sync::Arc;
 /// # Panics
 /// Panics when called outside a Tokio runtime.
 pub fn router<S>(backend: Arc<dyn Backend>, config: ExplorerConfig) -> Router<S> {
-    let calls_page: Arc<str> = api_reference::render(&config.calls, &config.schemas).into();
-    let calls_page = async move || PreEscaped(calls_page.to_string());
+    let calls = Arc::new(api_reference::render(&config.calls, &config.schemas));
+    let calls_page = async move || layout::page("API", &calls);
     let explorer = Explorer::new(backend, config);
     tokio::spawn(live_updates::render_while_watched(explorer.clone()));
     let mut routes = Router::new()
@@ -81,7 +83,11 @@ pub fn router<S>(backend: Arc<dyn Backend>, config: ExplorerConfig) -> Router<S>
     #[cfg(feature = "v0_5")]
     {
         use crate::pages::contract::{holders, logs, overview, source};
+        use crate::pages::private_data::{collection, collection_list, record};
         routes = routes
+            .route("/collections", get(collection_list::page))
+            .route("/collections/{id}", get(collection::page))
+            .route("/collections/{id}/records/{commitment}", get(record::page))
             .route("/contracts/{address}", get(overview::page))
             .route("/contracts/{address}/logs", get(logs::logs))
             .route("/contracts/{address}/transfers", get(logs::transfers))
@@ -94,7 +100,16 @@ pub fn router<S>(backend: Arc<dyn Backend>, config: ExplorerConfig) -> Router<S>
     for file in [&STYLE, &LIVE, &VERIFY, &VERIFIER, &MODULE] {
         routes = routes.route(&file.route(), get(async move |Segment(version)| file.response(&version)));
     }
-    routes.fallback(unknown_page).layer(map_response(security_headers::add)).with_state(explorer)
+    routes
+        .fallback(unknown_page)
+        .layer(from_fn_with_state(explorer.clone(), choose_navigation))
+        .layer(map_response(security_headers::add))
+        .with_state(explorer)
+}
+
+/// Tells the layout which navigation entries apply to the chain.
+async fn choose_navigation(State(explorer): State<Explorer>, request: Request, next: Next) -> Response {
+    layout::HAS_PRIVATE_DATA.scope(explorer.has_private_data(), next.run(request)).await
 }
 
 async fn unknown_page(uri: Uri) -> PageError {

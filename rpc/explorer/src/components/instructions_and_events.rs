@@ -2,10 +2,10 @@
 //!
 //! A new variant of `Instruction` or `Event` needs its description here.
 
-#[cfg(feature = "v0_5")]
-use crate::components::contracts;
 use crate::components::formatting::{count, full, readable, short, signing_key};
 use crate::components::labels::Labels;
+#[cfg(feature = "v0_5")]
+use crate::components::{contracts, private_data};
 use maud::{Markup, html};
 use quorate_types::instruction::Instruction;
 use quorate_types::receipt::Event;
@@ -53,13 +53,13 @@ pub(crate) const fn kind(instruction: &Instruction) -> &'static str {
         #[cfg(feature = "v0_5")]
         Instruction::LinkAddress { .. } => "Link address",
         #[cfg(feature = "v0_5")]
-        Instruction::RequirePrivate { .. } => "Require private record",
+        Instruction::RequirePrivate { .. } => CONDITION,
         #[cfg(feature = "v0_5")]
         Instruction::SetVaults { .. } => "Set vaults",
         #[cfg(feature = "v0_5")]
-        Instruction::SetCollection { .. } => "Set collection",
+        Instruction::SetCollection { .. } => "Set collection terms",
         #[cfg(feature = "v0_5")]
-        Instruction::PutPrivate { .. } => "Put private record",
+        Instruction::PutPrivate { .. } => "Commit private record",
         #[cfg(feature = "v0_5")]
         Instruction::ErasePrivate { .. } => "Erase private record",
     }
@@ -74,6 +74,9 @@ pub(crate) fn kind_of_type(name: &str) -> String {
         "freeze_holder" => "freeze or unfreeze holder",
         "set_contracts" => "set contract settings",
         "ethereum" => "Ethereum transaction",
+        "set_collection" => "set collection terms",
+        "put_private" => "commit private record",
+        "erase_private" => "erase private record",
         "put_data" => "write data",
         "transfer_data" => "transfer data entry",
         name if name.starts_with("require_") => CONDITION,
@@ -184,16 +187,11 @@ pub(crate) fn instruction(labels: &Labels<'_>, actor: AccountId, instruction: &I
         #[cfg(feature = "v0_5")]
         Instruction::LinkAddress { kind, id } => contracts::link(labels, *kind, *id),
         #[cfg(feature = "v0_5")]
-        Instruction::RequirePrivate { collection, .. }
-        | Instruction::SetCollection { collection, .. }
-        | Instruction::PutPrivate { collection, .. }
-        | Instruction::ErasePrivate { collection, .. } => {
-            html! { "in the collection " code { (collection) } }
-        }
-        #[cfg(feature = "v0_5")]
-        Instruction::SetVaults { descriptor, .. } => {
-            html! { "of " (labels.organisation(descriptor.organisation)) }
-        }
+        Instruction::RequirePrivate { .. }
+        | Instruction::SetVaults { .. }
+        | Instruction::SetCollection { .. }
+        | Instruction::PutPrivate { .. }
+        | Instruction::ErasePrivate { .. } => private_data::instruction(labels, instruction),
     }
 }
 
@@ -325,13 +323,10 @@ pub(crate) fn event(labels: &Labels<'_>, event: &Event) -> Markup {
         #[cfg(feature = "v0_5")]
         Event::AddressLinked { address, id } => contracts::linked(labels, *address, *id),
         #[cfg(feature = "v0_5")]
-        Event::CollectionSet { collection, .. }
-        | Event::PrivatePut { collection, .. }
-        | Event::PrivateErased { collection, .. } => {
-            html! { "The collection " code { (collection) } " changed" }
-        }
-        #[cfg(feature = "v0_5")]
-        Event::VaultsSet { organisation } => html! { (labels.organisation(*organisation)) " set its vaults" },
+        Event::VaultsSet { .. }
+        | Event::CollectionSet { .. }
+        | Event::PrivatePut { .. }
+        | Event::PrivateErased { .. } => private_data::event(labels, event),
     }
 }
 

@@ -5,14 +5,23 @@ use crate::static_files;
 use maud::{DOCTYPE, Markup, html};
 use std::time::{SystemTime, UNIX_EPOCH};
 
+/// The title of the navigation entry that appears only on a chain with private data.
+const COLLECTIONS: &str = "Collections";
+
+tokio::task_local! {
+    /// Whether the chain supports private data. `routes.rs` sets it for each request, so that error pages know it too.
+    pub(crate) static HAS_PRIVATE_DATA: bool;
+}
+
 /// The pages that each page leads to: title and path. A page marks its own.
-const PLACES: [(&str, &str); 14] = [
+const PLACES: [(&str, &str); 15] = [
     ("Overview", "/explorer"),
     ("Blocks", "/explorer/blocks"),
     ("Transactions", "/explorer/transactions"),
     ("Accounts", "/explorer/accounts"),
     ("Assets", "/explorer/assets"),
     ("Organisations", "/explorer/organisations"),
+    (COLLECTIONS, "/explorer/collections"),
     ("Verify", "/explorer/verify"),
     ("Validators", "/explorer/validators"),
     ("Consensus", "/explorer/consensus"),
@@ -25,6 +34,8 @@ const PLACES: [(&str, &str); 14] = [
 
 /// A page: head, navigation, search, `body`.
 pub(crate) fn page(title: &str, body: &Markup) -> Markup {
+    let has_private_data = HAS_PRIVATE_DATA.try_with(|has| *has).unwrap_or(false);
+    let places = PLACES.into_iter().filter(|(name, _)| has_private_data || *name != COLLECTIONS);
     html! {
         (DOCTYPE)
         html lang="en" data-now=(now_ms()) {
@@ -47,7 +58,7 @@ pub(crate) fn page(title: &str, body: &Markup) -> Markup {
                             placeholder="Address, hash, height, name, symbol or memo";
                         button { "Search" }
                     }
-                    nav aria-label="Explorer" { ul { @for (name, path) in PLACES { li {
+                    nav aria-label="Explorer" { ul { @for (name, path) in places { li {
                         a href=(path) aria-current=[(name == title).then_some("page")] { (name) }
                     } } } }
                 }

@@ -17,5 +17,7 @@ pub(crate) mod instructions_and_events;
 pub(crate) mod labels;
 pub(crate) mod layout;
 #[cfg(feature = "v0_5")]
+pub(crate) mod private_data;
+#[cfg(feature = "v0_5")]
 pub(crate) mod tokens;
 pub(crate) mod transaction_table;

@@ -1,15 +1,15 @@
 //! The API reference page, `/explorer/api`.
 //!
-//! It lists every call with its parameters and the schema of its answer. It is rendered once, at startup.
+//! It lists every call with its parameters and the schema of its answer. Its content is rendered once, at startup.
 
 use crate::components::layout::{self, text as column};
 use crate::config::CallDescription;
 use maud::{Markup, html};
 use serde_json::{Map, Value};
 
-/// The page.
-pub(crate) fn render(calls: &[CallDescription], schemas: &Map<String, Value>) -> String {
-    let content = html! {
+/// Renders the page's content, without the navigation.
+pub(crate) fn render(calls: &[CallDescription], schemas: &Map<String, Value>) -> Markup {
+    html! {
         h1 { "API" }
         p {
             "You can call each method through JSON-RPC 2.0 at " code { "/" } " or through its REST path. To generate a "
@@ -19,8 +19,7 @@ pub(crate) fn render(calls: &[CallDescription], schemas: &Map<String, Value>) ->
         @for entry in calls { (call(entry)) }
         h2 { "Types used in responses" }
         @for (name, schema) in schemas { (schema_of(name, schema)) }
-    };
-    layout::page("API", &content).into_string()
+    }
 }
 
 fn call(entry: &CallDescription) -> Markup {

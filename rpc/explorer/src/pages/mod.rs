@@ -20,6 +20,8 @@ pub(crate) mod organisation_list;
 pub(crate) mod overview;
 pub(crate) mod parameters;
 pub(crate) mod previous_chain;
+#[cfg(feature = "v0_5")]
+pub(crate) mod private_data;
 pub(crate) mod recovery;
 pub(crate) mod search;
 pub(crate) mod search_results;

@@ -1,6 +1,7 @@
 //! The organisation page, `/explorer/organisations/{id}`.
 //!
-//! It shows the organisation's status, validators and use of state, its activity over time, and its accounts.
+//! It shows the organisation's status, validators and use of state, its activity over time, its accounts, and its vaults and
+//! collections.
 
 use crate::components::error_page::{PageError, section};
 use crate::components::formatting::{as_of, full};
@@ -44,6 +45,10 @@ pub(crate) async fn page(
     let activity = organisation_list::activity(&explorer, id, &filters, CHART_INTERVALS).await;
     let activity = activity.map(|series| html! { div.card #chart { (history_charts::activity(&series)) } });
     let accounts = account_list::list(&explorer, &path, &filters, Some(id)).await;
+    #[cfg(feature = "v0_5")]
+    let private_data = crate::pages::private_data::organisation::sections(&explorer, id).await;
+    #[cfg(not(feature = "v0_5"))]
+    let private_data = html! {};
     let organisation = &answer.value;
     let rows = [
         ("Organisation id", full(&id.to_string())),
@@ -66,6 +71,7 @@ pub(crate) async fn page(
             (section("Cannot show the activity", activity))
             h2 { "Accounts" }
             (section("Cannot list the accounts", accounts))
+            (private_data)
         },
     ))
 }

@@ -73,8 +73,8 @@ pub(crate) async fn page(
                 }
             }
             p {
-                "Nothing was found for “" bdi { (shown) } "”. You can search for a block height, for a hash, id, address or "
-                "document digest of 64 hex digits, for an Ethereum address or hash, for an asset's symbol, "
+                "Nothing was found for “" bdi { (shown) } "”. You can search for a block height, for a hash, id, address, "
+                "commitment or document digest of 64 hex digits, for an Ethereum address or hash, for an asset's symbol, "
                 "for the name of an organisation, a validator or "
                 "a genesis account, or for whole words in a memo."
             }
@@ -163,6 +163,8 @@ fn by_hash(reader: &Reader, hash: Digest, time: Duration) -> Result<Option<Strin
         (StateKey::Account(AccountId(hash.0)), "accounts"),
         (StateKey::Asset(AssetId(hash.0)), "assets"),
         (StateKey::Organisation(OrganisationId(hash.0)), "organisations"),
+        #[cfg(feature = "v0_5")]
+        (StateKey::Collection(quorate_types::CollectionId(hash.0)), "collections"),
     ];
     for (key, kind) in entries {
         if reader.get(&key)?.is_some() {

@@ -1,4 +1,5 @@
-//! The searches of the search box that can have several results: symbols, organisations' names, memos and documents.
+//! The searches of the search box that can have several results: symbols, organisations' names, memos, documents and
+//! commitments.
 
 use crate::components::error_page::notice;
 use crate::components::formatting::short;
@@ -61,13 +62,24 @@ impl Results {
         });
     }
 
-    /// Adds the transactions that anchored the document with the digest `text`, or that have its words in a memo.
+    /// Adds the transactions that anchored the document with the digest `text`, that committed or erased the private
+    /// record with that commitment, or that have its words in a memo.
     pub(crate) async fn add_transactions(&mut self, explorer: &Explorer, text: &str) {
         let text = text.to_ascii_lowercase();
-        let (name, heading) = match text.parse::<Digest>() {
-            Ok(_) => ("digest", "Transactions that anchored this document"),
-            Err(_) => ("memo", "Transactions with these words in a memo"),
-        };
+        if text.parse::<Digest>().is_err() {
+            return self
+                .add_matches(explorer, "memo", &text, "Transactions with these words in a memo")
+                .await;
+        }
+        self.add_matches(explorer, "digest", &text, "Transactions that anchored this document").await;
+        if explorer.has_private_data() {
+            let heading = "Transactions that committed or erased this private record";
+            self.add_matches(explorer, "commitment", &text, heading).await;
+        }
+    }
+
+    /// Adds the transactions for which the filter `name` has the value `text`.
+    async fn add_matches(&mut self, explorer: &Explorer, name: &str, text: &str, heading: &str) {
         let filters = Filters::default().with(name, text);
         match transaction_list::search(explorer, &filters).await {
             Ok(page) if page.items.is_empty() && page.next.is_none() => {}

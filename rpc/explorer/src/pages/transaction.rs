@@ -9,7 +9,7 @@ use crate::components::labels::Labels;
 use crate::components::layout;
 use crate::components::transaction_table::movements;
 #[cfg(feature = "v0_5")]
-use crate::components::{contracts, tokens};
+use crate::components::{contracts, formatting::with_commands, private_data, tokens};
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, parse_id};
@@ -22,7 +22,7 @@ use maud::{Markup, html};
 use quorate_ledger::TransactionRecord;
 use quorate_rpc_types::idempotency::IdempotencyKey;
 use quorate_rpc_types::movements::Movement;
-use quorate_types::receipt::ReceiptStatus;
+use quorate_types::receipt::{ExecutionError, ReceiptStatus};
 use quorate_types::{Height, TimestampMs, TransactionId};
 
 /// Parses the last segment of the page's path. Ethereum tools put a `0x` hash there.
@@ -106,8 +106,19 @@ fn status(record: &TransactionRecord) -> Markup {
                 "✗ Failed at instruction " (instruction) ": " (error) ". No instruction took effect, but the "
                 "transaction used up its nonce."
             }
+            (advice(error))
         },
     }
+}
+
+/// Suggests the next step after an error, if there is a specific one.
+#[cfg_attr(not(feature = "v0_5"), expect(unused_variables, reason = "only private data has advice"))]
+fn advice(error: ExecutionError) -> Markup {
+    #[cfg(feature = "v0_5")]
+    if let Some(advice) = private_data::advice(error) {
+        return html! { p { (with_commands(advice)) } };
+    }
+    html! {}
 }
 
 fn origin(

@@ -20,8 +20,19 @@ use quorate_rpc_types::search::TxSearch;
 use quorate_types::AccountId;
 
 const PATH: &str = "/explorer/transactions";
-const FILTERS: [&str; 9] =
-    ["account", "sender", "receiver", "asset", "memo", "digest", "from", "to", "order"];
+const FILTERS: [&str; 11] = [
+    "account",
+    "sender",
+    "receiver",
+    "asset",
+    "memo",
+    "digest",
+    "collection",
+    "commitment",
+    "from",
+    "to",
+    "order",
+];
 
 pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): UrlQuery<Filters>) -> Response {
     let found = match filters.get("query") {
@@ -41,6 +52,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): Ur
     };
     let assets = explorer.asset_ids().await;
     let is_filtered = FILTERS.iter().any(|name| filters.get(name).is_some());
+    let has_private_data = explorer.has_private_data();
     let fields = html! {
         (text_field(&filters, "memo", "Memo", "Whole words"))
         (text_field(&filters, "sender", "Sender", "Address"))
@@ -48,6 +60,10 @@ pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): Ur
         (text_field(&filters, "account", "Any party", "Address"))
         (asset_field(&explorer.labels(), &filters, assets.as_deref(), Some("All assets")))
         (text_field(&filters, "digest", "Document digest", "64 hex digits"))
+        @if has_private_data {
+            (text_field(&filters, "collection", "Collection id", "64 hex digits"))
+            (text_field(&filters, "commitment", "Private record", "Commitment"))
+        }
         (text_field(&filters, "from", "From (UTC)", "2026-03"))
         (text_field(&filters, "to", "To (UTC)", "2026-03-31 17:00"))
         (order_field(&filters))
@@ -64,6 +80,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): Ur
             (form(PATH, "Filter", &text_field(&filters, "query", "Query", "type = 'transferred' AND height > 100")))
             p.note {
                 "You can filter by " code { "account" } ", " code { "asset" } ", " code { "data" } ", " code { "type" } ", "
+                @if has_private_data { code { "collection" } ", " code { "commitment" } ", " }
                 code { "status" } " and " code { "height" } ". Combine conditions with " code { "AND" } "."
             }
         }
@@ -87,6 +104,11 @@ pub(crate) async fn search(
     call.asset = filters.parse("asset")?;
     call.memo = filters.get("memo").map(str::to_owned);
     call.digest = filters.parse("digest")?;
+    #[cfg(feature = "v0_5")]
+    {
+        call.collection = filters.parse("collection")?;
+        call.commitment = filters.parse("commitment")?;
+    }
     call.from = filters.parse("from")?;
     call.to = filters.parse("to")?;
     call.order = filters.order()?;

@@ -1,0 +1,35 @@
+//! The part of an organisation's page that shows its vaults and its collections.
+
+use super::collection_list;
+use crate::components::error_page::section;
+use crate::components::private_data::vault_table;
+use crate::context::Explorer;
+use crate::error::ExplorerError;
+use crate::filters::Filters;
+use maud::{Markup, html};
+use quorate_types::OrganisationId;
+use quorate_types::state::{StateKey, StateValue};
+
+/// Shows the vaults and collections, or nothing on a chain without private data.
+pub(crate) async fn sections(explorer: &Explorer, id: OrganisationId) -> Markup {
+    if !explorer.has_private_data() {
+        return html! {};
+    }
+    let collections = collection_list::list(explorer, Filters::default().with("member", id)).await;
+    html! {
+        h2 { "Vaults" }
+        (section("Cannot show the vaults", vaults(explorer, id)))
+        h2 { "Collections" }
+        (section("Cannot list the collections", collections))
+    }
+}
+
+fn vaults(explorer: &Explorer, id: OrganisationId) -> Result<Markup, ExplorerError> {
+    Ok(match explorer.reader().get(&StateKey::Vaults(id))? {
+        Some(StateValue::Vaults(entry)) if entry.descriptor.vaults.is_empty() => {
+            html! { p { "This organisation has revoked all its vault keys." } }
+        }
+        Some(StateValue::Vaults(entry)) => vault_table(&entry.descriptor),
+        _ => html! { p { "This organisation has not published a vault for private records." } },
+    })
+}
