@@ -6,7 +6,7 @@ use crate::errors::ApiError;
 use crate::handlers::Api;
 use crate::rest_transport::named;
 use crate::route_table::{Calls, Params};
-use quorate_rpc_types::block::{HeaderAt, Light, Tx};
+use quorate_rpc_types::block::{HeaderAt, Tx};
 use quorate_rpc_types::{At, RpcError, SavedProof};
 use serde_json::{Value, json};
 
@@ -38,14 +38,7 @@ pub(crate) async fn build(
         let id = file.written_by(folder, &found.transactions).ok_or_else(missing)?;
         saved.add_writer(*api.clone().transaction(Tx { id, prove: true }).await?.proof.ok_or_else(missing)?);
     }
-    while let Some(from) = saved.lacks_end_of() {
-        let ends = api.clone().light(Light { from }).await?.ends;
-        if ends.is_empty() {
-            break;
-        }
-        saved.add_ends(ends);
-    }
-    Ok(saved)
+    api.with_epoch_ends(saved).await
 }
 
 /// Returns the error as the answer to save if it carries a proof of absence.

@@ -1,6 +1,7 @@
 //! `quorate proof`.
 
 mod contracts;
+mod disclosure;
 mod ended_epoch;
 mod file;
 
@@ -36,7 +37,7 @@ const EDITED_STATEMENT: &str = "the statement differs from its proofs, so it was
 pub(crate) enum ProofCommand {
     /// Query a node and save the response together with its proof.
     Save(SaveArgs),
-    /// Verify a saved proof, or evidence of a fork, offline.
+    /// Verify a saved proof, a disclosure, or evidence of a fork, offline.
     ///
     /// The command needs only the file and the genesis document, and contacts no node.
     Verify(VerifyArgs),
@@ -45,8 +46,9 @@ pub(crate) enum ProofCommand {
 #[derive(Debug, Args)]
 pub(crate) struct SaveArgs {
     /// The API method to call: account, asset, organisation, data, document, file, query_state, validators,
-    /// seat, rules, consensus_params, contract_settings, ethereum_address, contract_code, block, header, block_results, tx or
-    /// statement. For contract storage, use `quorate contract prove`.
+    /// seat, rules, consensus_params, contract_settings, ethereum_address, contract_code, vaults, collection,
+    /// collection_record, collection_records, block, header, block_results, tx or statement. For contract storage, use
+    /// `quorate contract prove`. For the fields of private records, use `quorate private disclose`.
     method: String,
     /// The method's parameters, such as address=quorate1… or height=12.
     #[arg(value_name = "NAME=VALUE")]
@@ -61,7 +63,7 @@ pub(crate) struct SaveArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct VerifyArgs {
-    /// A saved proof, an API response that was fetched with prove=true, or the evidence of a fork.
+    /// A saved proof, a disclosure of private records, an API response that was fetched with prove=true, or the evidence of a fork.
     file: PathBuf,
     /// The response of /v1/light/0, which an API response needs if the validator set has changed. Repeat the option for
     /// each further page of 100 changes.
@@ -125,7 +127,7 @@ pub(super) fn save_to(path: &Path, saved: &SavedProof) -> Result<String, CliErro
 }
 
 /// Parameters that are numbers; all others are text, also where it has digits only.
-const NUMBERS: [&str; 5] = ["height", "min_height", "max_age_ms", "page", "per_page"];
+const NUMBERS: [&str; 6] = ["height", "min_height", "max_age_ms", "page", "per_page", "limit"];
 
 /// Checks whether a file's text is a proof of this query.
 fn asks_for(text: &str, method: &str, params: &Value) -> bool {
@@ -134,8 +136,9 @@ fn asks_for(text: &str, method: &str, params: &Value) -> bool {
         params.as_object_mut().and_then(|params| params.remove("prove"));
         params
     };
-    SavedProof::from_json(text)
-        .is_ok_and(|kept| kept.method == method && asked(&kept.params) == asked(params))
+    SavedProof::from_json(text).is_ok_and(|kept| {
+        kept.disclosure().is_none() && kept.method == method && asked(&kept.params) == asked(params)
+    })
 }
 
 impl VerifyArgs {
@@ -194,6 +197,7 @@ fn verify(args: &VerifyArgs, output: Output) -> Result<(), CliError> {
         output.progress(&format!("warning: {error}"));
     }
     let explanation = args.interpretation.explain(&saved, &verified.value)?;
+    let explanation = explanation.or_else(|| disclosure::explain(&verified));
     let ended = ended_epoch(&saved, &trusted);
     if is_statement && (args.export.is_requested() || !output.is_json()) {
         let (statement, assurance) = verified_statement(&verified.value)?;
@@ -211,17 +215,20 @@ fn print_verified(
     output: Output,
 ) -> Result<(), CliError> {
     let (height, at) = (verified.height, verified.timestamp_ms);
-    let what = format!("{} {}", saved.method, saved.params);
-    let value = match &verified.value {
-        Value::Null => "the requested item does not exist".to_owned(),
-        // No node is asked how many decimals an asset has.
-        value => file_in_words(value).unwrap_or_else(|| format!("{:#}", Units::unknown().in_words(value))),
-    };
-    let mut text = format!("proven for height {height}, {} ago: {what}\n{value}", age(at));
+    let mut text = format!("proven for height {height}, {} ago", age(at));
     let mut json = json!({ "height": height, "timestamp_ms": at, "value": verified.value, "method": saved.method, "params": saved.params });
     if let Some(explanation) = explanation {
-        text = format!("{}proven for height {height}, {} ago", explanation.text, age(at));
+        text = explanation.text + &text;
         explanation.fields.into_iter().for_each(|(name, value)| json[name] = value);
+    } else {
+        let value = match &verified.value {
+            Value::Null => "the requested item does not exist".to_owned(),
+            // No node is asked how many decimals an asset has.
+            value => {
+                file_in_words(value).unwrap_or_else(|| format!("{:#}", Units::unknown().in_words(value)))
+            }
+        };
+        text += &format!(": {} {}\n{value}", saved.method, saved.params);
     }
     if let Some(copy) = &args.copy {
         text = format!("{}\n{} matches the proof", text.trim_end(), copy.display());

@@ -185,6 +185,62 @@
     if (logs.length) at("contract").append(element("p", "note", "Any contract can emit any event, so check the address that emitted it."));
   }
 
+  // A collection can have many thousands of records. `quorate proof verify` prints them all.
+  const RECORDS_PER_PAGE = 100;
+  const counted = (count, noun) => `${count} ${noun}${count === 1 ? "" : "s"}`;
+
+  function recordState({ erased, expired, replaced_by: next }) {
+    const reasons = [next && `replaced by ${next}`, erased && "erased", expired && "expired"].filter(Boolean);
+    return reasons.length ? `Not current (${reasons.join(", ")})` : "Current";
+  }
+
+  // Names and values come from the record's writer, so they stand in a table of their own and cannot imitate a proven fact.
+  function fieldTable(fields) {
+    const cell = (column, ...content) => {
+      const node = element("td", "", ...content);
+      node.dataset.column = column;
+      return node;
+    };
+    const text = (value) => element("bdi", "memo", visible(value));
+    const rows = fields.map(({ name, value }) => element("tr", "", cell("Field", text(name)), typeof value === "string" ? cell("Value", text(value)) : cell("Value", element("em", "", "Binary, in Base64: "), code(value.base64))));
+    const head = element("thead", "", element("tr", "", element("th", "", "Field"), element("th", "", "Value")));
+    return element("div", "ledger", element("table", "", element("caption", "", "Verified fields"), head, element("tbody", "", ...rows)));
+  }
+
+  function disclosedRecord({ entry, height, fields, hidden, transaction }) {
+    const facts = [
+      ["Commitment", code(entry.commitment)],
+      ["Written by", "Organisation ", code(entry.writer)],
+      ["Committed", utc(entry.time_ms)],
+      ["State", `${recordState(entry)} at block ${height}`],
+      ["Fields", hidden === null ? "Withheld" : `${fields.length} disclosed, ${hidden} hidden`],
+    ];
+    if (transaction) {
+      const ended = transaction.ended === null ? "" : `. Its epoch ${transaction.ended} has ended, so stolen validator keys could have forged it`;
+      facts.push(["Transaction", code(transaction.id), ` in block ${transaction.height}${ended}`]);
+      facts.push(...transaction.receipts.map((organisation) => ["Storage receipt", "Organisation ", code(organisation)]));
+    } else if (hidden !== null) facts.push(["Storage receipts", "Not proven by this file"]);
+    return [element("h2", "", `Record ${entry.number}`), factList(facts), ...(fields.length ? [fieldTable(fields)] : [])];
+  }
+
+  function showDisclosure({ value: { collection, disclosure: { complete, records } }, height }, when) {
+    const opened = records.filter(({ hidden }) => hidden !== null).length;
+    if (complete) show("ok", `the collection had ${counted(records.length, "record")}, ${when}. The file lists them all, discloses fields of ${opened} and withholds ${records.length - opened}.`);
+    else show("ok", `the fields below belong to this record, which was ${records[0].entry.current ? "" : "not "}current ${when}.`);
+    const notes = ["The file proves who wrote the fields and when, but not that they are true. A storage receipt does not mean approval. Confirm the ids of the collection and the organisations over another channel."];
+    if (records.some((record) => record.height !== height)) notes.push(`Some records are proven at a later block than ${height}. A record that was current then was also current at block ${height}.`);
+    const more = Object.assign(element("button", "", "Show more records"), { type: "button" });
+    let shown = 0;
+    const showMore = () => {
+      more.before(...records.slice(shown, (shown += RECORDS_PER_PAGE)).flatMap(disclosedRecord));
+      if (shown >= records.length) more.remove();
+    };
+    more.addEventListener("click", showMore);
+    at("statement").append(element("h2", "", "Disclosure"), factList([["Collection", code(collection)]]), ...notes.map((note) => element("p", "note", note)), more);
+    showMore();
+    at("statement").hidden = false;
+  }
+
   // Verifies by all that is known of the chain, and keeps what that teaches.
   function verify() {
     const name = `quorate-known-${chain}`;
@@ -230,6 +286,7 @@
     const answer = found.value === null ? "the requested item does not exist" : "the result below is valid";
     const when = `as of block ${found.height} (${time})`;
     if (found.method === "statement") showStatement(found.value);
+    else if (found.value?.disclosure) showDisclosure(found, when);
     else if (found.method === "contract_storage" && found.value) showStorage(found, when);
     else if (found.method === "contract_code" && found.value) showCode(found, when);
     else show("ok", `${answer}, ${when}. Query: ${question}.`, found.value && found.text);

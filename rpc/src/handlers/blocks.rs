@@ -3,7 +3,6 @@
 use super::{Api, not_found};
 use crate::errors::ApiError;
 use quorate_ledger::{CommittedBlock, LedgerError, Reader};
-use quorate_rpc_types::At;
 use quorate_rpc_types::block::{
     Block, BlockAnswer, BlockByHash, BlockResults, BlockView, Commit, CommitView, EPOCH_ENDS_MAX, HeaderAt,
     HeaderView, Light, LightView, ResultsView,
@@ -11,6 +10,7 @@ use quorate_rpc_types::block::{
 use quorate_rpc_types::node::Trust;
 use quorate_rpc_types::search::{Blockchain, Cursor, FoundBlocks};
 use quorate_rpc_types::state::PER_PAGE_MAX;
+use quorate_rpc_types::{At, SavedProof};
 use quorate_types::codec::List;
 use quorate_types::proof::{Content, Hexed, Proof};
 use quorate_types::{Epoch, Height};
@@ -75,6 +75,18 @@ impl Api {
             Ok(FoundBlocks { blocks, next, trust: Trust::Node })
         };
         self.reads.run(read).await
+    }
+
+    /// Adds the validator set changes that a proof file needs.
+    pub(crate) async fn with_epoch_ends(&self, mut saved: SavedProof) -> Result<SavedProof, ApiError> {
+        while let Some(from) = saved.lacks_end_of() {
+            let ends = self.clone().light(Light { from }).await?.ends;
+            if ends.is_empty() {
+                break;
+            }
+            saved.add_ends(ends);
+        }
+        Ok(saved)
     }
 
     pub(crate) async fn light(self, call: Light) -> Result<LightView, ApiError> {

@@ -10,7 +10,9 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 /// A field that identifies a method's response, the method, and the fields that hold its parameters.
-const METHODS: [(&str, &str, &[&str]); 16] = [
+const METHODS: [(&str, &str, &[&str]); 18] = [
+    ("terms", "collection", &["collection"]),
+    ("commitment", "collection_record", &["collection", "commitment"]),
     ("code", "contract_code", &["address"]),
     ("ethereum_address", "ethereum_address", &["address"]),
     ("evm_chain_id", "contract_settings", &[]),
@@ -63,6 +65,15 @@ fn request(result: &Value) -> Option<(&'static str, Value)> {
     if let Some(slots) = result["slots"].as_array() {
         let slots: Vec<_> = slots.iter().map(|entry| &entry["slot"]).collect();
         return Some(("contract_storage", json!({ "address": result["address"], "slots": slots })));
+    }
+    if let Some(records) = result["records"].as_array() {
+        let from = records.first().map(|record| &record["commitment"]);
+        let params =
+            json!({ "collection": result["collection"], "from": from, "limit": records.len().max(1) });
+        return Some(("collection_records", params));
+    }
+    if let Some(organisation) = result["descriptor"].get("organisation") {
+        return Some(("vaults", json!({ "organisation": organisation })));
     }
     let (_, method, fields) = METHODS.iter().find(|(sign, ..)| result.get(sign).is_some())?;
     let mut params: Value = fields.iter().map(|name| (*name, result[name].clone())).collect();

@@ -8,6 +8,11 @@ use crate::contracts::{ContractCode, ContractSettingsOf, ContractStorage, Ethere
 use crate::error::{RpcError, Unproven};
 use crate::folder::{FileAt, FileView};
 use crate::json;
+#[cfg(feature = "v0_5")]
+use crate::private::{
+    CollectionOf, CollectionRecord, CollectionRecords, DISCLOSURE_BYTES_MAX, Disclosure, VaultsOf,
+    resembles_disclosure,
+};
 use crate::proven::{Verified, agreed, nothing, replay_state};
 use crate::state::{
     Account, Asset, ConsensusParams, Data, Document, Organisation, QueryState, Rules, SeatOf, StateCall,
@@ -22,7 +27,7 @@ use serde_json::{Value, json};
 /// The only form of the file so far.
 const FORMAT: u32 = 1;
 
-/// The maximum size of a proof file or fork evidence file, in bytes (64 MiB).
+/// The maximum size of a proof file or fork evidence file, in bytes (64 MiB). A disclosure file can be larger.
 pub const SAVED_BYTES_MAX: usize = 64 * 1024 * 1024;
 
 /// A proof file, which contains a request, the node's response and everything needed to verify it offline.
@@ -52,6 +57,10 @@ pub struct SavedProof {
     /// The path of the Solidity variable for which storage slots were requested. Nothing proves it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     variable: Option<String>,
+    /// The revealed fields of private records. Releases that do not know this member reject the file.
+    #[cfg(feature = "v0_5")]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    disclosure: Option<Disclosure>,
 }
 
 /// Reads the value of one kind of answer off its proof.
@@ -77,7 +86,26 @@ impl SavedProof {
             light,
             signed: None,
             variable: None,
+            #[cfg(feature = "v0_5")]
+            disclosure: None,
         }
+    }
+
+    /// Turns a proof of `collection_record`, or of the first page of `collection_records`, into a disclosure file.
+    ///
+    /// Further pages can be from a later epoch, so check [`Self::lacks_end_of`] again afterwards. The verified value of
+    /// the file has the additional member `disclosure`, which is a [`Disclosed`](crate::private::Disclosed).
+    #[cfg(feature = "v0_5")]
+    #[must_use]
+    pub fn with_disclosure(self, disclosure: Disclosure) -> Self {
+        Self { disclosure: Some(disclosure), ..self }
+    }
+
+    /// Returns the revealed fields if this is a disclosure file, without verifying them.
+    #[cfg(feature = "v0_5")]
+    #[must_use]
+    pub const fn disclosure(&self) -> Option<&Disclosure> {
+        self.disclosure.as_ref()
     }
 
     /// Records the path of the Solidity variable that this proof of storage slots is for.
@@ -119,7 +147,10 @@ impl SavedProof {
     }
 
     fn epoch(&self) -> Epoch {
-        self.proof().map_or(Epoch::ZERO, |proof| proof.block.header.epoch)
+        let epoch = self.proof().map_or(Epoch::ZERO, |proof| proof.block.header.epoch);
+        #[cfg(feature = "v0_5")]
+        let epoch = self.disclosure.as_ref().map_or(epoch, |disclosure| epoch.max(disclosure.epoch()));
+        epoch
     }
 
     /// Appends consecutive epoch ends, which must start at [`Self::lacks_end_of`]. Ends that the proof does not need
@@ -165,42 +196,21 @@ impl SavedProof {
         if self.variable.is_some() && self.method != "contract_storage" {
             return Err(Unproven::Saved("only a proof of contract storage may name a `variable`".to_owned()));
         }
+        #[cfg(feature = "v0_5")]
+        if self.disclosure.is_some()
+            && ![CollectionRecord::METHOD, CollectionRecords::METHOD].contains(&&*self.method)
+        {
+            return Err(Unproven::Saved(
+                "only a proof of private records may have a `disclosure`".to_owned(),
+            ));
+        }
         for end in &self.light {
             trusted.learn(end)?;
         }
         if self.method == StatementOf::METHOD {
             return self.statement(trusted);
         }
-        // One function for each kind of answer, and whether that says when it was so; all else is the same for all.
-        let (read, of_state): (Read, _) = match self.method.as_str() {
-            Account::METHOD => (Self::state::<Account>, true),
-            Asset::METHOD => (Self::state::<Asset>, true),
-            Organisation::METHOD => (Self::state::<Organisation>, true),
-            Data::METHOD => (Self::state::<Data>, true),
-            FileAt::METHOD => (Self::state::<FileAt>, true),
-            Document::METHOD => (Self::state::<Document>, true),
-            QueryState::METHOD => (Self::state::<QueryState>, true),
-            ConsensusParams::METHOD => (Self::state::<ConsensusParams>, true),
-            Rules::METHOD => (Self::state::<Rules>, true),
-            Validators::METHOD => (Self::state::<Validators>, true),
-            SeatOf::METHOD => (Self::state::<SeatOf>, true),
-            #[cfg(feature = "v0_5")]
-            ContractSettingsOf::METHOD => (Self::state::<ContractSettingsOf>, true),
-            #[cfg(feature = "v0_5")]
-            EthereumAddress::METHOD => (Self::state::<EthereumAddress>, true),
-            #[cfg(feature = "v0_5")]
-            ContractStorage::METHOD => (Self::state::<ContractStorage>, true),
-            #[cfg(feature = "v0_5")]
-            ContractCode::METHOD => (Self::state::<ContractCode>, true),
-            Block::METHOD => (Self::block::<Block>, false),
-            BlockByHash::METHOD => (Self::block::<BlockByHash>, false),
-            BlockResults::METHOD => (Self::block::<BlockResults>, false),
-            HeaderAt::METHOD => (Self::block::<HeaderAt>, false),
-            Tx::METHOD => (Self::block::<Tx>, false),
-            other => {
-                return Err(Unproven::Saved(format!("the method {other:?} does not support saved proofs")));
-            }
-        };
+        let (read, of_state) = self.reader()?;
         let proof = self.proof()?;
         proof.verify(trusted)?;
         let proven = Verified::new(read(self, &proof)?, &proof);
@@ -224,7 +234,73 @@ impl SavedProof {
                 proven.value.as_object_mut().and_then(|file| file.insert(name.to_owned(), value));
             }
         }
+        #[cfg(feature = "v0_5")]
+        if let Some(disclosure) = &self.disclosure {
+            let disclosed = self.disclosed(disclosure, &proof, trusted)?;
+            proven.value.as_object_mut().and_then(|fields| fields.insert("disclosure".to_owned(), disclosed));
+        }
         Ok(proven)
+    }
+
+    /// Returns the function that derives the method's result from a proof, and whether the method reads the state.
+    fn reader(&self) -> Result<(Read, bool), Unproven> {
+        Ok(match self.method.as_str() {
+            Account::METHOD => (Self::state::<Account>, true),
+            Asset::METHOD => (Self::state::<Asset>, true),
+            Organisation::METHOD => (Self::state::<Organisation>, true),
+            Data::METHOD => (Self::state::<Data>, true),
+            FileAt::METHOD => (Self::state::<FileAt>, true),
+            Document::METHOD => (Self::state::<Document>, true),
+            QueryState::METHOD => (Self::state::<QueryState>, true),
+            ConsensusParams::METHOD => (Self::state::<ConsensusParams>, true),
+            Rules::METHOD => (Self::state::<Rules>, true),
+            Validators::METHOD => (Self::state::<Validators>, true),
+            SeatOf::METHOD => (Self::state::<SeatOf>, true),
+            #[cfg(feature = "v0_5")]
+            ContractSettingsOf::METHOD => (Self::state::<ContractSettingsOf>, true),
+            #[cfg(feature = "v0_5")]
+            EthereumAddress::METHOD => (Self::state::<EthereumAddress>, true),
+            #[cfg(feature = "v0_5")]
+            ContractStorage::METHOD => (Self::state::<ContractStorage>, true),
+            #[cfg(feature = "v0_5")]
+            ContractCode::METHOD => (Self::state::<ContractCode>, true),
+            #[cfg(feature = "v0_5")]
+            VaultsOf::METHOD => (Self::state::<VaultsOf>, true),
+            #[cfg(feature = "v0_5")]
+            CollectionOf::METHOD => (Self::state::<CollectionOf>, true),
+            #[cfg(feature = "v0_5")]
+            CollectionRecord::METHOD => (Self::state::<CollectionRecord>, true),
+            #[cfg(feature = "v0_5")]
+            CollectionRecords::METHOD => (Self::state::<CollectionRecords>, true),
+            Block::METHOD => (Self::block::<Block>, false),
+            BlockByHash::METHOD => (Self::block::<BlockByHash>, false),
+            BlockResults::METHOD => (Self::block::<BlockResults>, false),
+            HeaderAt::METHOD => (Self::block::<HeaderAt>, false),
+            Tx::METHOD => (Self::block::<Tx>, false),
+            other => {
+                return Err(Unproven::Saved(format!("the method {other:?} does not support saved proofs")));
+            }
+        })
+    }
+
+    /// Verifies the revealed fields against the records that `proof` has proven.
+    #[cfg(feature = "v0_5")]
+    fn disclosed(
+        &self,
+        disclosure: &Disclosure,
+        proof: &Proof,
+        trusted: &LightClient,
+    ) -> Result<Value, Unproven> {
+        let absent =
+            || Unproven::Saved("it discloses a record or a collection that does not exist".to_owned());
+        let disclosed = if self.method == CollectionRecord::METHOD {
+            let entry = replay_state(&self.call::<CollectionRecord>()?, proof)?.ok_or_else(absent)?;
+            disclosure.of_record(entry, proof, trusted)?
+        } else {
+            let first = replay_state(&self.call::<CollectionRecords>()?, proof)?.ok_or_else(absent)?;
+            disclosure.of_collection(&first, proof, trusted)?
+        };
+        serde_json::to_value(disclosed).map_err(unsound)
     }
 
     fn call<C: Call>(&self) -> Result<C, Unproven> {
@@ -297,8 +373,12 @@ impl SavedProof {
 
 /// The JSON of a file.
 pub(crate) fn parse(text: &str) -> Result<Value, Unproven> {
-    if text.len() > SAVED_BYTES_MAX {
-        return Err(Unproven::Saved(format!("it is longer than {SAVED_BYTES_MAX} bytes")));
+    #[cfg(feature = "v0_5")]
+    let bytes_max = if resembles_disclosure(text) { DISCLOSURE_BYTES_MAX } else { SAVED_BYTES_MAX };
+    #[cfg(not(feature = "v0_5"))]
+    let bytes_max = SAVED_BYTES_MAX;
+    if text.len() > bytes_max {
+        return Err(Unproven::Saved(format!("it is longer than {bytes_max} bytes")));
     }
     json::parse(text).map_err(unsound)
 }

@@ -25,7 +25,7 @@ use serde_json::{Map, Value, json};
 ///
 /// The answer is JSON: `{"valid": true, "chain_id", "method", "params", "value", "text", "height", "timestamp_ms"}`, where
 /// the value `null` says that there is no such thing, and `text` is the value for people: JavaScript rounds large numbers; or `{"valid": false, "chain_id", "reason"}`, where `chain_id` is `null` if the
-/// genesis document is unsound.
+/// genesis document is unsound. The answer for a disclosure of private records has no `text`.
 #[must_use]
 pub fn verify(saved: &[u8], genesis: &[u8]) -> String {
     let mut answer = answer(saved, genesis, "", "", Wanted::default());
@@ -170,7 +170,10 @@ fn judge(
     }
     answer.set("method", saved.method.into());
     answer.set("params", saved.params);
-    answer.set("text", shown_lines(&format!("{:#}", verified.value)).into());
+    // The page shows a disclosure from its value, which can take a hundred megabytes.
+    if verified.value.get("disclosure").is_none() {
+        answer.set("text", shown_lines(&format!("{:#}", verified.value)).into());
+    }
     answer.set("value", verified.value);
     answer.set("height", verified.height.0.into());
     answer.set("timestamp_ms", verified.timestamp_ms.0.into());

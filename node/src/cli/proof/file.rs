@@ -10,12 +10,15 @@ use quorate_rpc_client::SavedProof;
 use quorate_rpc_client::types::block::LightView;
 use quorate_rpc_client::types::fetched_response as response;
 use quorate_rpc_client::types::json as strict;
+use quorate_rpc_client::types::private::{DISCLOSURE_BYTES_MAX, resembles_disclosure};
 use quorate_rpc_client::types::statement::{Evidence, Statement, StatementOf};
 use quorate_rpc_client::types::{Call, Time};
 use quorate_types::proof::{LightClient, Proof};
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 use std::path::{Path, PathBuf};
+
+const DISCLOSURE: FileKind = FileKind::binary("a disclosure", DISCLOSURE_BYTES_MAX);
 
 /// The parts of a file that show whether it is a saved proof, and the proof inside its answer.
 #[derive(Serialize, Deserialize)]
@@ -40,8 +43,16 @@ struct SavedStatement {
 
 /// Returns the text of a file that is well formed. Nothing is verified.
 pub(super) fn read(path: &Path) -> Result<String, CliError> {
+    if path.metadata().is_ok_and(|file| file.len() > FileKind::PROOF.bytes_max() as u64)
+        && let Some(text) = read_as(path, DISCLOSURE).ok().filter(|text| resembles_disclosure(text))
+    {
+        return Ok(text);
+    }
     let text = read_as(path, FileKind::PROOF)?;
-    check(&text).map_err(|error| CliError::in_file(path, format_args!("not a saved proof: {error}")))?;
+    // The check's messages quote the file, and so could quote a private field.
+    if !resembles_disclosure(&text) {
+        check(&text).map_err(|error| CliError::in_file(path, format_args!("not a saved proof: {error}")))?;
+    }
     Ok(text)
 }
 

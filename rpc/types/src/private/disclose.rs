@@ -1,0 +1,194 @@
+//! The methods with which a vault opens chosen fields of its records for an outsider (P26).
+
+use super::disclosure::OpenedRecord;
+use super::records::RecordState;
+use crate::call::call;
+use quorate_types::codec::List;
+use quorate_types::private::FIELDS_MAX;
+use quorate_types::{CollectionId, Commitment, Height};
+use serde::de::Error;
+use serde::{Deserialize, Deserializer, Serialize};
+use serde_json::{Map, Value};
+use std::fmt;
+
+/// The maximum number of records in one request of `private_open`.
+pub const OPEN_RECORDS_MAX: usize = 100;
+
+call! {
+    /// Returns a disclosure file, which proves chosen fields of a committed record to an outsider.
+    #[non_exhaustive]
+    PrivateDisclose = "private_disclose" -> PrivateDiscloseView {
+        /// The collection's id.
+        collection: CollectionId,
+        /// The record's commitment.
+        commitment: Commitment,
+        /// The names of the fields to disclose, or the string `"all"`. The record must have each named field.
+        fields: ChosenFields,
+        /// Whether to add the proof of the committing transaction, which shows who signed storage receipts. It also
+        /// reveals the transaction's other steps.
+        #[serde(default, skip_serializing_if = "crate::call::is_false")]
+        receipts: bool,
+        /// Whether to disclose a record that was erased after this organisation had been removed from the collection.
+        #[serde(default, skip_serializing_if = "crate::call::is_false")]
+        retained: bool,
+        /// The height that the node must have committed before it responds.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        min_height: Option<Height>,
+    }
+}
+
+call! {
+    /// Opens chosen fields of up to 100 records, for the disclosure of a whole collection. The response has no state proof.
+    #[non_exhaustive]
+    PrivateOpen = "private_open" -> PrivateOpenView {
+        /// The collection's id.
+        collection: CollectionId,
+        /// The records' commitments.
+        commitments: List<Commitment, 1, OPEN_RECORDS_MAX>,
+        /// The names of the fields to open, or the string `"all"`. A record need not have each named field.
+        fields: ChosenFields,
+        /// Whether to open records that were erased after this organisation had been removed from the collection.
+        #[serde(default, skip_serializing_if = "crate::call::is_false")]
+        retained: bool,
+        /// The height that the node must have committed before it responds.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        min_height: Option<Height>,
+    }
+}
+
+impl PrivateDisclose {
+    /// Creates a request for a disclosure without storage receipts.
+    #[must_use]
+    pub const fn new(collection: CollectionId, commitment: Commitment, fields: ChosenFields) -> Self {
+        Self { collection, commitment, fields, receipts: false, retained: false, min_height: None }
+    }
+}
+
+impl PrivateOpen {
+    /// Creates a request to open records.
+    #[must_use]
+    pub const fn new(
+        collection: CollectionId,
+        commitments: List<Commitment, 1, OPEN_RECORDS_MAX>,
+        fields: ChosenFields,
+    ) -> Self {
+        Self { collection, commitments, fields, retained: false, min_height: None }
+    }
+}
+
+/// The fields that a disclosure reveals. In JSON, this is an array of names or the string `"all"`.
+#[derive(Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum ChosenFields {
+    /// Every field of the record.
+    All,
+    /// The fields with these 1 to 256 names.
+    Named(Vec<String>),
+}
+
+impl ChosenFields {
+    /// Returns whether the field with this name is chosen.
+    #[must_use]
+    pub fn contains(&self, name: &str) -> bool {
+        match self {
+            Self::All => true,
+            Self::Named(names) => names.iter().any(|chosen| chosen == name),
+        }
+    }
+
+    /// Returns the position of the first chosen name for which `exists` is false, starting at 1. An error message can
+    /// show that number without revealing the name.
+    #[must_use]
+    pub fn first_missing(&self, exists: impl Fn(&str) -> bool) -> Option<usize> {
+        let Self::Named(names) = self else { return None };
+        names.iter().position(|name| !exists(name)).map(|index| index + 1)
+    }
+}
+
+impl Serialize for ChosenFields {
+    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match self {
+            Self::All => serializer.serialize_str("all"),
+            Self::Named(names) => names.serialize(serializer),
+        }
+    }
+}
+
+impl<'de> Deserialize<'de> for ChosenFields {
+    // Serde's own messages would repeat a name.
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let chosen = match Value::deserialize(deserializer)? {
+            Value::String(word) if word == "all" => Some(Self::All),
+            Value::Array(names) if (1..=FIELDS_MAX).contains(&names.len()) => names
+                .iter()
+                .map(|name| name.as_str().map(str::to_owned))
+                .collect::<Option<_>>()
+                .map(Self::Named),
+            _ => None,
+        };
+        chosen.ok_or_else(|| {
+            D::Error::custom(format_args!("`fields` must be an array of 1 to {FIELDS_MAX} names, or \"all\""))
+        })
+    }
+}
+
+#[cfg(feature = "schema")]
+impl schemars::JsonSchema for ChosenFields {
+    fn schema_name() -> std::borrow::Cow<'static, str> {
+        "ChosenFields".into()
+    }
+
+    fn json_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
+        schemars::json_schema!({
+            "description": "The names of fields, or \"all\" for every field.",
+            "anyOf": [
+                { "type": "array", "items": { "type": "string" }, "minItems": 1, "maxItems": FIELDS_MAX },
+                { "const": "all" }
+            ]
+        })
+    }
+}
+
+/// The response of `private_disclose`.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct PrivateDiscloseView {
+    /// The disclosure file, which is a saved proof. Save it as JSON, and check it with `quorate proof verify`.
+    pub file: Map<String, Value>,
+}
+
+/// The response of `private_open`. It covers the first records of the request, and at least one. It ends early once
+/// the vault has read 1 MiB, so request the remaining records again.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct PrivateOpenView {
+    /// The opened records, in the order of the request.
+    pub records: Vec<OpenedRecord>,
+    /// The records of which nothing was opened.
+    pub unopened: Vec<UnopenedRecord>,
+}
+
+/// A record of which `private_open` has opened nothing.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct UnopenedRecord {
+    /// The record's commitment.
+    pub commitment: Commitment,
+    /// The record's state in this vault. With `available`, the record has none of the chosen fields.
+    pub state: RecordState,
+}
+
+impl fmt::Debug for ChosenFields {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("ChosenFields(..)")
+    }
+}
+
+impl fmt::Debug for PrivateDiscloseView {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("PrivateDiscloseView").finish_non_exhaustive()
+    }
+}
