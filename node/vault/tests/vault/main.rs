@@ -1,0 +1,15 @@
+//! Tests of the vault in a simulated world, and one over TCP. Their names start with the rule that they check.
+
+#![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
+
+mod access;
+mod erasure;
+mod files;
+mod limits;
+mod listing;
+mod random;
+mod repair;
+mod tcp;
+mod wire;
+mod world;
+mod writing;

@@ -1,0 +1,97 @@
+//! Vaults on real connections over loopback, with the real clock (P16).
+
+use crate::world::node::Node;
+use crate::world::{
+    World, account, descriptor, fields, identity, organisation, scratch_directory, terms, vault_key,
+};
+use quorate_rpc_types::private::{PrivateGet, PrivatePut, PrivatePutView};
+use quorate_types::codec::{List, Text};
+use quorate_types::private::VaultAddress;
+use quorate_types::{CollectionId, Instruction};
+use quorate_vault::protocol::PART_BYTES_MAX;
+use quorate_vault::{RunningVault, Settings, VaultError};
+use std::net::{SocketAddr, TcpListener};
+use std::path::Path;
+use std::time::Duration;
+
+/// Returns three free addresses whose ports the system does not assign to outgoing connections.
+fn free_addresses() -> Vec<SocketAddr> {
+    let first = 26_000 + (std::process::id() % 200 * 3) as u16;
+    let addresses = (first..26_700).map(|port| SocketAddr::from(([127, 0, 0, 1], port)));
+    addresses.filter(|address| TcpListener::bind(address).is_ok()).take(3).collect()
+}
+
+/// Returns a chain on which three organisations have published these addresses.
+fn chain_with(addresses: &[SocketAddr]) -> World {
+    let world = World::new(0);
+    for (index, address) in addresses.iter().enumerate() {
+        let mut descriptor = descriptor(index, 1, &[]);
+        let vault =
+            VaultAddress { key: vault_key(index).public(), address: Text::new(address.to_string()).unwrap() };
+        descriptor.vaults = List::new(vec![vault]).unwrap();
+        let signature = descriptor.sign(world.chain.id, identity(index));
+        world.chain.submit(vec![Instruction::SetVaults { descriptor, signature }.into()]).unwrap();
+    }
+    world
+}
+
+async fn start(world: &World, index: usize, directory: &Path, address: SocketAddr) -> RunningVault {
+    let settings = Settings::new(directory, organisation(index), vault_key(index));
+    Box::pin(RunningVault::start(settings, Node::new(&world.chain), address)).await.unwrap()
+}
+
+async fn eventually<T>(what: &str, attempt: impl AsyncFn() -> Option<T>) -> T {
+    for _ in 0..6_000 {
+        if let Some(value) = attempt().await {
+            return value;
+        }
+        tokio::time::sleep(Duration::from_millis(50)).await;
+    }
+    panic!("{what} did not happen");
+}
+
+async fn put(
+    running: &RunningVault,
+    index: usize,
+    id: CollectionId,
+    value: &[u8],
+) -> Result<PrivatePutView, VaultError> {
+    running.vault().put(PrivatePut::new(id, fields(value), account(index))).await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn p16_members_exchange_records_over_tcp_and_refuse_a_strangers_connection() {
+    let (addresses, directory) = (free_addresses(), scratch_directory());
+    let path = |name: &str| directory.path().join(name);
+    // The stranger's own copy of the chain has a collection with the first member, so its vault keeps dialling.
+    let (world, fork) = (chain_with(&addresses), chain_with(&addresses));
+    let (id, strangers) = (world.create(terms(0..2, 2)), fork.create(terms([0, 2], 2)));
+    let writer = start(&world, 0, &path("writer"), addresses[0]).await;
+    let member = start(&world, 1, &path("member"), addresses[1]).await;
+    let stranger = start(&fork, 2, &path("stranger"), addresses[2]).await;
+    assert_eq!(writer.local_address(), Some(addresses[0]));
+
+    let mut records = Vec::new();
+    for value in [b"120 EUR".to_vec(), vec![7; PART_BYTES_MAX + 1]] {
+        let written = eventually("a write", async || put(&writer, 0, id, &value).await.ok()).await;
+        records.push((world.commit(written), value));
+    }
+    member.stop().await;
+    let member = start(&world, 1, &path("new disk"), addresses[1]).await;
+    for (record, value) in records {
+        let get = async || member.vault().get(PrivateGet::new(id, record)).await.ok()?.fields;
+        assert!(eventually("the repair", get).await == fields(value));
+    }
+
+    let refused = async || {
+        put(&stranger, 2, strangers, b"1").await.err().filter(|error| *error != VaultError::CatchingUp)
+    };
+    let error = eventually("the stranger's write", refused).await.to_string();
+    assert!(error.contains("its vault is not reachable"), "{error}");
+    // Only its key was in the way.
+    world.create(terms([0, 2], 2));
+    eventually("the new member's write", async || put(&stranger, 2, strangers, b"1").await.ok()).await;
+    for running in [writer, member, stranger] {
+        running.stop().await;
+    }
+}
