@@ -11,7 +11,7 @@ RUN mkdir /skeleton && echo 'fn main() {}' >/stub.rs \
         -exec sh -ec 'for file; do install -D -m 644 /stub.rs "/skeleton/$file"; done' sh {} +
 
 FROM rust:1.95-slim-bookworm AS build
-RUN apt-get update && apt-get install -y --no-install-recommends python3 && rm -rf /var/lib/apt/lists/*
+RUN apt-get update && apt-get install -y --no-install-recommends age python3 && rm -rf /var/lib/apt/lists/*
 WORKDIR /build
 
 # The dependencies are built first, in a layer that stays cached for as long as the skeleton does not change.
@@ -25,15 +25,18 @@ RUN find . -path ./target -prune -o -name '*.rs' -exec touch {} + \
     && docker/build.sh \
     && install -D target/dist/quorate /staged/bin/quorate \
     && docker/notices.py /staged/share/doc/quorate
+# `quorate private export` and `import` run the program age.
+RUN install /usr/bin/age /staged/bin/ && install -D -m 644 /usr/share/doc/age/copyright /staged/share/doc/age/copyright
 
 FROM debian:bookworm-slim
 RUN useradd --uid 10001 --create-home --home-dir /quorate --shell /usr/sbin/nologin quorate \
-    && install -d -o quorate -g quorate /consortium
+    && install -d -o quorate -g quorate /consortium /private
 COPY --from=build /staged /usr/local
 USER quorate
 # The root file system may be read-only: everything that a node writes is in its home.
 ENV QUORATE_HOME=/quorate QUORATE_RPC_LISTEN=0.0.0.0:26600 QUORATE_P2P_LISTEN=0.0.0.0:26601
-EXPOSE 26600 26601
+# The API, the peers, and the vault if config.toml enables one.
+EXPOSE 26600 26601 26700
 STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s CMD ["quorate", "query", "live"]
 ENTRYPOINT ["quorate"]

@@ -147,3 +147,49 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The webhook {{ $labels.webhook }} of {{ $labels.instance }} receives no events until you resume it. Run `quorate webhook list` for the cause."
+      - alert: VaultNotReady
+        expr: quorate_vault_ready == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The vault of {{ $labels.instance }} serves nothing, because it is catching up or its storage has failed. Run `quorate private status` for the cause."
+      - alert: VaultKeyUnpublished
+        expr: quorate_vault_key_published == 0 and quorate_vault_ready == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The vault key of {{ $labels.instance }} is not in its organisation's vault descriptor. Publish it with `quorate private vaults set`, unless it was revoked."
+      - alert: VaultMissingRecords
+        expr: min_over_time(quorate_vault_missing_records[10m]) > 0 and delta(quorate_vault_missing_records[10m]) >= 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The vault of {{ $labels.instance }} lacks private records and is not catching up. Run `quorate private status` to see which members respond."
+      - alert: VaultErasureOverdue
+        expr: quorate_vault_deletion_overdue_seconds > 60
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The vault of {{ $labels.instance }} has not deleted erased or expired records in time. Check its log, its disk and its clock."
+      - alert: VaultRetainsRecords
+        expr: quorate_vault_retained_records > quorate_vault_retained_records offset 1d
+        labels: { severity: warning }
+        annotations:
+          summary: "The vault of {{ $labels.instance }} keeps records that were erased after its organisation left a collection. Decide whether to delete them."
+      - alert: VaultMemberUnreachable
+        expr: quorate_vault_peers - quorate_vault_connected_peers > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The vault of {{ $labels.instance }} cannot reach {{ $value }} of the members' vaults. Run `quorate private status` for their names."
+      - alert: VaultStorageNearLimit
+        expr: quorate_vault_largest_writer_bytes / quorate_vault_writer_bytes_max > 0.8
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "One organisation uses {{ $value | humanizePercentage }} of `writer_bytes_max` in the vault of {{ $labels.instance }}. Raise the limit or erase records."
+      - alert: VaultBadData
+        expr: increase(quorate_vault_damaged_records_total[1h]) > 0 or increase(quorate_vault_invalid_responses_total[1h]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "The vault of {{ $labels.instance }} has found a damaged record, or has received wrong data from a member. Its log gives the details."

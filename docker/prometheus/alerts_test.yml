@@ -24,6 +24,17 @@ tests:
       - { series: 'quorate_webhook_lag_seconds{instance="a", webhook="books"}', values: "2x360" }
       - { series: 'quorate_webhook_stopped{instance="a", webhook="books"}', values: "0x360" }
       - { series: 'quorate_mempool_bytes{instance="a"}', values: "9000x360" }
+      - { series: 'quorate_vault_ready{instance="a"}', values: "1x360" }
+      - { series: 'quorate_vault_key_published{instance="a"}', values: "1x360" }
+      - { series: 'quorate_vault_missing_records{instance="a"}', values: "0x360" }
+      - { series: 'quorate_vault_deletion_overdue_seconds{instance="a"}', values: "0x360" }
+      - { series: 'quorate_vault_retained_records{instance="a"}', values: "0x360" }
+      - { series: 'quorate_vault_peers{instance="a"}', values: "2x360" }
+      - { series: 'quorate_vault_connected_peers{instance="a"}', values: "2x360" }
+      - { series: 'quorate_vault_largest_writer_bytes{instance="a"}', values: "5000000x360" }
+      - { series: 'quorate_vault_writer_bytes_max{instance="a"}', values: "17179869184x360" }
+      - { series: 'quorate_vault_damaged_records_total{instance="a"}', values: "0x360" }
+      - { series: 'quorate_vault_invalid_responses_total{instance="a"}', values: "0x360" }
       - { series: 'quorate_stage_seconds_bucket{instance="a", stage="Persist", le="0.05"}', values: "0+100x360" }
       - { series: 'quorate_stage_seconds_bucket{instance="a", stage="Persist", le="+Inf"}', values: "0+100x360" }
       - { series: 'quorate_validator_not_voting{instance="a", validator="2", name="port"}', values: "0x360" }
@@ -319,3 +330,109 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: a, webhook: audit }
             exp_annotations: { summary: "The webhook audit of a receives no events until you resume it. Run `quorate webhook list` for the cause." }
+
+  - name: one vault stays unready, and another has restarted
+    interval: 1m
+    input_series:
+      - { series: 'quorate_vault_ready{instance="a"}', values: "0x30" }
+      - { series: 'quorate_vault_ready{instance="b"}', values: "1x17 0x2 1x10" }
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: VaultNotReady
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: "The vault of a serves nothing, because it is catching up or its storage has failed. Run `quorate private status` for the cause." }
+
+  - name: one vault key is revoked, and another vault has not read its descriptor yet
+    interval: 1m
+    input_series:
+      - { series: 'quorate_vault_ready{instance="a"}', values: "1x30" }
+      - { series: 'quorate_vault_key_published{instance="a"}', values: "0x30" }
+      - { series: 'quorate_vault_ready{instance="b"}', values: "0x30" }
+      - { series: 'quorate_vault_key_published{instance="b"}', values: "0x30" }
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: VaultKeyUnpublished
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: "The vault key of a is not in its organisation's vault descriptor. Publish it with `quorate private vaults set`, unless it was revoked." }
+
+  - name: one vault lacks records, one is fetching them, and one lacks some only briefly
+    interval: 1m
+    input_series:
+      - { series: 'quorate_vault_missing_records{instance="a"}', values: "3x30" }
+      - { series: 'quorate_vault_missing_records{instance="b"}', values: "90000-1000x30" }
+      - { series: 'quorate_vault_missing_records{instance="c"}', values: "0 0 2 4 0 0 2 4 0 0 2 4 0 0 2 4 0 0 2 4 0 0 2 4 0 0 2 4 0 0 2 4" }
+    alert_rule_test:
+      - eval_time: 23m
+        alertname: VaultMissingRecords
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: "The vault of a lacks private records and is not catching up. Run `quorate private status` to see which members respond." }
+
+  - name: a vault does not delete an erased record
+    interval: 1m
+    input_series:
+      - { series: 'quorate_vault_deletion_overdue_seconds{instance="a"}', values: "0+60x30" }
+      - { series: 'quorate_vault_deletion_overdue_seconds{instance="b"}', values: "1x30" }
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: VaultErasureOverdue
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: "The vault of a has not deleted erased or expired records in time. Check its log, its disk and its clock." }
+
+  - name: one vault has newly retained a record, and another did so long ago
+    interval: 1m
+    input_series:
+      - { series: 'quorate_vault_retained_records{instance="a"}', values: "0x1450 1x60" }
+      - { series: 'quorate_vault_retained_records{instance="b"}', values: "5x1511" }
+    alert_rule_test:
+      - eval_time: 25h
+        alertname: VaultRetainsRecords
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: "The vault of a keeps records that were erased after its organisation left a collection. Decide whether to delete them." }
+
+  - name: a member's vault is unreachable
+    interval: 1m
+    input_series:
+      - { series: 'quorate_vault_peers{instance="a"}', values: "3x30" }
+      - { series: 'quorate_vault_connected_peers{instance="a"}', values: "2x30" }
+      - { series: 'quorate_vault_peers{instance="b"}', values: "3x30" }
+      - { series: 'quorate_vault_connected_peers{instance="b"}', values: "3x30" }
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: VaultMemberUnreachable
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: "The vault of a cannot reach 1 of the members' vaults. Run `quorate private status` for their names." }
+
+  - name: a writer is near its storage limit
+    interval: 1m
+    input_series:
+      - { series: 'quorate_vault_largest_writer_bytes{instance="a"}', values: "900x30" }
+      - { series: 'quorate_vault_writer_bytes_max{instance="a"}', values: "1000x30" }
+      - { series: 'quorate_vault_largest_writer_bytes{instance="b"}', values: "700x30" }
+      - { series: 'quorate_vault_writer_bytes_max{instance="b"}', values: "1000x30" }
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: VaultStorageNearLimit
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: "One organisation uses 90% of `writer_bytes_max` in the vault of a. Raise the limit or erase records." }
+
+  - name: one vault finds a damaged record, and another receives wrong bytes
+    interval: 1m
+    input_series:
+      - { series: 'quorate_vault_damaged_records_total{instance="a"}', values: "0x5 1x25" }
+      - { series: 'quorate_vault_invalid_responses_total{instance="b"}', values: "0x5 4x25" }
+      - { series: 'quorate_vault_damaged_records_total{instance="c"}', values: "1x30" }
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: VaultBadData
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: "The vault of a has found a damaged record, or has received wrong data from a member. Its log gives the details." }
+          - exp_labels: { severity: warning, instance: b }
+            exp_annotations: { summary: "The vault of b has found a damaged record, or has received wrong data from a member. Its log gives the details." }

@@ -35,9 +35,10 @@ fi
 
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
-for network in member four; do
+for network in member four vault; do
     "$venv/bin/kubectl" kustomize "docker/kubernetes/$network" >"$folder/$network.yaml" || exit 1
 done
-"$venv/bin/python" tests/kubernetes/check.py "$folder/member.yaml" "$folder/four.yaml" || exit 1
+"$venv/bin/python" tests/kubernetes/check.py "$folder/member.yaml" "$folder/four.yaml" "$folder/vault.yaml" || exit 1
+"$venv/bin/python" tests/kubernetes/start_vault.py "$program" "$folder/vault.yaml" "$folder/vault" || exit 1
 mkdir "$folder/cluster"
 "$venv/bin/python" tests/kubernetes/start.py "$program" "$folder/four.yaml" "$folder/cluster"
