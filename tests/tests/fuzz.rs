@@ -99,6 +99,7 @@ fn check(names: &[&str], mutations: u64) {
 #[test]
 fn decoders() {
     check(&["chain_value", "ethereum_transaction", "evidence", "message", "record", "transaction"], 60);
+    check(&["private_contents"], 200);
     check(&["hostile_lengths"], 0);
 }
 
@@ -115,6 +116,15 @@ fn proofs() {
 #[test]
 fn instructions() {
     check(&["instructions"], 40);
+}
+
+#[test]
+fn the_corpus_of_instructions_reaches_every_step_for_private_data() {
+    let events: BTreeSet<_> =
+        corpus("instructions").iter().flat_map(|input| fuzz::instruction_events(input)).collect();
+    for name in ["vaults_set", "collection_set", "private_put", "private_erased", "transferred"] {
+        assert!(events.contains(name), "no {name} among {events:?}");
+    }
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Blocks of any instructions on a small state: whoever signs and whatever it says, the state stays sound.
 
 use super::genuine::CHAIN;
+use super::private_data;
 use super::script::Script;
 use quorate_types::block::{Block, Header, transactions_root};
 use quorate_types::codec::{Bytes, List, Text};
@@ -8,15 +9,17 @@ use quorate_types::crypto::SecretKey;
 use quorate_types::execution::fixture::check_state;
 use quorate_types::execution::{Parent, RULES_LATEST, execute_block, validate_block};
 use quorate_types::parameters::Parameters;
+use quorate_types::receipt::Event;
 use quorate_types::state::{
     Account, AccountKey, AccountStatus, AssetRules, Organisation, Roles, RulesEntry, StateError, StateKey,
     StateReader, StateValue, asset_id,
 };
 use quorate_types::{
-    AccountId, Amount, AssetId, BlockHash, Digest, Epoch, Height, Instruction, Nonce, OrganisationId,
-    PublicKey, ResultHash, Signature, Step, TimestampMs, Transaction, TransactionBody, ValidatorIndex,
+    AccountId, Amount, AssetId, BlockHash, ChainId, Digest, Epoch, Height, Instruction, Nonce,
+    OrganisationId, PublicKey, ResultHash, Signature, Step, TimestampMs, Transaction, TransactionBody,
+    ValidatorIndex,
 };
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
 /// Keys that there are; the first accounts are there from the start.
@@ -25,6 +28,8 @@ const KEYS: usize = 10;
 const NATIVE: u128 = 1_000;
 /// Blocks of an input at most.
 const BLOCKS_MAX: usize = 24;
+/// The first byte of an input that starts with two organisations and the latest rules, and has mostly private data steps.
+pub(super) const MOSTLY_PRIVATE: u8 = 255;
 
 static PEOPLE: LazyLock<Vec<PublicKey>> =
     LazyLock::new(|| (0..KEYS).map(|i| SecretKey::from_seed(&[60 + i as u8; 32]).public()).collect());
@@ -35,6 +40,10 @@ struct State(BTreeMap<StateKey, Option<StateValue>>);
 impl StateReader for State {
     fn get(&self, key: &StateKey) -> Result<Option<StateValue>, StateError> {
         Ok(self.0.get(key).cloned().flatten())
+    }
+
+    fn chain_id(&self) -> Option<ChainId> {
+        Some(CHAIN)
     }
 }
 
@@ -201,13 +210,14 @@ fn on_data(script: &mut Script<'_>) -> Instruction {
     }
 }
 
-fn transaction(script: &mut Script<'_>, state: &State) -> Transaction {
+fn transaction(script: &mut Script<'_>, state: &State, is_mostly_private: bool) -> Transaction {
     let from = id(script.below(KEYS));
     let step = |script: &mut Script<'_>| {
         let actor = (script.byte() < 60).then(|| id(script.below(KEYS)));
-        let instruction = match script.below(8) {
+        let instruction = match script.below(if is_mostly_private { 64 } else { 9 }) {
             0 | 1 => on_accounts(script),
             2 | 3 => on_data(script),
+            8.. => private_data::step(script, state, actor.unwrap_or(from)),
             _ => on_assets(script),
         };
         Step { actor, instruction }
@@ -263,20 +273,32 @@ fn block(state: &State, height: u64, transactions: Vec<Transaction>) -> (Parent,
 /// Blocks of one to four transactions each; those that are not valid are left out. What is valid executes, and
 /// leaves a sound state, also where the chain moves on to the latest rules.
 pub fn instructions(data: &[u8]) {
+    instruction_events(data);
+}
+
+/// Runs the target [`instructions`], and returns the names of the events that occurred.
+pub fn instruction_events(data: &[u8]) -> BTreeSet<&'static str> {
     let mut script = Script::new(data);
-    let (parameters, mut state) = (parameters(), genesis());
+    let (mut parameters, mut state, mut events) = (parameters(), genesis(), BTreeSet::new());
+    let is_mostly_private = data.first() == Some(&MOSTLY_PRIVATE);
+    if is_mostly_private {
+        let port = Organisation::new(Text::new("port").unwrap());
+        state.0.insert(StateKey::Organisation(organisation(1)), Some(StateValue::Organisation(port)));
+        parameters.account_work_max *= 3;
+        parameters.organisation_work_max *= 3;
+    }
     for height in 1..=BLOCKS_MAX as u64 {
         if script.is_empty() {
             break;
         }
-        if script.byte() < 50 {
+        if script.byte() < 50 || is_mostly_private {
             let rules = RulesEntry { version: RULES_LATEST, decided: TimestampMs(height) };
             state.0.insert(StateKey::Rules, Some(StateValue::Rules(rules)));
         }
         let mut chosen: Vec<Transaction> = Vec::new();
         for _ in 0..=script.below(4) {
             let mut more = chosen.clone();
-            more.push(transaction(&mut script, &state));
+            more.push(transaction(&mut script, &state, is_mostly_private));
             let (parent, block) = block(&state, height, more.clone());
             if validate_block(&state, &parameters, CHAIN, &parent, &block, |_| true).is_ok() {
                 chosen = more;
@@ -285,8 +307,14 @@ pub fn instructions(data: &[u8]) {
         let (_, block) = block(&state, height, chosen);
         let executed = execute_block(&state, &parameters, &block).expect("a state that can be read");
         assert_eq!(executed.receipts.len(), block.transactions.len());
-        state.0.extend(executed.changes);
+        events.extend(executed.receipts.iter().flat_map(|receipt| receipt.events.iter()).map(Event::name));
+        for (key, value) in executed.changes {
+            private_data::check_change(state.0.get(&key).and_then(Option::as_ref), value.as_ref());
+            state.0.insert(key, value);
+        }
         let entries = state.0.iter().filter_map(|(key, value)| Some((key, value.as_ref()?)));
-        check_state(entries, &parameters, Amount(NATIVE));
+        check_state(entries.clone(), &parameters, Amount(NATIVE));
+        private_data::check_collections(&state, entries.map(|(key, _)| key));
     }
+    events
 }

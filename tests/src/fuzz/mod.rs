@@ -12,6 +12,7 @@
 //! | `archive.rs` | exported blocks, damaged and forged |
 //! | `base.rs` | what a source of a state transfer answers |
 //! | `instructions.rs` | blocks of instructions on a small state |
+//! | `private_data.rs` | the steps for private data, and records' contents |
 //! | `documents.rs` | genesis documents, cards, key files |
 //! | `succession.rs` | seals, and the files of a successor |
 //! | `replica/` | replicas of the consensus core against a Byzantine one |
@@ -35,6 +36,7 @@ mod documents;
 mod genuine;
 mod instructions;
 mod journal;
+mod private_data;
 mod proofs;
 mod replica;
 mod script;
@@ -48,8 +50,9 @@ pub use decoders::{
     CHAIN_VALUES, chain_value, ethereum_transaction, evidence, hostile_lengths, message, record, transaction,
 };
 pub use documents::{genesis_document, member_files};
-pub use instructions::instructions;
+pub use instructions::{instruction_events, instructions};
 pub use journal::{journal, ledger};
+pub use private_data::private_contents;
 pub use proofs::{certificates, list_proof, state_proof};
 pub use replica::{
     Novelty, Reach, replica_heals, replica_is_new, replica_reach, replica_step, replica_twice,
@@ -63,7 +66,7 @@ pub use seeds::{CORPUS_BYTES_MAX, CORPUS_FILES_MAX, seeds};
 pub type Target = (&'static str, fn(&[u8]));
 
 /// All targets.
-pub const TARGETS: [Target; 24] = [
+pub const TARGETS: [Target; 25] = [
     ("archive", archive),
     ("base", base),
     ("certificates", certificates),
@@ -79,6 +82,7 @@ pub const TARGETS: [Target; 24] = [
     ("list_proof", list_proof),
     ("member_files", member_files),
     ("message", message),
+    ("private_contents", private_contents),
     ("record", record),
     ("replica_heals", replica_heals),
     ("replica_step", replica_step),

@@ -35,7 +35,8 @@ pub fn seeds(target: &str) -> Vec<Vec<u8>> {
             [vec![4, 0, 3, 0, 1, 2, 3, 0, 1, 2, 2, 5, 40, 1]].into_iter().chain(noise(15, 24)).collect()
         }
         "state_proof" | "list_proof" => noise(16, 24),
-        "instructions" => noise(30, 400),
+        "instructions" => instructions(),
+        "private_contents" => super::private_data::contents_seeds(),
         "journal" => [vec![0], vec![1; 40]].into_iter().chain(noise(24, 200)).collect(),
         "succession" => super::succession::seeds(),
         "contract_abi" => super::contract_abi::abi_seeds(),
@@ -58,6 +59,12 @@ fn noise(count: u64, length: u64) -> Vec<Vec<u8>> {
         (0..4 + random.below(length)).map(|_| random.next() as u8).collect()
     };
     (0..count).map(one).collect()
+}
+
+/// Returns scripts for all instructions, and longer ones that have mostly steps for private data.
+fn instructions() -> Vec<Vec<u8>> {
+    let private = |script: Vec<u8>| [&[super::instructions::MOSTLY_PRIVATE][..], &script].concat();
+    noise(30, 400).into_iter().chain(noise(6, 1_500).into_iter().map(private)).collect()
 }
 
 /// The scripts among many that did the most new things, the last ones first.

@@ -2,10 +2,11 @@
 
 use crate::fuzz::decoders::rlp_list;
 use crate::fuzz::genuine::CHAIN;
+use crate::fuzz::private_data::seed_instructions;
 use quorate_types::codec::Bytes;
 use quorate_types::contracts::{LinkKind, sign_ethereum_transaction};
 use quorate_types::crypto::ecdsa::{P256Key, Secp256k1Key};
-use quorate_types::crypto::{Domain, signed_bytes};
+use quorate_types::crypto::{Domain, SecretKey, signed_bytes};
 use quorate_types::transaction::{KeyWitness, passkey_challenge, signing_digest};
 use quorate_types::{Address, Amount, Digest, Instruction, Nonce, TimestampMs, Transaction, TransactionBody};
 
@@ -28,7 +29,8 @@ pub(super) fn raw_transactions() -> Vec<Vec<u8>> {
     ]
 }
 
-/// Returns a wrapper, and a native transaction with the new steps and a witness of each new kind.
+/// Returns a wrapper, a native transaction with the steps for contracts and a witness of each new kind, and one with the
+/// steps for private data.
 pub(super) fn transactions() -> Vec<Transaction> {
     let input = Bytes::new(vec![1; 4]).unwrap();
     let steps = vec![
@@ -50,5 +52,8 @@ pub(super) fn transactions() -> Vec<Transaction> {
         KeyWitness::Passkey { key: p256.public(), r, s, authenticator_data, client_data },
     ];
     let wrapper = Transaction::wrap_ethereum(CHAIN, wallet().address(), &raw_transactions()[0]);
-    vec![wrapper.unwrap(), Transaction::with_witnesses(body, witnesses).unwrap()]
+    let key = SecretKey::from_seed(&[0x75; 32]);
+    let private = TransactionBody::new(CHAIN, key.public().into(), Nonce(1), seed_instructions()).unwrap();
+    let private = Transaction::sign(private, CHAIN, &[&key]).unwrap();
+    vec![wrapper.unwrap(), Transaction::with_witnesses(body, witnesses).unwrap(), private]
 }
