@@ -30,6 +30,14 @@ fn document(height: u64) -> (StateKey, StateValue) {
 
 /// A chain at height 9 whose second member has renewed its keys.
 fn old(rules: u16) -> (Predecessor, BTreeMap<StateKey, StateValue>) {
+    old_with(rules, [])
+}
+
+/// Returns the chain of [`old`] with more entries.
+fn old_with(
+    rules: u16,
+    more: impl IntoIterator<Item = (StateKey, StateValue)>,
+) -> (Predecessor, BTreeMap<StateKey, StateValue>) {
     let accounts = vec![GenesisAccount::member(holder(), Amount(5))];
     let genesis =
         Genesis::merge(vec![card(0, 0), card(1, 1)], accounts, Parameters::default(), "old", TimestampMs(1));
@@ -44,6 +52,7 @@ fn old(rules: u16) -> (Predecessor, BTreeMap<StateKey, StateValue>) {
         (StateKey::Seat(identity_key(1).public()), StateValue::Seat(seat)),
         (StateKey::Seated(consensus_key(2).public()), StateValue::Seated(Epoch(1))),
     ]);
+    state.entries.extend(more);
     let predecessor = Predecessor {
         chain: state.chain,
         name: Text::new("old").unwrap(),
@@ -106,6 +115,52 @@ fn r49_a_successor_has_the_old_state_with_new_seats() {
             ))
             .contains("another protocol version")
         );
+    }
+}
+
+#[cfg(feature = "v0_5")]
+#[test]
+fn p14_a_successor_inherits_collections_and_records_but_no_vault_descriptors() {
+    use quorate_types::Commitment;
+    use quorate_types::private::{
+        CollectionEntry, CollectionHead, Member, RecordEntry, Terms, VaultDescriptor, VaultsEntry,
+    };
+
+    let (identity, record) = (identity_key(0), Commitment([3; 32]));
+    let organisation = OrganisationId(identity.public().0);
+    let members = List::new(vec![Member { organisation, writes: true, since_ms: TimestampMs(0) }]).unwrap();
+    let name = Text::new("invoices").unwrap();
+    let terms =
+        Terms { name, version: 1, members, copies: 1, erasers: 1, lifetime_ms: 5, until_ms: TimestampMs(9) };
+    let (id, chain) = (terms.id(), old(3).0.chain);
+    let signatures = List::new(vec![terms.sign(chain, id, &identity)]).unwrap();
+    let entry = RecordEntry {
+        number: 1,
+        previous: Commitment::NONE,
+        writer: organisation,
+        time_ms: TimestampMs(7),
+        expiry_ms: TimestampMs(12),
+        replaced_by: Commitment::NONE,
+        erased: true,
+    };
+    let inherited = [
+        (
+            StateKey::Collection(id),
+            StateValue::Collection(Box::new(CollectionEntry { terms, signatures, payer: holder() })),
+        ),
+        (StateKey::CollectionHead(id), StateValue::CollectionHead(CollectionHead { count: 1, last: record })),
+        (StateKey::PrivateRecord(id, record), StateValue::PrivateRecord(Box::new(entry))),
+    ];
+    let descriptor = VaultDescriptor { organisation, serial: 4, vaults: List::default() };
+    let vaults = VaultsEntry { signature: descriptor.sign(chain, &identity), descriptor };
+    let vaults = (StateKey::Vaults(organisation), StateValue::Vaults(Box::new(vaults)));
+
+    let (predecessor, before) = old_with(3, inherited.iter().cloned().chain([vaults]));
+    let genesis = successor(&predecessor, 11, Parameters::default());
+    let after = genesis.inherit(Inheritance::new(&predecessor, before).unwrap()).unwrap().entries;
+    assert!(!after.contains_key(&StateKey::Vaults(organisation)));
+    for (key, value) in inherited {
+        assert_eq!(after[&key], value);
     }
 }
 
