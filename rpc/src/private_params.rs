@@ -52,15 +52,19 @@ fn cause(error: &serde_json::Error) -> String {
     }
 }
 
-/// Returns the name of the parameter in whose value the parser stopped.
+/// Returns the name of the last parameter whose value the parser had begun, unless the error is about a name.
 fn parameter_at(text: &str, error: &serde_json::Error) -> Option<String> {
+    let message = error.to_string();
+    if ["unknown field `", "missing field `", "duplicate field `"]
+        .iter()
+        .any(|start| message.starts_with(start))
+    {
+        return None;
+    }
     let earlier_lines: usize =
         text.split_inclusive('\n').take(error.line().checked_sub(1)?).map(str::len).sum();
     let stop = text.as_ptr().addr() + earlier_lines + error.column();
     let parameters: BTreeMap<String, &RawValue> = serde_json::from_str(text).ok()?;
-    let has_stop = |value: &RawValue| {
-        let start = value.get().as_ptr().addr();
-        (start..=start + value.get().len()).contains(&stop)
-    };
-    parameters.into_iter().find_map(|(name, value)| has_stop(value).then_some(name))
+    let starts = parameters.into_iter().map(|(name, value)| (value.get().as_ptr().addr(), name));
+    starts.filter(|(start, _)| *start <= stop).max().map(|(_, name)| name)
 }

@@ -22,6 +22,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tracing_appender::non_blocking::{ErrorCounter, NonBlocking, NonBlockingBuilder, WorkerGuard};
+use tracing_subscriber::filter::filter_fn;
 use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
 use tracing_subscriber::{EnvFilter, Layer, Registry, reload};
@@ -55,7 +56,12 @@ impl Log {
         let text = tracing_subscriber::fmt::layer().with_writer(lines);
         let json = settings.log_json.unwrap_or(false);
         let text = if json { text.json().boxed() } else { text.with_ansi(false).boxed() };
-        let log = tracing_subscriber::registry().with(filtered).with(text.with_filter(budget.clone()));
+        // The WebSocket library logs whole messages, which may contain private records, so no filter can enable it.
+        let discreet = filter_fn(|line| !line.target().contains("tungstenite"));
+        let log = tracing_subscriber::registry()
+            .with(filtered)
+            .with(discreet)
+            .with(text.with_filter(budget.clone()));
         #[cfg(feature = "otel")]
         let log = log.with(otel::layer(settings.name.as_deref())?);
         let started = log.try_init();

@@ -62,12 +62,12 @@ pub(crate) struct Home {
     home: PathBuf,
 }
 
-/// Returns a note on what a new token with private rights means for public calls.
+/// Returns a note on what a new token means for public calls, on a node that has tokens with private rights.
 const fn public_effect(was_open: bool, has_public_permission: bool) -> Option<&'static str> {
     match (was_open, has_public_permission) {
         (true, true) => Some(
             "the node now requires a token for all calls, including the explorer and /metrics, because this token has \
-             --read or --submit",
+             --read or --submit. Tokens with only private rights can no longer make public calls",
         ),
         (true, false) => {
             Some("the node's public calls stay open to everyone. Only private calls need this token")
@@ -88,16 +88,17 @@ pub(crate) fn run(command: &TokenCommand, output: Output) -> Result<(), CliError
                     "the token needs a permission. Pass --read, --submit or both, or --private with --collection".to_owned(),
                 ));
             }
+            let was_open = api_tokens::is_open(&home.home)?;
             let secret = if private.is_empty() {
                 api_tokens::add(&home.home, name, *read, *submit)?
             } else {
                 let collections = Collections::try_from(collection.clone()).map_err(CliError::Usage)?;
                 let access = PrivateAccess::new(collections, private.iter().copied());
-                let was_open = api_tokens::is_open(&home.home)?;
-                let secret = api_tokens::add_private(&home.home, name, *read, *submit, access)?;
-                public_effect(was_open, *read || *submit).into_iter().for_each(|note| output.progress(note));
-                secret
+                api_tokens::add_private(&home.home, name, *read, *submit, access)?
             };
+            if api_tokens::entries(&home.home)?.iter().any(|entry| entry.private.is_some()) {
+                public_effect(was_open, *read || *submit).into_iter().for_each(|note| output.progress(note));
+            }
             Ok(output.answer(&secret, &json!({ "name": name, "token": secret }))?)
         }
         TokenCommand::Remove { name, home } => {
