@@ -29,9 +29,9 @@ ROOT = Path(__file__).resolve().parents[2]
 PORTS = range(11_000, 12_000)
 PORTS_PER_DEVNET = 20
 #: These commands keep running, so they are started in the background and their output is read up to `ready`.
-DEVNET_COMMANDS = ("quorate devnet", "cargo run -- devnet")
+DEVNET_COMMANDS = ("quorate devnet", "quorate devnet --private", "cargo run -- devnet")
 #: These commands only read, and a node may need a moment to reflect the previous command. They are repeated.
-QUERY = re.compile(r"quorate (why|query|validator status)\b")
+QUERY = re.compile(r"quorate (why|query|validator status)\b|\w+ private (get|list)\b")
 QUERY_SECONDS = 15
 COMMAND_SECONDS = 90
 STOP_SECONDS = 30
@@ -118,9 +118,10 @@ class Terminal:
 
     def _start_devnet(self, example: Example) -> tuple[int, str]:
         self._stop_devnet()
+        options = example.command.partition("devnet")[2].split()
         with self.devnet_output.open("wb") as file:
             self.devnet = subprocess.Popen(
-                ["quorate", "devnet", "--base-port", str(self.base_port)],
+                ["quorate", "devnet", "--base-port", str(self.base_port), *options],
                 cwd=self.directory,
                 env=self.environment,
                 stdin=subprocess.DEVNULL,
@@ -195,7 +196,8 @@ def main() -> int:
     # Exiting by an exception stops the devnet and removes its directory.
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda *_: sys.exit(130))
-    tutorials = [*sorted(ROOT.glob("docs/getting-started/*.md")), ROOT / "docs/building/statements.md"]
+    tutorials = sorted(ROOT.glob("docs/getting-started/*.md"))
+    tutorials += [ROOT / "docs/building/statements.md", ROOT / "docs/building/private-invoice.md"]
     pages = options.pages or [ROOT / "README.md", *tutorials]
     examples = {page: parse(page.read_text(encoding="utf-8")) for page in pages}
     results = [check_page(options.program.resolve(), page, found) for page, found in examples.items() if found]

@@ -8,8 +8,7 @@ use crate::topology::Plan;
 use crate::validator_process;
 use quorate_genesis::{KeyFile, KeyKind};
 use quorate_platform::ErrorContext;
-use quorate_platform::files::folder_of;
-use quorate_platform::interruption::create_file;
+use quorate_platform::files::{folder_of, unnamed_in};
 use quorate_types::codec::{DecodeError, List, Text};
 use quorate_types::private::{Member, Terms};
 use quorate_types::{AccountId, CollectionId, OrganisationId, PublicKey, TimestampMs};
@@ -157,8 +156,8 @@ fn add_token(home: &Path, name: &str, path: &Path) -> Result<(), DevnetError> {
     }
     let tokens = folder_of(path);
     std::fs::create_dir_all(tokens).map_err(DevnetError::file("create the directory", tokens))?;
-    if path.exists() {
-        std::fs::remove_file(path).map_err(DevnetError::file("delete", path))?;
-    }
-    create_file(path, 0o600, |file| file.write_all(&done.stdout).map_err(DevnetError::file("write", path)))
+    // `interruption::create_file` would install a signal handler that ends the devnet before its validators.
+    let mut file = unnamed_in(tokens, 0o600).map_err(DevnetError::file("write", path))?;
+    let written = file.write_all(&done.stdout).and_then(|()| file.persist(path)?.sync_all());
+    written.map_err(DevnetError::file("write", path))
 }

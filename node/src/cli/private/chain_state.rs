@@ -1,5 +1,6 @@
 //! Reads the public state of organisations, vaults and collections, with proofs if the command has `--genesis`.
 
+use super::quoting::labelled;
 use super::vault_access::public_client;
 use crate::cli::node_address::NodeAddress;
 use crate::cli::query::{Read, read};
@@ -71,11 +72,6 @@ impl ChainState {
     pub(super) fn label(&self, id: OrganisationId) -> String {
         label(&self.node, id)
     }
-}
-
-/// Formats an organisation as its id and its display name. The id comes first, because chain admins choose the names.
-pub(super) fn labelled(id: OrganisationId, name: &str) -> String {
-    format!("{id} ({name:?})")
 }
 
 /// Formats an organisation for display, with its name if the node provides one.

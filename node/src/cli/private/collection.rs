@@ -2,6 +2,7 @@
 
 use super::chain_state::ChainState;
 use super::propose::{self, ProposeArgs};
+use super::quoting::quote;
 use super::signing::{SenderArgs, confirm, identity_key};
 use super::terms_file::TermsFile;
 use super::terms_text;
@@ -98,10 +99,10 @@ pub(super) fn run(command: &CollectionCommand, output: Output) -> Result<(), Cli
             call.member = *member;
             let line = |CollectionRow { id, terms, records, .. }: &CollectionRow| {
                 format!(
-                    "{id}  {:>7}  {:>7}  {records:>9}  {:?}",
+                    "{id}  {:>7}  {:>7}  {records:>9}  {}",
                     terms.version,
                     terms.members.len(),
-                    &*terms.name
+                    quote(&terms.name)
                 )
             };
             paging.print(

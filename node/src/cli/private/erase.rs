@@ -1,6 +1,7 @@
 //! `quorate private erase`.
 
-use super::chain_state::{label, labelled};
+use super::chain_state::label;
+use super::quoting::labelled;
 use super::signing::{SenderArgs, confirm, write_step};
 use super::vault_access::{CollectionArgs, ask};
 use crate::cli::query::bad_response;

@@ -41,7 +41,12 @@ fn read_json(path: &Path) -> Result<Fields, CliError> {
     let text =
         open(path).and_then(|file| FIELDS_FILE.read_text(&file)).map_err(CliError::file("read", path))?;
     // The reader of other JSON files would quote the name of a faulty field.
-    serde_json::from_str(&text).map_err(|error| CliError::in_file(path, error))
+    serde_json::from_str(&text).map_err(|error| {
+        let example = r#"{"number": "17"}"#;
+        let syntax =
+            || format!("invalid JSON: {error}. The file must contain only one object, such as {example}");
+        CliError::in_file(path, if error.is_data() { error.to_string() } else { syntax() })
+    })
 }
 
 fn parse(text: &str) -> Result<(&str, FieldValue), String> {

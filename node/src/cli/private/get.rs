@@ -1,6 +1,7 @@
 //! `quorate private get`.
 
 use super::chain_state::label;
+use super::quoting::quote;
 use super::vault_access::{CollectionArgs, ask};
 use crate::error::CliError;
 use clap::Args;
@@ -148,10 +149,8 @@ fn facts(record: &PrivateRecord, label: impl Fn(OrganisationId) -> String) -> St
 pub(super) fn field_lines(fields: &Fields, indent: &str) -> String {
     let line = |(name, value): (&String, &FieldValue)| {
         let is_plain = name.chars().all(|c| c.is_alphanumeric() || "_-./".contains(c));
-        let name = if is_plain { shown(name).into_owned() } else { format!("{name:?}") };
-        let value = value
-            .text()
-            .map_or_else(|| format!("({} bytes of binary data)", value.0.len()), |text| format!("{text:?}"));
+        let name = if is_plain { shown(name).into_owned() } else { quote(name) };
+        let value = value.text().map_or_else(|| format!("({} bytes of binary data)", value.0.len()), quote);
         format!("{indent}{name} = {value}\n")
     };
     fields.0.iter().map(line).collect()

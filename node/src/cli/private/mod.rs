@@ -16,6 +16,7 @@ mod key;
 mod list;
 mod propose;
 mod put;
+mod quoting;
 mod signing;
 mod status;
 mod terms_file;

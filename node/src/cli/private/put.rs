@@ -23,6 +23,7 @@ use std::path::PathBuf;
 /// Other users of this machine can see command-line arguments, so give confidential values in a file or on standard input.
 #[derive(Debug, Args)]
 #[command(group = ArgGroup::new("destination").required(true).multiple(true).args(["keys", "step_out"]))]
+#[command(group = ArgGroup::new("actor").multiple(true).args(["keys", "account"]))]
 pub(crate) struct PutArgs {
     #[command(flatten)]
     target: CollectionArgs,
@@ -41,7 +42,7 @@ pub(crate) struct PutArgs {
     until: Option<Time>,
     /// Leave the record pending, and write its step to this file for `quorate tx steps`. The members can already read a
     /// pending record. Only the account that --account or --key names can commit it.
-    #[arg(long, value_name = "FILE")]
+    #[arg(long, value_name = "FILE", requires = "actor")]
     step_out: Option<PathBuf>,
     #[command(flatten)]
     sender: SenderArgs,

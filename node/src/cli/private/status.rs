@@ -1,6 +1,6 @@
 //! `quorate private status`.
 
-use super::chain_state::labelled;
+use super::quoting::{labelled, quote};
 use super::vault_access::{find_collection, vault_client, vault_status};
 use crate::cli::node_address::NodeAddress;
 use crate::error::CliError;
@@ -83,7 +83,7 @@ fn problem(vault: &MemberVault) -> Option<String> {
 fn section(status: &CollectionStatus) -> String {
     let CollectionStatus { collection, name, version, stored, pending, retained, .. } = status;
     let mut rows = vec![
-        ("collection", format!("{collection} ({name:?}, version {version})")),
+        ("collection", format!("{collection} ({}, version {version})", quote(name))),
         ("records", format!("{stored} stored here, of which {pending} pending and {retained} retained")),
     ];
     rows.extend(status.problem.as_deref().map(|problem| ("problem", shown(problem).into_owned())));

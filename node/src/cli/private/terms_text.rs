@@ -1,9 +1,11 @@
 //! Describes a collection's terms, and the changes that a proposal makes, to the people who sign them.
 
+use super::quoting::quote;
 use super::terms_file::TermsFile;
 use quorate_platform::output::table;
 use quorate_types::private::{Member, Terms};
 use quorate_types::{CollectionId, OrganisationId, TimestampMs};
+use std::time::Duration;
 
 /// A function that formats an organisation for display.
 pub(super) type Label<'a> = &'a dyn Fn(OrganisationId) -> String;
@@ -12,7 +14,7 @@ pub(super) type Label<'a> = &'a dyn Fn(OrganisationId) -> String;
 pub(super) fn rows(collection: CollectionId, terms: &Terms, label: Label<'_>) -> Vec<(&'static str, String)> {
     let mut rows = vec![
         ("collection", collection.to_string()),
-        ("name", format!("{:?}", &*terms.name)),
+        ("name", quote(&terms.name)),
         ("version", terms.version.to_string()),
     ];
     for member in terms.members.iter() {
@@ -80,15 +82,17 @@ fn records_from(since: TimestampMs) -> String {
 
 fn lifetime(terms: &Terms) -> String {
     const DAY_MS: u64 = 86_400_000;
-    match terms.lifetime_ms {
-        0 => "new records never expire".to_owned(),
-        ms if ms > DAY_MS && ms.is_multiple_of(DAY_MS) => {
-            format!("new records expire after {} days", ms / DAY_MS)
-        }
-        ms => format!(
-            "new records expire after {}",
-            humantime::format_duration(std::time::Duration::from_millis(ms))
-        ),
+    let rest = humantime::format_duration(Duration::from_millis(terms.lifetime_ms % DAY_MS)).to_string();
+    // A reader could take `m` for months.
+    let rest =
+        rest.split(' ').map(|part| if part.ends_with('m') { format!("{part}in") } else { part.to_owned() });
+    let days = terms.lifetime_ms / DAY_MS;
+    let days = (days > 0).then(|| format!("{days} {}", if days == 1 { "day" } else { "days" }));
+    let parts: Vec<_> = days.into_iter().chain(rest.filter(|part| part != "0s")).collect();
+    if parts.is_empty() {
+        "new records never expire".to_owned()
+    } else {
+        format!("new records expire after {}", parts.join(" "))
     }
 }
 
@@ -111,7 +115,7 @@ fn changes(old: &Terms, new: &Terms, label: Label<'_>) -> Vec<String> {
     }
     let settings = |terms: &Terms| {
         [
-            ("name", format!("{:?}", &*terms.name)),
+            ("name", quote(&terms.name)),
             ("copies", terms.copies.to_string()),
             ("erasers", terms.erasers.to_string()),
             ("lifetime", lifetime(terms)),

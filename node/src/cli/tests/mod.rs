@@ -45,6 +45,9 @@ fn invocations(examples: &str) -> Vec<Vec<String>> {
     for variable in ["$ALICE", "$BOB", "$CAROL", "$ASSET", "$FOLDER", "$ORGANISATION", "$PEER", "$TX"] {
         text = text.replace(variable, &id);
     }
+    for variable in ["$BUYER", "$CHAIN", "$COLLECTION", "$RECORD", "$SELLER"] {
+        text = text.replace(variable, &id);
+    }
     // The parser looks up the user, which need not exist on this machine.
     text = text.replace("--user quorate", "--user 65534:65534");
     let words = |line: &str| -> Vec<String> {
