@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// Longest artefact, bytes.
-const ARTEFACT_BYTES_MAX: usize = 600 * 1024;
+const ARTEFACT_BYTES_MAX: usize = 660 * 1024;
 
 fn folder() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))

@@ -1,6 +1,7 @@
 //! The explorer as people see it: a real browser on a real network. `tests/run browser` brings what that needs.
 
 mod contract_proofs;
+mod disclosures;
 
 use crate::browser::{Browser, DARK, Look, PHONE, WIDE};
 use crate::devnet::Devnet;

@@ -28,12 +28,12 @@ use std::path::{Path, PathBuf};
 /// The file proves who wrote the fields and when, and reveals no other field. Anybody can check it offline with `quorate
 /// proof verify` or in a browser. A disclosure cannot be taken back, even if the record is erased later.
 #[derive(Debug, Args)]
-#[command(group(ArgGroup::new("subject").required(true).args(["commitment", "whole_collection"])))]
 #[command(group(ArgGroup::new("chosen").required(true).args(["field", "all_fields", "no_fields"])))]
 pub(crate) struct DiscloseArgs {
     #[command(flatten)]
     target: CollectionArgs,
     /// The commitment of the record to disclose.
+    #[arg(required_unless_present = "whole_collection", conflicts_with = "whole_collection")]
     commitment: Option<Commitment>,
     /// List every record of the collection, so that the recipient sees which ones are withheld.
     #[arg(long)]

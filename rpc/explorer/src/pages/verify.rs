@@ -73,7 +73,7 @@ pub(crate) async fn page() -> impl IntoResponse {
     let content = html! {
         h1 { "Verify" }
         p {
-            "This page verifies a Merkle proof or an account statement in your browser against a genesis document that you trust. It runs the same "
+            "This page verifies a Merkle proof, an account statement or a disclosure in your browser against a genesis document that you trust. It runs the same "
             "verification code as the nodes. "
             strong { "The page comes from the node that you are checking, so a dishonest node could falsify the result." }
             " If you do not trust this node, get the "
@@ -102,7 +102,7 @@ fn form() -> Markup {
             input #epoch type="text" placeholder="EPOCH:HASH" autocomplete="off" spellcheck="false";
             p.note #known role="status" {}
             button #forget type="button" hidden { "Forget the verified validator sets" }
-            label for="proof" { "Proof file, statement with proofs or fork evidence file" }
+            label for="proof" { "Proof file, statement with proofs, disclosure or fork evidence file" }
             input #proof type="file" accept=".json,.proof,application/json";
             div.fields #solidity hidden {
                 label for="layout" { "Storage layout of the contract, from a source that you trust (not needed for a linked asset)" }
