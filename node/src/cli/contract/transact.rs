@@ -75,7 +75,7 @@ pub(super) fn call(args: &CallArgs, output: Output) -> Result<(), CliError> {
 
 /// Rejects value for a function that would revert without a reason.
 fn check_payable(function: &Item, value: Amount) -> Result<(), CliError> {
-    if value == Amount(0) || function.is_payable() || function.mutability.is_empty() {
+    if value == Amount(0) || !function.refuses_value() {
         return Ok(());
     }
     Err(CliError::Usage(format!("{} is not payable. Remove --value", function.signature())))

@@ -116,6 +116,13 @@ impl Item {
         self.mutability == "payable"
     }
 
+    /// Checks whether a function or constructor is declared to revert if it is sent value. A bare signature declares
+    /// nothing.
+    #[must_use]
+    pub fn refuses_value(&self) -> bool {
+        !self.is_payable() && !self.mutability.is_empty()
+    }
+
     /// Decodes the data that this function returned.
     ///
     /// # Errors
