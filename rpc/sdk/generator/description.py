@@ -12,6 +12,8 @@ Schema = dict[str, Any]
 
 #: Routes that are no JSON-RPC methods, and methods that would bypass the SDKs' handling of lost responses.
 LEFT_OUT = {"broadcast_many", "broadcast_tx_async", "broadcast_tx_commit", "broadcast_tx_sync", "events", "outcomes", "statement_csv", "statement_json"}
+#: The prefix of the methods that only a vault sends, because a client fails over to other organisations' nodes.
+PRIVATE = "private_"
 #: The SDKs set this parameter themselves.
 PROVE = "prove"
 
@@ -85,7 +87,7 @@ def _arguments(variant: Schema) -> Iterator[Argument]:
             yield Argument(Field(field.name, field.schema, field.name in ("key", "value")), "bytes")
         elif field.name in ("input", "raw"):
             yield Argument(field, "hex")
-        elif target == "TimestampMs":
+        elif field.name == "time_ms":
             yield Argument(field, "time")
         elif field.name == "id":
             yield Argument(field, "address")
@@ -110,7 +112,7 @@ class Api:
         schemas = document["components"]["schemas"]
         methods = []
         for operation in (operation for path in document["paths"].values() for operation in path.values()):
-            if operation["operationId"] in LEFT_OUT:
+            if operation["operationId"] in LEFT_OUT or operation["operationId"].startswith(PRIVATE):
                 continue
             if "requestBody" in operation:
                 parameters = fields(schemas[referenced(operation["requestBody"]["content"]["application/json"]["schema"])])

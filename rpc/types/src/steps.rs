@@ -98,12 +98,37 @@ impl TryFrom<Map<String, Value>> for StepInput {
         if let Some(unknown) = names.iter().find(|name| known.get(name).is_none()) {
             return Err(format!("a {kind} step has no field {unknown:?}"));
         }
-        if let Instruction::SetAccountKeys { keys, .. } = &mut step.instruction {
-            let mut sorted = keys.to_vec();
-            sorted.sort_unstable_by_key(|key| key.key);
-            *keys = List::new(sorted).map_err(|error| error.0)?;
-        }
+        sort_lists(&mut step.instruction)?;
         Ok(Self(step))
+    }
+}
+
+/// Sorts a list by a key, as the chain requires for keys, members and signatures.
+///
+/// # Errors
+/// Never fails in practice, because sorting does not change the list's length.
+pub fn sort_list<T: Clone, K: Ord, const MIN: usize, const MAX: usize>(
+    list: &mut List<T, MIN, MAX>,
+    key: impl Fn(&T) -> K,
+) -> Result<(), String> {
+    let mut sorted = list.to_vec();
+    sorted.sort_unstable_by_key(key);
+    *list = List::new(sorted).map_err(|error| error.0)?;
+    Ok(())
+}
+
+/// Sorts the lists of an instruction that a request may give in any order.
+fn sort_lists(instruction: &mut Instruction) -> Result<(), String> {
+    match instruction {
+        Instruction::SetAccountKeys { keys, .. } => sort_list(keys, |key| key.key),
+        #[cfg(feature = "v0_5")]
+        Instruction::SetVaults { descriptor, .. } => sort_list(&mut descriptor.vaults, |vault| vault.key),
+        #[cfg(feature = "v0_5")]
+        Instruction::SetCollection { terms, signatures, .. } => {
+            sort_list(&mut terms.members, |member| member.organisation)?;
+            sort_list(signatures, |signed| signed.organisation)
+        }
+        _ => Ok(()),
     }
 }
 

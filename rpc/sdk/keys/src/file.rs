@@ -98,6 +98,19 @@ impl AccountKeyFile {
     /// # Errors
     /// Fails if the text is not an account key file, or if a plain secret key does not match the public key.
     pub fn from_json(text: &str) -> Result<Self, KeyError> {
+        Self::parse(text, "account")
+    }
+
+    /// Parses the text of an organisation's identity key file, which is a validator's or has the form of an account's.
+    ///
+    /// # Errors
+    /// Fails if the text is neither of these files, or if a plain secret key does not match the public key.
+    pub fn identity_from_json(text: &str) -> Result<Self, KeyError> {
+        Self::parse(text, "identity")
+    }
+
+    /// Parses a key file of the kind `account` or `wanted`.
+    fn parse(text: &str, wanted: &str) -> Result<Self, KeyError> {
         if text.contains("-----BEGIN") {
             return Err(KeyError(
                 "this is a PEM file. Convert it with `quorate keys import` first".to_owned(),
@@ -112,10 +125,10 @@ impl AccountKeyFile {
         }
         let form: Form =
             json::parse_flat(text, FileKind::KEY).map_err(|error| KeyError(error.to_string()))?;
-        if form.kind != "account" || form.vote_record.is_some() {
+        if !["account", wanted].contains(&&*form.kind) || form.vote_record.is_some() {
             let kind = form.kind.escape_debug();
             return Err(KeyError(format!(
-                "the file holds a key of kind {kind}, but a key of kind account is required"
+                "the file holds a key of kind {kind}, but a key of kind {wanted} is required"
             )));
         }
         let kind = KeyKind::of(form.public);
@@ -176,6 +189,9 @@ mod tests {
         assert!(
             matches!(AccountKeyFile::from_json(&text).unwrap().source, KeySource::Plain(read) if read.public() == key.public())
         );
+        let identity = text.replace("\"account\"", "\"identity\"");
+        assert!(AccountKeyFile::from_json(&identity).is_err());
+        assert!([&identity, &*text].iter().all(|text| AccountKeyFile::identity_from_json(text).is_ok()));
         for (from, to, expected) in [
             ("abab\"", "abac\"", "damaged"),
             ("\"account\"", "\"network\"", "of kind network"),

@@ -35,6 +35,10 @@ impl AccountKeyFile {
     /// # Errors
     /// Fails if the file cannot be read, is open to others, or is not an account key file.
     pub fn load(path: &Path) -> Result<Self, KeyError> {
+        Self::read(path, Self::from_json)
+    }
+
+    fn read(path: &Path, parse: fn(&str) -> Result<Self, KeyError>) -> Result<Self, KeyError> {
         let shown = path.display();
         let unreadable = |error| KeyError(format!("cannot read {shown}: {error}"));
         let file = File::open(path).map_err(unreadable)?;
@@ -49,7 +53,7 @@ impl AccountKeyFile {
             }
         }
         let text = Zeroizing::new(FileKind::KEY.read_text(&file).map_err(unreadable)?);
-        Self::from_json(&text).map_err(|error| KeyError(format!("{shown}: {error}")))
+        parse(&text).map_err(|error| KeyError(format!("{shown}: {error}")))
     }
 }
 
@@ -85,7 +89,28 @@ impl OpenKey {
     /// # Errors
     /// Fails as [`AccountKeyFile::load`] does, and if the passphrase or PIN is missing or wrong.
     pub fn load(path: &Path, passphrase: &SecretSource, pin: &SecretSource) -> Result<Self, KeyError> {
-        let AccountKeyFile { public, source } = AccountKeyFile::load(path)?;
+        Self::open(AccountKeyFile::load(path)?, path, passphrase, pin)
+    }
+
+    /// Opens an organisation's identity key, as [`Self::load`] does. It also accepts a validator's identity key file.
+    ///
+    /// # Errors
+    /// Fails in the same cases as [`Self::load`].
+    pub fn load_identity(
+        path: &Path,
+        passphrase: &SecretSource,
+        pin: &SecretSource,
+    ) -> Result<Self, KeyError> {
+        Self::open(AccountKeyFile::read(path, AccountKeyFile::identity_from_json)?, path, passphrase, pin)
+    }
+
+    fn open(
+        file: AccountKeyFile,
+        path: &Path,
+        passphrase: &SecretSource,
+        pin: &SecretSource,
+    ) -> Result<Self, KeyError> {
+        let AccountKeyFile { public, source } = file;
         let backend = match source {
             KeySource::Plain(key) => Ok(Backend::Memory(key)),
             KeySource::Encrypted(key) => passphrase

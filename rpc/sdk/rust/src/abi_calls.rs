@@ -197,7 +197,11 @@ impl Client {
         Ok(call.function.decode_result(&result.output)?)
     }
 
-    async fn has_code(&self, address: Address, height: At) -> Result<bool, Error> {
+    /// Checks whether an address has code. The response is verified if the client has a genesis document.
+    ///
+    /// # Errors
+    /// Fails if no node gives a valid response.
+    pub async fn has_code(&self, address: Address, height: At) -> Result<bool, Error> {
         let mut call = EthereumAddress::new(AnyAddress::Ethereum(address));
         call.height = height;
         Ok(self.state(call).await?.value.is_some_and(|view| view.code_hash.is_some()))

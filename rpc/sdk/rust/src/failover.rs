@@ -15,19 +15,26 @@ const ROUNDS: usize = 3;
 /// The pause after all nodes have failed, unless one has named another.
 pub(crate) const PAUSE: Duration = Duration::from_millis(250);
 /// The longest pause between two rounds of a read.
-const LONGEST_PAUSE: Duration = Duration::from_secs(2);
+pub(crate) const LONGEST_PAUSE: Duration = Duration::from_secs(2);
 
+/// A JSON-RPC response.
 #[derive(Deserialize)]
-struct Envelope<T> {
+pub(crate) struct Envelope<T> {
     result: Option<T>,
     error: Option<RpcError>,
+}
+
+/// Returns the result or the error in a response, or `None` if it has neither.
+pub(crate) fn result_of<T>(envelope: Envelope<T>) -> Option<Result<T, Error>> {
+    envelope.error.map(|error| Err(error.into())).or(envelope.result.map(Ok))
 }
 
 impl Client {
     /// Calls a method and returns the node's response without verifying it. [`Self::state`] and [`Self::block`] verify.
     ///
     /// # Errors
-    /// Fails if the request is rejected, or if no node responds.
+    /// Fails if the request is rejected, or if no node responds. Private calls fail too, because only a
+    /// [`Vault`](crate::private::Vault) sends them.
     pub async fn ask<C: Call>(&self, call: &C) -> Result<C::Answer, Error> {
         self.ask_json(C::METHOD, &json!(call)).await
     }
@@ -54,20 +61,31 @@ impl Client {
         method: &str,
         params: &Value,
     ) -> Result<T, Error> {
-        let body = format!(r#"{{"jsonrpc":"2.0","id":1,"method":{},"params":{params}}}"#, json!(method))
-            .into_bytes();
+        if method.starts_with("private_") {
+            return Err(Error::invalid(format_args!(
+                "a client does not send {method}, because its nodes may belong to other organisations. Use client.vault"
+            )));
+        }
         let timeout = self
             .0
             .request_timeout
             .saturating_add(Duration::from_millis(params["wait_ms"].as_u64().unwrap_or(0)));
-        let response =
-            self.post(Request { node, path: "/", content_type: "application/json", body, timeout }).await?;
-        match self.decode::<Envelope<T>>(node, &response)? {
-            Envelope { error: Some(error), .. } => Err(error.into()),
-            Envelope { result, .. } => {
-                result.ok_or_else(|| self.unavailable(node, "it sent neither a result nor an error"))
-            }
-        }
+        let response = self.post_call(node, method, params, timeout).await?;
+        result_of(self.decode(node, &response)?)
+            .unwrap_or_else(|| Err(self.unavailable(node, "it sent neither a result nor an error")))
+    }
+
+    /// Sends a JSON-RPC request to one node.
+    pub(crate) async fn post_call(
+        &self,
+        node: usize,
+        method: &str,
+        params: &Value,
+        timeout: Duration,
+    ) -> Result<Response, Error> {
+        let body = format!(r#"{{"jsonrpc":"2.0","id":1,"method":{},"params":{params}}}"#, json!(method))
+            .into_bytes();
+        self.post(Request { node, path: "/", content_type: "application/json", body, timeout }).await
     }
 
     pub(crate) async fn post(&self, request: Request) -> Result<Response, Error> {

@@ -16,7 +16,6 @@ pub const RESPONSE_BYTES_MAX: usize = 64 * 1024 * 1024;
 pub type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 
 /// An HTTP POST request. Every request of the SDK can safely be repeated.
-#[derive(Debug)]
 #[non_exhaustive]
 pub struct Request {
     /// The position of the node in the client's list of URLs.
@@ -32,13 +31,25 @@ pub struct Request {
 }
 
 /// An HTTP response of any status.
-#[derive(Debug)]
 #[non_exhaustive]
 pub struct Response {
     /// The HTTP status code.
     pub status: u16,
     /// The response body.
     pub body: Vec<u8>,
+}
+
+// The bodies are left out, because they can contain private records.
+impl std::fmt::Debug for Request {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Request").field("node", &self.node).field("path", &self.path).finish_non_exhaustive()
+    }
+}
+
+impl std::fmt::Debug for Response {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Response").field("status", &self.status).finish_non_exhaustive()
+    }
 }
 
 impl Response {

@@ -1,7 +1,8 @@
 //! The async Rust SDK for Quorate.
 //!
 //! A [`Client`] talks to one or more nodes, fails over between them, and verifies their responses if it has the genesis
-//! document. An [`Account`] sends transactions and manages its nonces.
+//! document. An [`Account`] sends transactions and manages its nonces. The module [`private`] shares
+//! records that only some organisations can read.
 //!
 //! ```no_run
 //! use quorate_sdk::{Client, Error, SendOptions, signer_from_file, steps};
@@ -42,6 +43,7 @@ mod multi_party;
 #[cfg(feature = "native")]
 mod native;
 mod nonces;
+pub mod private;
 mod reads;
 mod receipt;
 mod status;
@@ -59,7 +61,9 @@ pub use host::{BoxFuture, Host, RESPONSE_BYTES_MAX, Request, Response, Signer};
 pub use lists::{Items, ListCall, WholeStatement};
 pub use multi_party::sign_file;
 #[cfg(feature = "native")]
-pub use native::{ClientBuilder, FileCheckpoint, save_proof, signer_from_file, signer_from_key};
+pub use native::{
+    ClientBuilder, FileCheckpoint, identity_from_file, save_proof, signer_from_file, signer_from_key,
+};
 pub use quorate_abi as abi;
 pub use quorate_keys as keys;
 pub use quorate_rpc_types as api;

@@ -9,6 +9,7 @@ use quorate_rpc_types::lists::{
     ListOrganisations, ListTransactions, Page,
 };
 use quorate_rpc_types::movements::TransactionRow;
+use quorate_rpc_types::private::{CollectionRow, ListCollections};
 use quorate_rpc_types::state::{AssetView, OrganisationView};
 use quorate_rpc_types::statement::{
     Evidence, Line, STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf,
@@ -54,6 +55,7 @@ list_calls!(
     ListAccounts => AccountRow,
     ListAssets => AssetView,
     ListBlocks => BlockRow,
+    ListCollections => CollectionRow,
     ListData => DataRow,
     ListHolders => HolderRow,
     ListOrganisations => OrganisationView,

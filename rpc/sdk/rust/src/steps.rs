@@ -8,11 +8,14 @@
 use crate::amount::{Asset, AssetAmount};
 use crate::error::Error;
 use quorate_rpc_types::contract_calls::{ESTIMATED_GAS, deployment};
+use quorate_rpc_types::steps::sort_list;
 use quorate_types::codec::{Bytes, List, Text};
 use quorate_types::contracts::LinkKind;
+use quorate_types::private::{Terms, TermsSignature};
 use quorate_types::state::{AccountKey, AccountStatus, AssetRules, Roles};
 use quorate_types::{
-    AccountId, Address, Amount, Digest, Height, Instruction, OrganisationId, Step, TimestampMs, Word,
+    AccountId, Address, Amount, CollectionId, Commitment, Digest, Height, Instruction, OrganisationId, Step,
+    TimestampMs, Word,
 };
 
 pub use quorate_rpc_types::contract_calls::contract_address;
@@ -187,4 +190,22 @@ pub fn link_account(account: AccountId) -> Step {
 #[must_use]
 pub fn link_asset(asset: &Asset) -> Step {
     Instruction::LinkAddress { kind: LinkKind::Asset, id: Digest(asset.id.0) }.into()
+}
+
+/// Fails the transaction unless a private record is committed, and neither replaced, erased nor expired.
+#[must_use]
+pub fn require_private(collection: CollectionId, commitment: Commitment) -> Step {
+    Instruction::RequirePrivate { collection, commitment }.into()
+}
+
+/// Creates a collection or replaces its terms, with signatures from [`sign_terms`](crate::private::sign_terms). The members
+/// and the signatures can be in any order.
+pub fn set_collection(
+    collection: CollectionId,
+    mut terms: Terms,
+    mut signatures: Vec<TermsSignature>,
+) -> Result<Step, Error> {
+    sort_list(&mut terms.members, |member| member.organisation).map_err(Error::invalid)?;
+    signatures.sort_unstable_by_key(|signed| signed.organisation);
+    Ok(Instruction::SetCollection { collection, terms, signatures: List::new(signatures)? }.into())
 }

@@ -70,7 +70,14 @@ fn build(instruction: I) -> Result<Step, Error> {
         }
         I::LinkAddress { kind: LinkKind::Asset, id } => steps::link_asset(&asset(AssetId(id.0))),
         I::LinkAddress { id, .. } => steps::link_account(AccountId(id.0)),
+        I::RequirePrivate { collection, commitment } => steps::require_private(collection, commitment),
+        I::SetCollection { collection, terms, signatures } => {
+            steps::set_collection(collection, terms, signatures.iter().rev().copied().collect())?
+        }
         other @ (I::ChangeSeat { .. }
+        | I::SetVaults { .. }
+        | I::PutPrivate { .. }
+        | I::ErasePrivate { .. }
         | I::SetParameters { .. }
         | I::NameAdmin { .. }
         | I::SetContracts { .. }

@@ -616,6 +616,189 @@ export interface ContractCodeViewAnswer {
 }
 
 /** The response to a state query. */
+export interface VaultsViewAnswer {
+  /** The organisation's current vault descriptor. */
+  descriptor: VaultDescriptor;
+  /** The signature of the organisation's identity key on the descriptor. */
+  signature: Signature;
+  /** The height of the block whose resulting state was read. */
+  height: Height;
+  /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
+  age_ms: number;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** The complete list of an organisation's vaults. A key that is left out is revoked. */
+export interface VaultDescriptor {
+  /** The organisation, whose identity key signs the descriptor. */
+  organisation: OrganisationId;
+  /** A number that must be higher than that of the organisation's previous descriptor. */
+  serial: number;
+  /** Up to four vaults, in strictly ascending order of key. */
+  vaults: Array<VaultAddress>;
+}
+
+/** The id of an organisation, which is its public identity key, in hexadecimal. */
+export type OrganisationId = string;
+
+/** The key and the network address of one vault. */
+export interface VaultAddress {
+  /** The vault's public Ed25519 key. */
+  key: PublicKey;
+  /** The address at which the vault accepts other vaults, as `host:port`. */
+  address: string;
+}
+
+/** The response to a state query. */
+export interface CollectionViewAnswer {
+  /** The collection's id. */
+  collection: CollectionId;
+  /** The current terms. */
+  terms: CollectionTerms;
+  /** The identity signatures with which the current terms were adopted. */
+  signatures: Array<TermsSignature>;
+  /** The account whose state quota pays for the terms. */
+  payer: AccountId;
+  /** The number of records that the collection has ever contained. */
+  count: number;
+  /** The commitment of the newest record, or `null` if there is none. */
+  last: Commitment | null;
+  /** The height of the block whose resulting state was read. */
+  height: Height;
+  /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
+  age_ms: number;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** The id of a collection of private records, in hexadecimal. */
+export type CollectionId = string;
+
+/** The terms under which the members of a collection share its records. */
+export interface CollectionTerms {
+  /** The collection's public name. The chain does not make names unique. */
+  name: string;
+  /** The version of the terms, starting at 1. */
+  version: number;
+  /** The members, in strictly ascending order of organisation. */
+  members: Array<CollectionMember>;
+  /** The number of members that must store a record before it can be committed. */
+  copies: number;
+  /** The number of members that must agree to erase a record. */
+  erasers: number;
+  /** The time after which a new record expires, in milliseconds. With 0, records never expire. */
+  lifetime_ms: number;
+  /** The latest block time at which these terms can be adopted, in Unix milliseconds. */
+  until_ms: TimestampMs;
+}
+
+/** An organisation's membership of a collection. */
+export interface CollectionMember {
+  /** The member's id, which is its identity key. */
+  organisation: OrganisationId;
+  /** Whether the member may write records. Every member may read. */
+  writes: boolean;
+  /** The time of the oldest records that the member may read, in Unix milliseconds. With 0, it reads all records. */
+  since_ms: TimestampMs;
+}
+
+/** An organisation's signature on the terms of a collection, made with its identity key. */
+export interface TermsSignature {
+  /** The organisation that signed. */
+  organisation: OrganisationId;
+  /** The signature on the collection's id and the terms. */
+  signature: Signature;
+}
+
+/** The salted hash that identifies a private record, in hexadecimal. */
+export type Commitment = string;
+
+/** The response to a state query. */
+export interface RecordsViewAnswer {
+  /** The collection's id. */
+  collection: CollectionId;
+  /** The number of records that the collection has ever contained. */
+  count: number;
+  /** Consecutive records, newest first. */
+  records: Array<RecordView>;
+  /** The value of `from` for the next page, or `null` if this page reaches the collection's first record. */
+  next: Commitment | null;
+  /** The height of the block whose resulting state was read. */
+  height: Height;
+  /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
+  age_ms: number;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** The public facts about a private record, as returned by `collection_record`. */
+export interface RecordView {
+  /** The record's collection. */
+  collection: CollectionId;
+  /** The record's commitment. */
+  commitment: Commitment;
+  /** The record's position in its collection, starting at 1. */
+  number: number;
+  /** The record with the previous number, or `null` for the first record. */
+  previous: Commitment | null;
+  /** The organisation that wrote the record. */
+  writer: OrganisationId;
+  /** The time of the block that committed the record, in Unix milliseconds. */
+  time_ms: TimestampMs;
+  /** The block time from which the record is expired in Unix milliseconds, or `null` if it never expires. */
+  expiry_ms: TimestampMs | null;
+  /** The record that replaced this one, or `null`. */
+  replaced_by: Commitment | null;
+  /** Whether the members have erased the record. */
+  erased: boolean;
+  /** Whether the record is expired at the height that was read. */
+  expired: boolean;
+  /** Whether the record is neither replaced, erased nor expired at the height that was read. */
+  current: boolean;
+}
+
+/** The response to a state query. */
+export interface RecordViewAnswer {
+  /** The record's collection. */
+  collection: CollectionId;
+  /** The record's commitment. */
+  commitment: Commitment;
+  /** The record's position in its collection, starting at 1. */
+  number: number;
+  /** The record with the previous number, or `null` for the first record. */
+  previous: Commitment | null;
+  /** The organisation that wrote the record. */
+  writer: OrganisationId;
+  /** The time of the block that committed the record, in Unix milliseconds. */
+  time_ms: TimestampMs;
+  /** The block time from which the record is expired in Unix milliseconds, or `null` if it never expires. */
+  expiry_ms: TimestampMs | null;
+  /** The record that replaced this one, or `null`. */
+  replaced_by: Commitment | null;
+  /** Whether the members have erased the record. */
+  erased: boolean;
+  /** Whether the record is expired at the height that was read. */
+  expired: boolean;
+  /** Whether the record is neither replaced, erased nor expired at the height that was read. */
+  current: boolean;
+  /** The height of the block whose resulting state was read. */
+  height: Height;
+  /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
+  age_ms: number;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** The response to a state query. */
 export interface ValidatorsViewAnswer {
   /** The epoch of the validator set. */
   epoch: Epoch;
@@ -656,9 +839,6 @@ export interface Seat {
   /** A reserved flag that is always false. A validator with this flag would come last in the order of primaries. */
   recovering: boolean;
 }
-
-/** The id of an organisation, which is its public identity key, in hexadecimal. */
-export type OrganisationId = string;
 
 /** The response to a state query. */
 export interface SeatViewAnswer {
@@ -1019,7 +1199,7 @@ export interface TransactionView {
 export type TransactionId = string;
 
 /** A step of a transaction, which is an instruction and the account for which it acts. */
-export type Step = RegisterOrganisationStep | SetOrganisationStatusStep | RegisterAccountStep | SetAccountKeysStep | SetAccountRolesStep | SetAccountStatusStep | SetAccountOrganisationStep | TransferStep | CreateAssetStep | MintStep | BurnStep | FreezeHolderStep | PutDataStep | DeleteDataStep | TransferDataStep | AnchorDocumentStep | RequireBalanceStep | RequireDataStep | RequireHeightBelowStep | RequireTimeBeforeStep | RequireTimeFromStep | ChangeSeatStep | SetParametersStep | NameAdminStep | SetContractsStep | EthereumStep | CallContractStep | LinkAddressStep;
+export type Step = RegisterOrganisationStep | SetOrganisationStatusStep | RegisterAccountStep | SetAccountKeysStep | SetAccountRolesStep | SetAccountStatusStep | SetAccountOrganisationStep | TransferStep | CreateAssetStep | MintStep | BurnStep | FreezeHolderStep | PutDataStep | DeleteDataStep | TransferDataStep | AnchorDocumentStep | RequireBalanceStep | RequireDataStep | RequireHeightBelowStep | RequirePrivateStep | RequireTimeBeforeStep | RequireTimeFromStep | ChangeSeatStep | SetParametersStep | NameAdminStep | SetContractsStep | EthereumStep | CallContractStep | LinkAddressStep | SetVaultsStep | SetCollectionStep | PutPrivateStep | ErasePrivateStep;
 
 /** A validator descriptor, which contains a validator's name, public keys and address. The identity key signs it, and the consensus and network keys sign it to prove their possession. */
 export interface Card {
@@ -1102,6 +1282,16 @@ export interface ContractSettings {
 /** The kind of owner that a reserved address is linked to. - `account`: A native account. - `asset`: An asset. */
 export type LinkKind = "account" | "asset";
 
+/** A signature by one of an organisation's vaults. */
+export interface VaultSignature {
+  /** The organisation whose vault signed. */
+  organisation: OrganisationId;
+  /** The position of the vault's key in the organisation's vault descriptor, starting at 0. */
+  key_index: number;
+  /** The signature on the organisation and the statement. */
+  signature: Signature;
+}
+
 /** The response to a request for a committed block, transaction or receipt. */
 export interface ResultsViewAnswer {
   /** The height of the block. */
@@ -1131,11 +1321,11 @@ export interface ResultOf {
 /** The outcome of a committed transaction. - `success`: All instructions of the transaction took effect. - `failed`: An instruction failed, so none took effect. The transaction still used up its nonce. */
 export type Outcome = "success" | "failed";
 
-/** The reason why an instruction failed. - `insufficient_balance`: The account's balance is less than the amount to transfer or burn. - `zero_amount`: The amount is zero, which is not allowed. - `balance_overflow`: The recipient's balance would exceed 2^128 − 1. - `not_data_owner`: The actor does not own the data entry, or tried to create an entry in another account's namespace. - `unknown_receiver`: The recipient does not exist, and transfers do not create accounts on this chain. - `unauthorised`: An account lost its authorisation earlier in the block, or an account whose consent is required did not sign. - `not_permitted`: The actor lacks the required role, or does not manage the account or asset. - `unknown_account`: An account that the instruction names does not exist. - `account_exists`: The account to be created already exists. - `account_closed`: An account that the instruction names is closed. - `unknown_organisation`: The organisation does not exist. - `organisation_exists`: The organisation to be created already exists. - `organisation_closed`: The organisation is closed. - `weak_key`: A public key is not a canonical Ed25519 key, or has small order. - `bad_keys`: The account keys are unsorted or repeated, a weight or the threshold is zero, or the weights add up to less than the threshold. - `holds_assets`: The account cannot be closed, because it still holds assets. - `unknown_asset`: The asset does not exist. - `asset_exists`: The issuer already has an asset with this symbol. - `too_many_decimals`: The asset would have more than 38 decimals. - `supply_exceeded`: The asset's supply would exceed its maximum. - `against_rules`: The asset is not mintable, burnable or freezable as the instruction requires. - `holder_frozen`: The asset's issuer has frozen the account that would send or receive the asset. - `unknown_data`: The data entry does not exist. - `document_exists`: The account has already anchored this document. - `state_quota`: The storage quota of the account or its organisation would be exceeded. - `condition_balance`: A `require_balance` condition is not met. - `condition_data`: A `require_data` condition is not met. - `condition_height`: A `require_height_below` condition is not met. - `last_admin`: The last known active chain admin tried to give up that position, or to freeze or close itself. - `reverted`: The contract reverted. The `contract_failed` event has its revert data. - `halted`: The EVM stopped with an exception, such as running out of gas or reaching an invalid opcode. - `engine_fault`: The EVM crashed or returned an impossible result, so its changes were discarded. - `address_taken`: The reserved address is already linked to another account or asset. - `condition_time`: A `require_time_before` or `require_time_from` condition is not met. */
-export type ExecutionError = "insufficient_balance" | "zero_amount" | "balance_overflow" | "not_data_owner" | "unknown_receiver" | "unauthorised" | "not_permitted" | "unknown_account" | "account_exists" | "account_closed" | "unknown_organisation" | "organisation_exists" | "organisation_closed" | "weak_key" | "bad_keys" | "holds_assets" | "unknown_asset" | "asset_exists" | "too_many_decimals" | "supply_exceeded" | "against_rules" | "holder_frozen" | "unknown_data" | "document_exists" | "state_quota" | "condition_balance" | "condition_data" | "condition_height" | "last_admin" | "reverted" | "halted" | "engine_fault" | "address_taken" | "condition_time";
+/** The reason why an instruction failed. - `insufficient_balance`: The account's balance is less than the amount to transfer or burn. - `zero_amount`: The amount is zero, which is not allowed. - `balance_overflow`: The recipient's balance would exceed 2^128 − 1. - `not_data_owner`: The actor does not own the data entry, or tried to create an entry in another account's namespace. - `unknown_receiver`: The recipient does not exist, and transfers do not create accounts on this chain. - `unauthorised`: An account lost its authorisation earlier in the block, or an account whose consent is required did not sign. - `not_permitted`: The actor lacks the required role, or does not manage the account or asset. - `unknown_account`: An account that the instruction names does not exist. - `account_exists`: The account to be created already exists. - `account_closed`: An account that the instruction names is closed. - `unknown_organisation`: The organisation does not exist. - `organisation_exists`: The organisation to be created already exists. - `organisation_closed`: The organisation is closed. - `weak_key`: A public key is not a canonical Ed25519 key, or has small order. - `bad_keys`: The account keys are unsorted or repeated, a weight or the threshold is zero, or the weights add up to less than the threshold. - `holds_assets`: The account cannot be closed, because it still holds assets. - `unknown_asset`: The asset does not exist. - `asset_exists`: The issuer already has an asset with this symbol. - `too_many_decimals`: The asset would have more than 38 decimals. - `supply_exceeded`: The asset's supply would exceed its maximum. - `against_rules`: The asset is not mintable, burnable or freezable as the instruction requires. - `holder_frozen`: The asset's issuer has frozen the account that would send or receive the asset. - `unknown_data`: The data entry does not exist. - `document_exists`: The account has already anchored this document. - `state_quota`: The storage quota of the account or its organisation would be exceeded. - `condition_balance`: A `require_balance` condition is not met. - `condition_data`: A `require_data` condition is not met. - `condition_height`: A `require_height_below` condition is not met. - `last_admin`: The last known active chain admin tried to give up that position, or to freeze or close itself. - `reverted`: The contract reverted. The `contract_failed` event has its revert data. - `halted`: The EVM stopped with an exception, such as running out of gas or reaching an invalid opcode. - `engine_fault`: The EVM crashed or returned an impossible result, so its changes were discarded. - `address_taken`: The reserved address is already linked to another account or asset. - `unknown_collection`: The collection does not exist. - `bad_terms`: The terms of a collection are invalid, or its first terms do not hash to its id. - `stale_version`: The vault descriptor's serial is not higher than the stored one, or the terms are not the next version. - `signatures_expired`: The block time is later than the `until_ms` of the terms or the storage receipts. - `bad_signature`: An identity or vault signature in the step is invalid, or its signer is not entitled to sign. - `too_few_signatures`: A signature that the step requires is missing, or its organisation is not active. - `record_exists`: The collection already contains the commitment. - `unknown_record`: The private record that the step requires, replaces or erases does not exist. - `record_not_current`: The private record that the step requires or replaces is replaced, erased or expired. - `condition_time`: A `require_time_before` or `require_time_from` condition is not met. */
+export type ExecutionError = "insufficient_balance" | "zero_amount" | "balance_overflow" | "not_data_owner" | "unknown_receiver" | "unauthorised" | "not_permitted" | "unknown_account" | "account_exists" | "account_closed" | "unknown_organisation" | "organisation_exists" | "organisation_closed" | "weak_key" | "bad_keys" | "holds_assets" | "unknown_asset" | "asset_exists" | "too_many_decimals" | "supply_exceeded" | "against_rules" | "holder_frozen" | "unknown_data" | "document_exists" | "state_quota" | "condition_balance" | "condition_data" | "condition_height" | "last_admin" | "reverted" | "halted" | "engine_fault" | "address_taken" | "unknown_collection" | "bad_terms" | "stale_version" | "signatures_expired" | "bad_signature" | "too_few_signatures" | "record_exists" | "unknown_record" | "record_not_current" | "condition_time";
 
 /** An effect of a successful instruction, as listed in the transaction's receipt. */
-export type Event = OrganisationRegisteredEvent | OrganisationStatusSetEvent | AccountRegisteredEvent | AccountKeysSetEvent | AccountRolesSetEvent | AccountStatusSetEvent | AccountOrganisationSetEvent | TransferredEvent | AssetCreatedEvent | MintedEvent | BurnedEvent | HolderFrozenEvent | DataPutEvent | DataDeletedEvent | DataTransferredEvent | DocumentAnchoredEvent | SeatChangedEvent | ParametersSetEvent | AdminNamedEvent | ContractsSetEvent | ContractRanEvent | ContractFailedEvent | AddressLinkedEvent;
+export type Event = OrganisationRegisteredEvent | OrganisationStatusSetEvent | AccountRegisteredEvent | AccountKeysSetEvent | AccountRolesSetEvent | AccountStatusSetEvent | AccountOrganisationSetEvent | TransferredEvent | AssetCreatedEvent | MintedEvent | BurnedEvent | HolderFrozenEvent | DataPutEvent | DataDeletedEvent | DataTransferredEvent | DocumentAnchoredEvent | SeatChangedEvent | ParametersSetEvent | AdminNamedEvent | ContractsSetEvent | ContractRanEvent | ContractFailedEvent | AddressLinkedEvent | VaultsSetEvent | CollectionSetEvent | PrivatePutEvent | PrivateErasedEvent;
 
 /** A log that a contract emitted, which Solidity calls an event. */
 export interface Log {
@@ -1823,6 +2013,30 @@ export interface PublisherRow {
   written: Height;
 }
 
+/** One page of a list. */
+export interface CollectionRowPage {
+  /** The items. A page can be short or empty although more follow. */
+  items: Array<CollectionRow>;
+  /** The cursor of the next page, or `null` if this is the last one. */
+  next: string | null;
+  /** The height of the latest block that the page takes into account. */
+  height: Height;
+  /** The first block that the node can search. It is present only if earlier blocks are missing from the results, because they are pruned or not indexed. */
+  first_block?: Height | null;
+  /** Always `node`, because nothing proves that the list is correct and complete. */
+  trust: Trust;
+}
+
+/** A collection in a list. */
+export interface CollectionRow {
+  /** The collection's id. */
+  id: CollectionId;
+  /** The collection's current terms. */
+  terms: CollectionTerms;
+  /** The number of committed records, including replaced, erased and expired ones. */
+  records: number;
+}
+
 /** An attestation with the signature of the validator that made it. */
 export interface SignedAttestation {
   /** The signed statement. */
@@ -2001,8 +2215,258 @@ export interface EvidenceView {
   kind: string;
 }
 
+/** The response of `private_put`. */
+export interface PrivatePutView {
+  /** The commitment that identifies the record. */
+  commitment: Commitment;
+  /** The `put_private` step with the storage receipts. It acts for the requested actor. */
+  step: Step;
+}
+
+/** A private record as one vault knows it. */
+export interface PrivateRecord {
+  /** The record's commitment. */
+  commitment: Commitment;
+  /** The record's state in this vault. */
+  state: RecordState;
+  /** Whether the record is committed, and neither replaced, erased nor expired. */
+  current: boolean;
+  /** The record's fields. They are present if the state is `pending` or `available`. */
+  fields?: Fields | null;
+  /** The organisation that wrote the record. */
+  writer?: OrganisationId | null;
+  /** The position of a committed record in its collection, starting at 1. */
+  number?: number | null;
+  /** The time of the block that committed the record, in Unix milliseconds. */
+  time_ms?: TimestampMs | null;
+  /** The block time from which a committed record is expired, in Unix milliseconds. */
+  expiry_ms?: TimestampMs | null;
+  /** The record that replaced this one. */
+  replaced_by?: Commitment | null;
+  /** The conditions under which a pending record can be committed. */
+  pending?: PendingRecord | null;
+  /** The members whose consent to erase the record this vault has received. */
+  erasure_signers?: Array<OrganisationId>;
+  /** Whether this vault keeps the erased record, because its organisation had been removed from the collection. */
+  retained?: boolean;
+}
+
+/** The state of a record in one vault. - `unknown`: Neither the chain nor this vault knows the record. - `pending`: The vault has the record, but it is not committed. - `available`: The record is committed, and the vault has it. - `not_fetched`: The record is committed and readable, but the vault has not fetched it yet. - `not_readable`: The record is committed, but this organisation may not read it. - `erased`: The members have erased the record. - `expired`: The record has reached its expiry time. */
+export type RecordState = "unknown" | "pending" | "available" | "not_fetched" | "not_readable" | "erased" | "expired";
+
+/** The fields of a private record by name. */
+export type Fields = Record<string, unknown>;
+
+/** The value of a field. Text is a string, and other data is an object with its Base64 form. */
+export type FieldValue = string | Record<string, unknown>;
+
+/** The conditions under which a pending record was last offered. */
+export interface PendingRecord {
+  /** The only account that can commit the record. */
+  actor: AccountId;
+  /** The record that this one would replace. */
+  replaces?: Commitment | null;
+  /** The latest block time at which the record can be committed, in Unix milliseconds. */
+  until_ms: TimestampMs;
+}
+
+/** A page of `private_list`. */
+export interface PrivateListView {
+  /** The records, in ascending order of number. */
+  records: Array<PrivateRecord>;
+  /** The records of this page that a search could not examine, and that may therefore match. */
+  unexamined: Array<UnexaminedRecord>;
+  /** The value of `after` for the next page, or `null` if this page reaches the end of the collection. */
+  next: number | null;
+  /** The height of the last block that the vault has applied. */
+  height: Height;
+}
+
+/** A committed record whose fields a vault cannot read. */
+export interface UnexaminedRecord {
+  /** The record's position in its collection. */
+  number: number;
+  /** The record's commitment. */
+  commitment: Commitment;
+  /** The reason why the vault cannot read the fields. */
+  state: RecordState;
+}
+
+/** The response of `private_erase`. */
+export interface PrivateEraseView {
+  /** Whether the chain has already erased the record. A copy that this vault had retained is then deleted. */
+  erased: boolean;
+  /** The members that have agreed so far. */
+  signers: Array<OrganisationId>;
+  /** The number of members that must agree. */
+  needed: number;
+  /** The `erase_private` step, once enough members have agreed. Any account can send it. */
+  step?: Step | null;
+  /** The members that could not be told. */
+  silent: Array<SilentMember>;
+}
+
+/** A member whose vaults did not respond, or refused a request. */
+export interface SilentMember {
+  /** The member's id. */
+  organisation: OrganisationId;
+  /** The member's display name, which a chain admin has chosen. */
+  name: string;
+  /** What went wrong, in words. */
+  reason: string;
+}
+
+/** The response of `private_disclose`. */
+export interface PrivateDiscloseView {
+  /** The disclosure file, which is a saved proof. Save it as JSON, and check it with `quorate proof verify`. */
+  file: Record<string, unknown>;
+}
+
+/** The response of `private_open`. It covers the first records of the request, and at least one. It ends early once the vault has read 1 MiB, so request the remaining records again. */
+export interface PrivateOpenView {
+  /** The opened records, in the order of the request. */
+  records: Array<OpenedRecord>;
+  /** The records of which nothing was opened. */
+  unopened: Array<UnopenedRecord>;
+}
+
+/** Chosen fields of a record, with everything that is needed to compute the record's digest from them. */
+export interface OpenedRecord {
+  /** The record's commitment. */
+  commitment: Commitment;
+  /** The number of fields in the record, including the hidden ones. */
+  count: number;
+  /** The Merkle root of the leaves of all fields. */
+  root: MerkleRoot;
+  /** The chosen fields, in the record's order. */
+  fields: Array<SaltedField>;
+  /** The proof of the transaction that committed the record. */
+  transaction?: Proof | null;
+}
+
+/** A field with its salt and its Merkle proof. */
+export interface SaltedField {
+  /** The field's position in the record, starting at 0. */
+  index: number;
+  /** The field's name. */
+  name: string;
+  /** The field's value. */
+  value: FieldValue;
+  /** The field's salt, which reveals nothing about the other fields. */
+  salt: Digest;
+  /** The hashes of the sibling nodes on the path from the field's leaf to the root, starting at the leaf. */
+  siblings: Array<MerkleRoot>;
+}
+
+/** A record of which `private_open` has opened nothing. */
+export interface UnopenedRecord {
+  /** The record's commitment. */
+  commitment: Commitment;
+  /** The record's state in this vault. With `available`, the record has none of the chosen fields. */
+  state: RecordState;
+}
+
+/** The response of `private_status`. */
+export interface PrivateStatusView {
+  /** The organisation to which this vault belongs. */
+  organisation: OrganisationId;
+  /** This vault's public key. */
+  key: PublicKey;
+  /** The height of the last block that this vault has applied. */
+  height: Height;
+  /** The reason why this vault serves or exchanges nothing, or `null` if it works. */
+  problem: string | null;
+  /** The collections of which the organisation is or was a member, in ascending order of id. */
+  collections: Array<CollectionStatus>;
+  /** The value of `after` for the next page, or `null` if there are no more collections. */
+  next: CollectionId | null;
+}
+
+/** The state of one collection in this vault and in those of the other members. */
+export interface CollectionStatus {
+  /** The collection's id. */
+  collection: CollectionId;
+  /** The collection's name. */
+  name: string;
+  /** The version of the terms. */
+  version: number;
+  /** Whether this vault's organisation is a member under the current terms. */
+  member: boolean;
+  /** The reason why this vault does not exchange the collection's records, or `null` if it does. */
+  problem: string | null;
+  /** The number of records that this vault stores, including pending and retained ones. */
+  stored: number;
+  /** The number of stored records that are not committed. */
+  pending: number;
+  /** The number of erased records that this vault keeps, because its organisation had been removed. */
+  retained: number;
+  /** The vaults of all members, including this one. A member without a vault has one entry without a key. */
+  vaults: Array<MemberVault>;
+}
+
+/** One member's vault, with its report or the reason why there is none. */
+export interface MemberVault {
+  /** The member's id. */
+  organisation: OrganisationId;
+  /** The member's display name, which a chain admin has chosen. */
+  name: string;
+  /** The vault's public key, or `null` if the member has published none. */
+  key: PublicKey | null;
+  /** The vault's own report, which nothing proves. It is `null` if the vault did not respond. */
+  report: VaultReport | null;
+  /** The reason why there is no report, in words. */
+  problem: string | null;
+}
+
+/** What a vault reports about one collection. */
+export interface VaultReport {
+  /** The height of the last block that the vault has applied. */
+  height: Height;
+  /** Whether the vault is catching up with the chain, so that the counts may be incomplete. */
+  catching_up: boolean;
+  /** The number of readable records that the vault lacks. */
+  missing: number;
+  /** The number of erased or expired records that the vault has yet to delete. */
+  to_delete: number;
+  /** Up to 100 records that are not erased yet, and whose erasure the vault has signed. */
+  erasures_signed: Array<Commitment>;
+}
+
+/** A page of `private_export`. */
+export interface PrivateExportView {
+  /** The records that the vault stores, in the collection's order. */
+  records: Array<ExportedRecord>;
+  /** The records of this page that the vault may read but has not fetched yet. */
+  missing: Array<UnexaminedRecord>;
+  /** The value of `after` for the next page, or `null` if this page reaches the end of the collection. */
+  next: number | null;
+}
+
+/** A record with everything that is needed to restore it. */
+export interface ExportedRecord {
+  /** The record's commitment. */
+  commitment: Commitment;
+  /** The organisation that wrote the record. */
+  writer: OrganisationId;
+  /** The secret seed of the fields' salts. */
+  seed: Digest;
+  /** The record's fields. */
+  fields: Fields;
+  /** The record's time, terms and descriptor serials as the exporting vault knew them, in hexadecimal. A vault imports the record only once it knows at least as much. */
+  origin: string;
+}
+
+/** The response of `private_import`. */
+export interface PrivateImportView {
+  /** The outcome for each record, in the order of the request. */
+  outcomes: Array<ImportOutcome>;
+}
+
+/** What became of an imported record. - `stored`: The vault has stored the record. - `already_stored`: The vault already had the record. - `erased`: The record was not stored, because it has been erased. - `expired`: The record was not stored, because it has expired. - `unknown`: The record was not stored, because the chain does not list it. - `invalid`: The record was not stored, because its fields do not match its commitment. - `no_space`: The record was not stored, because its writer has reached the vault's storage limit or the disk is nearly full. - `behind`: The record was not stored, because the node has older terms or descriptors than the exporting vault had. */
+export type ImportOutcome = "stored" | "already_stored" | "erased" | "expired" | "unknown" | "invalid" | "no_space" | "behind";
+
 /** A step of a transaction in a request. Each byte field also has a text form, such as `memo_text`. */
-export type StepInput = RegisterOrganisationStepInput | SetOrganisationStatusStepInput | RegisterAccountStepInput | SetAccountKeysStepInput | SetAccountRolesStepInput | SetAccountStatusStepInput | SetAccountOrganisationStepInput | TransferStepInput | CreateAssetStepInput | MintStepInput | BurnStepInput | FreezeHolderStepInput | PutDataStepInput | DeleteDataStepInput | TransferDataStepInput | AnchorDocumentStepInput | RequireBalanceStepInput | RequireDataStepInput | RequireHeightBelowStepInput | RequireTimeBeforeStepInput | RequireTimeFromStepInput | ChangeSeatStepInput | SetParametersStepInput | NameAdminStepInput | SetContractsStepInput | EthereumStepInput | CallContractStepInput | LinkAddressStepInput;
+export type StepInput = RegisterOrganisationStepInput | SetOrganisationStatusStepInput | RegisterAccountStepInput | SetAccountKeysStepInput | SetAccountRolesStepInput | SetAccountStatusStepInput | SetAccountOrganisationStepInput | TransferStepInput | CreateAssetStepInput | MintStepInput | BurnStepInput | FreezeHolderStepInput | PutDataStepInput | DeleteDataStepInput | TransferDataStepInput | AnchorDocumentStepInput | RequireBalanceStepInput | RequireDataStepInput | RequireHeightBelowStepInput | RequirePrivateStepInput | RequireTimeBeforeStepInput | RequireTimeFromStepInput | ChangeSeatStepInput | SetParametersStepInput | NameAdminStepInput | SetContractsStepInput | EthereumStepInput | CallContractStepInput | LinkAddressStepInput | SetVaultsStepInput | SetCollectionStepInput | PutPrivateStepInput | ErasePrivateStepInput;
 
 /** A signature on a transaction in the form that its signer returned, with the name of the key that made it. */
 export interface KeySignature {
@@ -2138,6 +2602,114 @@ export interface PrepareTxRequest {
   idempotency_key?: string | null;
 }
 
+/** Returns a disclosure file, which proves chosen fields of a committed record to an outsider. */
+export interface PrivateDiscloseRequest {
+  /** The collection's id. */
+  collection: string;
+  /** The record's commitment. */
+  commitment: string;
+  /** The names of the fields to disclose, or the string `"all"`. The record must have each named field. */
+  fields: Array<string> | "all";
+  /** Whether to add the proof of the committing transaction, which shows who signed storage receipts. It also reveals the transaction's other steps. */
+  receipts?: boolean;
+  /** Whether to disclose a record that was erased after this organisation had been removed from the collection. */
+  retained?: boolean;
+  /** The height that the node must have committed before it responds. */
+  min_height?: number | null;
+}
+
+/** Signs this organisation's consent to erase a record, and exchanges signatures with the other members. Once enough members have agreed, it returns the step that erases the record. Consent cannot be withdrawn. */
+export interface PrivateEraseRequest {
+  /** The collection's id. */
+  collection: string;
+  /** The record's commitment. */
+  commitment: string;
+  /** The height that the node must have committed before it responds. */
+  min_height?: number | null;
+}
+
+/** Returns a page of a collection's committed records with their seeds, for a backup. */
+export interface PrivateExportRequest {
+  /** The collection's id. */
+  collection: string;
+  /** The number of the record after which the page starts. Pass `next` of the previous page. */
+  after?: number;
+}
+
+/** Returns the state of a private record, and its fields if this vault may serve them. */
+export interface PrivateGetRequest {
+  /** The collection's id. */
+  collection: string;
+  /** The record's commitment. */
+  commitment: string;
+  /** Whether to return the fields of a record that was erased after this organisation had been removed from the collection. */
+  retained?: boolean;
+  /** The height that the node must have committed before it responds. */
+  min_height?: number | null;
+}
+
+/** Restores exported records. The vault stores only those that the chain lists and that are neither erased nor expired. */
+export interface PrivateImportRequest {
+  /** The collection's id. */
+  collection: string;
+  /** The records, as `private_export` returned them. */
+  records: Array<Record<string, unknown>>;
+}
+
+/** Lists or searches the committed records of a collection in order. A page can be empty and still have a `next`. */
+export interface PrivateListRequest {
+  /** The collection's id. */
+  collection: string;
+  /** The values that a record's fields must equal. Records that cannot be examined are reported separately. */
+  matching?: Record<string, unknown> | null;
+  /** Whether to leave out replaced, erased and expired records. */
+  current?: boolean;
+  /** The number of the record after which the page starts. Pass `next` of the previous page. */
+  after?: number;
+  /** The maximum number of records, from 1 to 1,000. The default is 100. */
+  limit?: number | null;
+  /** The height that the node must have committed before it responds. */
+  min_height?: number | null;
+}
+
+/** Opens chosen fields of up to 100 records, for the disclosure of a whole collection. The response has no state proof. */
+export interface PrivateOpenRequest {
+  /** The collection's id. */
+  collection: string;
+  /** The records' commitments. */
+  commitments: Array<string>;
+  /** The names of the fields to open, or the string `"all"`. A record need not have each named field. */
+  fields: Array<string> | "all";
+  /** Whether to open records that were erased after this organisation had been removed from the collection. */
+  retained?: boolean;
+  /** The height that the node must have committed before it responds. */
+  min_height?: number | null;
+}
+
+/** Stores a record in enough members' vaults, and returns the step that commits it. Nothing reaches the chain until the actor sends a transaction with that step. */
+export interface PrivatePutRequest {
+  /** The collection's id. */
+  collection: string;
+  /** The record's 1 to 256 fields, of at most 4 MiB in total. */
+  fields: Record<string, unknown>;
+  /** The only account that can commit the record. */
+  actor: string;
+  /** The commitment of the current record that this one replaces. */
+  replaces?: string | null;
+  /** The latest block time at which the record can be committed, in Unix milliseconds. The default is an hour from now. */
+  until_ms?: number | null;
+  /** The height that the node must have committed before it responds. */
+  min_height?: number | null;
+}
+
+/** Returns the state of this vault, and asks the other members' vaults for theirs. */
+export interface PrivateStatusRequest {
+  /** The collection to report. The default is every collection of this vault that the token names. */
+  collection?: string | null;
+  /** The collection after which the page starts. Pass `next` of the previous page. */
+  after?: string | null;
+}
+
 /** Reports the status of a signed transaction without submitting it. Unlike `tx_status`, this method can tell that a transaction that the node has never seen can never be committed. */
 export interface SignedTxStatusRequest {
   /** The binary encoding of the signed transaction, in hexadecimal. */
@@ -2171,7 +2743,7 @@ export interface ErrorObject {
 export type ErrorData = Record<string, unknown>;
 
 /** The stable name of an error. */
-export type ErrorReason = "parse_error" | "invalid_request" | "unknown_method" | "bad_parameters" | "internal" | "method_not_allowed" | "unsupported_media_type" | "body_too_large" | "batch_too_large" | "response_too_large" | "timeout" | "busy" | "stopping" | "not_found" | "not_indexed" | "pruned" | "behind" | "stale" | "not_provable" | "not_a_validator" | "unauthenticated" | "forbidden" | "host_refused" | "origin_refused" | "rate_limited" | "too_many_subscriptions" | "undecodable" | "transaction_too_large" | "wrong_chain" | "invalid_signature" | "unknown_account" | "account_frozen" | "unauthorised" | "wrong_nonce" | "nonce_taken" | "expired" | "duplicate" | "already_committed" | "pool_full" | "commit_timeout" | "no_role" | "quota_spent" | "disk_low" | "not_yet" | "undecided" | "contracts_disabled" | "wrong_evm_chain" | "bad_gas_limit";
+export type ErrorReason = "parse_error" | "invalid_request" | "unknown_method" | "bad_parameters" | "internal" | "method_not_allowed" | "unsupported_media_type" | "body_too_large" | "batch_too_large" | "response_too_large" | "timeout" | "busy" | "stopping" | "not_found" | "not_indexed" | "pruned" | "behind" | "stale" | "not_provable" | "not_a_validator" | "unauthenticated" | "forbidden" | "host_refused" | "origin_refused" | "rate_limited" | "too_many_subscriptions" | "undecodable" | "transaction_too_large" | "wrong_chain" | "invalid_signature" | "unknown_account" | "account_frozen" | "unauthorised" | "wrong_nonce" | "nonce_taken" | "expired" | "duplicate" | "already_committed" | "pool_full" | "commit_timeout" | "no_role" | "quota_spent" | "disk_low" | "not_yet" | "undecided" | "contracts_disabled" | "wrong_evm_chain" | "bad_gas_limit" | "tls_required" | "no_vault" | "vault_catching_up" | "vault_failed" | "vault_full" | "key_not_published" | "unknown_collection" | "not_member" | "not_writer" | "organisation_frozen" | "terms_not_signed" | "record_too_large" | "record_unavailable" | "record_replaced" | "too_few_copies";
 
 /** The result of submitting a batch of transactions. */
 export interface BatchView {
@@ -2423,6 +2995,17 @@ export interface RequireHeightBelowStep {
   actor?: AccountId | null;
 }
 
+/** Fails the transaction unless a private record is current, which means not replaced, erased or expired. */
+export interface RequirePrivateStep {
+  type: "require_private";
+  /** The record's collection. */
+  collection: CollectionId;
+  /** The record's commitment. */
+  commitment: Commitment;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
 /** Fails the transaction unless the time of its block is earlier than the given time. */
 export interface RequireTimeBeforeStep {
   type: "require_time_before";
@@ -2524,6 +3107,62 @@ export interface LinkAddressStep {
   kind: LinkKind;
   /** The id of the account or asset, in hexadecimal. */
   id: Digest;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Publishes the keys and addresses of an organisation's vaults, and revokes all its other vault keys. Any actor can send the signed descriptor. */
+export interface SetVaultsStep {
+  type: "set_vaults";
+  /** The organisation's new vault descriptor. */
+  descriptor: VaultDescriptor;
+  /** The signature of the organisation's identity key on the descriptor. */
+  signature: Signature;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Creates a collection of private records, or replaces its terms. Any actor can send the signed terms. */
+export interface SetCollectionStep {
+  type: "set_collection";
+  /** The collection's id, which is the hash of its version 1 terms. */
+  collection: CollectionId;
+  /** The next version of the terms. */
+  terms: CollectionTerms;
+  /** The signatures of all new members and more than half of the previous ones, in ascending order of organisation. */
+  signatures: Array<TermsSignature>;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Commits a private record that enough members have stored. A vault creates this step for `private_put`, and only the actor that the storage receipts name can use it. */
+export interface PutPrivateStep {
+  type: "put_private";
+  /** The record's collection. */
+  collection: CollectionId;
+  /** The organisation that wrote the record. */
+  writer: OrganisationId;
+  /** The salted digest of the record's fields. */
+  digest: Digest;
+  /** The current record that this one replaces, if any. */
+  replaces: Commitment | null;
+  /** The latest block time at which the storage receipts can be used, in Unix milliseconds. */
+  until_ms: TimestampMs;
+  /** The members' storage receipts, in ascending order of organisation. */
+  receipts: Array<VaultSignature>;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Marks a private record as permanently erased, after which the members' vaults delete it. A vault creates this step for `private_erase`, and any actor can send it. */
+export interface ErasePrivateStep {
+  type: "erase_private";
+  /** The record's collection. */
+  collection: CollectionId;
+  /** The record's commitment. */
+  commitment: Commitment;
+  /** The signatures of the members' vaults, in ascending order of organisation. */
+  signatures: Array<VaultSignature>;
   /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
   actor?: AccountId | null;
 }
@@ -2745,6 +3384,40 @@ export interface AddressLinkedEvent {
   address: Address;
   /** The id of the account or asset. */
   id: Digest;
+}
+
+/** An organisation published a vault descriptor. */
+export interface VaultsSetEvent {
+  type: "vaults_set";
+  /** The organisation whose vaults were set. */
+  organisation: OrganisationId;
+}
+
+/** A collection of private records was created, or its terms were replaced. */
+export interface CollectionSetEvent {
+  type: "collection_set";
+  /** The collection's id. */
+  collection: CollectionId;
+  /** The version of the new terms. It is 1 for a new collection. */
+  version: number;
+}
+
+/** A private record was committed. */
+export interface PrivatePutEvent {
+  type: "private_put";
+  /** The record's collection. */
+  collection: CollectionId;
+  /** The record's commitment. */
+  commitment: Commitment;
+}
+
+/** A private record was erased. */
+export interface PrivateErasedEvent {
+  type: "private_erased";
+  /** The record's collection. */
+  collection: CollectionId;
+  /** The record's commitment. */
+  commitment: Commitment;
 }
 
 /** A transaction that matches the query was committed. */
@@ -3030,6 +3703,17 @@ export interface RequireHeightBelowStepInput {
   actor?: AccountId | null;
 }
 
+/** Fails the transaction unless a private record is current, which means not replaced, erased or expired. */
+export interface RequirePrivateStepInput {
+  type: "require_private";
+  /** The record's collection. */
+  collection: CollectionId;
+  /** The record's commitment. */
+  commitment: Commitment;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
 /** Fails the transaction unless the time of its block is earlier than the given time. */
 export interface RequireTimeBeforeStepInput {
   type: "require_time_before";
@@ -3135,6 +3819,62 @@ export interface LinkAddressStepInput {
   actor?: AccountId | null;
 }
 
+/** Publishes the keys and addresses of an organisation's vaults, and revokes all its other vault keys. Any actor can send the signed descriptor. */
+export interface SetVaultsStepInput {
+  type: "set_vaults";
+  /** The organisation's new vault descriptor. */
+  descriptor: VaultDescriptor;
+  /** The signature of the organisation's identity key on the descriptor. */
+  signature: Signature;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Creates a collection of private records, or replaces its terms. Any actor can send the signed terms. */
+export interface SetCollectionStepInput {
+  type: "set_collection";
+  /** The collection's id, which is the hash of its version 1 terms. */
+  collection: CollectionId;
+  /** The next version of the terms. */
+  terms: CollectionTerms;
+  /** The signatures of all new members and more than half of the previous ones, in ascending order of organisation. */
+  signatures: Array<TermsSignature>;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Commits a private record that enough members have stored. A vault creates this step for `private_put`, and only the actor that the storage receipts name can use it. */
+export interface PutPrivateStepInput {
+  type: "put_private";
+  /** The record's collection. */
+  collection: CollectionId;
+  /** The organisation that wrote the record. */
+  writer: OrganisationId;
+  /** The salted digest of the record's fields. */
+  digest: Digest;
+  /** The current record that this one replaces, if any. */
+  replaces?: Commitment | null;
+  /** The latest block time at which the storage receipts can be used, in Unix milliseconds. */
+  until_ms: TimestampMs;
+  /** The members' storage receipts, in ascending order of organisation. */
+  receipts: Array<VaultSignature>;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Marks a private record as permanently erased, after which the members' vaults delete it. A vault creates this step for `private_erase`, and any actor can send it. */
+export interface ErasePrivateStepInput {
+  type: "erase_private";
+  /** The record's collection. */
+  collection: CollectionId;
+  /** The record's commitment. */
+  commitment: Commitment;
+  /** The signatures of the members' vaults, in ascending order of organisation. */
+  signatures: Array<VaultSignature>;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
 /** The parameters and the result of each method. */
 export interface Methods {
   /** Returns an account's balances, nonce, keys, roles and quota. */
@@ -3165,6 +3905,12 @@ export interface Methods {
   broadcast_evidence: { params: { evidence: string }; result: EvidenceView };
   /** Checks a transaction against the current state, including its signatures, without submitting it. */
   check_tx: { params: { tx: string }; result: CheckedView };
+  /** Returns the current terms of a collection of private records, their signatures, and the number of records. */
+  collection: { params: { collection: string; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: CollectionViewAnswer };
+  /** Returns the public facts about a private record, such as its writer and whether it is current. */
+  collection_record: { params: { collection: string; commitment: string; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: RecordViewAnswer };
+  /** Lists the public facts about a collection's records, newest first. A proof shows that none is left out. */
+  collection_records: { params: { collection: string; from?: string; limit?: number; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: RecordsViewAnswer };
   /** Returns a block's header and execution result, with the commit certificate that proves them. */
   commit: { params: { height: number | "latest" }; result: CommitView };
   /** Returns the chain parameters. */
@@ -3209,6 +3955,8 @@ export interface Methods {
   list_assets: { params: { symbol?: string; order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: AssetViewPage };
   /** Lists the blocks of a period. */
   list_blocks: { params: { from?: string; to?: string; order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: BlockRowPage };
+  /** Lists the collections of private records by id, with their public terms. */
+  list_collections: { params: { member?: string; order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: CollectionRowPage };
   /** Lists the data entries in an account's namespace by key, without their values. */
   list_data: { params: { namespace: AddressLike; prefix?: string; order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: DataRowPage };
   /** Lists the accounts that hold an asset, by address. */
@@ -3217,8 +3965,8 @@ export interface Methods {
   list_organisations: { params: { order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: OrganisationViewPage };
   /** Lists the accounts that have published an ABI or sources for a contract's code, by address. Nothing is checked. */
   list_publishers: { params: { code_hash: string; order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: PublisherRowPage };
-  /** Lists committed transactions with their amounts and memos, by period, account, asset, memo, document or contract. */
-  list_transactions: { params: { account?: AddressLike; sender?: AddressLike; receiver?: AddressLike; asset?: string; memo?: string; digest?: string; contract?: string; topic?: string; from?: string; to?: string; order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: TransactionRowPage };
+  /** Lists committed transactions with their amounts and memos, by period, account, asset, memo, document, contract or collection. */
+  list_transactions: { params: { account?: AddressLike; sender?: AddressLike; receiver?: AddressLike; asset?: string; memo?: string; digest?: string; contract?: string; topic?: string; collection?: string; commitment?: string; from?: string; to?: string; order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: TransactionRowPage };
   /** Lists the peers that the node is connected to. */
   net_info: { params: Record<string, never>; result: NetInfoView };
   /** Returns the number of transactions in the node's mempool. */
@@ -3267,6 +4015,8 @@ export interface Methods {
   unconfirmed_txs: { params: { page?: number; per_page?: number }; result: UnconfirmedView };
   /** Returns a page of the validator set that signs the next block. */
   validators: { params: { page?: number; per_page?: number; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: ValidatorsViewAnswer };
+  /** Returns the keys and addresses of an organisation's vaults, with the signature of its identity key. */
+  vaults: { params: { organisation: string; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: VaultsViewAnswer };
 }
 
 /** The type of the items of each method that has pages. */
@@ -3274,6 +4024,7 @@ export interface Lists {
   list_accounts: AccountRow;
   list_assets: AssetView;
   list_blocks: BlockRow;
+  list_collections: CollectionRow;
   list_data: DataRow;
   list_holders: HolderRow;
   list_organisations: OrganisationView;

@@ -15,6 +15,7 @@ import type { CompilerOutput, SolidityArgument } from "./solidity.js";
 import { Statement, type StatementJson, type StatementOptions } from "./statement.js";
 import { Description, type TransactionFile } from "./transaction-file.js";
 import { Address, type AddressLike, Amount, Asset, type AssetJson, assetId } from "./values.js";
+import { Vault, type VaultOptions } from "./vault.js";
 
 export interface ClientOptions {
   /** With the genesis document, the client verifies responses. Without it, it trusts the nodes. */
@@ -60,6 +61,7 @@ interface AnyPage<Item> {
 export class Client {
   /** The chain's native asset. */
   readonly native: Asset;
+  readonly #core = new Core();
   readonly #driver: Driver;
 
   constructor(nodes: string | (string | NodeOptions)[], options: ClientOptions = {}) {
@@ -67,7 +69,7 @@ export class Client {
     const complete = (node: string | NodeOptions): NodeOptions => (typeof node === "string" ? { url: node, token: options.token, tls: options.tls } : node);
     const known = [nodes].flat().map(complete);
     const ethereum = options.ethereum === undefined ? [] : [complete(options.ethereum)];
-    const core = new Core();
+    const core = this.#core;
     core.run("connect", {
       urls: known.map((node) => node?.url),
       ethereum: ethereum[0]?.url,
@@ -129,6 +131,29 @@ export class Client {
       throw new InvalidInput("an account needs a signer, such as `await Signer.fromFile(PATH)`");
     }
     return new Account(this, this.#driver, all, new Address(address ?? all[0]));
+  }
+
+  /** Returns the vault of one node of your own organisation, for private data. Only that node receives its token and the records. */
+  vault(options: VaultOptions): Vault {
+    checkNames(options, ["url", "token", "tls", "timeoutMs"]);
+    const { timeoutMs, ...node } = options;
+    const settings = { url: node.url, timeout_ms: timeoutMs };
+    this.#core.run("private_connect", { vault: settings });
+    return new Vault(new Driver(this.#core, [node]), settings);
+  }
+
+  /** Signs a vault descriptor with the organisation's identity key, and returns the step that publishes it. */
+  async signVaults(descriptor: api.VaultDescriptor, identity: Signer): Promise<api.StepInput> {
+    return (await this.#driver.run("sign_vaults", { descriptor, signer: identity.publicKey }, [identity])) as api.StepInput;
+  }
+
+  /**
+   * Signs terms with an organisation's identity key, for `steps.setCollection`. Terms after version 1 need `collection`. Confirm
+   * each member's id with that member before you sign.
+   */
+  async signTerms(terms: api.CollectionTerms, identity: Signer, collection?: string): Promise<{ collection: string; signature: api.TermsSignature }> {
+    const signed = await this.#driver.run("sign_terms", { terms, collection, signer: identity.publicKey }, [identity]);
+    return signed as { collection: string; signature: api.TermsSignature };
   }
 
   /**

@@ -1,5 +1,5 @@
 /** Runs the Rust SDK's WebAssembly module. `rpc/sdk/wasm` describes the frames that pass in and out. */
-import { decoder, encoder, randomBytes, toHex } from "./bytes.js";
+import { decoder, encoder, fromBase64, randomBytes, toHex } from "./bytes.js";
 import { type ErrorDetails, InvalidInput, QuorateError } from "./errors.js";
 import base64 from "./wasm.js";
 
@@ -31,13 +31,6 @@ const NEWLINE = 10;
 let compiled: WebAssembly.Module | undefined;
 let sharedCore: Core | undefined;
 
-function compile(): WebAssembly.Module {
-  const text = atob(base64);
-  const bytes = new Uint8Array(text.length);
-  for (let index = 0; index < text.length; index++) bytes[index] = text.charCodeAt(index);
-  return new WebAssembly.Module(bytes);
-}
-
 /** Writes JSON in which a bigint is exact, an inexact number is an error, and everything that has an address is that. */
 function stringify(value: unknown): string {
   if (typeof value === "bigint") return value.toString();
@@ -54,7 +47,7 @@ function stringify(value: unknown): string {
 
 /** One instance of the module. */
 export class Core {
-  readonly #exports = new WebAssembly.Instance((compiled ??= compile())).exports as unknown as Exports;
+  readonly #exports = new WebAssembly.Instance((compiled ??= new WebAssembly.Module(fromBase64(base64)))).exports as unknown as Exports;
   readonly #random = toHex(randomBytes(16));
   #tasks = 0;
   #capacity = 0;

@@ -8,6 +8,7 @@ export * as encoding from "./encoding.js";
 export * from "./errors.js";
 export { type Checkpoint, FileCheckpoint } from "./checkpoints.js";
 export type { NodeOptions, TlsOptions } from "./platform.js";
+export { DisclosedRecord, Disclosure, type Erasure, type Fields, PrivateRecord, type StoredRecord, UnexaminedRecord } from "./private-records.js";
 export { type ContractTrust, Proof, type ProvenCode, type ProvenLogs, type ProvenResponse } from "./proof.js";
 export { NativeProvider, ProviderRpcError } from "./provider.js";
 export { Committed, Receipt, TransactionEvent, type Transfer } from "./records.js";
@@ -18,4 +19,5 @@ export { type Movement, Statement, type StatementOptions } from "./statement.js"
 export * as steps from "./steps.js";
 export { Description, TransactionFile } from "./transaction-file.js";
 export { Address, type AddressLike, Amount, Asset } from "./values.js";
+export { Collection, type PutOptions, type RecordListOptions, Vault, type VaultOptions } from "./vault.js";
 export { type Eip1193Provider, type Passkey, PasskeySigner, WalletSigner } from "./wallets.js";

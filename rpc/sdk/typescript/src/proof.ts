@@ -3,9 +3,13 @@ import { decoder, toBytes, toHex } from "./bytes.js";
 import { checkNames, shared } from "./core.js";
 import { type DecodedLog, fromCore } from "./decoded.js";
 import { MIB, files } from "./platform.js";
+import { Disclosure, type DisclosureJson } from "./private-records.js";
 import { type CompilerOutput, type SolidityArgument, type Variable, compilerText, toCore } from "./solidity.js";
 import { Statement, type StatementJson } from "./statement.js";
 import type { Asset } from "./values.js";
+
+/** The size limit of a disclosure. The core applies a lower one to other proofs. */
+const PROOF_BYTES = 256 * MIB;
 
 /** The genesis document, as its JSON text or bytes or, in Node.js, as the path of its file. */
 export type GenesisSource = string | Uint8Array;
@@ -58,15 +62,20 @@ export function resultFromCore(result: unknown): unknown {
 
 /** A response with its proof, in the file format of `quorate proof verify`. */
 export class Proof {
-  readonly content: Uint8Array;
+  readonly #content: Uint8Array;
 
   constructor(content: string | Uint8Array) {
-    this.content = toBytes(content);
+    this.#content = toBytes(content);
+  }
+
+  /** The file. Logging a proof does not show it, because a disclosure reveals private fields. */
+  get content(): Uint8Array {
+    return this.#content;
   }
 
   /** Reads a proof file, without verifying it. */
   static load(path: string): Proof {
-    return new Proof(files().read(path, 64 * MIB));
+    return new Proof(files().read(path, PROOF_BYTES));
   }
 
   /** Writes the proof to a file. An existing file is replaced. */
@@ -84,6 +93,13 @@ export class Proof {
   verifyStatement(genesis: GenesisSource, trustedCheckpoint?: string): Statement {
     const args = { proof: toHex(this.content), genesis: genesisHex(genesis), trusted_checkpoint: trustedCheckpoint };
     return new Statement(shared().run("verify_statement", args) as StatementJson);
+  }
+
+  /** Verifies a disclosure from a collection. Check that each record's commitment, writer and `current` are the expected ones. */
+  verifyDisclosure(genesis: GenesisSource, options: { collection: string; trustedCheckpoint?: string }): Disclosure {
+    checkNames(options, ["collection", "trustedCheckpoint"]);
+    const args = { proof: toHex(this.content), genesis: genesisHex(genesis), trusted_checkpoint: options.trustedCheckpoint };
+    return new Disclosure(shared().run("verify_disclosure", { ...args, collection: options.collection }) as DisclosureJson);
   }
 
   #verifyContract(operation: string, genesis: GenesisSource, { address, trustedCheckpoint }: ContractTrust, more: object): unknown {

@@ -18,8 +18,8 @@ interface KeyFile {
 }
 
 /** Reads a key file in a separate instance, because only that gives back the 64 MiB of the key derivation. */
-function readKeyFile(content: Uint8Array, passphrase?: string): KeyFile {
-  return new Core().run("read_key_file", { file: toHex(content), passphrase }) as KeyFile;
+function readKeyFile(content: Uint8Array, passphrase?: string, identity?: boolean): KeyFile {
+  return new Core().run("read_key_file", { file: toHex(content), passphrase, identity }) as KeyFile;
 }
 
 function imported(content: string | Uint8Array, expected?: KeyKind): LocalSigner {
@@ -95,12 +95,13 @@ export class Signer {
    * Opens a key file of `quorate keys` in Node.js. Such a file can name a library or a command to run, so you must trust it.
    *
    * A missing passphrase comes from `QUORATE_PASSPHRASE_FILE`, `QUORATE_PASSPHRASE` or the terminal. The same holds for the
-   * PIN of an HSM, with `QUORATE_PIN_FILE` and `QUORATE_PIN`.
+   * PIN of an HSM, with `QUORATE_PIN_FILE` and `QUORATE_PIN`. With `identity`, the file can also be a validator's identity key,
+   * for `Client.signTerms` and `Client.signVaults`.
    */
-  static async fromFile(path: string, options: { passphrase?: string; pin?: string } = {}): Promise<Signer> {
-    checkNames(options, ["passphrase", "pin"]);
+  static async fromFile(path: string, options: { passphrase?: string; pin?: string; identity?: boolean } = {}): Promise<Signer> {
+    checkNames(options, ["passphrase", "pin", "identity"]);
     const content = files().readPrivate(path, KEY_FILE_BYTES);
-    const key = readKeyFile(content, options.passphrase);
+    const key = readKeyFile(content, options.passphrase, options.identity);
     if (key.seed) return new LocalSigner(fromHex(key.seed), key.kind);
     if (key.command) return Signer.fromCallback(key.public, keys().command(key.command));
     if (key.pkcs11) return Signer.fromCallback(key.public, await keys().pkcs11(key.pkcs11, key.kind !== "ed25519", options.pin));

@@ -185,6 +185,15 @@ export function requireHeightBelow(step: {
   return makeStep(step, ["height", "actor"], { type: "require_height_below", height: step.height, actor: step.actor });
 }
 
+/** Fails the transaction unless a private record is current, which means not replaced, erased or expired. */
+export function requirePrivate(step: {
+  collection: api.CollectionId;
+  commitment: api.Commitment;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["collection", "commitment", "actor"], { type: "require_private", collection: step.collection, commitment: step.commitment, actor: step.actor });
+}
+
 /** Fails the transaction unless the time of its block is earlier than the given time. */
 export function requireTimeBefore(step: {
   timeMs: number | string | Date;
@@ -267,4 +276,46 @@ export function linkAddress(step: {
   actor?: AddressLike;
 }): api.StepInput {
   return makeStep(step, ["kind", "id", "actor"], { type: "link_address", kind: step.kind, id: step.id, actor: step.actor });
+}
+
+/** Publishes the keys and addresses of an organisation's vaults, and revokes all its other vault keys. Any actor can send the signed descriptor. */
+export function setVaults(step: {
+  descriptor: api.VaultDescriptor;
+  signature: api.Signature;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["descriptor", "signature", "actor"], { type: "set_vaults", descriptor: step.descriptor, signature: step.signature, actor: step.actor });
+}
+
+/** Creates a collection of private records, or replaces its terms. Any actor can send the signed terms. */
+export function setCollection(step: {
+  collection: api.CollectionId;
+  terms: api.CollectionTerms;
+  signatures: Array<api.TermsSignature>;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["collection", "terms", "signatures", "actor"], { type: "set_collection", collection: step.collection, terms: step.terms, signatures: step.signatures, actor: step.actor });
+}
+
+/** Commits a private record that enough members have stored. A vault creates this step for `private_put`, and only the actor that the storage receipts name can use it. */
+export function putPrivate(step: {
+  collection: api.CollectionId;
+  writer: api.OrganisationId;
+  digest: api.Digest;
+  untilMs: api.TimestampMs;
+  receipts: Array<api.VaultSignature>;
+  replaces?: api.Commitment | null;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["collection", "writer", "digest", "untilMs", "receipts", "replaces", "actor"], { type: "put_private", collection: step.collection, writer: step.writer, digest: step.digest, until_ms: step.untilMs, receipts: step.receipts, replaces: step.replaces, actor: step.actor });
+}
+
+/** Marks a private record as permanently erased, after which the members' vaults delete it. A vault creates this step for `private_erase`, and any actor can send it. */
+export function erasePrivate(step: {
+  collection: api.CollectionId;
+  commitment: api.Commitment;
+  signatures: Array<api.VaultSignature>;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["collection", "commitment", "signatures", "actor"], { type: "erase_private", collection: step.collection, commitment: step.commitment, signatures: step.signatures, actor: step.actor });
 }

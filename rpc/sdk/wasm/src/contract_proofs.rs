@@ -57,7 +57,7 @@ fn height(arguments: &Value) -> Result<At, Error> {
     Ok(argument::<Option<At>>(arguments, "height")?.unwrap_or_default())
 }
 
-fn file_text(saved: &SavedProof) -> Value {
+pub(crate) fn file_text(saved: &SavedProof) -> Value {
     format!("{:#}\n", json!(saved)).into()
 }
 

@@ -63,7 +63,7 @@ pub(crate) fn address_of_asset(arguments: &Value) -> Outcome {
 
 fn check_payable(function: Option<&Item>, arguments: &Value) -> Result<(), Error> {
     let value = argument::<Option<Amount>>(arguments, "value")?.unwrap_or_default();
-    match function.filter(|one| value.0 > 0 && !one.is_payable() && !one.mutability.is_empty()) {
+    match function.filter(|one| value.0 > 0 && one.refuses_value()) {
         Some(function) => {
             Err(Error::invalid(format_args!("{} is not payable. Send no value", function.signature())))
         }
@@ -189,7 +189,7 @@ pub(crate) async fn send(
     let Some(address) = created_address(&call).filter(|_| has_run) else {
         return Ok(failed(&error, &abi, error.revert_data(), None));
     };
-    if rehearsal::has_code(client, address).await == Some(true) {
+    if client.has_code(address, At::Latest).await.unwrap_or(false) {
         let note = format!("The contract {} exists already. Choose another salt", address.checksummed());
         return Ok(failed(&error, &abi, None, Some(note)));
     }

@@ -55,7 +55,12 @@ fn sign(arguments: &Value) -> Outcome {
 
 /// Returns `public`, `kind` and one of `seed`, `pkcs11`, `command` and, if the passphrase is missing, `encrypted`.
 fn read_key_file(arguments: &Value) -> Outcome {
-    let file = AccountKeyFile::from_json(&text_file(arguments, "file")?)?;
+    let parse = if arguments["identity"] == true {
+        AccountKeyFile::identity_from_json
+    } else {
+        AccountKeyFile::from_json
+    };
+    let file = parse(&text_file(arguments, "file")?)?;
     let (name, value) = match (file.source, argument::<Option<String>>(arguments, "passphrase")?) {
         (KeySource::Plain(key), _) => ("seed", json!(hex::encode(*key.to_bytes()))),
         (KeySource::Encrypted(key), Some(passphrase)) => {

@@ -11,8 +11,8 @@
 //! An input frame has `task`, a number that the host chooses, and the host's clocks `elapsed_ms` and `unix_ms`. It also has
 //! one of these:
 //!
-//! - `operation`, `arguments` and a `random` text that is never repeated start a task. `keys.rs`, `offline.rs` and
-//!   `online.rs` list the operations.
+//! - `operation`, `arguments` and a `random` text that is never repeated start a task. `keys.rs`, `offline.rs`,
+//!   `online.rs` and `private.rs` list the operations.
 //! - `result` resumes a task. It is `{"status": N}`, `{"signatures": [...]}`, `{"failure": TEXT}` or `{}` after a pause.
 //! - Neither of them cancels the task.
 //!
@@ -28,6 +28,7 @@ mod keys;
 mod marked;
 mod offline;
 mod online;
+mod private;
 mod provider;
 mod rehearsal;
 mod tasks;

@@ -64,6 +64,7 @@ pub(crate) fn run(operation: &str, arguments: &Value) -> Option<Outcome> {
         "verify_variable" => contract_proofs::verify_variable,
         "verify_code" => contract_proofs::verify_code,
         "verify_logs" => contract_proofs::verify_logs,
+        "verify_disclosure" => crate::private::verify_disclosure,
         "attach_signature" => attach_signature,
         "read_transaction_file" => |arguments| Ok(file_json(&transaction_file(arguments)?)),
         "check_vectors" => crate::vectors::check,

@@ -3,13 +3,14 @@
 use crate::offline::{file_json, steps, transaction_file};
 use crate::tasks::{EffectHost, EffectSigner, Outcome, argument, bytes, error_json, text_file};
 use crate::trust::checkpoint;
-use crate::{contract_proofs, contracts};
+use crate::{contract_proofs, contracts, private};
 use quorate_sdk::api::block::{
     Block, BlockAnswer, BlockByHash, BlockCall, BlockResults, Commit, CommitView, HeaderAt, SentTx,
     TransactionAnswer, Tx,
 };
 use quorate_sdk::api::contracts::{ContractCode, ContractSettingsOf, ContractStorage, EthereumAddress};
 use quorate_sdk::api::folder::FileAt;
+use quorate_sdk::api::private::{CollectionOf, CollectionRecord, CollectionRecords, VaultsOf};
 use quorate_sdk::api::state::{self, StateCall};
 use quorate_sdk::api::status::{PaymentStatus, SignedTxStatus, TxStatus};
 use quorate_sdk::api::{At, Call};
@@ -33,6 +34,9 @@ pub(crate) async fn run(operation: &str, arguments: &Value) -> Outcome {
     }
     let client =
         &CLIENT.with_borrow(Clone::clone).ok_or_else(|| Error::invalid("this instance has no client"))?;
+    if let Some(operation) = operation.strip_prefix("private_") {
+        return private::run(client, operation, arguments).await;
+    }
     let text = |name| argument::<String>(arguments, name);
     Ok(match operation {
         "chain_id" => json!(client.chain_id().await?),
@@ -64,6 +68,8 @@ pub(crate) async fn run(operation: &str, arguments: &Value) -> Outcome {
         "contract_variable" => contract_proofs::variable(client, arguments).await?,
         "prove_variable" => contract_proofs::prove_variable(client, arguments).await?,
         "prove_code" => contract_proofs::prove_code(client, arguments).await?,
+        "sign_vaults" => private::sign_vaults(client, arguments).await?,
+        "sign_terms" => private::sign_terms(client, arguments).await?,
         "ethereum_request" => crate::provider::run(client, &account(client, arguments)?, arguments).await?,
         "skip_nonce" => json!(account(client, arguments)?.skip_nonce(argument(arguments, "nonce")?).await?),
         "send_many" => {
@@ -137,6 +143,10 @@ async fn call(client: &Client, method: &str, arguments: &Value) -> Outcome {
         EthereumAddress::METHOD => state::<EthereumAddress>(client, arguments).await,
         ContractStorage::METHOD => state::<ContractStorage>(client, arguments).await,
         ContractCode::METHOD => state::<ContractCode>(client, arguments).await,
+        VaultsOf::METHOD => state::<VaultsOf>(client, arguments).await,
+        CollectionOf::METHOD => state::<CollectionOf>(client, arguments).await,
+        CollectionRecord::METHOD => state::<CollectionRecord>(client, arguments).await,
+        CollectionRecords::METHOD => state::<CollectionRecords>(client, arguments).await,
         FileAt::METHOD => state::<FileAt>(client, arguments).await,
         Block::METHOD => block::<Block>(client, arguments).await,
         BlockByHash::METHOD => block::<BlockByHash>(client, arguments).await,

@@ -1,12 +1,13 @@
 //! Simulates a contract call before it is signed, to find its gas limit and two mistakes that lose funds.
 
+use quorate_sdk::api::At;
 use quorate_sdk::api::block::ReceiptView;
 use quorate_sdk::api::contract_calls::{Estimated, GasEstimate, factory_grant};
-use quorate_sdk::api::contracts::{AnyAddress, ContractRead, EthereumAddress};
+use quorate_sdk::api::contracts::ContractRead;
 use quorate_sdk::types::codec::Bytes;
 use quorate_sdk::types::contracts::{CREATE2_FACTORY, account_address};
 use quorate_sdk::types::text::shown;
-use quorate_sdk::types::{AccountId, Address, Instruction, Nonce, TransactionBody, Word};
+use quorate_sdk::types::{AccountId, Instruction, Nonce, TransactionBody, Word};
 use quorate_sdk::{Client, Error};
 
 /// Returns the gas limit for a call that has none, or the receipt with which the call would fail.
@@ -37,19 +38,13 @@ pub(crate) async fn gas_limit(
     }
 }
 
-/// Checks whether an address has code, or returns `None` if no node says. It waits for this client's last transaction.
-pub(crate) async fn has_code(client: &Client, address: Address) -> Option<bool> {
-    let found = client.state(EthereumAddress::new(AnyAddress::Ethereum(address))).await;
-    Some(found.ok()?.value?.code_hash.is_some())
-}
-
 /// Rejects call data for an address without code, because the EVM lets such a call succeed and transfers its value.
 async fn check_callee(client: &Client, call: &Instruction) -> Result<(), Error> {
     let Instruction::CallContract { address, input, .. } = call else { return Ok(()) };
     let is_precompile = matches!(Word::from(*address).to_u128(), Some(0x01..=0x11 | 0x100));
     // Without contracts, the factory is missing too, and the simulation names that cause.
     let is_exempt = input.is_empty() || is_precompile || *address == CREATE2_FACTORY;
-    if has_code(client, *address).await != Some(false) || is_exempt {
+    if client.has_code(*address, At::Latest).await.ok() != Some(false) || is_exempt {
         return Ok(());
     }
     Err(Error::invalid(format_args!(

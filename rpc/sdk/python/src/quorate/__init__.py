@@ -2,11 +2,14 @@
 
 from . import api, encoding, errors, steps
 from ._async_client import AsyncAccount, AsyncClient, AsyncReceipt
+from ._async_private import AsyncCollection, AsyncVault
 from ._async_solidity import AsyncContract
 from ._checkpoints import Checkpoint, FileCheckpoint
 from ._client import Account, Client, Receipt
 from ._decoded import Decoded, DecodedLog, ProvenCode, ProvenLogs, Variable
 from ._http import Node
+from ._private import Collection, Vault
+from ._private_records import DisclosedRecord, Disclosure, Erasure, Fields, PrivateRecord, StoredRecord, UnexaminedRecord
 from ._proofs import Proof
 from ._records import Event, Payment, Transfer
 from ._signatures import Assertion, KeyKind
@@ -26,17 +29,24 @@ __all__ = [
     "Asset",
     "AsyncAccount",
     "AsyncClient",
+    "AsyncCollection",
     "AsyncContract",
     "AsyncReceipt",
+    "AsyncVault",
     "CallbackSigner",
     "Checkpoint",
     "Client",
+    "Collection",
     "CommandSigner",
     "Contract",
     "Decoded",
     "DecodedLog",
     "Description",
+    "DisclosedRecord",
+    "Disclosure",
+    "Erasure",
     "Event",
+    "Fields",
     "FileCheckpoint",
     "KeyKind",
     "LocalSigner",
@@ -44,6 +54,7 @@ __all__ = [
     "Node",
     "Payment",
     "Pkcs11Signer",
+    "PrivateRecord",
     "Proof",
     "ProvenCode",
     "ProvenLogs",
@@ -51,9 +62,12 @@ __all__ = [
     "Receipt",
     "Signer",
     "Statement",
+    "StoredRecord",
     "TransactionFile",
     "Transfer",
+    "UnexaminedRecord",
     "Variable",
+    "Vault",
     "api",
     "encoding",
     "errors",

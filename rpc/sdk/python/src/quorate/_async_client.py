@@ -15,12 +15,13 @@ from . import steps as builders
 from ._abi import CompilerOutput, compiler_text, succeeded, to_core
 from ._async_driver import AsyncDriver
 from ._async_methods import AsyncMethods
+from ._async_private import AsyncVault
 from ._async_solidity import AsyncContract
 from ._checkpoints import Checkpoint, FileCheckpoint
 from ._contracts import artifact_deployment
 from ._core import Core
 from ._files import PathLike
-from ._http import Node
+from ._http import Node, check_token
 from ._proofs import Proof, genesis_hex
 from ._records import Committed, Event, Payment
 from ._signers import Signer
@@ -54,8 +55,8 @@ class AsyncClient:
         native = [nodes] if isinstance(nodes, (str, Node)) else list(nodes)
         listed = native if ethereum is None else [*native, ethereum]
         known = [node if isinstance(node, Node) else Node(node, token, tls) for node in listed]
-        if not all((node.token or "").strip().isprintable() and (node.token or "").isascii() for node in known):
-            raise InvalidInput("an API token contains characters that HTTP does not allow")
+        for node in known:
+            check_token(node)
         core = Core()
         core.run(
             "connect",
@@ -66,7 +67,8 @@ class AsyncClient:
             timeout_ms=round(timeout * 1000),
             request_timeout_ms=round(request_timeout * 1000),
         )
-        self._driver = AsyncDriver(core, known)
+        self._core, self._driver = core, AsyncDriver(core, known)
+        self._vault_drivers: dict[Node, AsyncDriver] = {}
         #: The typed methods of the node's API.
         self.api = AsyncMethods(self._driver)
         #: The chain's native asset.
@@ -80,7 +82,8 @@ class AsyncClient:
 
     async def close(self) -> None:
         """Closes the connections. A waiting event stream raises `InvalidInput` within a few seconds."""
-        await self._driver.close()
+        for driver in [self._driver, *self._vault_drivers.values()]:
+            await driver.close()
 
     async def chain_id(self) -> str:
         """Returns the chain's id, from the genesis document or else from a node."""
@@ -91,6 +94,30 @@ class AsyncClient:
         if not all(isinstance(one, Signer) for one in (signer, *more_signers)):
             raise InvalidInput("an account needs a signer, such as Signer.from_file(PATH). To read one, use client.api.account")
         return AsyncAccount(self, Address(signer if address is None else address), [signer, *more_signers])
+
+    def vault(self, url: str, *, token: str, tls: ssl.SSLContext | None = None, timeout: float = 60) -> AsyncVault:
+        """Returns the vault of one node of your own organisation, for private data. The URL must use `https`, unless it is loopback.
+
+        Only that node receives `token` and the records. `timeout` is the time in seconds for which a call waits for it.
+        """
+        node, settings = Node(url, token, tls), {"url": url, "timeout_ms": round(timeout * 1000)}
+        check_token(node)
+        self._core.run("private_connect", vault=settings)
+        return AsyncVault(self._vault_drivers.setdefault(node, AsyncDriver(self._core, [node])), settings)
+
+    async def sign_vaults(self, descriptor: api.VaultDescriptor, identity: Signer) -> api.StepInput:
+        """Signs a vault descriptor with the organisation's identity key, and returns the step that publishes it."""
+        arguments = {"descriptor": descriptor, "signer": identity.public_key}
+        return cast("api.StepInput", await self._driver.run("sign_vaults", arguments, [identity]))
+
+    async def sign_terms(self, terms: api.CollectionTerms, identity: Signer, *, collection: str | None = None) -> tuple[str, api.TermsSignature]:
+        """Signs terms with an organisation's identity key, and returns the collection's id and the signature, for `steps.set_collection`.
+
+        Terms after version 1 need `collection`. Confirm each member's id with that member before you sign.
+        """
+        arguments = {"terms": terms, "collection": collection, "signer": identity.public_key}
+        signed = await self._driver.run("sign_terms", arguments, [identity])
+        return signed["collection"], signed["signature"]
 
     def contract(self, address: str | Asset, abi: CompilerOutput | None = None, *, layout: CompilerOutput | None = None) -> AsyncContract:
         """Returns the contract at an address, or the ERC-20 token of a linked asset, which needs no ABI.

@@ -38,6 +38,13 @@ class Node:
         return headers
 
 
+def check_token(node: Node) -> None:
+    """Rejects a token that cannot be sent in a header."""
+    token = node.token or ""
+    if not (isinstance(token, str) and token.strip().isprintable() and token.isascii()):
+        raise InvalidInput("an API token contains characters that HTTP does not allow")
+
+
 class _Response:
     """Collects a response. The parser calls the methods whose names start with `on`."""
 

@@ -89,6 +89,18 @@ class Methods:
         """Checks a transaction against the current state, including its signatures, without submitting it."""
         return cast("api.CheckedView", self._call("check_tx", {"tx": tx}))
 
+    def collection(self, collection: str, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.CollectionViewAnswer:
+        """Returns the current terms of a collection of private records, their signatures, and the number of records."""
+        return cast("api.CollectionViewAnswer", self._call("collection", {"collection": collection, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
+
+    def collection_record(self, collection: str, commitment: str, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.RecordViewAnswer:
+        """Returns the public facts about a private record, such as its writer and whether it is current."""
+        return cast("api.RecordViewAnswer", self._call("collection_record", {"collection": collection, "commitment": commitment, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
+
+    def collection_records(self, collection: str, from_: str | None = None, limit: int | None = None, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.RecordsViewAnswer:
+        """Lists the public facts about a collection's records, newest first. A proof shows that none is left out."""
+        return cast("api.RecordsViewAnswer", self._call("collection_records", {"collection": collection, "from": from_, "limit": limit, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
+
     def commit(self, height: int | str) -> api.CommitView:
         """Returns a block's header and execution result, with the commit certificate that proves them."""
         return cast("api.CommitView", self._call("commit", {"height": height}))
@@ -193,6 +205,14 @@ class Methods:
         """Yields the items of all pages of `list_blocks`, without verifying them."""
         return self._items("list_blocks", "items", {"from": from_, "to": to, "order": order, "cursor": cursor, "limit": limit})
 
+    def list_collections(self, member: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> api.CollectionRowPage:
+        """Lists the collections of private records by id, with their public terms."""
+        return cast("api.CollectionRowPage", self._call("list_collections", {"member": member, "order": order, "cursor": cursor, "limit": limit}))
+
+    def iter_collections(self, member: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> Iterator[api.CollectionRow]:
+        """Yields the items of all pages of `list_collections`, without verifying them."""
+        return self._items("list_collections", "items", {"member": member, "order": order, "cursor": cursor, "limit": limit})
+
     def list_data(self, namespace: AddressLike, prefix: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> api.DataRowPage:
         """Lists the data entries in an account's namespace by key, without their values."""
         return cast("api.DataRowPage", self._call("list_data", {"namespace": namespace, "prefix": prefix, "order": order, "cursor": cursor, "limit": limit}))
@@ -226,14 +246,14 @@ class Methods:
         """Yields the items of all pages of `list_publishers`, without verifying them."""
         return self._items("list_publishers", "items", {"code_hash": code_hash, "order": order, "cursor": cursor, "limit": limit})
 
-    def list_transactions(self, account: AddressLike | None = None, sender: AddressLike | None = None, receiver: AddressLike | None = None, asset: str | None = None, memo: str | None = None, digest: str | None = None, contract: str | None = None, topic: str | None = None, from_: str | None = None, to: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> api.TransactionRowPage:
-        """Lists committed transactions with their amounts and memos, by period, account, asset, memo, document or
-        contract."""
-        return cast("api.TransactionRowPage", self._call("list_transactions", {"account": account, "sender": sender, "receiver": receiver, "asset": asset, "memo": memo, "digest": digest, "contract": contract, "topic": topic, "from": from_, "to": to, "order": order, "cursor": cursor, "limit": limit}))
+    def list_transactions(self, account: AddressLike | None = None, sender: AddressLike | None = None, receiver: AddressLike | None = None, asset: str | None = None, memo: str | None = None, digest: str | None = None, contract: str | None = None, topic: str | None = None, collection: str | None = None, commitment: str | None = None, from_: str | None = None, to: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> api.TransactionRowPage:
+        """Lists committed transactions with their amounts and memos, by period, account, asset, memo, document,
+        contract or collection."""
+        return cast("api.TransactionRowPage", self._call("list_transactions", {"account": account, "sender": sender, "receiver": receiver, "asset": asset, "memo": memo, "digest": digest, "contract": contract, "topic": topic, "collection": collection, "commitment": commitment, "from": from_, "to": to, "order": order, "cursor": cursor, "limit": limit}))
 
-    def iter_transactions(self, account: AddressLike | None = None, sender: AddressLike | None = None, receiver: AddressLike | None = None, asset: str | None = None, memo: str | None = None, digest: str | None = None, contract: str | None = None, topic: str | None = None, from_: str | None = None, to: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> Iterator[api.TransactionRow]:
+    def iter_transactions(self, account: AddressLike | None = None, sender: AddressLike | None = None, receiver: AddressLike | None = None, asset: str | None = None, memo: str | None = None, digest: str | None = None, contract: str | None = None, topic: str | None = None, collection: str | None = None, commitment: str | None = None, from_: str | None = None, to: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> Iterator[api.TransactionRow]:
         """Yields the items of all pages of `list_transactions`, without verifying them."""
-        return self._items("list_transactions", "items", {"account": account, "sender": sender, "receiver": receiver, "asset": asset, "memo": memo, "digest": digest, "contract": contract, "topic": topic, "from": from_, "to": to, "order": order, "cursor": cursor, "limit": limit})
+        return self._items("list_transactions", "items", {"account": account, "sender": sender, "receiver": receiver, "asset": asset, "memo": memo, "digest": digest, "contract": contract, "topic": topic, "collection": collection, "commitment": commitment, "from": from_, "to": to, "order": order, "cursor": cursor, "limit": limit})
 
     def net_info(self) -> api.NetInfoView:
         """Lists the peers that the node is connected to."""
@@ -344,3 +364,7 @@ class Methods:
     def validators(self, page: int | None = None, per_page: int | None = None, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.ValidatorsViewAnswer:
         """Returns a page of the validator set that signs the next block."""
         return cast("api.ValidatorsViewAnswer", self._call("validators", {"page": page, "per_page": per_page, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
+
+    def vaults(self, organisation: str, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.VaultsViewAnswer:
+        """Returns the keys and addresses of an organisation's vaults, with the signature of its identity key."""
+        return cast("api.VaultsViewAnswer", self._call("vaults", {"organisation": organisation, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))

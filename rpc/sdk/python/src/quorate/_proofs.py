@@ -3,17 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, cast
 
 from . import _files
 from ._abi import CompilerOutput, compiler_text, to_core
 from ._core import shared
 from ._decoded import DecodedLog, ProvenCode, ProvenLogs, Variable, from_core
+from ._private_records import Disclosure
 from ._statements import Statement
 from ._values import Asset
 
 GENESIS_BYTES = 32 * _files.MIB
+#: The size limit of a disclosure. The core applies a lower one to other proofs.
+PROOF_BYTES = 256 * _files.MIB
 
 
 def genesis_hex(genesis: _files.PathLike | bytes) -> str:
@@ -25,12 +28,13 @@ def genesis_hex(genesis: _files.PathLike | bytes) -> str:
 class Proof:
     """A response with its proof, in the file format of `quorate proof verify`."""
 
-    content: bytes
+    #: The file, which reveals private fields if it is a disclosure.
+    content: bytes = field(repr=False)
 
     @staticmethod
     def load(path: _files.PathLike) -> Proof:
         """Reads a proof file, without verifying it."""
-        return Proof(_files.read(path, 64 * _files.MIB))
+        return Proof(_files.read(path, PROOF_BYTES))
 
     def save(self, path: _files.PathLike) -> None:
         """Writes the proof to a file. An existing file is replaced."""
@@ -49,6 +53,11 @@ class Proof:
         """Verifies the proof of a statement as `verify` does. Check that its account, asset and period are the expected ones."""
         arguments = {"proof": self.content.hex(), "genesis": genesis_hex(genesis), "trusted_checkpoint": trusted_checkpoint}
         return Statement.from_json(shared().run("verify_statement", **arguments))
+
+    def verify_disclosure(self, genesis: _files.PathLike | bytes, *, collection: str, trusted_checkpoint: str | None = None) -> Disclosure:
+        """Verifies a disclosure from a collection. Check that each record's commitment, writer and `current` are the expected ones."""
+        arguments = {"proof": self.content.hex(), "genesis": genesis_hex(genesis), "trusted_checkpoint": trusted_checkpoint}
+        return Disclosure.from_json(shared().run("verify_disclosure", collection=collection, **arguments))
 
     def _verify_contract(self, operation: str, genesis: _files.PathLike | bytes, address: str | Asset, **more: Any) -> Any:
         return from_core(shared().run(operation, proof=self.content.hex(), genesis=genesis_hex(genesis), contract=to_core(address), **more))

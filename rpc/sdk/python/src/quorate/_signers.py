@@ -65,20 +65,21 @@ class Signer(ABC):
         return _imported(digits, "secp256k1")
 
     @staticmethod
-    def from_file(path: _files.PathLike, *, passphrase: str | None = None, pin: str | None = None) -> Signer:
+    def from_file(path: _files.PathLike, *, passphrase: str | None = None, pin: str | None = None, identity: bool = False) -> Signer:
         """Opens a key file of `quorate keys`. Such a file can name a library or a command to run, so you must trust it.
 
         A missing passphrase comes from `QUORATE_PASSPHRASE_FILE`, `QUORATE_PASSPHRASE` or the terminal. The same holds for
-        the PIN of an HSM, with `QUORATE_PIN_FILE` and `QUORATE_PIN`.
+        the PIN of an HSM, with `QUORATE_PIN_FILE` and `QUORATE_PIN`. With `identity`, the file can also be a validator's
+        identity key, for `Client.sign_terms` and `Client.sign_vaults`.
         """
         content, name = _files.read(path, KEY_FILE_BYTES).hex(), os.fspath(path)
         if os.name == "posix" and os.stat(path).st_mode & 0o077:
             raise SignerFailed(f"the key file {name} can be read by others. If nobody else has read it, run: chmod 600 {name}")
         # The key derivation needs 64 MiB, which only a separate instance gives back.
         core = Core()
-        key = core.run("read_key_file", file=content, passphrase=passphrase)
+        key = core.run("read_key_file", file=content, passphrase=passphrase, identity=identity)
         if "encrypted" in key:
-            key = core.run("read_key_file", file=content, passphrase=_secret(f"Passphrase of {name}", "QUORATE_PASSPHRASE"))
+            key = core.run("read_key_file", file=content, passphrase=_secret(f"Passphrase of {name}", "QUORATE_PASSPHRASE"), identity=identity)
         if "command" in key:
             return CommandSigner(key["public"], key["command"])
         if "pkcs11" in key:

@@ -686,6 +686,200 @@ class ContractCodeViewAnswer(TypedDict):
 OrganisationId: TypeAlias = str
 
 
+class VaultAddress(TypedDict):
+    """The key and the network address of one vault."""
+
+    key: PublicKey
+    """The vault's public Ed25519 key."""
+    address: str
+    """The address at which the vault accepts other vaults, as `host:port`."""
+
+
+class VaultDescriptor(TypedDict):
+    """The complete list of an organisation's vaults. A key that is left out is revoked."""
+
+    organisation: OrganisationId
+    """The organisation, whose identity key signs the descriptor."""
+    serial: int
+    """A number that must be higher than that of the organisation's previous descriptor."""
+    vaults: list[VaultAddress]
+    """Up to four vaults, in strictly ascending order of key."""
+
+
+class VaultsViewAnswer(TypedDict):
+    """The response to a state query."""
+
+    descriptor: VaultDescriptor
+    """The organisation's current vault descriptor."""
+    signature: Signature
+    """The signature of the organisation's identity key on the descriptor."""
+    height: Height
+    """The height of the block whose resulting state was read."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block whose resulting state was read, in Unix milliseconds."""
+    age_ms: int
+    """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
+    `timestamp_ms` with your own clock if you do not trust the node."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
+CollectionId: TypeAlias = str
+
+
+class CollectionMember(TypedDict):
+    """An organisation's membership of a collection."""
+
+    organisation: OrganisationId
+    """The member's id, which is its identity key."""
+    writes: bool
+    """Whether the member may write records. Every member may read."""
+    since_ms: TimestampMs
+    """The time of the oldest records that the member may read, in Unix milliseconds. With 0, it reads all records."""
+
+
+class CollectionTerms(TypedDict):
+    """The terms under which the members of a collection share its records."""
+
+    name: str
+    """The collection's public name. The chain does not make names unique."""
+    version: int
+    """The version of the terms, starting at 1."""
+    members: list[CollectionMember]
+    """The members, in strictly ascending order of organisation."""
+    copies: int
+    """The number of members that must store a record before it can be committed."""
+    erasers: int
+    """The number of members that must agree to erase a record."""
+    lifetime_ms: int
+    """The time after which a new record expires, in milliseconds. With 0, records never expire."""
+    until_ms: TimestampMs
+    """The latest block time at which these terms can be adopted, in Unix milliseconds."""
+
+
+class TermsSignature(TypedDict):
+    """An organisation's signature on the terms of a collection, made with its identity key."""
+
+    organisation: OrganisationId
+    """The organisation that signed."""
+    signature: Signature
+    """The signature on the collection's id and the terms."""
+
+
+Commitment: TypeAlias = str
+
+
+class CollectionViewAnswer(TypedDict):
+    """The response to a state query."""
+
+    collection: CollectionId
+    """The collection's id."""
+    terms: CollectionTerms
+    """The current terms."""
+    signatures: list[TermsSignature]
+    """The identity signatures with which the current terms were adopted."""
+    payer: AccountId
+    """The account whose state quota pays for the terms."""
+    count: int
+    """The number of records that the collection has ever contained."""
+    last: Commitment | None
+    """The commitment of the newest record, or `null` if there is none."""
+    height: Height
+    """The height of the block whose resulting state was read."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block whose resulting state was read, in Unix milliseconds."""
+    age_ms: int
+    """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
+    `timestamp_ms` with your own clock if you do not trust the node."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
+class RecordView(TypedDict):
+    """The public facts about a private record, as returned by `collection_record`."""
+
+    collection: CollectionId
+    """The record's collection."""
+    commitment: Commitment
+    """The record's commitment."""
+    number: int
+    """The record's position in its collection, starting at 1."""
+    previous: Commitment | None
+    """The record with the previous number, or `null` for the first record."""
+    writer: OrganisationId
+    """The organisation that wrote the record."""
+    time_ms: TimestampMs
+    """The time of the block that committed the record, in Unix milliseconds."""
+    expiry_ms: TimestampMs | None
+    """The block time from which the record is expired in Unix milliseconds, or `null` if it never expires."""
+    replaced_by: Commitment | None
+    """The record that replaced this one, or `null`."""
+    erased: bool
+    """Whether the members have erased the record."""
+    expired: bool
+    """Whether the record is expired at the height that was read."""
+    current: bool
+    """Whether the record is neither replaced, erased nor expired at the height that was read."""
+
+
+class RecordsViewAnswer(TypedDict):
+    """The response to a state query."""
+
+    collection: CollectionId
+    """The collection's id."""
+    count: int
+    """The number of records that the collection has ever contained."""
+    records: list[RecordView]
+    """Consecutive records, newest first."""
+    next: Commitment | None
+    """The value of `from` for the next page, or `null` if this page reaches the collection's first record."""
+    height: Height
+    """The height of the block whose resulting state was read."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block whose resulting state was read, in Unix milliseconds."""
+    age_ms: int
+    """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
+    `timestamp_ms` with your own clock if you do not trust the node."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
+class RecordViewAnswer(TypedDict):
+    """The response to a state query."""
+
+    collection: CollectionId
+    """The record's collection."""
+    commitment: Commitment
+    """The record's commitment."""
+    number: int
+    """The record's position in its collection, starting at 1."""
+    previous: Commitment | None
+    """The record with the previous number, or `null` for the first record."""
+    writer: OrganisationId
+    """The organisation that wrote the record."""
+    time_ms: TimestampMs
+    """The time of the block that committed the record, in Unix milliseconds."""
+    expiry_ms: TimestampMs | None
+    """The block time from which the record is expired in Unix milliseconds, or `null` if it never expires."""
+    replaced_by: Commitment | None
+    """The record that replaced this one, or `null`."""
+    erased: bool
+    """Whether the members have erased the record."""
+    expired: bool
+    """Whether the record is expired at the height that was read."""
+    current: bool
+    """Whether the record is neither replaced, erased nor expired at the height that was read."""
+    height: Height
+    """The height of the block whose resulting state was read."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block whose resulting state was read, in Unix milliseconds."""
+    age_ms: int
+    """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
+    `timestamp_ms` with your own clock if you do not trust the node."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
 class Seat(TypedDict):
     """A validator together with its index in the validator set."""
 
@@ -1365,6 +1559,19 @@ class RequireHeightBelowStep(TypedDict):
     transaction's sender."""
 
 
+class RequirePrivateStep(TypedDict):
+    """Fails the transaction unless a private record is current, which means not replaced, erased or expired."""
+
+    type: Literal["require_private"]
+    collection: CollectionId
+    """The record's collection."""
+    commitment: Commitment
+    """The record's commitment."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
 class RequireTimeBeforeStep(TypedDict):
     """Fails the transaction unless the time of its block is earlier than the given time."""
 
@@ -1592,7 +1799,85 @@ class LinkAddressStep(TypedDict):
     transaction's sender."""
 
 
-Step: TypeAlias = RegisterOrganisationStep | SetOrganisationStatusStep | RegisterAccountStep | SetAccountKeysStep | SetAccountRolesStep | SetAccountStatusStep | SetAccountOrganisationStep | TransferStep | CreateAssetStep | MintStep | BurnStep | FreezeHolderStep | PutDataStep | DeleteDataStep | TransferDataStep | AnchorDocumentStep | RequireBalanceStep | RequireDataStep | RequireHeightBelowStep | RequireTimeBeforeStep | RequireTimeFromStep | ChangeSeatStep | SetParametersStep | NameAdminStep | SetContractsStep | EthereumStep | CallContractStep | LinkAddressStep
+class SetVaultsStep(TypedDict):
+    """Publishes the keys and addresses of an organisation's vaults, and revokes all its other vault keys. Any actor can
+    send the signed descriptor."""
+
+    type: Literal["set_vaults"]
+    descriptor: VaultDescriptor
+    """The organisation's new vault descriptor."""
+    signature: Signature
+    """The signature of the organisation's identity key on the descriptor."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class SetCollectionStep(TypedDict):
+    """Creates a collection of private records, or replaces its terms. Any actor can send the signed terms."""
+
+    type: Literal["set_collection"]
+    collection: CollectionId
+    """The collection's id, which is the hash of its version 1 terms."""
+    terms: CollectionTerms
+    """The next version of the terms."""
+    signatures: list[TermsSignature]
+    """The signatures of all new members and more than half of the previous ones, in ascending order of organisation."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class VaultSignature(TypedDict):
+    """A signature by one of an organisation's vaults."""
+
+    organisation: OrganisationId
+    """The organisation whose vault signed."""
+    key_index: int
+    """The position of the vault's key in the organisation's vault descriptor, starting at 0."""
+    signature: Signature
+    """The signature on the organisation and the statement."""
+
+
+class PutPrivateStep(TypedDict):
+    """Commits a private record that enough members have stored. A vault creates this step for `private_put`, and only
+    the actor that the storage receipts name can use it."""
+
+    type: Literal["put_private"]
+    collection: CollectionId
+    """The record's collection."""
+    writer: OrganisationId
+    """The organisation that wrote the record."""
+    digest: Digest
+    """The salted digest of the record's fields."""
+    replaces: Commitment | None
+    """The current record that this one replaces, if any."""
+    until_ms: TimestampMs
+    """The latest block time at which the storage receipts can be used, in Unix milliseconds."""
+    receipts: list[VaultSignature]
+    """The members' storage receipts, in ascending order of organisation."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class ErasePrivateStep(TypedDict):
+    """Marks a private record as permanently erased, after which the members' vaults delete it. A vault creates this
+    step for `private_erase`, and any actor can send it."""
+
+    type: Literal["erase_private"]
+    collection: CollectionId
+    """The record's collection."""
+    commitment: Commitment
+    """The record's commitment."""
+    signatures: list[VaultSignature]
+    """The signatures of the members' vaults, in ascending order of organisation."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+Step: TypeAlias = RegisterOrganisationStep | SetOrganisationStatusStep | RegisterAccountStep | SetAccountKeysStep | SetAccountRolesStep | SetAccountStatusStep | SetAccountOrganisationStep | TransferStep | CreateAssetStep | MintStep | BurnStep | FreezeHolderStep | PutDataStep | DeleteDataStep | TransferDataStep | AnchorDocumentStep | RequireBalanceStep | RequireDataStep | RequireHeightBelowStep | RequirePrivateStep | RequireTimeBeforeStep | RequireTimeFromStep | ChangeSeatStep | SetParametersStep | NameAdminStep | SetContractsStep | EthereumStep | CallContractStep | LinkAddressStep | SetVaultsStep | SetCollectionStep | PutPrivateStep | ErasePrivateStep
 
 
 class TransactionView(TypedDict):
@@ -1641,7 +1926,7 @@ class BlockViewAnswer(TypedDict):
 Outcome: TypeAlias = Literal["success", "failed"]
 
 
-ExecutionError: TypeAlias = Literal["insufficient_balance", "zero_amount", "balance_overflow", "not_data_owner", "unknown_receiver", "unauthorised", "not_permitted", "unknown_account", "account_exists", "account_closed", "unknown_organisation", "organisation_exists", "organisation_closed", "weak_key", "bad_keys", "holds_assets", "unknown_asset", "asset_exists", "too_many_decimals", "supply_exceeded", "against_rules", "holder_frozen", "unknown_data", "document_exists", "state_quota", "condition_balance", "condition_data", "condition_height", "last_admin", "reverted", "halted", "engine_fault", "address_taken", "condition_time"]
+ExecutionError: TypeAlias = Literal["insufficient_balance", "zero_amount", "balance_overflow", "not_data_owner", "unknown_receiver", "unauthorised", "not_permitted", "unknown_account", "account_exists", "account_closed", "unknown_organisation", "organisation_exists", "organisation_closed", "weak_key", "bad_keys", "holds_assets", "unknown_asset", "asset_exists", "too_many_decimals", "supply_exceeded", "against_rules", "holder_frozen", "unknown_data", "document_exists", "state_quota", "condition_balance", "condition_data", "condition_height", "last_admin", "reverted", "halted", "engine_fault", "address_taken", "unknown_collection", "bad_terms", "stale_version", "signatures_expired", "bad_signature", "too_few_signatures", "record_exists", "unknown_record", "record_not_current", "condition_time"]
 
 
 class OrganisationRegisteredEvent(TypedDict):
@@ -1898,7 +2183,45 @@ class AddressLinkedEvent(TypedDict):
     """The id of the account or asset."""
 
 
-Event: TypeAlias = OrganisationRegisteredEvent | OrganisationStatusSetEvent | AccountRegisteredEvent | AccountKeysSetEvent | AccountRolesSetEvent | AccountStatusSetEvent | AccountOrganisationSetEvent | TransferredEvent | AssetCreatedEvent | MintedEvent | BurnedEvent | HolderFrozenEvent | DataPutEvent | DataDeletedEvent | DataTransferredEvent | DocumentAnchoredEvent | SeatChangedEvent | ParametersSetEvent | AdminNamedEvent | ContractsSetEvent | ContractRanEvent | ContractFailedEvent | AddressLinkedEvent
+class VaultsSetEvent(TypedDict):
+    """An organisation published a vault descriptor."""
+
+    type: Literal["vaults_set"]
+    organisation: OrganisationId
+    """The organisation whose vaults were set."""
+
+
+class CollectionSetEvent(TypedDict):
+    """A collection of private records was created, or its terms were replaced."""
+
+    type: Literal["collection_set"]
+    collection: CollectionId
+    """The collection's id."""
+    version: int
+    """The version of the new terms. It is 1 for a new collection."""
+
+
+class PrivatePutEvent(TypedDict):
+    """A private record was committed."""
+
+    type: Literal["private_put"]
+    collection: CollectionId
+    """The record's collection."""
+    commitment: Commitment
+    """The record's commitment."""
+
+
+class PrivateErasedEvent(TypedDict):
+    """A private record was erased."""
+
+    type: Literal["private_erased"]
+    collection: CollectionId
+    """The record's collection."""
+    commitment: Commitment
+    """The record's commitment."""
+
+
+Event: TypeAlias = OrganisationRegisteredEvent | OrganisationStatusSetEvent | AccountRegisteredEvent | AccountKeysSetEvent | AccountRolesSetEvent | AccountStatusSetEvent | AccountOrganisationSetEvent | TransferredEvent | AssetCreatedEvent | MintedEvent | BurnedEvent | HolderFrozenEvent | DataPutEvent | DataDeletedEvent | DataTransferredEvent | DocumentAnchoredEvent | SeatChangedEvent | ParametersSetEvent | AdminNamedEvent | ContractsSetEvent | ContractRanEvent | ContractFailedEvent | AddressLinkedEvent | VaultsSetEvent | CollectionSetEvent | PrivatePutEvent | PrivateErasedEvent
 
 
 class ResultOf(TypedDict):
@@ -2683,6 +3006,33 @@ class PublisherRowPage(TypedDict):
     """Always `node`, because nothing proves that the list is correct and complete."""
 
 
+class CollectionRow(TypedDict):
+    """A collection in a list."""
+
+    id: CollectionId
+    """The collection's id."""
+    terms: CollectionTerms
+    """The collection's current terms."""
+    records: int
+    """The number of committed records, including replaced, erased and expired ones."""
+
+
+class CollectionRowPage(TypedDict):
+    """One page of a list."""
+
+    items: list[CollectionRow]
+    """The items. A page can be short or empty although more follow."""
+    next: str | None
+    """The cursor of the next page, or `null` if this is the last one."""
+    height: Height
+    """The height of the latest block that the page takes into account."""
+    first_block: NotRequired[Height | None]
+    """The first block that the node can search. It is present only if earlier blocks are missing from the results,
+    because they are pruned or not indexed."""
+    trust: Trust
+    """Always `node`, because nothing proves that the list is correct and complete."""
+
+
 class Attestation(TypedDict):
     """A validator's statement of its latest committed block, made in response to a client's challenge. It shows that
     the validator knew of no later block after the challenge was created. It does not prove that the block is final,
@@ -2881,6 +3231,277 @@ class EvidenceView(TypedDict):
     """The epoch in which the messages were signed."""
     kind: str
     """The type of the conflicting messages, such as `prepare`."""
+
+
+class PrivatePutView(TypedDict):
+    """The response of `private_put`."""
+
+    commitment: Commitment
+    """The commitment that identifies the record."""
+    step: Step
+    """The `put_private` step with the storage receipts. It acts for the requested actor."""
+
+
+RecordState: TypeAlias = Literal["unknown", "pending", "available", "not_fetched", "not_readable", "erased", "expired"]
+
+
+FieldValue: TypeAlias = str | dict[str, Any]
+
+
+Fields: TypeAlias = dict[str, Any]
+
+
+class PendingRecord(TypedDict):
+    """The conditions under which a pending record was last offered."""
+
+    actor: AccountId
+    """The only account that can commit the record."""
+    replaces: NotRequired[Commitment | None]
+    """The record that this one would replace."""
+    until_ms: TimestampMs
+    """The latest block time at which the record can be committed, in Unix milliseconds."""
+
+
+class PrivateRecord(TypedDict):
+    """A private record as one vault knows it."""
+
+    commitment: Commitment
+    """The record's commitment."""
+    state: RecordState
+    """The record's state in this vault."""
+    current: bool
+    """Whether the record is committed, and neither replaced, erased nor expired."""
+    fields: NotRequired[Fields | None]
+    """The record's fields. They are present if the state is `pending` or `available`."""
+    writer: NotRequired[OrganisationId | None]
+    """The organisation that wrote the record."""
+    number: NotRequired[int | None]
+    """The position of a committed record in its collection, starting at 1."""
+    time_ms: NotRequired[TimestampMs | None]
+    """The time of the block that committed the record, in Unix milliseconds."""
+    expiry_ms: NotRequired[TimestampMs | None]
+    """The block time from which a committed record is expired, in Unix milliseconds."""
+    replaced_by: NotRequired[Commitment | None]
+    """The record that replaced this one."""
+    pending: NotRequired[PendingRecord | None]
+    """The conditions under which a pending record can be committed."""
+    erasure_signers: NotRequired[list[OrganisationId]]
+    """The members whose consent to erase the record this vault has received."""
+    retained: NotRequired[bool]
+    """Whether this vault keeps the erased record, because its organisation had been removed from the collection."""
+
+
+class UnexaminedRecord(TypedDict):
+    """A committed record whose fields a vault cannot read."""
+
+    number: int
+    """The record's position in its collection."""
+    commitment: Commitment
+    """The record's commitment."""
+    state: RecordState
+    """The reason why the vault cannot read the fields."""
+
+
+class PrivateListView(TypedDict):
+    """A page of `private_list`."""
+
+    records: list[PrivateRecord]
+    """The records, in ascending order of number."""
+    unexamined: list[UnexaminedRecord]
+    """The records of this page that a search could not examine, and that may therefore match."""
+    next: int | None
+    """The value of `after` for the next page, or `null` if this page reaches the end of the collection."""
+    height: Height
+    """The height of the last block that the vault has applied."""
+
+
+class SilentMember(TypedDict):
+    """A member whose vaults did not respond, or refused a request."""
+
+    organisation: OrganisationId
+    """The member's id."""
+    name: str
+    """The member's display name, which a chain admin has chosen."""
+    reason: str
+    """What went wrong, in words."""
+
+
+class PrivateEraseView(TypedDict):
+    """The response of `private_erase`."""
+
+    erased: bool
+    """Whether the chain has already erased the record. A copy that this vault had retained is then deleted."""
+    signers: list[OrganisationId]
+    """The members that have agreed so far."""
+    needed: int
+    """The number of members that must agree."""
+    step: NotRequired[Step | None]
+    """The `erase_private` step, once enough members have agreed. Any account can send it."""
+    silent: list[SilentMember]
+    """The members that could not be told."""
+
+
+class PrivateDiscloseView(TypedDict):
+    """The response of `private_disclose`."""
+
+    file: dict[str, Any]
+    """The disclosure file, which is a saved proof. Save it as JSON, and check it with `quorate proof verify`."""
+
+
+class SaltedField(TypedDict):
+    """A field with its salt and its Merkle proof."""
+
+    index: int
+    """The field's position in the record, starting at 0."""
+    name: str
+    """The field's name."""
+    value: FieldValue
+    """The field's value."""
+    salt: Digest
+    """The field's salt, which reveals nothing about the other fields."""
+    siblings: list[MerkleRoot]
+    """The hashes of the sibling nodes on the path from the field's leaf to the root, starting at the leaf."""
+
+
+class OpenedRecord(TypedDict):
+    """Chosen fields of a record, with everything that is needed to compute the record's digest from them."""
+
+    commitment: Commitment
+    """The record's commitment."""
+    count: int
+    """The number of fields in the record, including the hidden ones."""
+    root: MerkleRoot
+    """The Merkle root of the leaves of all fields."""
+    fields: list[SaltedField]
+    """The chosen fields, in the record's order."""
+    transaction: NotRequired[Proof | None]
+    """The proof of the transaction that committed the record."""
+
+
+class UnopenedRecord(TypedDict):
+    """A record of which `private_open` has opened nothing."""
+
+    commitment: Commitment
+    """The record's commitment."""
+    state: RecordState
+    """The record's state in this vault. With `available`, the record has none of the chosen fields."""
+
+
+class PrivateOpenView(TypedDict):
+    """The response of `private_open`. It covers the first records of the request, and at least one. It ends early once
+    the vault has read 1 MiB, so request the remaining records again."""
+
+    records: list[OpenedRecord]
+    """The opened records, in the order of the request."""
+    unopened: list[UnopenedRecord]
+    """The records of which nothing was opened."""
+
+
+class VaultReport(TypedDict):
+    """What a vault reports about one collection."""
+
+    height: Height
+    """The height of the last block that the vault has applied."""
+    catching_up: bool
+    """Whether the vault is catching up with the chain, so that the counts may be incomplete."""
+    missing: int
+    """The number of readable records that the vault lacks."""
+    to_delete: int
+    """The number of erased or expired records that the vault has yet to delete."""
+    erasures_signed: list[Commitment]
+    """Up to 100 records that are not erased yet, and whose erasure the vault has signed."""
+
+
+class MemberVault(TypedDict):
+    """One member's vault, with its report or the reason why there is none."""
+
+    organisation: OrganisationId
+    """The member's id."""
+    name: str
+    """The member's display name, which a chain admin has chosen."""
+    key: PublicKey | None
+    """The vault's public key, or `null` if the member has published none."""
+    report: VaultReport | None
+    """The vault's own report, which nothing proves. It is `null` if the vault did not respond."""
+    problem: str | None
+    """The reason why there is no report, in words."""
+
+
+class CollectionStatus(TypedDict):
+    """The state of one collection in this vault and in those of the other members."""
+
+    collection: CollectionId
+    """The collection's id."""
+    name: str
+    """The collection's name."""
+    version: int
+    """The version of the terms."""
+    member: bool
+    """Whether this vault's organisation is a member under the current terms."""
+    problem: str | None
+    """The reason why this vault does not exchange the collection's records, or `null` if it does."""
+    stored: int
+    """The number of records that this vault stores, including pending and retained ones."""
+    pending: int
+    """The number of stored records that are not committed."""
+    retained: int
+    """The number of erased records that this vault keeps, because its organisation had been removed."""
+    vaults: list[MemberVault]
+    """The vaults of all members, including this one. A member without a vault has one entry without a key."""
+
+
+class PrivateStatusView(TypedDict):
+    """The response of `private_status`."""
+
+    organisation: OrganisationId
+    """The organisation to which this vault belongs."""
+    key: PublicKey
+    """This vault's public key."""
+    height: Height
+    """The height of the last block that this vault has applied."""
+    problem: str | None
+    """The reason why this vault serves or exchanges nothing, or `null` if it works."""
+    collections: list[CollectionStatus]
+    """The collections of which the organisation is or was a member, in ascending order of id."""
+    next: CollectionId | None
+    """The value of `after` for the next page, or `null` if there are no more collections."""
+
+
+class ExportedRecord(TypedDict):
+    """A record with everything that is needed to restore it."""
+
+    commitment: Commitment
+    """The record's commitment."""
+    writer: OrganisationId
+    """The organisation that wrote the record."""
+    seed: Digest
+    """The secret seed of the fields' salts."""
+    fields: Fields
+    """The record's fields."""
+    origin: str
+    """The record's time, terms and descriptor serials as the exporting vault knew them, in hexadecimal. A vault imports
+    the record only once it knows at least as much."""
+
+
+class PrivateExportView(TypedDict):
+    """A page of `private_export`."""
+
+    records: list[ExportedRecord]
+    """The records that the vault stores, in the collection's order."""
+    missing: list[UnexaminedRecord]
+    """The records of this page that the vault may read but has not fetched yet."""
+    next: int | None
+    """The value of `after` for the next page, or `null` if this page reaches the end of the collection."""
+
+
+ImportOutcome: TypeAlias = Literal["stored", "already_stored", "erased", "expired", "unknown", "invalid", "no_space", "behind"]
+
+
+class PrivateImportView(TypedDict):
+    """The response of `private_import`."""
+
+    outcomes: list[ImportOutcome]
+    """The outcome for each record, in the order of the request."""
 
 
 class RegisterOrganisationStepInput(TypedDict):
@@ -3181,6 +3802,19 @@ class RequireHeightBelowStepInput(TypedDict):
     transaction's sender."""
 
 
+class RequirePrivateStepInput(TypedDict):
+    """Fails the transaction unless a private record is current, which means not replaced, erased or expired."""
+
+    type: Literal["require_private"]
+    collection: CollectionId
+    """The record's collection."""
+    commitment: Commitment
+    """The record's commitment."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
 class RequireTimeBeforeStepInput(TypedDict):
     """Fails the transaction unless the time of its block is earlier than the given time."""
 
@@ -3313,7 +3947,74 @@ class LinkAddressStepInput(TypedDict):
     transaction's sender."""
 
 
-StepInput: TypeAlias = RegisterOrganisationStepInput | SetOrganisationStatusStepInput | RegisterAccountStepInput | SetAccountKeysStepInput | SetAccountRolesStepInput | SetAccountStatusStepInput | SetAccountOrganisationStepInput | TransferStepInput | CreateAssetStepInput | MintStepInput | BurnStepInput | FreezeHolderStepInput | PutDataStepInput | DeleteDataStepInput | TransferDataStepInput | AnchorDocumentStepInput | RequireBalanceStepInput | RequireDataStepInput | RequireHeightBelowStepInput | RequireTimeBeforeStepInput | RequireTimeFromStepInput | ChangeSeatStepInput | SetParametersStepInput | NameAdminStepInput | SetContractsStepInput | EthereumStepInput | CallContractStepInput | LinkAddressStepInput
+class SetVaultsStepInput(TypedDict):
+    """Publishes the keys and addresses of an organisation's vaults, and revokes all its other vault keys. Any actor can
+    send the signed descriptor."""
+
+    type: Literal["set_vaults"]
+    descriptor: VaultDescriptor
+    """The organisation's new vault descriptor."""
+    signature: Signature
+    """The signature of the organisation's identity key on the descriptor."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class SetCollectionStepInput(TypedDict):
+    """Creates a collection of private records, or replaces its terms. Any actor can send the signed terms."""
+
+    type: Literal["set_collection"]
+    collection: CollectionId
+    """The collection's id, which is the hash of its version 1 terms."""
+    terms: CollectionTerms
+    """The next version of the terms."""
+    signatures: list[TermsSignature]
+    """The signatures of all new members and more than half of the previous ones, in ascending order of organisation."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class PutPrivateStepInput(TypedDict):
+    """Commits a private record that enough members have stored. A vault creates this step for `private_put`, and only
+    the actor that the storage receipts name can use it."""
+
+    type: Literal["put_private"]
+    collection: CollectionId
+    """The record's collection."""
+    writer: OrganisationId
+    """The organisation that wrote the record."""
+    digest: Digest
+    """The salted digest of the record's fields."""
+    replaces: NotRequired[Commitment | None]
+    """The current record that this one replaces, if any."""
+    until_ms: TimestampMs
+    """The latest block time at which the storage receipts can be used, in Unix milliseconds."""
+    receipts: list[VaultSignature]
+    """The members' storage receipts, in ascending order of organisation."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class ErasePrivateStepInput(TypedDict):
+    """Marks a private record as permanently erased, after which the members' vaults delete it. A vault creates this
+    step for `private_erase`, and any actor can send it."""
+
+    type: Literal["erase_private"]
+    collection: CollectionId
+    """The record's collection."""
+    commitment: Commitment
+    """The record's commitment."""
+    signatures: list[VaultSignature]
+    """The signatures of the members' vaults, in ascending order of organisation."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+StepInput: TypeAlias = RegisterOrganisationStepInput | SetOrganisationStatusStepInput | RegisterAccountStepInput | SetAccountKeysStepInput | SetAccountRolesStepInput | SetAccountStatusStepInput | SetAccountOrganisationStepInput | TransferStepInput | CreateAssetStepInput | MintStepInput | BurnStepInput | FreezeHolderStepInput | PutDataStepInput | DeleteDataStepInput | TransferDataStepInput | AnchorDocumentStepInput | RequireBalanceStepInput | RequireDataStepInput | RequireHeightBelowStepInput | RequirePrivateStepInput | RequireTimeBeforeStepInput | RequireTimeFromStepInput | ChangeSeatStepInput | SetParametersStepInput | NameAdminStepInput | SetContractsStepInput | EthereumStepInput | CallContractStepInput | LinkAddressStepInput | SetVaultsStepInput | SetCollectionStepInput | PutPrivateStepInput | ErasePrivateStepInput
 
 
 class KeySignature(TypedDict):
@@ -3468,6 +4169,130 @@ class PrepareTxRequest(TypedDict):
     succeeds."""
 
 
+class PrivateDiscloseRequest(TypedDict):
+    """Returns a disclosure file, which proves chosen fields of a committed record to an outsider."""
+
+    collection: str
+    """The collection's id."""
+    commitment: str
+    """The record's commitment."""
+    fields: list[str] | Literal["all"]
+    """The names of the fields to disclose, or the string `'all'`. The record must have each named field."""
+    receipts: NotRequired[bool]
+    """Whether to add the proof of the committing transaction, which shows who signed storage receipts. It also reveals
+    the transaction's other steps."""
+    retained: NotRequired[bool]
+    """Whether to disclose a record that was erased after this organisation had been removed from the collection."""
+    min_height: NotRequired[int | None]
+    """The height that the node must have committed before it responds."""
+
+
+class PrivateEraseRequest(TypedDict):
+    """Signs this organisation's consent to erase a record, and exchanges signatures with the other members. Once enough
+    members have agreed, it returns the step that erases the record. Consent cannot be withdrawn."""
+
+    collection: str
+    """The collection's id."""
+    commitment: str
+    """The record's commitment."""
+    min_height: NotRequired[int | None]
+    """The height that the node must have committed before it responds."""
+
+
+class PrivateExportRequest(TypedDict):
+    """Returns a page of a collection's committed records with their seeds, for a backup."""
+
+    collection: str
+    """The collection's id."""
+    after: NotRequired[int]
+    """The number of the record after which the page starts. Pass `next` of the previous page."""
+
+
+class PrivateGetRequest(TypedDict):
+    """Returns the state of a private record, and its fields if this vault may serve them."""
+
+    collection: str
+    """The collection's id."""
+    commitment: str
+    """The record's commitment."""
+    retained: NotRequired[bool]
+    """Whether to return the fields of a record that was erased after this organisation had been removed from the
+    collection."""
+    min_height: NotRequired[int | None]
+    """The height that the node must have committed before it responds."""
+
+
+class PrivateImportRequest(TypedDict):
+    """Restores exported records. The vault stores only those that the chain lists and that are neither erased nor
+    expired."""
+
+    collection: str
+    """The collection's id."""
+    records: list[dict[str, Any]]
+    """The records, as `private_export` returned them."""
+
+
+class PrivateListRequest(TypedDict):
+    """Lists or searches the committed records of a collection in order. A page can be empty and still have a `next`."""
+
+    collection: str
+    """The collection's id."""
+    matching: NotRequired[dict[str, Any] | None]
+    """The values that a record's fields must equal. Records that cannot be examined are reported separately."""
+    current: NotRequired[bool]
+    """Whether to leave out replaced, erased and expired records."""
+    after: NotRequired[int]
+    """The number of the record after which the page starts. Pass `next` of the previous page."""
+    limit: NotRequired[int | None]
+    """The maximum number of records, from 1 to 1,000. The default is 100."""
+    min_height: NotRequired[int | None]
+    """The height that the node must have committed before it responds."""
+
+
+class PrivateOpenRequest(TypedDict):
+    """Opens chosen fields of up to 100 records, for the disclosure of a whole collection. The response has no state
+    proof."""
+
+    collection: str
+    """The collection's id."""
+    commitments: list[str]
+    """The records' commitments."""
+    fields: list[str] | Literal["all"]
+    """The names of the fields to open, or the string `'all'`. A record need not have each named field."""
+    retained: NotRequired[bool]
+    """Whether to open records that were erased after this organisation had been removed from the collection."""
+    min_height: NotRequired[int | None]
+    """The height that the node must have committed before it responds."""
+
+
+class PrivatePutRequest(TypedDict):
+    """Stores a record in enough members' vaults, and returns the step that commits it. Nothing reaches the chain until
+    the actor sends a transaction with that step."""
+
+    collection: str
+    """The collection's id."""
+    fields: dict[str, Any]
+    """The record's 1 to 256 fields, of at most 4 MiB in total."""
+    actor: str
+    """The only account that can commit the record."""
+    replaces: NotRequired[str | None]
+    """The commitment of the current record that this one replaces."""
+    until_ms: NotRequired[int | None]
+    """The latest block time at which the record can be committed, in Unix milliseconds. The default is an hour from
+    now."""
+    min_height: NotRequired[int | None]
+    """The height that the node must have committed before it responds."""
+
+
+class PrivateStatusRequest(TypedDict):
+    """Returns the state of this vault, and asks the other members' vaults for theirs."""
+
+    collection: NotRequired[str | None]
+    """The collection to report. The default is every collection of this vault that the token names."""
+    after: NotRequired[str | None]
+    """The collection after which the page starts. Pass `next` of the previous page."""
+
+
 class SignedTxStatusRequest(TypedDict):
     """Reports the status of a signed transaction without submitting it. Unlike `tx_status`, this method can tell that a
     transaction that the node has never seen can never be committed."""
@@ -3488,7 +4313,7 @@ class SimulateTxRequest(TypedDict):
     """The binary encoding of the transaction, or of its body without any signatures, in hexadecimal."""
 
 
-ErrorReason: TypeAlias = Literal["parse_error", "invalid_request", "unknown_method", "bad_parameters", "internal", "method_not_allowed", "unsupported_media_type", "body_too_large", "batch_too_large", "response_too_large", "timeout", "busy", "stopping", "not_found", "not_indexed", "pruned", "behind", "stale", "not_provable", "not_a_validator", "unauthenticated", "forbidden", "host_refused", "origin_refused", "rate_limited", "too_many_subscriptions", "undecodable", "transaction_too_large", "wrong_chain", "invalid_signature", "unknown_account", "account_frozen", "unauthorised", "wrong_nonce", "nonce_taken", "expired", "duplicate", "already_committed", "pool_full", "commit_timeout", "no_role", "quota_spent", "disk_low", "not_yet", "undecided", "contracts_disabled", "wrong_evm_chain", "bad_gas_limit"]
+ErrorReason: TypeAlias = Literal["parse_error", "invalid_request", "unknown_method", "bad_parameters", "internal", "method_not_allowed", "unsupported_media_type", "body_too_large", "batch_too_large", "response_too_large", "timeout", "busy", "stopping", "not_found", "not_indexed", "pruned", "behind", "stale", "not_provable", "not_a_validator", "unauthenticated", "forbidden", "host_refused", "origin_refused", "rate_limited", "too_many_subscriptions", "undecodable", "transaction_too_large", "wrong_chain", "invalid_signature", "unknown_account", "account_frozen", "unauthorised", "wrong_nonce", "nonce_taken", "expired", "duplicate", "already_committed", "pool_full", "commit_timeout", "no_role", "quota_spent", "disk_low", "not_yet", "undecided", "contracts_disabled", "wrong_evm_chain", "bad_gas_limit", "tls_required", "no_vault", "vault_catching_up", "vault_failed", "vault_full", "key_not_published", "unknown_collection", "not_member", "not_writer", "organisation_frozen", "terms_not_signed", "record_too_large", "record_unavailable", "record_replaced", "too_few_copies"]
 
 
 ErrorData: TypeAlias = dict[str, Any]

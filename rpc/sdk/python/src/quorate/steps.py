@@ -116,6 +116,11 @@ def require_height_below(height: api.Height, *, actor: AddressLike | None = None
     return make_step({"type": "require_height_below", "height": height, "actor": actor})
 
 
+def require_private(collection: api.CollectionId, commitment: api.Commitment, *, actor: AddressLike | None = None) -> api.StepInput:
+    """Fails the transaction unless a private record is current, which means not replaced, erased or expired."""
+    return make_step({"type": "require_private", "collection": collection, "commitment": commitment, "actor": actor})
+
+
 def require_time_before(time_ms: int | str | date, *, actor: AddressLike | None = None) -> api.StepInput:
     """Fails the transaction unless the time of its block is earlier than the given time."""
     return make_step({"type": "require_time_before", "time_ms": time_ms, "actor": actor})
@@ -165,3 +170,26 @@ def link_address(kind: api.LinkKind, id: AddressLike, *, actor: AddressLike | No
     """Permanently links a native account or an asset to its reserved Ethereum address, so that contracts can use that
     address. Any actor can link an account, but only its issuer can link an asset."""
     return make_step({"type": "link_address", "kind": kind, "id": id, "actor": actor})
+
+
+def set_vaults(descriptor: api.VaultDescriptor, signature: api.Signature, *, actor: AddressLike | None = None) -> api.StepInput:
+    """Publishes the keys and addresses of an organisation's vaults, and revokes all its other vault keys. Any actor can
+    send the signed descriptor."""
+    return make_step({"type": "set_vaults", "descriptor": descriptor, "signature": signature, "actor": actor})
+
+
+def set_collection(collection: api.CollectionId, terms: api.CollectionTerms, signatures: list[api.TermsSignature], *, actor: AddressLike | None = None) -> api.StepInput:
+    """Creates a collection of private records, or replaces its terms. Any actor can send the signed terms."""
+    return make_step({"type": "set_collection", "collection": collection, "terms": terms, "signatures": signatures, "actor": actor})
+
+
+def put_private(collection: api.CollectionId, writer: api.OrganisationId, digest: api.Digest, until_ms: api.TimestampMs, receipts: list[api.VaultSignature], *, replaces: api.Commitment | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Commits a private record that enough members have stored. A vault creates this step for `private_put`, and only
+    the actor that the storage receipts name can use it."""
+    return make_step({"type": "put_private", "collection": collection, "writer": writer, "digest": digest, "until_ms": until_ms, "receipts": receipts, "replaces": replaces, "actor": actor})
+
+
+def erase_private(collection: api.CollectionId, commitment: api.Commitment, signatures: list[api.VaultSignature], *, actor: AddressLike | None = None) -> api.StepInput:
+    """Marks a private record as permanently erased, after which the members' vaults delete it. A vault creates this
+    step for `private_erase`, and any actor can send it."""
+    return make_step({"type": "erase_private", "collection": collection, "commitment": commitment, "signatures": signatures, "actor": actor})

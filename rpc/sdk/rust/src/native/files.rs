@@ -21,6 +21,18 @@ pub fn signer_from_file(path: impl AsRef<Path>) -> Result<Arc<dyn Signer>, Error
     Ok(signer_from_key(OpenKey::load(path.as_ref(), &SecretSource::default(), &SecretSource::default())?))
 }
 
+/// Opens an organisation's identity key, which signs vault descriptors and the terms of collections.
+///
+/// # Errors
+/// Fails in the same cases as [`signer_from_file`].
+pub fn identity_from_file(path: impl AsRef<Path>) -> Result<Arc<dyn Signer>, Error> {
+    Ok(signer_from_key(OpenKey::load_identity(
+        path.as_ref(),
+        &SecretSource::default(),
+        &SecretSource::default(),
+    )?))
+}
+
 /// Returns a signer for a key that you have opened yourself, for example with a passphrase from another source.
 #[must_use]
 pub fn signer_from_key(key: OpenKey) -> Arc<dyn Signer> {

@@ -5,4 +5,4 @@ mod files;
 mod http;
 
 pub use builder::ClientBuilder;
-pub use files::{FileCheckpoint, save_proof, signer_from_file, signer_from_key};
+pub use files::{FileCheckpoint, identity_from_file, save_proof, signer_from_file, signer_from_key};
