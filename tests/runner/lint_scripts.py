@@ -19,7 +19,7 @@ from verdicts import SKIPPED_STATUS
 HERE = Path(__file__).resolve().parent
 VENV = TARGET / "tools" / "linters"
 #: `tests/sdk/check.sh` checks the Python files in these directories, because it has the packages that they import.
-CHECKED_WITH_THE_SDKS = ("rpc/sdk/python/", "tests/sdk/")
+CHECKED_WITH_THE_SDKS = ("docs/examples/private/", "rpc/sdk/python/", "tests/sdk/")
 #: Benchmarks and test clients are linted, but need no type annotations.
 UNTYPED = (Path("tests/speed"), Path("tests/ethereum/clients"))
 

@@ -28,8 +28,8 @@ echo "== Python package"
 export PATH="$work/venv/bin:$PATH" PYTHONDONTWRITEBYTECODE=1
 pip install --quiet --disable-pip-version-check --requirement tests/sdk/requirements.txt
 python rpc/sdk/generator/main.py --check
-ruff check --no-cache rpc/sdk/python tests/sdk
-mypy --strict --cache-dir "$work/mypy" rpc/sdk/python/src
+ruff check --no-cache rpc/sdk/python tests/sdk docs/examples/private
+mypy --strict --cache-dir "$work/mypy" rpc/sdk/python/src docs/examples/private
 rm -rf "$work/packages"
 python -m build --outdir "$work/packages" rpc/sdk/python >"$work/build.log" 2>&1 || { cat "$work/build.log"; exit 1; }
 pip install --quiet --disable-pip-version-check --force-reinstall --no-deps "$work"/packages/*.whl
