@@ -7,6 +7,7 @@ set -euo pipefail
 unavailable=()
 
 packages=()
+command -v age >/dev/null 2>&1 || packages+=(age)
 command -v bwrap >/dev/null 2>&1 || packages+=(bubblewrap)
 command -v curl >/dev/null 2>&1 || packages+=(curl)
 command -v sqlite3 >/dev/null 2>&1 || packages+=(sqlite3)

@@ -1,7 +1,7 @@
 //! A devnet in a temporary folder.
 
 use crate::chain::{Chain, client};
-use crate::program::{command_of, is_alive, program, send, signal_node, wait_for, wait_until};
+use crate::program::{command_of, is_alive, program, send, show_log, signal_node, wait_for, wait_until};
 use crate::wallet::Wallet;
 use quorate_genesis::Genesis;
 use quorate_types::{AccountId, ChainId};
@@ -20,8 +20,6 @@ use std::time::{Duration, Instant};
 const PORTS: std::ops::Range<u16> = 12_000..20_000;
 /// Ports that belong to one devnet, its observers included.
 const PORTS_EACH: u16 = 20;
-/// How much of a log is shown when a test fails, bytes.
-const LOG_TAIL_BYTES: usize = 4_000;
 
 /// Allows one devnet at a time in this process.
 static TURN: Mutex<()> = Mutex::new(());
@@ -34,6 +32,7 @@ pub(crate) struct Manifest {
     pub(crate) validators: Vec<Seat>,
     pub(crate) accounts: Vec<Account>,
     pub(crate) ethereum: Option<serde_json::Value>,
+    pub(crate) private: Option<serde_json::Value>,
 }
 
 #[derive(Clone, Debug, Deserialize)]
@@ -207,8 +206,8 @@ impl Devnet {
 impl Drop for Devnet {
     fn drop(&mut self) {
         if std::thread::panicking() {
-            show(&self.output_path());
-            (0..self.validators.into()).for_each(|index| show(&self.home(index).join("node.log")));
+            show_log(&self.output_path());
+            (0..self.validators.into()).for_each(|index| show_log(&self.home(index).join("node.log")));
         }
         if let Some(mut child) = self.running.take() {
             // No unwrap: a second panic would hide the first.
@@ -233,16 +232,9 @@ fn wait_until_reaped(validators: &[Seat]) {
     }
 }
 
-/// Prints the end of a log.
-fn show(path: &Path) {
-    let bytes = fs::read(path).unwrap_or_default();
-    let tail = &bytes[bytes.len().saturating_sub(LOG_TAIL_BYTES)..];
-    eprintln!("--- the end of {}:\n{}", path.display(), String::from_utf8_lossy(tail));
-}
-
 /// Finds [`PORTS_EACH`] free ports in a row. Returns the first one, and a listener on the port after the last one, which
 /// reserves the range among all test processes on this machine.
-fn reserve_ports() -> (u16, TcpListener) {
+pub(crate) fn reserve_ports() -> (u16, TcpListener) {
     static TRIED: AtomicU16 = AtomicU16::new(0);
     let ports = std::env::var("QUORATE_PORTS").map_or(PORTS, |text| {
         let (first, last) = text.split_once('-').unwrap();

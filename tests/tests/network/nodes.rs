@@ -41,6 +41,11 @@ impl Node {
         node
     }
 
+    /// Returns the id of the running process.
+    pub(crate) fn pid(&self) -> u32 {
+        self.running.as_ref().unwrap().id()
+    }
+
     fn data(&self) -> PathBuf {
         self.home.join("data")
     }

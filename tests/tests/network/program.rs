@@ -13,6 +13,8 @@ use std::time::{Duration, Instant, SystemTime};
 pub(crate) const DEADLINE: Duration = Duration::from_secs(60);
 /// How often it is looked at.
 const LOOK_EVERY: Duration = Duration::from_millis(20);
+/// How much of a log is shown when a test fails, bytes.
+const LOG_TAIL_BYTES: usize = 4_000;
 /// The directories whose crates, at any depth, are compiled into the binary.
 const SOURCES: [&str; 6] = ["chain", "consensus", "p2p", "rpc", "genesis", "node"];
 
@@ -126,6 +128,13 @@ pub(crate) fn assert_says(text: &str, words: &[&str]) {
 pub(crate) fn text(output: &Output) -> String {
     let Output { status, stdout, stderr } = output;
     format!("{status}\n{}\n{}", String::from_utf8_lossy(stdout), String::from_utf8_lossy(stderr))
+}
+
+/// Prints the end of a log.
+pub(crate) fn show_log(path: &Path) {
+    let bytes = fs::read(path).unwrap_or_default();
+    let tail = &bytes[bytes.len().saturating_sub(LOG_TAIL_BYTES)..];
+    eprintln!("--- the end of {}:\n{}", path.display(), String::from_utf8_lossy(tail));
 }
 
 /// Whether the process runs; one that nobody has waited for does not.

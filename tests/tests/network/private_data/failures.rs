@@ -1,0 +1,130 @@
+//! Checks 2 and 9: offline members, lost disks, old backups, time-outs and exports.
+
+use super::member::fields;
+use super::scenario::{A, B, C, Scenario, three_observers};
+use crate::program::{assert_says, send, succeed, text, wait_until};
+use crate::seats::path;
+use quorate_rpc_client::types::private::{PrivateList, PrivatePut, RecordState};
+use quorate_types::Commitment;
+use rustix::process::Signal;
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+
+fn tool(program: &str, arguments: &[&str]) -> String {
+    let output = Command::new(program).args(arguments).output();
+    let output =
+        output.unwrap_or_else(|error| panic!("cannot run {program}: {error}. Run `tests/run tools`"));
+    assert!(output.status.success(), "{program}: {}", text(&output));
+    String::from_utf8(output.stdout).unwrap()
+}
+
+fn copy(from: &Path, to: &Path) {
+    tool("cp", &["-a", &path(from), &path(to)]);
+}
+
+/// Commits a record, and waits until all members have it.
+fn write_to_all(scenario: &mut Scenario, value: &str) -> Commitment {
+    let record = scenario.write(A, fields(value));
+    [A, B, C].into_iter().for_each(|member| scenario.expect_available(member, record, &fields(value)));
+    record
+}
+
+/// Erases a record, and waits until A and B have applied that.
+fn erase(scenario: &mut Scenario, record: Commitment) {
+    scenario.erase(record);
+    for member in [A, B].map(|member| &scenario.network.members[member]) {
+        wait_until("the record is erased", || {
+            member.get(scenario.collection, record).state == RecordState::Erased
+        });
+    }
+}
+
+#[test]
+fn check_2_failures_end_with_correct_data_or_an_explicit_error() {
+    let mut scenario = Scenario::start(&three_observers(""), &[A, B, C]);
+    let (kept, erased) = (write_to_all(&mut scenario, "kept"), write_to_all(&mut scenario, "erased"));
+    let (home, backup) =
+        (scenario.network.members[C].home.clone(), scenario.network.directory.path().join("backup"));
+
+    // A record is erased while a member is offline.
+    scenario.network.kill(C);
+    copy(&home, &backup);
+    erase(&mut scenario, erased);
+    let later = scenario.write(A, fields("later"));
+    let vaults = scenario.network.members[A].status(scenario.collection).vaults;
+    let offline = vaults.iter().find(|vault| vault.organisation == scenario.network.members[C].id()).unwrap();
+    assert!(offline.report.is_none() && offline.problem.is_some(), "{offline:?}");
+    let expect_recovery = |scenario: &mut Scenario, member| {
+        scenario.network.restart(member);
+        scenario.expect_never_served(member, erased);
+        scenario.expect_available(member, kept, &fields("kept"));
+        scenario.expect_available(member, later, &fields("later"));
+        scenario.expect_stored(member, 2);
+    };
+    expect_recovery(&mut scenario, C);
+
+    // The writer loses its disk.
+    scenario.network.kill(A);
+    scenario.delete(A, &["data", "vault"]);
+    expect_recovery(&mut scenario, A);
+
+    // An old backup is restored: of the vault, of the ledger, and of both.
+    for directories in [&["vault"][..], &["data"], &["data", "vault"]] {
+        scenario.network.kill(C);
+        scenario.delete(C, directories);
+        directories.iter().for_each(|name| copy(&backup.join(name), &home));
+        expect_recovery(&mut scenario, C);
+    }
+    a_write_that_times_out_names_the_members_and_commits_nothing(&mut scenario);
+}
+
+fn a_write_that_times_out_names_the_members_and_commits_nothing(scenario: &mut Scenario) {
+    let (network, collection) = (&scenario.network, scenario.collection);
+    let writer = &network.members[A];
+    writer.wait_until_all_respond(collection);
+    let signal =
+        |signal| [B, C].map(|member| send(network.nodes[network.members[member].node].pid(), signal));
+    signal(Signal::STOP);
+    let result = writer.client.ask(&PrivatePut::new(collection, fields("lost"), writer.wallet.address()));
+    signal(Signal::CONT);
+    let error = result.unwrap_err();
+    assert_eq!(error.reason(), Some("too_few_copies"), "{error}");
+    assert_says(&error.to_string(), &[&network.members[B].name, &network.members[C].name]);
+    scenario.expect_stored(A, 2);
+
+    write_to_all(scenario, "again");
+    let listed = scenario.network.members[B].client.ask(&PrivateList::new(collection)).unwrap().records;
+    let values: Vec<_> = listed.iter().map(|record| record.fields.as_ref()?.text("value")).collect();
+    assert_eq!(values, [Some("kept"), None, Some("later"), Some("again")]);
+}
+
+#[test]
+#[ignore = "needs the program age: tests/run tools"]
+fn check_9_age_decrypts_an_export_and_an_import_restores_no_erased_record() {
+    let mut scenario = Scenario::start(&three_observers(""), &[A, B, C]);
+    let (kept, erased) =
+        (write_to_all(&mut scenario, "value-kept"), write_to_all(&mut scenario, "value-erased"));
+    let [identity, export] =
+        ["age.key", "export.age"].map(|name| path(scenario.network.directory.path().join(name)));
+    tool("age-keygen", &["-o", &identity]);
+    let recipient = tool("age-keygen", &["-y", &identity]);
+    let (url, token) = (scenario.network.members[C].url.clone(), scenario.network.members[C].token.clone());
+    let private =
+        |words: &[&str]| succeed(&[&["private"], words, &["--rpc", &url, "--token", &token]].concat());
+    private(&["export", &scenario.collection.to_string(), "--out", &export, "--recipient", recipient.trim()]);
+    assert!(!String::from_utf8_lossy(&fs::read(&export).unwrap()).contains("value-"));
+    assert_says(&tool("age", &["-d", "-i", &identity, &export]), &["value-kept", "value-erased"]);
+
+    // With the other vaults stopped, only the import can restore a record.
+    erase(&mut scenario, erased);
+    [A, B, C].into_iter().for_each(|member| scenario.network.kill(member));
+    scenario.delete(C, &["vault"]);
+    scenario.network.restart(C);
+    scenario.expect_never_served(C, erased);
+    assert_eq!(scenario.network.members[C].get(scenario.collection, kept).state, RecordState::NotFetched);
+    private(&["import", &export, "--identity", &identity]);
+    scenario.expect_available(C, kept, &fields("value-kept"));
+    scenario.expect_never_served(C, erased);
+    scenario.expect_stored(C, 1);
+}
