@@ -3,6 +3,7 @@
 use crate::chain_settings::ChainSettings;
 use crate::directory::Folder;
 use crate::error::DevnetError;
+use crate::paths::{account_path, genesis_path, identity_path};
 use crate::private_data;
 use crate::topology::Plan;
 use crate::wallets;
@@ -83,12 +84,7 @@ pub(crate) fn furnish(dir: &Path, plan: Plan, index: u16) -> Result<(), DevnetEr
         .try_for_each(|(path, text)| replace(path, text.as_bytes()))?)
 }
 
-/// Where a validator's identity key outlives its folder.
-pub(crate) fn identity_path(dir: &Path, index: u16) -> std::path::PathBuf {
-    dir.join("identities").join(Plan::name(index) + ".json")
-}
-
-/// Copies it there, unless that was done or it is gone.
+/// Copies a validator's identity key to `identities/`, unless the copy exists or the key is gone.
 pub(crate) fn keep_identity(dir: &Path, index: u16) -> Result<(), DevnetError> {
     let copy = identity_path(dir, index);
     match KeyFile::load(&KeyKind::Identity.path(&dir.join(Plan::name(index))), KeyKind::Identity) {
@@ -103,16 +99,6 @@ fn account(dir: &Path, name: &str, roles: Roles) -> Result<GenesisAccount, Devne
     let text = |source| GenesisError::Text { what: "the account's name", source };
     let name = Some(Text::new(name).map_err(text)?);
     Ok(GenesisAccount { name, roles, ..GenesisAccount::member(key.public().into(), BALANCE) })
-}
-
-/// Where the document is.
-pub(crate) fn genesis_path(dir: &Path) -> std::path::PathBuf {
-    dir.join("genesis.json")
-}
-
-/// Where the key of a demo account is.
-pub(crate) fn account_path(dir: &Path, name: &str) -> std::path::PathBuf {
-    dir.join("accounts").join(format!("{name}.json"))
 }
 
 #[cfg(test)]

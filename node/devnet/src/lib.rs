@@ -24,6 +24,7 @@ mod keys_and_genesis;
 mod manifest;
 mod monitor;
 mod options;
+mod paths;
 mod private_data;
 mod private_start;
 mod readiness;

@@ -2,7 +2,7 @@
 
 use crate::directory::Folder;
 use crate::error::DevnetError;
-use crate::keys_and_genesis::{account_path, genesis_path};
+use crate::paths::{account_path, genesis_path};
 use crate::private_data::PrivateSetup;
 use crate::topology::Plan;
 use crate::validator_process::Validator;

@@ -3,7 +3,7 @@
 //! Each organisation is that of one of the first three validators, and its vault runs in that validator's node.
 
 use crate::error::DevnetError;
-use crate::keys_and_genesis::{account_path, identity_path};
+use crate::paths::{account_path, identity_path};
 use crate::topology::Plan;
 use crate::validator_process;
 use quorate_genesis::{KeyFile, KeyKind};

@@ -1,8 +1,9 @@
 //! The message that is printed when the devnet is ready.
 
 use crate::directory::Folder;
-use crate::keys_and_genesis::{BALANCE, account_path};
+use crate::keys_and_genesis::BALANCE;
 use crate::manifest::Manifest;
+use crate::paths::account_path;
 use crate::private_data::{DemoOrganisation, PrivateSetup, token_path};
 use quorate_platform::output::quoted;
 

@@ -2,8 +2,9 @@
 
 use crate::control_socket::{self, Request};
 use crate::error::DevnetError;
-use crate::keys_and_genesis::{account_path, furnish, identity_path, keep_identity};
+use crate::keys_and_genesis::{furnish, keep_identity};
 use crate::manifest::{Manifest, Seat};
+use crate::paths::{account_path, identity_path};
 use crate::topology::Plan;
 use crate::{directory, readiness, validator_process};
 use quorate_genesis::{HotKeys, OwnKeys, member};

@@ -113,9 +113,7 @@ fn obstacle(record: &PrivateRecord) -> &'static str {
         }
         RecordState::Erased => "the members have erased it",
         RecordState::Expired => "it has expired",
-        _ => {
-            "it is not committed, and your vault has no pending record with this commitment. Check the collection and the commitment"
-        }
+        _ => "it is not committed, and not pending in your vault. Check the collection and the commitment",
     }
 }
 
