@@ -1,5 +1,6 @@
 //! Who gets a record's contents, even if all validators forge the state (P15, P16, P18).
 
+use crate::world::site::DiskImage;
 use crate::world::{
     World, account, descriptor, identity, members, organisation, pass_seconds, settle, signatures, terms,
     vault_key,
@@ -40,7 +41,7 @@ async fn assert_withheld(world: &mut World, site: usize, id: CollectionId, recor
 #[tokio::test(start_paused = true)]
 async fn p15_terms_without_the_members_signatures_add_no_reader() {
     let next = Terms { version: 2, ..terms(0..3, 1) };
-    for case in 0..5 {
+    for case in 0..6 {
         let (mut world, id) = World::with_collection(3, 2, 2).await;
         let (record, chain) = (world.write(0, id, "1").await, world.chain.id);
         let forged = match case {
@@ -49,6 +50,7 @@ async fn p15_terms_without_the_members_signatures_add_no_reader() {
             2 => entry(ChainId([9; 32]), id, &next, &[0, 1, 2]),
             // All three have signed these terms, but for another collection.
             3 => entry(chain, CollectionId([9; 32]), &next, &[0, 1, 2]),
+            4 => entry(chain, id, &Terms { version: u32::MAX, ..next.clone() }, &[2]),
             _ => CollectionEntry {
                 terms: next.clone(),
                 ..world.chain.latest().collection_entry(id).unwrap().unwrap()
@@ -58,6 +60,8 @@ async fn p15_terms_without_the_members_signatures_add_no_reader() {
         assert_withheld(&mut world, 2, id, record).await;
         assert!(world.serves(0, world.key(1), id, record).await, "case {case}");
         assert!(!world.has_received(world.key(2), record), "case {case}");
+        forge_terms(&world, id, entry(chain, id, &next, &[0, 1, 2]));
+        assert!(world.serves(0, world.key(2), id, record).await, "case {case} blocks the next terms");
     }
 }
 
@@ -131,6 +135,28 @@ async fn p15_a_member_that_is_shown_an_old_state_gets_nothing_to_pass_to_a_revok
 }
 
 #[tokio::test(start_paused = true)]
+async fn p15_a_member_that_is_shown_an_old_state_stores_nothing_that_it_fetches() {
+    for is_removal in [false, true] {
+        let (mut world, id) = World::with_collection(3, 3, 1).await;
+        let record = world.write(0, id, "1").await;
+        world.sites[2].stop().await;
+        world.node(1).lag();
+        if is_removal {
+            world.amend(id, |terms| terms.members = members(0..2));
+        } else {
+            world.publish(2, &[]);
+        }
+        world.sites[1].restart_from(&DiskImage::new()).await;
+        settle().await;
+        assert!(!world.network.traffic().fetch_sizes.is_empty());
+        assert_eq!(world.state(1, id, record).await, RecordState::NotFetched);
+        world.node(1).catch_up();
+        settle().await;
+        assert_eq!(world.state(1, id, record).await, RecordState::Available);
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn p15_a_forged_time_does_not_move_a_record_past_a_members_since_ms() {
     let (mut world, id) = World::with_collection(3, 2, 2).await;
     let record = world.write(0, id, "1").await;
@@ -144,7 +170,7 @@ async fn p15_a_forged_time_does_not_move_a_record_past_a_members_since_ms() {
         Change::Record(id, record),
     );
     // A vault without its disk has only the forged time.
-    world.sites[1].restart_from(&Default::default()).await;
+    world.sites[1].restart_from(&DiskImage::new()).await;
     pass_seconds(10).await;
     for site in 0..2 {
         assert!(!world.serves(site, world.key(2), id, record).await, "site {site}");

@@ -2,7 +2,9 @@
 
 use crate::world::faults::Fault;
 use crate::world::site::DiskImage;
-use crate::world::{World, fields, members, organisation, pass_seconds, settle, terms, vault_key};
+use crate::world::{
+    World, descriptor, fields, members, organisation, pass_seconds, settle, terms, vault_key,
+};
 use quorate_rpc_types::private::{PrivateErase, PrivateEraseView, PrivateGet, PrivateStatus, RecordState};
 use quorate_types::private::{ErasureConsent, Terms, VaultStatement};
 use quorate_types::{CollectionId, Commitment};
@@ -71,9 +73,7 @@ async fn p23_false_consent_is_not_counted() {
     let (world, id, record) = with_record(|terms| terms.erasers = 2).await;
     let statement = ErasureConsent { collection: id, version: 1, commitment: record };
     let sign = |owner, statement: ErasureConsent| {
-        statement
-            .sign(world.chain.id, &crate::world::descriptor(owner, 1, &[world.key(1)]), &vault_key(1))
-            .unwrap()
+        statement.sign(world.chain.id, &descriptor(owner, 1, &[world.key(1)]), &vault_key(1)).unwrap()
     };
     let for_another_record = sign(1, ErasureConsent { commitment: Commitment([1; 32]), ..statement });
     for (signed, refusal) in
@@ -126,7 +126,6 @@ async fn p22_an_old_copy_of_the_directory_does_not_bring_an_erased_record_back()
 async fn p22_an_old_copy_of_the_ledger_does_not_bring_an_erased_record_back() {
     let (world, id, record) = with_record(|_| ()).await;
     let before = world.chain.height();
-    world.node(2).lag();
     world.erase(0, id, record).await;
     settle().await;
     world.node(1).restore(before);
@@ -180,13 +179,23 @@ async fn p22_a_removed_member_retains_an_erased_record_until_its_operator_delete
         );
         assert_eq!(world.vault(1).get(call.clone()).await.unwrap().fields, None);
 
-        world.amend_member(id, 2, |_| ());
-        settle().await;
-        assert!(!world.serves(2, world.key(0), id, record).await, "a retained record goes to no other vault");
         assert!(consent(&world, 2, id, record).await.erased);
         settle().await;
         assert_eq!((world.vault(2).get(call).await.unwrap().fields, stored(&world, 2)), (None, 0));
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn p22_a_member_that_rejoins_deletes_the_records_that_it_had_retained() {
+    let (world, id, record) = with_record(|_| ()).await;
+    world.amend(id, |terms| (terms.members, terms.copies) = (members(0..2), 2));
+    world.erase(0, id, record).await;
+    settle().await;
+    assert_eq!(stored(&world, 2), 1);
+    world.amend_member(id, 2, |_| ());
+    assert!(!world.serves(2, world.key(0), id, record).await);
+    settle().await;
+    assert_eq!(stored(&world, 2), 0);
 }
 
 #[tokio::test(start_paused = true)]

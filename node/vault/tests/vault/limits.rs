@@ -11,7 +11,7 @@ use quorate_rpc_types::private::{
 use quorate_types::codec::List;
 use quorate_types::private::{RecordEntry, Terms};
 use quorate_types::state::{StateKey, StateValue};
-use quorate_types::{Commitment, TimestampMs};
+use quorate_types::{CollectionId, Commitment, TimestampMs};
 use quorate_vault::protocol::{FETCH_RECORDS_MAX, REPORTED_ERASURES_MAX, Refusal, Request, Response};
 use quorate_vault::{Change, VaultError};
 use std::pin::Pin;
@@ -55,9 +55,15 @@ async fn one_writer_cannot_use_up_the_space_of_the_others() {
     // The limit applies to repairs too, and an erasure makes room.
     world.amend(id, |terms| terms.copies = 2);
     let late = world.write(0, id, "3").await;
+    pass_seconds(30).await;
     assert_eq!(world.state(2, id, late).await, RecordState::NotFetched);
+    assert_eq!(
+        world.network.traffic().fetch_sizes,
+        [1],
+        "a record without space is not fetched again and again"
+    );
     world.erase(0, id, records[0]).await;
-    pass_seconds(70).await;
+    pass_seconds(40).await;
     assert_eq!(world.state(2, id, late).await, RecordState::Available);
 }
 
@@ -106,7 +112,7 @@ async fn four_reads_run_at_a_time_and_the_1025th_call_is_refused() {
 async fn clients_write_at_most_16_mib_at_a_time() {
     let (world, id) = World::with_collection(1, 1, 1).await;
     // These writes hold their share until they are dropped, although the vault refuses them.
-    let (vault, unknown) = (world.vault(0), quorate_types::CollectionId([1; 32]));
+    let (vault, unknown) = (world.vault(0), CollectionId([1; 32]));
     let mut writes =
         begin(4, || vault.put(PrivatePut::new(unknown, fields(vec![0; (4 << 20) - 100]), account(0))));
     assert_eq!(world.put(0, id, vec![0; 401]).await, Err(VaultError::Busy));

@@ -2,7 +2,7 @@
 
 use crate::world::faults::Fault;
 use crate::world::site::DiskImage;
-use crate::world::{World, account, fields, organisation, pass_seconds, settle, terms};
+use crate::world::{World, account, fields, members, organisation, pass_seconds, settle, terms};
 use quorate_rpc_types::private::{
     ExportedRecord, ImportOutcome, PrivateExport, PrivateImport, PrivateList, PrivatePut, PrivateStatus,
     RecordState,
@@ -162,7 +162,7 @@ async fn an_import_waits_for_a_node_that_knows_what_the_exporting_vault_knew() {
     let empty = world.chain.height();
     world.write(0, id, "1").await;
     let committed = world.chain.height();
-    world.amend(id, |terms| terms.members = crate::world::members([0]));
+    world.amend(id, |terms| terms.members = members([0]));
     let exported = export(&world, 0, id).await;
     world.node(0).restore(empty);
     world.sites[0].restart_from(&DiskImage::new()).await;

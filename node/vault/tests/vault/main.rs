@@ -5,6 +5,7 @@
 mod access;
 mod erasure;
 mod files;
+mod fuzz;
 mod limits;
 mod listing;
 mod random;

@@ -2,7 +2,7 @@
 
 use crate::world::faults::Fault;
 use crate::world::site::DiskImage;
-use crate::world::{World, fields, pass_seconds, settle};
+use crate::world::{World, fields, pass_seconds, settle, terms};
 use quorate_rpc_types::private::{PrivateErase, PrivateGet, RecordState};
 use quorate_vault::VaultError;
 use std::ffi::OsStr;
@@ -46,6 +46,23 @@ async fn p20_wrong_bytes_are_never_stored_and_the_record_stays_missing() {
     world.clear_faults();
     pass_seconds(20).await;
     assert_eq!(world.vault(1).figures().repaired_total, 2);
+}
+
+#[tokio::test(start_paused = true)]
+async fn p20_a_source_that_dribbles_does_not_hold_up_another_collection() {
+    let mut world = World::new(3);
+    let ids = [0, 1].map(|source| world.create(terms([source, 2], 2)));
+    settle().await;
+    let records = [world.write_many(0, ids[0], 20).await, world.write_many(1, ids[1], 20).await];
+    for (slow, honest) in [(0, 1), (1, 0)] {
+        world.clear_faults();
+        world.set_fault(slow, Fault::Dribble);
+        world.sites[2].restart_from(&DiskImage::new()).await;
+        // One answer for each record would take a minute.
+        pass_seconds(8).await;
+        assert_eq!(world.state(2, ids[honest], records[honest][0]).await, RecordState::Available);
+        assert_eq!(world.state(2, ids[slow], records[slow][0]).await, RecordState::NotFetched);
+    }
 }
 
 #[tokio::test(start_paused = true)]

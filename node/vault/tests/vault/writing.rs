@@ -1,8 +1,9 @@
 //! Writing a record: offers, receipts, pending records and their deadlines (P17 to P19).
 
 use crate::world::faults::Fault;
+use crate::world::site::DiskImage;
 use crate::world::{World, account, contents, fields, offer, organisation, pass_seconds, settle, vault_key};
-use quorate_rpc_types::private::{PrivatePut, RecordState};
+use quorate_rpc_types::private::{Fields, PrivateGet, PrivatePut, RecordState};
 use quorate_types::codec::encode;
 use quorate_types::private::{CONTENTS_BYTES_MAX, ContentsError};
 use quorate_types::state::AccountStatus;
@@ -123,7 +124,7 @@ async fn p17_a_vault_refuses_a_write_that_its_organisation_cannot_commit() {
     assert_eq!(world.put(2, id, "1").await, Err(VaultError::Frozen));
     assert_eq!(world.put(3, id, "1").await, Err(VaultError::KeyNotPublished(world.key(3))));
     assert_eq!(world.put(4, id, "1").await, Err(VaultError::NotMember(id)));
-    let empty = PrivatePut::new(id, Default::default(), account(0));
+    let empty = PrivatePut::new(id, Fields::default(), account(0));
     assert_eq!(world.vault(0).put(empty).await, Err(ContentsError::Count(0).into()));
 }
 
@@ -161,7 +162,7 @@ async fn p17_a_vault_signs_only_a_valid_offer_of_a_member_that_writes() {
 async fn p17_an_offer_does_not_bring_an_erased_record_back() {
     let (world, id) = World::with_collection(2, 2, 2).await;
     let record = world.write(0, id, "1").await;
-    let call = quorate_rpc_types::private::PrivateGet::new(id, record);
+    let call = PrivateGet::new(id, record);
     let copy = world.vault(0).get_contents(call).await.unwrap().1.unwrap();
     world.erase(0, id, record).await;
     settle().await;
@@ -279,7 +280,7 @@ async fn records_at_the_limits_of_an_offer_and_of_a_part_are_written_and_repaire
     }
     let unaligned = world.ask(world.key(1), 0, Request::FetchPart(id, records[3].0, 1)).await;
     assert!(matches!(unaligned, Response::Refused(_)));
-    world.sites[1].restart_from(&Default::default()).await;
+    world.sites[1].restart_from(&DiskImage::new()).await;
     settle().await;
     for (record, bytes) in records {
         assert!(world.get(1, id, record).await.fields == Some(fields(value_for(bytes))), "{bytes} bytes");

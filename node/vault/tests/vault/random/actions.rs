@@ -5,6 +5,7 @@ use crate::world::faults::Fault;
 use crate::world::site::DiskImage;
 use crate::world::{organisation, pass_seconds, vault_key};
 use quorate_types::codec::List;
+use quorate_types::crypto::SecretKey;
 use quorate_types::state::{AccountStatus, PrivateReader, StateReader};
 use quorate_types::{Height, TimestampMs};
 use std::time::Duration;
@@ -73,7 +74,8 @@ impl Run {
                     terms.members = List::new(others.copied().collect()).unwrap();
                     terms.copies = terms.copies.min(terms.members.len() as u8);
                 });
-                "remove the member"
+                self.start_erasure();
+                "remove the member, and erase"
             }
             _ => {
                 let (since_ms, writes) =
@@ -167,15 +169,22 @@ impl Run {
         self.world.sites[site].restart_from(image).await;
     }
 
-    async fn rotate_key(&mut self, site: usize) -> &'static str {
-        let key = vault_key(self.keys.len());
+    /// Replaces a site's key. The Byzantine member chooses a low one, so that the others ask it first, and starts lying.
+    pub(super) async fn rotate_key(&mut self, site: usize) -> &'static str {
+        let candidates = (0..if site == BYZANTINE { 16 } else { 1 })
+            .map(|number| vault_key(16 * self.keys.len() + number));
+        let key = candidates.min_by_key(SecretKey::public).unwrap();
         self.keys.push((key.public(), site));
         self.world.publish(site, &[key.public()]);
         self.access_changed = self.world.chain.height();
         self.world.sites[site].stop().await;
         self.world.sites[site].settings.key = key;
         self.world.sites[site].start();
-        self.count("key rotated");
+        if site == BYZANTINE {
+            self.choose_lie();
+        } else {
+            self.count("key rotated");
+        }
         "rotate the key"
     }
 

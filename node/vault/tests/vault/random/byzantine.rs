@@ -10,8 +10,14 @@ use quorate_types::state::PrivateReader;
 use quorate_types::{CollectionId, Instruction, PublicKey};
 use quorate_vault::protocol::{Fetched, Request, Response};
 
-const LIES: [Fault; 5] =
-    [Fault::FalseSignatures, Fault::WrongBytes, Fault::Withhold, Fault::Oversize, Fault::Stall];
+const LIES: [Fault; 6] = [
+    Fault::FalseSignatures,
+    Fault::WrongBytes,
+    Fault::Withhold,
+    Fault::Oversize,
+    Fault::Stall,
+    Fault::Dribble,
+];
 
 impl Run {
     pub(super) async fn attack(&mut self) -> &'static str {

@@ -11,7 +11,7 @@ mod oracle;
 mod run;
 mod writes;
 
-use run::{Counts, Run};
+use run::{BYZANTINE, Counts, Run};
 use std::panic::catch_unwind;
 
 const DEFAULT_SEEDS: u64 = 8;
@@ -54,6 +54,7 @@ const EFFECTS: &[&str] = &[
     "wrong bytes sent",
     "contents withheld",
     "false size sent",
+    "response dribbled",
     "transmission checked",
     "copy required and found",
 ];
@@ -62,6 +63,7 @@ fn run_seed(seed: u64, is_verbose: bool) -> Counts {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_time().start_paused(true).build();
     runtime.unwrap().block_on(async {
         let mut run = Run::new(seed).await;
+        run.rotate_key(BYZANTINE).await;
         for _ in 0..ACTIONS {
             let action = run.act().await;
             if is_verbose {

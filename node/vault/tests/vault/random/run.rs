@@ -67,7 +67,7 @@ impl Run {
     pub(super) async fn new(seed: u64) -> Self {
         let world = World::new(SITES);
         let lasting = Terms { erasers: 1 + (seed % 2) as u8, ..terms([0, 1, 2, BYZANTINE], 2) };
-        let expiring = Terms { lifetime_ms: 15_000, ..terms([1, 3, BYZANTINE], 1 + (seed % 3) as u8) };
+        let expiring = Terms { lifetime_ms: 6_000, ..terms([1, 3, BYZANTINE], 1 + (seed % 3) as u8) };
         let collections = [world.create(lasting), world.create(expiring)];
         settle().await;
         Self {

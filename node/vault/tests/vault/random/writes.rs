@@ -2,9 +2,11 @@
 
 use super::run::{Record, Run, Write};
 use crate::world::{account, fields, organisation};
-use quorate_rpc_types::private::{PrivateErase, PrivatePut};
+use quorate_rpc_types::private::{PrivateErase, PrivatePut, PrivatePutView};
+use quorate_types::private::{StorageClaim, VaultStatement};
 use quorate_types::receipt::ExecutionError;
-use quorate_types::{Height, Instruction, Step, TimestampMs};
+use quorate_types::state::PrivateReader;
+use quorate_types::{Height, Instruction, OrganisationId, Step, TimestampMs};
 use quorate_vault::VaultError;
 use quorate_vault::protocol::{INLINE_BYTES_MAX, PART_BYTES_MAX};
 
@@ -57,10 +59,7 @@ impl Run {
         for (write, call) in self.writes.extract_if(.., |(_, call)| call.is_finished()).collect::<Vec<_>>() {
             match call.await.unwrap() {
                 Ok(put) => {
-                    let Instruction::PutPrivate { receipts, .. } = &put.step.instruction else {
-                        panic!("{put:?}")
-                    };
-                    let signers = receipts.iter().map(|receipt| receipt.organisation).collect();
+                    let signers = self.verified_signers(&write, &put);
                     self.records.push(Record {
                         write,
                         commitment: put.commitment,
@@ -82,6 +81,25 @@ impl Run {
                 self.commit_erasure(index, height, step).await;
             }
         }
+    }
+
+    /// Returns the signers of a step's receipts. All of them must be valid in the state of the writer's node.
+    fn verified_signers(&self, write: &Write, put: &PrivatePutView) -> Vec<OrganisationId> {
+        let Instruction::PutPrivate { collection, replaces, until_ms, ref receipts, .. } =
+            put.step.instruction
+        else {
+            panic!("{put:?}")
+        };
+        let state = self.world.chain.at(write.height);
+        let version = state.collection_entry(collection).unwrap().unwrap().terms.version;
+        let actor = account(write.site);
+        let claim =
+            StorageClaim { collection, version, commitment: put.commitment, actor, replaces, until_ms };
+        for receipt in receipts.iter() {
+            let descriptor = state.vaults_entry(receipt.organisation).unwrap().unwrap().descriptor;
+            assert!(claim.verify(self.world.chain.id, &descriptor, receipt), "a false receipt in {put:?}");
+        }
+        receipts.iter().map(|receipt| receipt.organisation).collect()
     }
 
     /// Submits a record's step. It may fail only for a reason that the writer's vault could not know.

@@ -159,7 +159,7 @@ impl Chain {
         self.append(TimestampMs(self.now().0 + ahead.as_millis() as u64), [], Vec::new());
     }
 
-    fn next_time(&self) -> TimestampMs {
+    pub(crate) fn next_time(&self) -> TimestampMs {
         self.now().max(self.time_of(self.height()).next())
     }
 

@@ -23,6 +23,8 @@ pub(crate) enum Fault {
     Withhold,
     /// The vault claims that each record is larger than any valid one.
     Oversize,
+    /// The vault takes three seconds for each request, and answers only that it lacks the first record.
+    Dribble,
 }
 
 impl Fault {
@@ -36,6 +38,15 @@ impl Fault {
             Self::WrongBytes => "wrong bytes sent",
             Self::Withhold => "contents withheld",
             Self::Oversize => "false size sent",
+            Self::Dribble => "response dribbled",
+        }
+    }
+
+    pub(super) const fn delay(self) -> Option<Duration> {
+        match self {
+            Self::Delay(delay) => Some(delay),
+            Self::Dribble => Some(Duration::from_secs(3)),
+            _ => None,
         }
     }
 
@@ -46,6 +57,9 @@ impl Fault {
             (Self::FalseSignatures, Response::Receipt(signed)) => Response::Receipt(falsified(*signed)),
             (Self::FalseSignatures, Response::Consent(signed)) => Response::Consent(signed.map(falsified)),
             (Self::WrongBytes, Response::Part(part)) => Response::Part(changed(part)),
+            (Self::Dribble, Response::Records(view, _)) => {
+                Response::Records(view.clone(), List::new(vec![Fetched::Absent]).unwrap())
+            }
             (_, Response::Records(view, answers)) => Response::Records(
                 view.clone(),
                 List::new(answers.iter().map(|one| self.distort_record(one)).collect()).unwrap(),

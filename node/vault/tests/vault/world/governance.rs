@@ -61,10 +61,11 @@ impl World {
         id
     }
 
-    /// Adopts the next version of a collection's terms.
+    /// Adopts the next version of a collection's terms in the last block that their deadline allows.
     pub(crate) fn amend(&self, id: CollectionId, change: impl FnOnce(&mut Terms)) {
         let previous = self.terms(id);
-        let mut terms = Terms { version: previous.version + 1, ..previous.clone() };
+        let mut terms =
+            Terms { version: previous.version + 1, until_ms: self.chain.next_time(), ..previous.clone() };
         change(&mut terms);
         self.adopt(id, &previous, terms);
     }

@@ -99,7 +99,7 @@ impl Network {
         let Some(fault) = self.traffic().faults.get(&to).copied() else {
             return self.deliver(from, to, request).await;
         };
-        if let Fault::Delay(delay) = fault {
+        if let Some(delay) = fault.delay() {
             tokio::time::sleep(delay).await;
         }
         let honest = self.deliver(from, to, request).await?;
