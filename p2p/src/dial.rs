@@ -314,6 +314,16 @@ mod tests {
         );
     }
 
+    #[test]
+    fn a_known_key_is_dialled_at_an_address_that_a_connected_key_claims() {
+        const MOVED: NetworkKey = NetworkKey([3; 32]);
+        let peer = |key, address: &str| PeerAddress { key, address: Some(address.into()) };
+        let Clocked(mut dialer, now) = Clocked::new(SMALL, LARGE);
+        dialer.set_peers(now, &[peer(LARGE, "localhost:1"), peer(MOVED, "localhost:2")]);
+        dialer.set_peers(now, &[peer(LARGE, "localhost:1"), peer(MOVED, "localhost:1")]);
+        assert_eq!(dialer.due(now, |key| key == LARGE), [(MOVED, "localhost:1".to_owned())]);
+    }
+
     /// A silent server makes each look-up take long: they must not pile up.
     #[test]
     fn a_name_is_not_looked_up_twice_at_once() {
