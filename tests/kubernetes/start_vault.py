@@ -13,7 +13,7 @@ import sys
 import time
 from pathlib import Path
 
-import yaml
+import yaml  # type: ignore[import-untyped]
 
 program, manifests, root = (Path(argument).resolve() for argument in sys.argv[1:])
 ADDRESS = f"127.41.{os.getpid() % 256}.9"
@@ -21,11 +21,11 @@ ORGANISATION = "ab" * 32
 own, home = root / "own", root / "quorate"
 
 
-def quorate(*arguments):
+def quorate(*arguments: object) -> str:
     return subprocess.run([program, *map(str, arguments)], check=True, capture_output=True, text=True).stdout
 
 
-def create_secret_and_config_maps():
+def create_secret_and_config_maps() -> str:
     """Follows docs/operating/kubernetes.md, and returns the token."""
     quorate("keys", "new", "--home", root / "validator", "--name", "validator", "--address", f"{ADDRESS}:21003")
     quorate("genesis", "merge", root / "validator/card.json", "--rules", 3, "--out", root / "consortium/genesis.json")
@@ -42,19 +42,19 @@ def create_secret_and_config_maps():
     return token.strip()
 
 
-def status(node, token):
-    """Waits until the vault reports its status over TLS."""
+def reported_key(node: "subprocess.Popen[bytes]", token: str) -> str:
+    """Waits until the vault reports its status over TLS, and returns its key."""
     command = [program, "private", "status", "--json", "--rpc", f"https://{ADDRESS}:21000", "--token", token]
     deadline = time.monotonic() + 120
     while True:
         answer = subprocess.run([*command, "--tls-ca", own / "certificate.pem"], capture_output=True, text=True, check=False)
         if ORGANISATION in answer.stdout:
-            return json.JSONDecoder().raw_decode(answer.stdout)[0]
+            return str(json.JSONDecoder().raw_decode(answer.stdout)[0]["key"])
         assert node.poll() is None and time.monotonic() < deadline, (answer, (root / "node.log").read_text())
         time.sleep(0.2)
 
 
-def main():
+def main() -> None:
     things = yaml.safe_load_all(manifests.read_text())
     pod = next(thing for thing in things if thing["kind"] == "StatefulSet")["spec"]["template"]["spec"]
     prepare, container = pod["initContainers"][0], pod["containers"][0]
@@ -70,7 +70,7 @@ def main():
     with (root / "node.log").open("w") as log:
         node = subprocess.Popen([program, "node", "--home", home, *listen], stdout=log, stderr=log)
     try:
-        assert status(node, token)["key"] == json.loads(quorate("private", "key", "show", "--home", own, "--json"))["key"]
+        assert reported_key(node, token) == json.loads(quorate("private", "key", "show", "--home", own, "--json"))["key"]
         port = next(port["containerPort"] for port in container["ports"] if port["name"] == "vault")
         socket.create_connection((ADDRESS, port), timeout=30).close()
         assert "/quorate/private" in mounts and (home / "private/vault/records.sqlite").exists()
