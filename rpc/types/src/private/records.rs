@@ -26,6 +26,9 @@ call! {
         /// from now.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         until_ms: Option<TimestampMs>,
+        /// The height that the node must have committed before it responds.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        min_height: Option<Height>,
     }
 }
 
@@ -81,6 +84,9 @@ call! {
         collection: CollectionId,
         /// The record's commitment.
         commitment: Commitment,
+        /// The height that the node must have committed before it responds.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        min_height: Option<Height>,
     }
 }
 
@@ -88,7 +94,7 @@ impl PrivatePut {
     /// Creates a request for a record that replaces none, with the default deadline.
     #[must_use]
     pub const fn new(collection: CollectionId, fields: Fields, actor: AccountId) -> Self {
-        Self { collection, fields, actor, replaces: None, until_ms: None }
+        Self { collection, fields, actor, replaces: None, until_ms: None, min_height: None }
     }
 }
 
@@ -112,7 +118,7 @@ impl PrivateErase {
     /// Creates a request to erase a record.
     #[must_use]
     pub const fn new(collection: CollectionId, commitment: Commitment) -> Self {
-        Self { collection, commitment }
+        Self { collection, commitment, min_height: None }
     }
 }
 
