@@ -2,7 +2,7 @@
 
 use crate::errors::ApiError;
 use crate::handlers::Api;
-use crate::permission::Scope;
+use crate::permission::{Allowed, Scope};
 use crate::schemas::step_input;
 use quorate_rpc_types::Call;
 use quorate_rpc_types::block::{Block, BlockByHash, BlockResults, Commit, HeaderAt, Light, SentTx, Tx};
@@ -21,6 +21,11 @@ use quorate_rpc_types::lists::{
 use quorate_rpc_types::node::{
     Attest, AttestSettled, ConsensusState, Genesis, HealthOf, NetInfo, NumUnconfirmedTxs, StatusOf,
     UnconfirmedTxs,
+};
+#[cfg(feature = "v0_5")]
+use quorate_rpc_types::private::{
+    CollectionOf, CollectionRecord, CollectionRecords, PrivateDisclose, PrivateErase, PrivateExport,
+    PrivateGet, PrivateImport, PrivateList, PrivateOpen, PrivatePut, PrivateStatus, VaultsOf,
 };
 #[cfg(feature = "v0_5")]
 use quorate_rpc_types::publishers::ListPublishers;
@@ -89,6 +94,16 @@ impl Entry {
         (self.run)(api, params)
     }
 
+    /// Checks that a request may make this call. It comes before the parameters are parsed.
+    #[cfg_attr(not(feature = "v0_5"), allow(unused_variables, reason = "there are no private calls"))]
+    pub(crate) fn authorise(&self, api: &Api, allowed: Allowed) -> Result<(), ApiError> {
+        #[cfg(feature = "v0_5")]
+        if self.scope == Scope::Private {
+            return api.private_grant.authenticated().map(drop);
+        }
+        allowed.check(self.scope)
+    }
+
     /// The parameters in their order, with their schemas.
     pub(crate) fn parameters(&self) -> impl Iterator<Item = (&String, &Value)> {
         self.params.get("properties").and_then(Value::as_object).into_iter().flatten()
@@ -148,9 +163,18 @@ impl Growing {
         F: Fn(Api, C) -> Fut + Send + Sync + 'static,
         Fut: Future<Output = Result<C::Answer, ApiError>> + Send + 'static,
     {
-        let call = Arc::new(call);
+        let (call, schema) = (Arc::new(call), self.of_params.subschema_for::<C>());
+        #[cfg(feature = "v0_5")]
+        let private_schema = (scope == Scope::Private).then(|| schema.clone());
         let run = move |api: Api, params: Params<'_>| -> Answering {
-            let (params, call) = (parse::<C>(params), Arc::clone(&call));
+            #[cfg(feature = "v0_5")]
+            let params = match &private_schema {
+                Some(schema) => parse_private::<C>(params, schema),
+                None => parse::<C>(params),
+            };
+            #[cfg(not(feature = "v0_5"))]
+            let params = parse::<C>(params);
+            let call = Arc::clone(&call);
             Box::pin(async move {
                 let answer = call(api, params?).await?;
                 to_raw_value(&answer).map_err(|error| {
@@ -165,7 +189,7 @@ impl Growing {
             posted,
             scope,
             lasting,
-            params: self.of_params.subschema_for::<C>(),
+            params: schema,
             answer: self.of_answers.subschema_for::<C::Answer>(),
             run: Box::new(run),
         };
@@ -187,6 +211,8 @@ impl Calls {
         calls.add_reads();
         calls.add_index_queries();
         calls.add_posts();
+        #[cfg(feature = "v0_5")]
+        calls.add_private();
         let mut schemas = calls.of_answers.take_definitions(true);
         schemas.insert("StepInput".to_owned(), step_input(&schemas["Step"]));
         Self { schemas, entries: calls.entries }
@@ -213,6 +239,14 @@ impl Growing {
         self.read("/ethereum_addresses/{address}", Never, |api, call: EthereumAddress| api.state(call));
         #[cfg(feature = "v0_5")]
         self.read("/contracts/{address}/code", Never, |api, call: ContractCode| api.state(call));
+        #[cfg(feature = "v0_5")]
+        self.read("/vaults/{organisation}", Never, |api, call: VaultsOf| api.state(call));
+        #[cfg(feature = "v0_5")]
+        self.read("/collections/{collection}", Never, |api, call: CollectionOf| api.state(call));
+        #[cfg(feature = "v0_5")]
+        self.read("/collections/{collection}/records", Never, |api, call: CollectionRecords| api.much_state(call));
+        #[cfg(feature = "v0_5")]
+        self.read("/collections/{collection}/records/{commitment}", Never, |api, call: CollectionRecord| api.state(call));
         self.read("/validators", Never, |api, call: Validators| api.state(call));
         self.read("/seats/{identity}", Never, |api, call: SeatOf| api.state(call));
         self.read("/epochs", Never, |api, call: Epochs| api.epochs(call));
@@ -259,6 +293,8 @@ impl Growing {
         self.read("/lists/data/{namespace}", Never, |api, call: ListData| api.indexed(move |query| query.list_data(&call)));
         #[cfg(feature = "v0_5")]
         self.read("/lists/publishers/{code_hash}", Never, |api, call: ListPublishers| api.indexed(move |query| query.list_publishers(&call)));
+        #[cfg(feature = "v0_5")]
+        self.read("/collections", Never, |api, call: quorate_rpc_types::private::ListCollections| api.indexed(move |query| query.list_collections(&call)));
     }
 
     fn add_posts(&mut self) {
@@ -280,6 +316,20 @@ impl Growing {
         self.post("/transactions/commit", Scope::Submit, |api, call: BroadcastTxCommit| api.submit_commit(call));
         self.post("/evidence", Scope::Submit, |api, call: BroadcastEvidence| api.evidence(call));
     }
+
+    /// Adds the vault's calls. All use POST, so that no parameter is in a URL and no response is cached.
+    #[cfg(feature = "v0_5")]
+    fn add_private(&mut self) {
+        self.post("/private/put", Scope::Private, |api, call: PrivatePut| api.private_put(call));
+        self.post("/private/get", Scope::Private, |api, call: PrivateGet| api.private_get(call));
+        self.post("/private/list", Scope::Private, |api, call: PrivateList| api.private_list(call));
+        self.post("/private/erase", Scope::Private, |api, call: PrivateErase| api.private_erase(call));
+        self.post("/private/disclose", Scope::Private, |api, call: PrivateDisclose| api.private_disclose(call));
+        self.post("/private/open", Scope::Private, |api, call: PrivateOpen| api.private_open(call));
+        self.post("/private/status", Scope::Private, |api, call: PrivateStatus| api.private_status(call));
+        self.post("/private/export", Scope::Private, |api, call: PrivateExport| api.private_export(call));
+        self.post("/private/import", Scope::Private, |api, call: PrivateImport| api.private_import(call));
+    }
 }
 
 fn parse<C: Call>(params: Params<'_>) -> Result<C, ApiError> {
@@ -288,6 +338,16 @@ fn parse<C: Call>(params: Params<'_>) -> Result<C, ApiError> {
         Params::Named(named) => serde_json::from_value(Value::Object(named)),
     };
     parsed.map_err(|error| bad_parameters(&error))
+}
+
+#[cfg(feature = "v0_5")]
+fn parse_private<C: Call>(params: Params<'_>, schema: &Schema) -> Result<C, ApiError> {
+    let Params::Text(text) = params else {
+        let message = "a private call must have the header Content-Type: application/json";
+        return Err(ApiError::BadParameters(message.to_owned()));
+    };
+    let is_parameter = |name: &str| schema.get("properties").is_some_and(|known| known.get(name).is_some());
+    crate::private_params::parse(text, is_parameter)
 }
 
 /// What is wrong with parameters.

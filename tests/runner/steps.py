@@ -73,11 +73,14 @@ STEPS = {
         environment=LINTED,
     ),
     "vectors": Step("quick", "golden vectors, recomputed in Python", "python3 -B tests/vectors/check.py", "tests"),
+    "private-vectors": Step(
+        "quick", "vectors of private data, recomputed in Python", "python3 -B tests/vectors/check_private.py", "tests"
+    ),
     "runner": Step("quick", "tests of this runner", "python3 -B -m unittest discover -s tests/runner", "tests"),
     "transcript": Step("quick", "the parser of examples", "python3 -B -m unittest discover -s tests/manual", "tests"),
     "sim": Step("full", "200 simulated seeds", "{sim} --seeds 200 --from 1", "tests", needs_build=True, nice=10),
     "test": Step("quick", "the tier's Rust tests, or those of both tiers when it is named", needs_build=True),
-    "tools": Step("full", "installs bubblewrap, curl, sqlite3, ShellCheck and the Wasm target", "tests/runner/install-tools.sh"),
+    "tools": Step("full", "installs age, bubblewrap, curl, sqlite3, ShellCheck and the Wasm target", "tests/runner/install-tools.sh"),
     "scripts": Step("full", "Ruff, mypy, ShellCheck, ESLint and tsc", "python3 -B tests/runner/lint_scripts.py"),
     # The deadline allows for compiling mdBook and lychee where they cannot be installed from conda-forge.
     "manual": Step(
@@ -290,6 +293,15 @@ STEPS = {
         "cargo",
         needs_build=True,
         environment=LINTED,
+    ),
+    "private-recovery": Step(
+        "named",
+        "a wiped vault recovers 100,000 records beside a lying peer, with the optimised binary that QUORATE_PROGRAM names",
+        "cargo test --locked --workspace --test network -- --nocapture check_7_a_wiped_member",
+        "cargo",
+        needs_build=True,
+        deadline_seconds=3600,
+        environment={**LINTED, "QUORATE_PRIVATE_RECORDS": "100000"},
     ),
     "otel": Step(
         "named",

@@ -22,6 +22,7 @@ mod links;
 mod node_address;
 mod parameter_checks;
 mod parsing;
+mod private;
 mod proof;
 mod query;
 mod receipts;
@@ -90,6 +91,9 @@ enum Command {
     /// Deploy, call, trace and prove Solidity contracts.
     #[command(subcommand)]
     Contract(contract::ContractCommand),
+    /// Share private records that only some members can read.
+    #[command(subcommand)]
+    Private(private::PrivateCommand),
     /// Query a node for blocks, accounts and its status.
     #[command(subcommand)]
     Query(query::QueryCommand),
@@ -193,6 +197,7 @@ pub(crate) fn run() -> ExitCode {
         Command::SupportBundle(args) => support::run(&args, output),
         Command::Tx(command) => tx::run(command, output),
         Command::Contract(command) => contract::run(&command, output),
+        Command::Private(command) => private::run(&command, output),
         Command::Query(command) => query::run(&command, output),
         Command::Statement(args) => statement::run(&args, output),
         Command::Index(args) => index::run(&args, output),

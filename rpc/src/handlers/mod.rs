@@ -6,6 +6,8 @@
 pub(crate) mod blocks;
 mod building;
 pub(crate) mod bulk;
+#[cfg(feature = "v0_5")]
+mod disclosures;
 pub(crate) mod epochs;
 mod health;
 mod history;
@@ -24,6 +26,8 @@ mod traces;
 mod transaction_search;
 mod transaction_status;
 pub(crate) mod transactions;
+#[cfg(feature = "v0_5")]
+mod vault;
 
 pub(crate) use node::Ready;
 pub use transaction_search::SEARCH_TIME_MAX;
@@ -32,6 +36,7 @@ pub(crate) use transaction_search::{PAGE_BYTES_MAX, PAGE_TIME_MAX, page_bytes};
 use crate::config::ServerConfig;
 use crate::diagnosis::Diagnosis;
 use crate::errors::ApiError;
+use crate::live_tokens::Grant;
 use crate::mempool_access::MempoolAccess;
 use crate::view::{NodeStatus, NodeView, Recoveries};
 use quorate_ledger::Reader;
@@ -57,6 +62,9 @@ pub(crate) struct Api {
     /// The client whose share of the tracer's queue a call uses. The explorer's pages share the unspecified address.
     #[cfg_attr(not(feature = "v0_5"), allow(dead_code, reason = "only contract calls use it"))]
     client: IpAddr,
+    /// The request's access to private data. The explorer's pages have none.
+    #[cfg(feature = "v0_5")]
+    pub(crate) private_grant: crate::private_access::PrivateGrant,
 }
 
 impl Deref for Api {
@@ -102,6 +110,9 @@ pub(crate) struct Shared {
     /// The tracer, if the node has set one.
     #[cfg(feature = "v0_5")]
     pub(crate) traces: Arc<OnceLock<Box<dyn crate::trace_source::TraceSource>>>,
+    /// The vault, if the node has one.
+    #[cfg(feature = "v0_5")]
+    pub(crate) vault: Arc<OnceLock<Box<dyn crate::vault_access::VaultAccess>>>,
     /// The clock that limits the duration of searches. Tests replace it.
     search_clock: fn() -> std::time::Instant,
 }
@@ -145,15 +156,32 @@ impl Api {
             history: Arc::default(),
             #[cfg(feature = "v0_5")]
             traces: Arc::default(),
+            #[cfg(feature = "v0_5")]
+            vault: Arc::default(),
             search_clock: std::time::Instant::now,
             view,
         });
-        Ok(Self { shared, client: Ipv4Addr::UNSPECIFIED.into() })
+        Ok(Self {
+            shared,
+            client: Ipv4Addr::UNSPECIFIED.into(),
+            #[cfg(feature = "v0_5")]
+            private_grant: Default::default(),
+        })
     }
 
     /// Returns a handle whose calls count as those of `client`.
     pub(crate) fn for_client(&self, client: IpAddr) -> Self {
-        Self { shared: Arc::clone(&self.shared), client }
+        Self { client, ..self.clone() }
+    }
+
+    /// Returns a handle whose calls have the access to private data that a request was granted.
+    #[cfg_attr(not(feature = "v0_5"), allow(unused_variables, reason = "there are no private calls"))]
+    pub(crate) fn granted(&self, grant: &Grant) -> Self {
+        Self {
+            #[cfg(feature = "v0_5")]
+            private_grant: grant.private.clone(),
+            ..self.clone()
+        }
     }
 
     /// Replaces the search clock with one that advances by a millisecond each time it is read.

@@ -182,7 +182,7 @@ fn of_applications(sent: &Transaction) -> [(&'static str, Case); 8] {
 }
 
 /// Returns the cases of the methods for lists, history and statements.
-fn of_lists(node: &Client, address: AccountId) -> [(&'static str, Case); 12] {
+fn of_lists(node: &Client, address: AccountId) -> [(&'static str, Case); 13] {
     let organisation = node.ask(&Validators::default()).unwrap().value.validators[0].validator.organisation;
     let missing =
         |name: &str, good: Value| case(json!({ name: good }), json!({ name: "ee".repeat(32) }), "not_found");
@@ -198,6 +198,7 @@ fn of_lists(node: &Client, address: AccountId) -> [(&'static str, Case); 12] {
         ("list_holders", missing("id", json!("00".repeat(32)))),
         ("list_data", missing("namespace", json!(address))),
         ("list_publishers", invalid("code_hash", &format!("0x{}", "ee".repeat(32)))),
+        ("list_collections", missing("member", json!(organisation))),
         ("organisation_activity", missing("id", json!(organisation))),
         ("balance_history", missing("address", json!(address))),
         ("statement", missing("address", json!(address))),
@@ -245,7 +246,7 @@ fn evidence(devnet: &Devnet, chain: ChainId) -> String {
 }
 
 /// The same call as REST, as the OpenAPI document says; gives the answer, or the reason of its refusal.
-fn by_rest(url: &str, api: &Value, method: &str, params: &Value) -> Result<Value, String> {
+pub(crate) fn by_rest(url: &str, api: &Value, method: &str, params: &Value) -> Result<Value, String> {
     let paths = api["paths"].as_object().unwrap().iter();
     let operations = paths.flat_map(|(path, verbs)| {
         verbs.as_object().unwrap().iter().map(move |(verb, operation)| (path, verb, operation))
@@ -290,9 +291,24 @@ fn every_method_and_every_route_answers_and_refuses() {
     let described: Value = node.call("rpc.discover", &json!({})).unwrap();
     let methods: BTreeSet<_> =
         described["methods"].as_array().unwrap().iter().map(|one| one["name"].as_str().unwrap()).collect();
+    // These need a vault and a token, which `private_api.rs` has. Here, they must be refused.
+    let (private, methods): (BTreeSet<_>, BTreeSet<_>) =
+        methods.into_iter().partition(|method| method.starts_with("private_"));
+    // These need a collection, which `disclosures.rs` has.
+    let of_collections = BTreeSet::from(["vaults", "collection", "collection_record", "collection_records"]);
+    let methods = &methods ^ &of_collections;
     assert_eq!(methods, cases.keys().copied().collect(), "each method has a case");
     let api: Value =
         ureq::get(&format!("{url}/v1/openapi.json")).call().unwrap().body_mut().read_json().unwrap();
+    assert!(private.contains("private_put"));
+    for method in private {
+        assert_eq!(
+            node.call::<Value>(method, &json!({})).unwrap_err().reason(),
+            Some("unauthenticated"),
+            "{method}"
+        );
+        assert_eq!(by_rest(&url, &api, method, &json!({})), Err("unauthenticated".to_owned()), "{method}");
+    }
 
     for (method, Case { good, bad, reason }) in &cases {
         let answer = node.call::<Value>(method, good).unwrap_or_else(|error| panic!("{method}: {error}"));

@@ -11,8 +11,9 @@
 //! | `chain.rs` | what several nodes say of one chain, compared and checked |
 //! | `browser.rs` | headless Chromium, for `explorer.rs` |
 //! | `light.rs` | proofs of before and after a change of seats, true and forged, and the commands that check them |
+//! | `private_data/` | the acceptance checks of private data, on observers with vaults |
 //! | `load.rs` | clients that send until the nodes are killed, and what must be there afterwards |
-//! | `agreement.rs` `api.rs` `events.rs` `again.rs` `bases.rs` `bench.rs` `outages.rs` `command_checks.rs` `contract_load.rs` `contract_setup.rs` `contract_upgrade.rs` `crashes.rs` `decisions.rs` `disks.rs` `ethereum_limits.rs` `explorer.rs` `files.rs` `power.rs` `rejections.rs` `refusals.rs` `recovery.rs` `reload.rs` `observer.rs` `guard.rs` `health_reports.rs` `instructions.rs` `keep.rs` `monitoring.rs` `payments.rs` `seats.rs` `signer.rs` `statements.rs` `succession.rs` `last_blocks.rs` `tools.rs` `way.rs` | the tests |
+//! | `agreement.rs` `api.rs` `events.rs` `again.rs` `bases.rs` `bench.rs` `outages.rs` `command_checks.rs` `contract_load.rs` `contract_setup.rs` `contract_upgrade.rs` `crashes.rs` `decisions.rs` `disclosures.rs` `disks.rs` `ethereum_limits.rs` `explorer.rs` `files.rs` `power.rs` `rejections.rs` `refusals.rs` `recovery.rs` `reload.rs` `observer.rs` `guard.rs` `health_reports.rs` `instructions.rs` `keep.rs` `monitoring.rs` `payments.rs` `private_api.rs` `private_commands.rs` `seats.rs` `signer.rs` `statements.rs` `succession.rs` `last_blocks.rs` `tools.rs` `way.rs` | the tests |
 //!
 //! Within one test process the devnets run one at a time. `tests/run` starts a process for each test, and runs a few of
 //! them side by side. `QUORATE_PROGRAM` names the binary to test. The default is the one built beside these tests.
@@ -34,6 +35,7 @@ mod contract_upgrade;
 mod crashes;
 mod decisions;
 mod devnet;
+mod disclosures;
 mod disks;
 mod ethereum_limits;
 mod events;
@@ -53,6 +55,9 @@ mod observer;
 mod outages;
 mod payments;
 mod power;
+mod private_data;
+mod private_api;
+mod private_commands;
 mod program;
 mod proof;
 mod recovery;

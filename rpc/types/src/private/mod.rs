@@ -4,6 +4,10 @@
 //! collection. They write, read, search, erase, export and import records, and report the state of the members' vaults.
 
 mod archive;
+mod collection_list;
+mod collections;
+mod disclose;
+mod disclosure;
 mod fields;
 mod records;
 mod status;
@@ -11,6 +15,19 @@ mod status;
 pub use archive::{
     ExportedRecord, IMPORT_RECORDS_MAX, ImportOutcome, PrivateExport, PrivateExportView, PrivateImport,
     PrivateImportView,
+};
+pub use collection_list::{CollectionRow, ListCollections};
+pub use collections::{
+    COLLECTION_PAGE_MAX, CollectionOf, CollectionRecord, CollectionRecords, CollectionView, RecordView,
+    RecordsView, VaultsOf, VaultsView,
+};
+pub use disclose::{
+    ChosenFields, OPEN_RECORDS_MAX, PrivateDisclose, PrivateDiscloseView, PrivateOpen, PrivateOpenView,
+    UnopenedRecord,
+};
+pub use disclosure::{
+    CommittingTransaction, DISCLOSURE_BYTES_MAX, Disclosed, DisclosedField, DisclosedRecord, Disclosure,
+    OpenedRecord, SaltedField, resembles_disclosure,
 };
 pub use fields::{FieldValue, Fields};
 pub use records::{
