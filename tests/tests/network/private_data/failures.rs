@@ -1,6 +1,6 @@
 //! Checks 2 and 9: offline members, lost disks, old backups, time-outs and exports.
 
-use super::member::fields;
+use super::member::{fields, patiently};
 use super::scenario::{A, B, C, Scenario, three_observers};
 use crate::program::{assert_says, send, succeed, text, wait_until};
 use crate::seats::path;
@@ -94,7 +94,7 @@ fn a_write_that_times_out_names_the_members_and_commits_nothing(scenario: &mut S
     scenario.expect_stored(A, 2);
 
     write_to_all(scenario, "again");
-    let listed = scenario.network.members[B].client.ask(&PrivateList::new(collection)).unwrap().records;
+    let listed = patiently(|| scenario.network.members[B].client.ask(&PrivateList::new(collection))).records;
     let values: Vec<_> = listed.iter().map(|record| record.fields.as_ref()?.text("value")).collect();
     assert_eq!(values, [Some("kept"), None, Some("later"), Some("again")]);
 }

@@ -32,7 +32,8 @@ fn encodings(secret: &[u8]) -> Vec<Vec<u8>> {
 
 /// Returns the files below a directory that contain one of the secrets in any encoding.
 fn files_with(directory: &Path, secrets: &[Vec<u8>]) -> Vec<PathBuf> {
-    // An unoptimised search would take minutes. Each pattern is the part between line breaks that is longest.
+    // An unoptimised search in Rust would be slow. A pattern of grep cannot contain a line break, so each one is the longest
+    // part without one.
     let patterns = tempfile::NamedTempFile::new().unwrap();
     let line =
         |bytes: Vec<u8>| bytes.split(|byte| *byte == b'\n').max_by_key(|part| part.len()).unwrap().to_vec();
@@ -40,7 +41,12 @@ fn files_with(directory: &Path, secrets: &[Vec<u8>]) -> Vec<PathBuf> {
     fs::write(&patterns, lines.join(&b'\n')).unwrap();
     let mut grep = Command::new("grep");
     let output = grep.env("LC_ALL", "C").arg("-rlaFf").arg(patterns.path()).arg(directory).output().unwrap();
-    assert!(matches!(output.status.code(), Some(0 | 1)), "{output:?}");
+    // A running node may delete a temporary file during the search.
+    let is_harmless = |line: &str| line.ends_with("No such file or directory");
+    assert!(
+        output.status.code().is_some() && String::from_utf8_lossy(&output.stderr).lines().all(is_harmless),
+        "{output:?}"
+    );
     String::from_utf8(output.stdout).unwrap().lines().map(PathBuf::from).collect()
 }
 
