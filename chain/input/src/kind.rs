@@ -48,6 +48,10 @@ impl FileKind {
     pub const STEPS: Self = Self::ordinary("a steps file", ORDINARY_BYTES_MAX);
     /// A transaction with the signatures that it has collected.
     pub const TRANSACTION: Self = Self::ordinary("a transaction file", ORDINARY_BYTES_MAX);
+    /// The terms of a collection, with the signatures that they have collected.
+    pub const TERMS: Self = Self::ordinary("a terms file", ORDINARY_BYTES_MAX);
+    /// A signed vault descriptor.
+    pub const VAULT_DESCRIPTOR: Self = Self::ordinary("a vault descriptor file", ORDINARY_BYTES_MAX);
     /// TLS certificates or a TLS key.
     pub const PEM: Self = Self::ordinary("a certificate or TLS key file", ORDINARY_BYTES_MAX);
     /// A devnet's manifest or marker file.

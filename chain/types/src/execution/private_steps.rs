@@ -74,9 +74,14 @@ fn require<R: StateReader>(
     collection: CollectionId,
     commitment: Commitment,
 ) -> Outcome {
-    // The head exists exactly if the collection does, and is much smaller than the terms.
-    ensure(draft.get(&StateKey::CollectionHead(collection))?.is_some(), Failure::UnknownCollection)?;
-    current_record(draft, collection, commitment).map(drop)
+    match draft.record_entry(collection, commitment)? {
+        Some(record) => ensure(record.is_current(draft.timestamp_ms), Failure::RecordNotCurrent),
+        // The head exists exactly if the collection does. This second read ends the transaction, so it happens only once.
+        None if draft.get(&StateKey::CollectionHead(collection))?.is_some() => {
+            Err(Failure::UnknownRecord.into())
+        }
+        None => Err(Failure::UnknownCollection.into()),
+    }
 }
 
 fn set_vaults<R: StateReader>(

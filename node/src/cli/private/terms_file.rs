@@ -43,7 +43,7 @@ impl TermsFile {
     }
 
     fn read_one(path: &Path) -> Result<Self, CliError> {
-        let mut file: Self = read_json(path, FileKind::TRANSACTION)?;
+        let mut file: Self = read_json(path, FileKind::TERMS)?;
         file.check().map_err(|problem| {
             CliError::in_file(
                 path,

@@ -99,7 +99,7 @@ pub(super) fn run(command: &VaultsCommand, output: Output) -> Result<(), CliErro
     match command {
         VaultsCommand::Set(args) => set(args, output),
         VaultsCommand::Submit { file: path, sender, chain } => {
-            let file: DescriptorFile = read_json(path, FileKind::TRANSACTION)?;
+            let file: DescriptorFile = read_json(path, FileKind::VAULT_DESCRIPTOR)?;
             if !file.descriptor.verify(file.chain_id, &file.signature) {
                 let problem = "the signature does not match the descriptor, so the file was changed after signing. Sign a \
                                new one with `quorate private vaults set`";
