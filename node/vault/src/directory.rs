@@ -39,19 +39,20 @@ impl Collection {
     }
 
     /// Returns whether honest validators could have replaced these terms with `next` in a block after the time `since_ms`.
-    /// If versions were skipped, the members whose majority was needed are unknown.
+    /// Only a vault that has skipped blocks can miss versions, and it then does not know whose majority was needed.
     pub(crate) fn may_become(
         &self,
         chain: ChainId,
         id: CollectionId,
         next: &CollectionEntry,
         since_ms: TimestampMs,
+        has_skipped_blocks: bool,
     ) -> bool {
         let has_majority = || 2 * count_signers(chain, id, next, &self.terms) > self.terms.members.len();
         next.terms.version > self.terms.version
             && next.terms.until_ms >= since_ms
             && Self::new(self.row, chain, id, next).is_signed
-            && (next.terms.version - 1 > self.terms.version || has_majority())
+            && if next.terms.version - 1 == self.terms.version { has_majority() } else { has_skipped_blocks }
     }
 }
 

@@ -33,7 +33,8 @@ pub enum VaultError {
     TermsNotSigned(CollectionId),
     /// The vault's key is not in its organisation's descriptor.
     #[error(
-        "this vault's key {0} is not in its organisation's vault descriptor. Publish it with `quorate private vaults set`"
+        "this vault's key {0} is not in its organisation's vault descriptor. Check that the node has the right key file, and \
+         restart it if you have replaced that. Publish a new key with `quorate private vaults set`"
     )]
     KeyNotPublished(PublicKey),
     /// The vault's organisation is frozen or closed.

@@ -149,6 +149,8 @@ pub enum Fetched {
 /// The state of a collection in one vault.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Report {
+    /// The organisation to which the vault belongs. Another one can list its key too.
+    pub organisation: OrganisationId,
     /// The height of the last block that the vault has applied.
     pub height: Height,
     /// Whether the vault is catching up with the chain.

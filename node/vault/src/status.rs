@@ -59,7 +59,10 @@ async fn member_vault(
             Err("this vault does not exchange the collection".to_owned())
         }
         Some(key) => match shared.ask(key, Request::Status(local.status.collection), REPORT_TIMEOUT).await {
-            Ok(Response::Report(report)) => Ok(report),
+            Ok(Response::Report(report)) if report.organisation == member.id => Ok(report),
+            Ok(Response::Report(_)) => {
+                Err("the vault with this key belongs to another organisation".to_owned())
+            }
             Ok(_) => Err(shared.invalid().to_string()),
             Err(error) => Err(error.to_string()),
         },

@@ -3,7 +3,7 @@
 use crate::checked::Checked;
 use crate::directory::{Contact, NO_VAULT};
 use crate::error::{Result, VaultError};
-use crate::keeper::{ErasurePlan, Keeper, WritePlan};
+use crate::keeper::{Consent, ErasurePlan, Keeper, WritePlan};
 use crate::protocol::{INLINE_BYTES_MAX, Offer, PART_BYTES_MAX, Payload, Refusal, Request, Response};
 use crate::shared::{PeerError, RESPONSE_TIMEOUT, Shared};
 use futures::future::join_all;
@@ -133,13 +133,15 @@ fn receipt(
 /// Gives this organisation's consent to an erasure, and exchanges it for that of the other members.
 pub(crate) async fn erase(shared: &Shared, call: PrivateErase) -> Result<PrivateEraseView> {
     let PrivateErase { collection, commitment, .. } = call;
-    let mut silent = Vec::new();
-    if let Some(plan) = shared.write(move |keeper| keeper.consent(collection, commitment)).await? {
-        let told = join_all(plan.members.iter().map(|member| tell_member(shared, &plan, member))).await;
-        silent = told.into_iter().filter_map(Result::err).collect();
-    }
+    let (silent, deleted) = match shared.write(move |keeper| keeper.consent(collection, commitment)).await? {
+        Consent::Given(plan) => {
+            let told = join_all(plan.members.iter().map(|member| tell_member(shared, &plan, member))).await;
+            (told.into_iter().filter_map(Result::err).collect(), false)
+        }
+        Consent::NotNeeded { deleted } => (Vec::new(), deleted),
+    };
     let mut view = shared.read(move |keeper| keeper.erasure(collection, commitment)).await?;
-    view.silent = silent;
+    (view.silent, view.deleted) = (silent, deleted);
     Ok(view)
 }
 

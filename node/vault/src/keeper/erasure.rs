@@ -19,6 +19,15 @@ pub(crate) struct ErasurePlan {
     pub(crate) members: Vec<Contact>,
 }
 
+/// The result of an operator's request to erase a record.
+pub(crate) enum Consent {
+    Given(Box<ErasurePlan>),
+    /// There is nothing to sign. `deleted` tells whether the vault has deleted its own copy instead.
+    NotNeeded {
+        deleted: bool,
+    },
+}
+
 impl Keeper {
     /// Returns whether the chain lists a record that it has not erased. The vault's own row does not tell, because disaster
     /// recovery can lose the block that committed or erased a record.
@@ -37,23 +46,32 @@ impl Keeper {
         }
     }
 
-    /// Records the operator's consent. If the chain has already erased the record, it returns `None` and deletes a retained
-    /// copy. The job must be durable.
-    pub(crate) fn consent(&self, id: CollectionId, commitment: Commitment) -> Result<Option<ErasurePlan>> {
+    /// Records the operator's consent, unless the record can only be deleted locally or is already erased. The job must be
+    /// durable.
+    pub(crate) fn consent(&self, id: CollectionId, commitment: Commitment) -> Result<Consent> {
         let mut record = self.committed(id, commitment)?;
-        if !self.needs_erasure(id, commitment)? {
-            // The state can be a block ahead, and that block then erases the record.
+        let is_member = self.known(id)?.terms.member(self.directory.own).is_some();
+        if !is_member || record.number.is_none() {
+            let deleted = self.store.destroy_contents(std::slice::from_mut(&mut record))?;
+            self.signals.count(|figures| figures.deleted_total += deleted as u64);
             if record.erasure == Erasure::Retained || record.number.is_none() {
-                (record.erasure, record.due_ms) = (Erasure::Erased, Some(self.settled_time()));
-                self.store.save(&mut record)?;
+                record.erasure = Erasure::Erased;
             }
-            return Ok(None);
+            record.due_ms = None;
+            return self.store.save(&mut record).map(|()| Consent::NotNeeded { deleted: deleted > 0 });
+        }
+        if !self.needs_erasure(id, commitment)? {
+            return Ok(Consent::NotNeeded { deleted: false });
         }
         let terms = &self.shared(id)?.terms;
         let consent = ErasureConsent { collection: id, version: terms.version, commitment };
         let signature = self.sign(&consent)?;
         self.store.save_own_consent(&record, self.directory.own)?;
-        Ok(Some(ErasurePlan { consent, signature, members: self.directory.contacts(terms) }))
+        Ok(Consent::Given(Box::new(ErasurePlan {
+            consent,
+            signature,
+            members: self.directory.contacts(terms),
+        })))
     }
 
     fn is_valid(&self, consent: &ErasureConsent, signed: &VaultSignature) -> bool {

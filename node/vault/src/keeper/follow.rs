@@ -5,7 +5,7 @@ use crate::directory::{Collection, Organisation};
 use crate::error::{Result, VaultError};
 use crate::host::Change;
 use crate::store::{Erasure, Record};
-use quorate_types::private::{CollectionEntry, CollectionHead, RecordEntry};
+use quorate_types::private::{CollectionEntry, CollectionHead, RecordEntry, VaultsEntry};
 use quorate_types::state::{AccountStatus, PrivateReader};
 use quorate_types::{CollectionId, Commitment, Height, OrganisationId};
 
@@ -112,7 +112,7 @@ impl Keeper {
                 return self.refresh(id);
             }
             Change::Organisation(_) => return Ok(()),
-            Change::Terms(id, entry) => return self.adopt_terms(id, &entry),
+            Change::Terms(id, entry) => return self.adopt_terms(id, &entry, false),
             Change::Record(id, commitment) => (id, commitment, false),
             Change::Erased(id, commitment) => (id, commitment, true),
         };
@@ -172,20 +172,28 @@ impl Keeper {
     }
 
     fn adopt_current_terms(&mut self, id: CollectionId) -> Result<()> {
-        self.host.collection_entry(id)?.map_or(Ok(()), |entry| self.adopt_terms(id, &entry))
+        self.host.collection_entry(id)?.map_or(Ok(()), |entry| self.adopt_terms(id, &entry, true))
     }
 
     /// Adopts terms that concern the organisation, unless they cannot follow the ones that the vault has (P15).
-    fn adopt_terms(&mut self, id: CollectionId, entry: &CollectionEntry) -> Result<()> {
+    fn adopt_terms(
+        &mut self,
+        id: CollectionId,
+        entry: &CollectionEntry,
+        has_skipped_blocks: bool,
+    ) -> Result<()> {
         let (own, known) = (self.directory.own, self.directory.collections.get(&id));
         let reads_since = entry.terms.member(own).map(|member| member.since_ms);
         match known {
             None if reads_since.is_none() => return Ok(()),
-            Some(known) if known.is_signed && !known.may_become(self.chain, id, entry, self.applied_ms) => {
+            Some(known)
+                if known.is_signed
+                    && !known.may_become(self.chain, id, entry, self.applied_ms, has_skipped_blocks) =>
+            {
                 if entry.terms.version > known.terms.version {
                     tracing::error!(
                         collection = %id,
-                        "the node's state has terms that lack a signature or had expired, so the vault ignores them. Honest \
+                        "the node's state has terms that lack a signature, skip a version or had expired, so the vault ignores them. Honest \
                          validators do not accept such terms. Compare this node's blocks with those of other members"
                     );
                 }
@@ -211,14 +219,17 @@ impl Keeper {
 
     /// Reads an organisation's status and descriptor. A descriptor counts only with a valid signature and a higher serial.
     fn refresh(&mut self, id: OrganisationId) -> Result<()> {
-        let mut descriptor = self.store.descriptor(id)?;
+        let is_valid = |entry: &VaultsEntry| {
+            entry.descriptor.organisation == id && entry.descriptor.verify(self.chain, &entry.signature)
+        };
+        // The stored one is verified too, because an intruder may have added a key to it.
+        let mut descriptor = self.store.descriptor(id)?.filter(is_valid).map(|stored| stored.descriptor);
         let mut replaced_ms = self.directory.organisations.get(&id).and_then(|known| known.replaced_ms);
         if let Some(entry) = self.host.vaults_entry(id)?
-            && entry.descriptor.organisation == id
             && descriptor.as_ref().is_none_or(|stored| stored.serial < entry.descriptor.serial)
-            && entry.descriptor.verify(self.chain, &entry.signature)
+            && is_valid(&entry)
         {
-            self.store.save_descriptor(&entry.descriptor)?;
+            self.store.save_descriptor(&entry)?;
             replaced_ms = descriptor.replace(entry.descriptor).map(|_| self.host.now());
         }
         let entry = self.host.organisation_entry(id)?;

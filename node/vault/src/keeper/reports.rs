@@ -22,6 +22,7 @@ impl Keeper {
     fn report(&self, id: CollectionId, collection: &Collection) -> Result<Report> {
         let signed = self.store.own_consents(collection.row, REPORTED_ERASURES_MAX as u64)?;
         Ok(Report {
+            organisation: self.directory.own,
             height: self.height.unwrap_or_default(),
             catching_up: self.known(id).is_err(),
             missing: self.store.totals_of_collection(collection.row)?.missing,

@@ -4,35 +4,13 @@ use super::Keeper;
 use crate::error::Result;
 use crate::settings::millis;
 use crate::store::Erasure;
-use quorate_types::TimestampMs;
 
-/// The number of ticks in a second.
-pub(crate) const TICKS_PER_SECOND: u32 = 20;
 /// Maximum number of records that one round deletes.
 const ROUND_DELETIONS_MAX: u64 = 256;
 /// The number of records that the scrub reads in a second.
 const SCRUB_RECORDS: u64 = 500;
 /// The number of bytes after which the scrub reads no further record in that second.
 const SCRUB_BYTES: u64 = 4 * 1024 * 1024;
-
-/// The progress of the periodic work.
-#[derive(Debug, Default)]
-pub(super) struct Schedule {
-    ticks: u32,
-    /// Whether the last round left records that are due.
-    is_deleting: bool,
-    scrub_slot: i64,
-    /// The time by the node's clock at which the last scrub ended.
-    scrubbed_ms: Option<TimestampMs>,
-}
-
-impl Schedule {
-    /// Counts a tick, and returns whether it ends a second.
-    pub(super) const fn tick(&mut self) -> bool {
-        self.ticks = (self.ticks + 1) % TICKS_PER_SECOND;
-        self.ticks == 0
-    }
-}
 
 impl Keeper {
     /// Does the periodic work that is due. Returns whether there is more to do at once.

@@ -1,7 +1,7 @@
 //! The members' consent to erasures under a collection's current terms (P23).
 
+use super::database::{Store, decoded, integer};
 use super::records::Record;
-use super::{Store, decoded, integer};
 use crate::error::Result;
 use quorate_types::codec::encode;
 use quorate_types::private::VaultSignature;

@@ -1,7 +1,7 @@
 //! Stores, reads and destroys the encrypted contents of records.
 
+use super::database::{Store, integer};
 use super::records::Record;
-use super::{Store, integer};
 use crate::checked::Checked;
 use crate::error::{Result, VaultError};
 use rusqlite::params;

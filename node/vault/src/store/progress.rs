@@ -1,9 +1,9 @@
 //! The vault's position in the chain, and the highest terms and descriptors that it has seen.
 
-use super::{Store, damaged_row, decoded, integer, number};
+use super::database::{Store, damaged_row, decoded, integer, number};
 use crate::error::{Result, VaultError};
 use quorate_types::codec::encode;
-use quorate_types::private::{CollectionEntry, VaultDescriptor};
+use quorate_types::private::{CollectionEntry, VaultsEntry};
 use quorate_types::{ChainId, CollectionId, Height, OrganisationId, TimestampMs};
 use rusqlite::params;
 
@@ -83,15 +83,15 @@ impl Store {
         self.execute("UPDATE collections SET comparing = ? WHERE row = ?", params![is_comparing, collection])
     }
 
-    pub(crate) fn descriptor(&self, organisation: OrganisationId) -> Result<Option<VaultDescriptor>> {
-        let sql = "SELECT descriptor FROM descriptors WHERE organisation = ?";
+    pub(crate) fn descriptor(&self, organisation: OrganisationId) -> Result<Option<VaultsEntry>> {
+        let sql = "SELECT entry FROM descriptors WHERE organisation = ?";
         Ok(self.first(sql, [organisation.0], |row| decoded(row, 0))?.flatten())
     }
 
-    pub(crate) fn save_descriptor(&self, descriptor: &VaultDescriptor) -> Result<()> {
+    pub(crate) fn save_descriptor(&self, entry: &VaultsEntry) -> Result<()> {
         self.execute(
             "REPLACE INTO descriptors VALUES (?, ?)",
-            params![descriptor.organisation.0, encode(descriptor)],
+            params![entry.descriptor.organisation.0, encode(entry)],
         )
     }
 }

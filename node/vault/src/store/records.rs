@@ -1,6 +1,6 @@
 //! The rows that describe committed and pending records.
 
-use super::{Store, decoded, integer, number};
+use super::database::{Store, decoded, integer, number};
 use crate::error::Result;
 use quorate_types::codec::encode;
 use quorate_types::private::StorageClaim;

@@ -13,7 +13,7 @@ CREATE TABLE collections (
     entry BLOB NOT NULL,
     comparing INTEGER NOT NULL
 );
-CREATE TABLE descriptors (organisation BLOB PRIMARY KEY, descriptor BLOB NOT NULL) WITHOUT ROWID;
+CREATE TABLE descriptors (organisation BLOB PRIMARY KEY, entry BLOB NOT NULL) WITHOUT ROWID;
 
 -- One row for each committed or pending record of those collections.
 CREATE TABLE records (

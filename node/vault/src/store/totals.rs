@@ -1,6 +1,6 @@
 //! Counts of records and bytes, for limits, reports and metrics.
 
-use super::{Store, integer, number};
+use super::database::{Store, integer, number};
 use crate::error::Result;
 use quorate_types::{OrganisationId, TimestampMs};
 use rusqlite::{Params, params};

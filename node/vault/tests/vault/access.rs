@@ -73,6 +73,9 @@ async fn p15_signed_terms_count_only_before_their_deadline_and_with_a_majority()
     for forged in [
         entry(chain, id, &expired, &[0, 1, 2]),
         entry(chain, id, &Terms { version: 2, ..terms([0, 2], 1) }, &[0, 2]),
+        // Skipping a version evades neither the majority, nor does it remove the vault's organisation.
+        entry(chain, id, &Terms { version: 3, ..terms([0, 2], 1) }, &[0, 2]),
+        entry(chain, id, &Terms { version: u32::MAX, ..terms([2], 1) }, &[2]),
     ] {
         forge_terms(&world, id, forged);
         assert_withheld(&mut world, 2, id, record).await;

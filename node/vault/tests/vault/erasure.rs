@@ -179,10 +179,22 @@ async fn p22_a_removed_member_retains_an_erased_record_until_its_operator_delete
         );
         assert_eq!(world.vault(1).get(call.clone()).await.unwrap().fields, None);
 
-        assert!(consent(&world, 2, id, record).await.erased);
+        let view = consent(&world, 2, id, record).await;
+        assert!(view.erased && view.deleted);
         settle().await;
         assert_eq!((world.vault(2).get(call).await.unwrap().fields, stored(&world, 2)), (None, 0));
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn p23_a_removed_member_can_delete_its_copy_of_a_current_record() {
+    let (world, id, record) = with_record(|_| ()).await;
+    world.amend(id, |terms| (terms.members, terms.copies) = (members(0..2), 2));
+    let view = consent(&world, 2, id, record).await;
+    assert_eq!((view.erased, view.deleted, view.step), (false, true, None));
+    assert!(!consent(&world, 2, id, record).await.deleted);
+    assert_eq!(world.state(2, id, record).await, RecordState::NotReadable);
+    assert_eq!(world.state(1, id, record).await, RecordState::Available);
 }
 
 #[tokio::test(start_paused = true)]

@@ -73,13 +73,14 @@ fn responses_have_these_bytes() {
     let erasures_signed = List::new(vec![RECORD]).unwrap();
     check(
         Response::Report(Report {
+            organisation: ORGANISATION,
             height: Height(6),
             catching_up: true,
             missing: 7,
             to_delete: 8,
             erasures_signed,
         }),
-        "05 0600000000000000 01 0700000000000000 0800000000000000 01000000 c1*32",
+        "05 0a*32 0600000000000000 01 0700000000000000 0800000000000000 01000000 c1*32",
     );
 }
 

@@ -267,8 +267,11 @@ pub struct UnexaminedRecord {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct PrivateEraseView {
-    /// Whether the chain has already erased the record. A copy that this vault had retained is then deleted.
+    /// Whether the chain has already erased the record, or no longer lists it after disaster recovery.
     pub erased: bool,
+    /// Whether this call has deleted the vault's own copy. It does so in place of giving consent if the organisation was
+    /// removed from the collection, or if the chain no longer lists the record.
+    pub deleted: bool,
     /// The members that have agreed so far.
     pub signers: Vec<OrganisationId>,
     /// The number of members that must agree.

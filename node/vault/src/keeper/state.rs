@@ -1,0 +1,176 @@
+//! The keeper's state, and the checks that all its jobs share.
+
+use super::schedule::Schedule;
+use crate::directory::{Collection, Directory};
+use crate::error::{Result, VaultError};
+use crate::figures::Figures;
+use crate::host::{CollectionScan, Host, Position};
+use crate::settings::Settings;
+use crate::store::{Erasure, Record, Store};
+use crate::transport::Peer;
+use quorate_rpc_types::private::RecordState;
+use quorate_types::private::CollectionHead;
+use quorate_types::state::PrivateReader;
+use quorate_types::{ChainId, CollectionId, Height, TimestampMs};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use tokio::sync::{Notify, watch};
+use zeroize::Zeroizing;
+
+/// The channels on which the keeper informs the vault's tasks.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Signals {
+    /// The vaults with which this one may be connected.
+    pub(crate) peers: watch::Sender<Vec<Peer>>,
+    pub(crate) figures: watch::Sender<Figures>,
+    /// Notified when the vault may have new records to fetch.
+    pub(crate) wanted: Arc<Notify>,
+}
+
+impl Signals {
+    /// Changes a counter of the figures.
+    pub(crate) fn count(&self, change: impl FnOnce(&mut Figures)) {
+        self.figures.send_modify(change);
+    }
+}
+
+/// The state of a vault.
+pub(crate) struct Keeper {
+    pub(super) settings: Settings,
+    pub(super) host: Arc<dyn Host>,
+    pub(super) chain: ChainId,
+    pub(super) store: Store,
+    pub(super) signals: Signals,
+    pub(super) directory: Directory,
+    /// The last block that was applied, or `None` until the collections have been searched for.
+    pub(super) height: Option<Height>,
+    /// The time of the latest block that was the tip when the vault had applied it.
+    pub(super) applied_ms: TimestampMs,
+    /// The node's latest block at the start of this round.
+    pub(super) tip: Position,
+    /// Whether the vault has applied `tip`, and the node has caught up.
+    pub(super) is_level: bool,
+    pub(super) scan: Option<CollectionScan>,
+    /// The collections whose records are being compared with the state, each with the rest of its list once that has begun.
+    pub(super) comparing: BTreeMap<CollectionId, Option<CollectionHead>>,
+    /// The storage error of the last round. The fields above are loaded again before the next one.
+    pub(super) failure: Option<VaultError>,
+    pub(super) upkeep: Schedule,
+}
+
+impl Keeper {
+    /// Opens the vault's files.
+    pub(crate) fn open(settings: Settings, host: Arc<dyn Host>, signals: Signals) -> Result<Self> {
+        let path = settings.directory.clone();
+        let opened = Store::open(&path).and_then(|store| {
+            let mut keeper = Self {
+                directory: Directory::new(settings.organisation, settings.key.public()),
+                chain: host.chain(),
+                tip: host.tip(),
+                settings,
+                host,
+                store,
+                signals,
+                height: None,
+                applied_ms: TimestampMs::ZERO,
+                is_level: false,
+                scan: None,
+                comparing: BTreeMap::new(),
+                failure: None,
+                upkeep: Schedule::default(),
+            };
+            keeper.transact(true, Self::load).map(|()| keeper)
+        });
+        opened.map_err(|error| {
+            let cause = if let VaultError::Storage(cause) = error { cause } else { error.to_string() };
+            VaultError::Start(format!("cannot open {}: {cause}", path.display()))
+        })
+    }
+
+    /// Runs `work` in one transaction of the store.
+    pub(super) fn transact<T>(
+        &mut self,
+        durable: bool,
+        work: impl FnOnce(&mut Self) -> Result<T>,
+    ) -> Result<T> {
+        self.store.begin(durable)?;
+        let done = work(self).and_then(|value| self.store.commit().map(|()| value));
+        done.inspect_err(|_| self.store.roll_back())
+    }
+
+    /// Fails unless the vault has applied the latest block of a node that has caught up.
+    pub(super) fn ready(&self) -> Result<()> {
+        match &self.failure {
+            Some(failure) => Err(failure.clone()),
+            None if self.is_level => Ok(()),
+            None => Err(VaultError::CatchingUp),
+        }
+    }
+
+    /// Returns a collection of which the organisation is or was a member, once its records agree with the state.
+    pub(super) fn known(&self, id: CollectionId) -> Result<&Collection> {
+        self.ready()?;
+        match self.directory.collections.get(&id) {
+            Some(_) if self.comparing.contains_key(&id) => Err(VaultError::CatchingUp),
+            Some(collection) => Ok(collection),
+            None => match self.host.collection_entry(id)? {
+                None => Err(VaultError::UnknownCollection(id)),
+                // The node has committed another block since this round began.
+                Some(entry) if entry.terms.member(self.directory.own).is_some() => {
+                    Err(VaultError::CatchingUp)
+                }
+                Some(_) => Err(VaultError::NotMember(id)),
+            },
+        }
+    }
+
+    /// Returns a collection whose data the vault may exchange now.
+    pub(super) fn shared(&self, id: CollectionId) -> Result<&Collection> {
+        self.known(id).and_then(|_| self.directory.shared(id))
+    }
+
+    /// Returns the state of a record as of the last applied block.
+    pub(super) fn state_of(&self, record: &Record) -> RecordState {
+        match record {
+            _ if record.erasure != Erasure::None => RecordState::Erased,
+            _ if record.is_expired(self.tip.time_ms) => RecordState::Expired,
+            Record { slot: Some(_), number: Some(_), .. } => RecordState::Available,
+            Record { slot: Some(_), .. } => RecordState::Pending,
+            Record { number: None, .. } => RecordState::Unknown,
+            Record { wanted: true, .. } => RecordState::NotFetched,
+            _ => RecordState::NotReadable,
+        }
+    }
+
+    /// Reads a record's encoded contents. Damaged contents are dropped, so that the vault fetches them again (P20).
+    pub(super) fn read(&self, record: &mut Record) -> Result<Option<Zeroizing<Vec<u8>>>> {
+        let contents = self.store.contents(record)?;
+        if contents.is_none() && record.slot.is_some() {
+            tracing::warn!(
+                record = %record.commitment,
+                "a private record in the vault is damaged, and will be fetched from the other members. Check the disk"
+            );
+            self.store.destroy_contents(std::slice::from_mut(record))?;
+            let collection = self.directory.collections.values().find(|one| one.row == record.collection);
+            record.wanted = collection.is_some_and(|collection| self.wants(collection, record));
+            self.store.save(record)?;
+            self.signals.count(|figures| figures.damaged_total += 1);
+            self.signals.wanted.notify_one();
+        }
+        Ok(contents)
+    }
+
+    /// Returns whether the vault should fetch a record.
+    pub(super) fn wants(&self, collection: &Collection, record: &Record) -> bool {
+        record.number.is_some()
+            && record.slot.is_none()
+            && record.erasure == Erasure::None
+            && !record.is_expired(self.settled_time())
+            && record.time_ms.is_some_and(|time| collection.terms.may_read(self.directory.own, time))
+    }
+
+    /// Returns the time that both the chain and the node's clock have reached. A wrong block time alone destroys nothing.
+    pub(super) fn settled_time(&self) -> TimestampMs {
+        self.tip.time_ms.min(self.host.now())
+    }
+}

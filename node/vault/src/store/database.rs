@@ -1,0 +1,133 @@
+//! Opens a vault's files, and runs transactions and queries.
+
+use super::keys::KeyFile;
+use crate::error::{Result, VaultError};
+use borsh::BorshDeserialize;
+use quorate_types::codec::decode;
+use rusqlite::{Connection, ErrorCode, Params, Row};
+use std::fs::{self, File, OpenOptions, Permissions};
+use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
+use std::path::Path;
+use std::time::Duration;
+
+/// The version of the database's format.
+const FORMAT: i64 = 1;
+
+/// The exclusive lock keeps other processes out. Temporary data stays in memory, and the page cache has 16 MiB.
+const PRAGMAS: &str = "PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL;
+    PRAGMA fullfsync = ON; PRAGMA secure_delete = ON; PRAGMA temp_store = MEMORY; PRAGMA cache_size = -16384;
+    PRAGMA journal_size_limit = 16777216;";
+
+/// The open files of a vault. All changes happen between [`Self::begin`] and [`Self::commit`].
+pub(crate) struct Store {
+    pub(super) database: Connection,
+    pub(super) keys: KeyFile,
+    directory: File,
+    /// Whether a commit currently syncs the database's log.
+    is_durable: bool,
+}
+
+impl Store {
+    /// Opens or creates the files in a directory that only this user can read.
+    pub(crate) fn open(path: &Path) -> Result<Self> {
+        fs::DirBuilder::new().recursive(true).mode(0o700).create(path)?;
+        if fs::metadata(path)?.permissions().mode() & 0o077 != 0 {
+            fs::set_permissions(path, Permissions::from_mode(0o700))?;
+        }
+        let file = path.join("records.sqlite");
+        if !file.try_exists()? {
+            // SQLite gives its log the permissions of the database.
+            OpenOptions::new().write(true).create_new(true).mode(0o600).open(&file)?;
+        }
+        let database = Connection::open(&file)?;
+        database.busy_timeout(Duration::ZERO)?;
+        database.set_prepared_statement_cache_capacity(64);
+        database.execute_batch(PRAGMAS).map_err(|error| match error.sqlite_error_code() {
+            Some(ErrorCode::DatabaseBusy) => VaultError::Storage("another process is using it".into()),
+            _ => error.into(),
+        })?;
+        match database.query_row("PRAGMA user_version", [], |row| row.get(0))? {
+            0 => {
+                let schema = include_str!("schema.sql");
+                database
+                    .execute_batch(&format!("BEGIN; {schema} PRAGMA user_version = {FORMAT}; COMMIT;"))?;
+            }
+            FORMAT => {}
+            other => {
+                return Err(VaultError::Storage(format!(
+                    "it has the format {other}. Install a newer release"
+                )));
+            }
+        }
+        let keys = KeyFile::open(&path.join("record-keys"))?;
+        let directory = File::open(path)?;
+        directory.sync_all()?;
+        File::open(path.join(".."))?.sync_all()?;
+        Ok(Self { database, keys, directory, is_durable: true })
+    }
+
+    /// Starts a transaction. A power loss can undo the last ones that are not `durable`, but only whole and in order.
+    pub(crate) fn begin(&mut self, durable: bool) -> Result<()> {
+        if durable != self.is_durable {
+            self.database.pragma_update(None, "synchronous", if durable { "FULL" } else { "NORMAL" })?;
+            self.is_durable = durable;
+        }
+        self.execute("BEGIN", [])
+    }
+
+    pub(crate) fn commit(&self) -> Result<()> {
+        self.execute("COMMIT", [])
+    }
+
+    pub(crate) fn roll_back(&self) {
+        // It fails if SQLite has already rolled back, as it does when the disk is full.
+        let _ = self.execute("ROLLBACK", []);
+    }
+
+    /// Returns the free space of the vault's file system, in bytes.
+    pub(crate) fn free_bytes(&self) -> Result<u64> {
+        let space = rustix::fs::fstatvfs(&self.directory).map_err(std::io::Error::from)?;
+        Ok(space.f_bavail.saturating_mul(space.f_frsize))
+    }
+
+    pub(super) fn execute(&self, sql: &str, params: impl Params) -> Result<()> {
+        self.database.prepare_cached(sql)?.execute(params)?;
+        Ok(())
+    }
+
+    pub(super) fn all<T>(
+        &self,
+        sql: &str,
+        params: impl Params,
+        read: impl Fn(&Row<'_>) -> Result<T>,
+    ) -> Result<Vec<T>> {
+        self.database.prepare_cached(sql)?.query_and_then(params, read)?.collect()
+    }
+
+    pub(super) fn first<T>(
+        &self,
+        sql: &str,
+        params: impl Params,
+        read: impl Fn(&Row<'_>) -> Result<T>,
+    ) -> Result<Option<T>> {
+        self.database.prepare_cached(sql)?.query_and_then(params, read)?.next().transpose()
+    }
+}
+
+/// Converts a number to an SQLite integer. Times beyond its range are as good as never.
+pub(super) fn integer(value: u64) -> i64 {
+    i64::try_from(value).unwrap_or(i64::MAX)
+}
+
+pub(super) fn number(row: &Row<'_>, column: usize) -> Result<Option<u64>> {
+    Ok(row.get::<_, Option<i64>>(column)?.map(i64::cast_unsigned))
+}
+
+pub(super) fn decoded<T: BorshDeserialize>(row: &Row<'_>, column: usize) -> Result<Option<T>> {
+    let bytes: Option<Vec<u8>> = row.get(column)?;
+    bytes.map(|bytes| decode(&bytes).map_err(|_| damaged_row())).transpose()
+}
+
+pub(super) fn damaged_row() -> VaultError {
+    VaultError::Storage("a row of its database is damaged".into())
+}
