@@ -34,7 +34,11 @@ impl LiveTokens {
         Ok(Grant {
             allowed: tokens.allow(header)?,
             #[cfg(feature = "v0_5")]
-            private: PrivateGrant { access: tokens.private(header), is_confidential: false },
+            private: PrivateGrant {
+                access: tokens.private(header),
+                has_token: header.is_some(),
+                is_confidential: false,
+            },
             header: header.map(Arc::from),
             tokens: self.clone(),
         })

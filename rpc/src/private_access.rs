@@ -133,6 +133,8 @@ impl fmt::Display for PrivateAccess {
 pub(crate) struct PrivateGrant {
     /// The rights of the request's bearer token.
     pub(crate) access: Option<Arc<PrivateAccess>>,
+    /// Whether the request has an `Authorization` header, valid or not.
+    pub(crate) has_token: bool,
     /// Whether the request came over TLS or from this machine.
     pub(crate) is_confidential: bool,
 }
@@ -142,14 +144,20 @@ impl PrivateGrant {
     pub(crate) fn authenticated(&self) -> Result<&PrivateAccess, ApiError> {
         if !self.is_confidential {
             let message = "private calls need TLS, except from the node's own machine. Use an https:// address. A \
-                           reverse proxy on the node's machine must send the header X-Forwarded-Proto: https. If \
+                           reverse proxy must send the header X-Forwarded-Proto: https. If \
                            this request had a token, revoke it, because it was sent unencrypted";
             return Err(ApiError::private(ErrorKind::TlsRequired, message, json!({})));
         }
         self.access.as_deref().ok_or_else(|| {
-            let message = "private calls need an API token with rights to private data, and the request has none. \
-                           Send one in the header Authorization: Bearer TOKEN. The node's operator creates it with \
-                           `quorate token add NAME --collection ID --private read`";
+            let cause = if self.has_token {
+                "but the request's token is unknown to this node or has no such rights"
+            } else {
+                "and the request has none. Send one in the header Authorization: Bearer TOKEN"
+            };
+            let message = format!(
+                "private calls need an API token with rights to private data, {cause}. The node's operator creates one \
+                 with `quorate token add NAME --collection ID --private read`"
+            );
             ApiError::private(ErrorKind::Unauthenticated, message, json!({}))
         })
     }
@@ -175,8 +183,8 @@ impl PrivateGrant {
 
 /// Returns whether a request was hidden from the network on its whole way, as far as this server can tell.
 ///
-/// Headers can only make the result stricter, so no proxy needs to be trusted. A proxy on this machine connects over
-/// loopback, so it must state that its own client used TLS.
+/// Headers can only make the result stricter, so no proxy needs to be trusted. A proxy hides its own client's connection,
+/// so it must state that this client used TLS.
 pub(crate) fn is_confidential(has_tls: bool, peer: Option<IpAddr>, headers: &HeaderMap) -> bool {
     let items = |name| {
         let lowercase = |value: &HeaderValue| String::from_utf8_lossy(value.as_bytes()).to_ascii_lowercase();
@@ -191,7 +199,7 @@ pub(crate) fn is_confidential(has_tls: bool, peer: Option<IpAddr>, headers: &Hea
     }
     let is_forwarded = FORWARDING_HEADERS.iter().any(|name| headers.contains_key(*name));
     let is_local = peer.is_some_and(|peer| peer.to_canonical().is_loopback());
-    has_tls || (is_local && (!is_forwarded || !schemes.is_empty()))
+    (has_tls || is_local) && (!is_forwarded || !schemes.is_empty())
 }
 
 #[cfg(test)]
@@ -212,6 +220,7 @@ mod tests {
         assert!(check(false, "127.0.0.1", &[("forwarded", "for=192.0.2.1; proto=\"https\"")]));
         assert!(!check(false, "192.0.2.1", &[]) && !check(false, "192.0.2.1", &https));
         assert!(!check(false, "127.0.0.1", &https[..1]));
+        assert!(!check(true, "192.0.2.1", &https[..1]) && check(true, "192.0.2.1", &https));
         assert!(!check(true, "127.0.0.1", &[("x-forwarded-proto", "http, https")]));
         assert!(!check(false, "127.0.0.1", &[https[1], ("forwarded", "proto=http")]));
     }

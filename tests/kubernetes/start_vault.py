@@ -44,7 +44,7 @@ def create_secret_and_config_maps() -> str:
 
 def reported_key(node: "subprocess.Popen[bytes]", token: str) -> str:
     """Waits until the vault reports its status over TLS, and returns its key."""
-    command = [str(program), "private", "status", "--json", "--rpc", f"https://{ADDRESS}:21000", "--token", token]
+    command = [str(program), "private", "status", "--json", "--rpc", f"https://{ADDRESS}:21000", "--vault-token", token]
     deadline = time.monotonic() + 120
     while True:
         answer = subprocess.run([*command, "--tls-ca", own / "certificate.pem"], capture_output=True, text=True, check=False)

@@ -88,9 +88,11 @@ def test_a_record_passes_through_its_states(parties, views):
     assert mine.id in [one["collection"] for one in seller.vault.status()["collections"]]
 
 
-def test_a_disclosure_proves_only_the_chosen_fields(devnet, parties, views):
+def test_a_disclosure_proves_only_the_chosen_fields(devnet, parties, views, tmp_path):
     commitment, _ = views[0].write(parties[0].account, {"amount": SECRET, "buyer": "hidden-buyer"})
     proof = views[1].disclose(commitment, ["amount"])
+    proof.save(tmp_path / "disclosure.json")
+    assert (tmp_path / "disclosure.json").stat().st_mode & 0o777 == 0o600
     disclosure = proof.verify_disclosure(devnet.genesis, collection=views[0].id)
     [record] = disclosure.records
     assert (record.commitment, record.fields, record.hidden, record.entry["writer"]) == (commitment, {"amount": SECRET}, 1, parties[0].id)

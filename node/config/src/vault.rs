@@ -124,8 +124,8 @@ impl VaultConfig {
     /// Checks where the vault's files are, and reads the vault key.
     ///
     /// # Errors
-    /// Fails if a path overlaps with the node's own files, or if the key file is missing, readable by other users or
-    /// of another kind.
+    /// Fails if a path overlaps with the node's own files, or if the key file is missing, readable by other users,
+    /// of another kind, or a copy of the node's network key.
     pub fn load_key(&self) -> Result<SecretKey, ConfigError> {
         check_place("key_file", &self.key_file, &self.home)?;
         check_place("directory", &self.directory, &self.home)?;
@@ -136,7 +136,23 @@ impl VaultConfig {
                 self.key_file.display()
             )));
         }
-        Ok(KeyFile::load(&self.key_file, KEY_KIND)?.into_secret())
+        let key = KeyFile::load(&self.key_file, KEY_KIND)?;
+        let is_same = |path: &Path| {
+            path.is_file() && KeyFile::load(path, KEY_KIND).is_ok_and(|other| other.public() == key.public())
+        };
+        if std::fs::read_dir(self.home.join("keys"))
+            .into_iter()
+            .flatten()
+            .flatten()
+            .any(|file| is_same(&file.path()))
+        {
+            return Err(invalid(format_args!(
+                "{} contains the node's network key, but a vault needs its own. Remove the file, and run `quorate \
+                 private key new`",
+                self.key_file.display()
+            )));
+        }
+        Ok(key.into_secret())
     }
 }
 

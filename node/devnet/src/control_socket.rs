@@ -149,7 +149,8 @@ mod tests {
     #[test]
     fn lines_are_short_json() {
         assert_eq!(serde_json::to_string(&Request::Restart(2)).unwrap(), r#"{"restart":2}"#);
-        let plan = Plan { version: 1, validators: 32, base_port: 65_000, ethereum_port: None };
+        let plan =
+            Plan { version: 1, validators: 32, base_port: 65_000, ethereum_port: None, vault_port: None };
         let answer = serde_json::to_string(&Answer::Started { pid: u32::MAX, plan }).unwrap();
         assert!(answer.len() < usize::try_from(LINE_BYTES_MAX).unwrap());
     }

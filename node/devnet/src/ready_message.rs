@@ -73,7 +73,7 @@ fn for_private_data(setup: &PrivateSetup, folder: &Folder) -> Vec<String> {
         |one: &DemoOrganisation| format!("vault      {}  ({}, organisation {})", one.rpc, one.name, one.id);
     let command = |one: &DemoOrganisation, arguments: String| {
         let token = quoted(&token_path(folder.given(), &one.name));
-        format!("  QUORATE_TOKEN=$(cat {token}) {} private {arguments} --rpc {}", program(), one.rpc)
+        format!("  QUORATE_VAULT_TOKEN=$(cat {token}) {} private {arguments} --rpc {}", program(), one.rpc)
     };
     let key = quoted(&account_path(folder.given(), &seller.name));
     let mut lines: Vec<_> = setup.organisations.iter().map(vault).collect();

@@ -5,11 +5,11 @@ use clap::Args;
 use quorate_input::{FileKind, pem};
 use quorate_platform::ErrorContext;
 use quorate_platform::files::read_bytes;
+use quorate_rpc_client::types::private::is_confidential_url;
 use quorate_rpc_client::{Access, Client};
 use std::path::{Path, PathBuf};
-use url::{Host, Url};
 
-#[derive(Debug, Args)]
+#[derive(Clone, Debug, Args)]
 pub(crate) struct NodeAddress {
     /// The API address of the node.
     #[arg(long, env = "QUORATE_RPC", value_name = "URL", default_value = "http://127.0.0.1:26600")]
@@ -18,7 +18,7 @@ pub(crate) struct NodeAddress {
     credentials: Credentials,
 }
 
-#[derive(Debug, Args)]
+#[derive(Clone, Debug, Args)]
 pub(crate) struct Credentials {
     /// The API token, if the node requires one.
     #[arg(long, env = "QUORATE_TOKEN", value_name = "TOKEN", hide_env_values = true)]
@@ -43,12 +43,14 @@ impl NodeAddress {
 
     /// Returns whether requests are hidden from the network, because they use TLS or stay on this machine.
     pub(crate) fn is_confidential(&self) -> bool {
-        Url::parse(&self.rpc).is_ok_and(|url| match url.host() {
-            _ if url.scheme() == "https" => true,
-            Some(Host::Ipv4(address)) => address.is_loopback(),
-            Some(Host::Ipv6(address)) => address.is_loopback(),
-            host => host == Some(Host::Domain("localhost")),
-        })
+        is_confidential_url(&self.rpc)
+    }
+
+    /// Returns the same node with another token.
+    pub(crate) fn with_token(&self, token: &str) -> Self {
+        let mut node = self.clone();
+        node.credentials.token = Some(token.to_owned());
+        node
     }
 }
 
@@ -57,7 +59,7 @@ impl Credentials {
     pub(crate) fn access(&self) -> Result<Access, CliError> {
         let identity = self.tls_identity.as_deref().map(read_identity).transpose()?;
         Ok(Access {
-            token: self.token.clone(),
+            token: self.token.as_deref().map(|token| token.trim().to_owned()),
             ca: self.tls_ca.as_deref().map(read_certificates).transpose()?,
             certificate: identity.map(|pem| (pem.clone(), pem)),
         })
@@ -76,24 +78,4 @@ fn read_identity(path: &Path) -> Result<Vec<u8>, CliError> {
     let file = read_certificates(path)?;
     pem::private_key(&file).map_err(|error| CliError::in_file(path, error))?;
     Ok(file)
-}
-
-#[test]
-fn only_tls_and_loopback_are_confidential() {
-    let is_confidential = |url: &str| {
-        let credentials = Credentials { token: None, tls_ca: None, tls_identity: None };
-        NodeAddress { rpc: url.to_owned(), credentials }.is_confidential()
-    };
-    for url in ["https://node.example", "http://127.0.0.1:26600", "http://[::1]:26600", "http://LOCALHOST"] {
-        assert!(is_confidential(url), "{url}");
-    }
-    for url in [
-        "http://node.example",
-        "http://192.0.2.1",
-        "http://127.0.0.1.example",
-        "http://localhost.example",
-        "localhost",
-    ] {
-        assert!(!is_confidential(url), "{url}");
-    }
 }

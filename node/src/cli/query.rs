@@ -14,7 +14,8 @@ pub(super) use lists::{ADDRESS_COLUMNS, Period};
 pub(super) use moment::Moment;
 pub(super) use paging::{Paging, bad_response, fetch};
 pub(super) use pruned::{explain_missing_state, explain_pruned};
-pub(super) use state_queries::{Read, age, read, state_with_height};
+use state_queries::state_with_height;
+pub(super) use state_queries::{Read, age, checked_state, read};
 
 use super::amounts::{AssetArg, Units};
 use super::links::AccountArg;

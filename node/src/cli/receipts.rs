@@ -23,8 +23,8 @@ pub(crate) fn failure_with_advice(error: ExecutionError) -> String {
             "Repeat `quorate private put` or `quorate private collection propose` with a later --until"
         }
         ExecutionError::BadSignature => {
-            "Check the step's actor. If the terms or a vault descriptor have changed, repeat the `quorate private` command \
-             that created the step"
+            "Only the step's actor can commit a record. If the terms or a vault descriptor have changed, repeat the \
+             `quorate private` command that created the step"
         }
         ExecutionError::TooFewSignatures => {
             "Check the members with `quorate private collection show`, and collect the missing signatures"

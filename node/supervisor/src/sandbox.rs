@@ -19,7 +19,7 @@ const INHERITED: [&str; 7] = ["QUORATE_", "MIMALLOC_", "OTEL_", "RUST_", "LD_", 
 /// The program that starts a node in a fresh root folder.
 const SANDBOX: &str = "bwrap";
 /// The supervisor's own among them.
-const WITHHELD: [&str; 2] = ["QUORATE_TOKEN", "QUORATE_VIA_TOKEN"];
+const WITHHELD: [&str; 3] = ["QUORATE_TOKEN", "QUORATE_VAULT_TOKEN", "QUORATE_VIA_TOKEN"];
 /// Where the node's folder and the clean copies are in a fresh root folder.
 const INSIDE: [&str; 2] = ["/quorate/home", "/quorate/clean"];
 /// What a fresh root folder does not take from the operator's.

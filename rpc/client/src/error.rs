@@ -24,8 +24,9 @@ pub enum ClientError {
     /// The server's response is not a valid API response. The server may be a proxy, another program or an incompatible
     /// Quorate version.
     #[error(
-        "the server at {url} did not return a valid Quorate API response (HTTP {status}): {}",
-        shown(.what)
+        "the server at {url} did not return a valid Quorate API response (HTTP {status}): {}{}",
+        shown(.what),
+        if *.status == 413 { ". Raise the request body limit of the proxy in front of the node" } else { "" }
     )]
     NotANode {
         /// The URL of the server.

@@ -72,7 +72,7 @@ impl Seller {
     /// Returns the arguments of `quorate private disclose` that write the file `name`.
     fn disclose(&self, name: &str, options: &[&str]) -> Vec<String> {
         let (out, command) = (self.file(name), ["private", "disclose", &self.collection]);
-        let rest = ["--rpc", &self.url, "--token", &self.token, "--out", &out];
+        let rest = ["--rpc", &self.url, "--vault-token", &self.token, "--out", &out];
         [&command, options, &rest].concat().into_iter().map(str::to_owned).collect()
     }
 

@@ -46,7 +46,7 @@ impl User {
         });
         let mut command = command();
         command.args(words).current_dir(&self.dir);
-        command.env("QUORATE_RPC", &self.rpc).env("QUORATE_TOKEN", &self.token).output().unwrap()
+        command.env("QUORATE_RPC", &self.rpc).env("QUORATE_VAULT_TOKEN", &self.token).output().unwrap()
     }
 
     #[track_caller]
@@ -160,10 +160,9 @@ fn records_are_written_read_exported_and_erased_across_a_restart() {
 
     seller.age("age-keygen", "-o backup.key");
     let recipient = seller.age("age-keygen", "-y backup.key");
-    assert_eq!(
-        seller.json(&format!("private export {id} --recipient {recipient} --out all.age"))["records"],
-        2
-    );
+    seller.write("keys.txt", format!("\u{feff}# backup\r\n{}\r\n", recipient.trim()));
+    let exported = seller.json(&format!("private export {id} --recipients-file keys.txt --out all.age"));
+    assert_eq!(exported["records"], 2);
     seller.fails(&format!("private export {id} --recipient age1wrong --out none.age"), &["`age` failed"]);
     assert!(!devnet.beside("none.age").exists());
 
@@ -207,6 +206,9 @@ fn imports_detect_damage_and_restore_no_erased_record(user: &User, recipient: &s
         user.write("plain", lines.join("\r\n"));
         user.age("age", &format!("--armor -r {} -o other.age plain", recipient.trim()));
     };
+    user.write("plain", "secret\n");
+    assert!(!user.fails(&import("plain"), &["not encrypted"]).contains("secret"));
+    assert!(!user.fails("private put a=secret b=1 --key KEY", &["seems to be a field"]).contains("secret"));
     let whole = user.read("all.age");
     user.write("cut.age", &whole[..whole.len() / 2]);
     user.fails(&import("cut.age"), &["`age` failed", "complete"]);
@@ -297,7 +299,9 @@ fn descriptors_are_signed_offline_and_revoke_pending_steps(user: &User, collecti
     user.fails(&format!("{set} --remove {new} --key KEY"), &["does not list it"]);
     user.put(&format!("{collection} price=3 --key KEY --step-out step.json"));
 
-    let added = user.json(&format!("{set} --add {new}@{address} --key KEY"))["descriptor"].take();
+    user.fails(&format!("{set} --add {new}@{address} --key KEY"), &[old, &new, "nothing was signed"]);
+    user.ends_with(2, &format!("{set} --revoke-all --serial {} --key KEY", u64::MAX - 1));
+    let added = user.json(&format!("{set} --add {new}@{address} --yes --key KEY"))["descriptor"].take();
     assert_eq!((&added["serial"], added["vaults"].as_array().unwrap().len()), (&json!(2), 2));
     for serial in [2, 3] {
         user.ok(&format!(
@@ -349,15 +353,11 @@ fn bad_input_is_refused_before_any_request_and_without_repeating_a_field() {
         let printed = user.fails(&format!("private put {id} {arguments} --key KEY"), &[expected]);
         assert!(!printed.contains("secret"), "{printed}");
     }
-    User { token: String::new(), ..user.clone() }.fails(&format!("private list {id}"), &["needs a token"]);
+    User { token: String::new(), ..user.clone() }
+        .fails(&format!("private list {id} --token t"), &["--vault-token"]);
     // This address is no loopback address, but a connection to it would reach the test's own listener.
     let exposed = User { rpc: user.rpc.replace("127.0.0.1", "0.0.0.0"), ..user.clone() };
-    for line in [
-        format!("put {id} a=1 --key KEY"),
-        "status".into(),
-        format!("collection show {id}"),
-        "collection list".into(),
-    ] {
+    for line in [format!("put {id} a=1 --key KEY"), "status".into(), "collection show invoices".into()] {
         exposed.fails(&format!("private {line}"), &["plain HTTP"]);
     }
     let printed =
@@ -367,15 +367,18 @@ fn bad_input_is_refused_before_any_request_and_without_repeating_a_field() {
     assert!(listener.accept().is_err(), "a command has connected");
 }
 
-/// Reads one request from a listener, and returns a JSON-RPC result.
-fn respond(listener: &TcpListener, result: &Value) {
+/// Reads one JSON-RPC request from a listener, and responds with the outcome of a function of its head and body.
+fn respond(listener: &TcpListener, outcome: impl Fn(&str, &Value) -> Value) {
     let mut stream = BufReader::new(listener.accept().unwrap().0);
     let head: Vec<_> =
         stream.by_ref().lines().map(Result::unwrap).take_while(|line| !line.is_empty()).collect();
     let length =
         head.iter().find_map(|line| line.to_lowercase().strip_prefix("content-length: ")?.parse().ok());
-    stream.read_exact(&mut vec![0; length.unwrap()]).unwrap();
-    let body = json!({ "jsonrpc": "2.0", "id": 1, "result": result }).to_string();
+    let mut request = vec![0; length.unwrap()];
+    stream.read_exact(&mut request).unwrap();
+    let mut body = outcome(&head.join("\n"), &serde_json::from_slice(&request).unwrap());
+    (body["jsonrpc"], body["id"]) = (json!("2.0"), json!(1));
+    let body = body.to_string();
     write!(
         stream.get_mut(),
         "HTTP/1.1 200 OK\r\ncontent-length: {}\r\nconnection: close\r\n\r\n{body}",
@@ -389,11 +392,87 @@ fn an_account_signs_no_other_step_than_the_requested_one() {
     let (listener, dir) = (TcpListener::bind("127.0.0.1:0").unwrap(), tempfile::tempdir().unwrap());
     let (user, id) = (user_of(&listener, dir.path()), "ab".repeat(32));
     let step = json!({ "type": "transfer", "to": id, "asset": id, "amount": "1000", "memo": "" });
-    let result =
-        json!({ "commitment": id, "step": step, "erased": false, "signers": [], "needed": 1, "silent": [] });
-    std::thread::spawn(move || (0..2).for_each(|_| respond(&listener, &result)));
-    user.fails(&format!("private put {id} a=1 --key KEY"), &["does not commit the requested record"]);
+    let result = json!({ "result": {
+        "commitment": id, "step": step, "erased": false, "deleted": false, "signers": [], "needed": 1, "silent": []
+    } });
+    std::thread::spawn(move || (0..3).for_each(|_| respond(&listener, |_, _| result.clone())));
+    user.fails(
+        &format!("private put {id} a=1 --key KEY --step-out step.json"),
+        &["does not commit the requested record"],
+    );
     user.fails(&format!("private erase {id} {id} --yes --key KEY"), &["does not erase the requested record"]);
+}
+
+/// Returns the same user behind a proxy that changes the results of one method. The proxy stands for another
+/// organisation's node, so it refuses every request that has a token.
+fn deceived(user: &User, method: &'static str, forge: impl Fn(&mut Value) + Send + 'static) -> User {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let rpc = format!("http://{}", listener.local_addr().unwrap());
+    let node = quorate_rpc_client::Client::new(&user.rpc).unwrap();
+    let outcome = move |head: &str, request: &Value| {
+        assert!(
+            !head.to_lowercase().contains("authorization"),
+            "a public call has revealed the vault's token"
+        );
+        let called = request["method"].as_str().unwrap();
+        let mut result: Value = wait_for(called, || node.call(called, &request["params"]).ok());
+        if called == method {
+            forge(&mut result);
+        }
+        json!({ "result": result })
+    };
+    std::thread::spawn(move || (0..1_000).for_each(|_| respond(&listener, &outcome)));
+    User { rpc, ..user.clone() }
+}
+
+#[test]
+fn a_lying_node_gets_no_token_and_no_signature_for_an_outsider() {
+    let (devnet, id) = start();
+    let [seller, buyer, outsider] = User::all(&devnet);
+    let (own, other) = (seller.fact("id"), outsider.fact("id"));
+    let descriptor_of = |id| seller.json(&format!("private vaults show {id}"));
+    let (genuine, foreign) = (descriptor_of(own), descriptor_of(other));
+    let [mut key, mut serial] = [genuine.clone(), genuine];
+    key["descriptor"]["vaults"] = foreign["descriptor"]["vaults"].clone();
+    serial["descriptor"]["serial"] = json!(1_000);
+    for forged in [key, serial, foreign] {
+        let victim = deceived(&seller, "vaults", move |result| *result = forged.clone());
+        let add = format!("--add {}@127.0.0.1:1", buyer.fact("vault_key"));
+        victim.fails(
+            &format!("private vaults set --identity IDENTITY {add} --yes --out v.json"),
+            &["has not signed"],
+        );
+        victim.fails(&format!("private vaults show {own} --json"), &["has not signed"]);
+    }
+
+    let member = json!({ "organisation": other, "writes": false, "since_ms": 0 });
+    let insert = move |terms: &mut Value| {
+        let members = terms["members"].as_array_mut().unwrap();
+        members.push(member.clone());
+        members.sort_by_key(|member| member["organisation"].to_string());
+        terms["version"] = json!(2);
+    };
+    let forge = insert.clone();
+    let victim = deceived(&seller, "collection", move |result| forge(&mut result["terms"]));
+    let propose = format!("private collection propose --collection {id} --out terms.json");
+    victim.fails(&format!("private collection show {id} --json"), &["not all members have signed"]);
+    victim.fails(&propose, &["may be forged"]);
+    let lagging = deceived(&seller, "collection", |result| result["timestamp_ms"] = json!(1_000));
+    lagging.fails(&format!("{propose} --reader {other}"), &["would read all records since", "--since"]);
+
+    seller.ok(&propose);
+    let sign = "private collection sign terms.json --identity IDENTITY --yes";
+    let mut file: Value = serde_json::from_slice(&seller.read("terms.json")).unwrap();
+    let honest = seller.ok(&format!("{sign} --offline"));
+    assert!(honest.contains("ALL members") && !honest.contains("joins"), "{honest}");
+    insert(&mut file["previous"]);
+    insert(&mut file["terms"]);
+    file["terms"]["version"] = json!(3);
+    for line in [sign.to_owned(), format!("{sign} --offline")] {
+        seller.write("terms.json", file.to_string());
+        let shown = victim.ok(&line);
+        assert_eq!(["joins", "gains access to"].map(|words| shown.matches(words).count()), [3, 3], "{shown}");
+    }
 }
 
 #[test]

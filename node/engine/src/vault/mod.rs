@@ -16,8 +16,11 @@ use quorate_rpc::{MoreMetrics, NodeView};
 use quorate_types::state::StateReader;
 use quorate_vault::{LedgerHost, RunningVault, Settings, VaultError};
 use std::sync::{Arc, Mutex, PoisonError};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 use tokio::runtime::Handle;
+
+/// The time for which a supervised node waits for its vault to start. A planted database could block it for ever.
+const START_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Starts the vault on the runtime `clients` if the node has one, and makes `/metrics` include it. Returns the vault's owner
 /// and the handle for the API.
@@ -58,8 +61,15 @@ async fn open(
     settings.scrub_pause = vault.scrub_pause;
     // The vault stops storing records before the disk is so full that the node pauses.
     settings.reserve_bytes = config.disk_reserve_bytes.saturating_mul(2);
-    let starting = clients.spawn(RunningVault::start(settings, Arc::new(host(config, view)), vault.listen));
-    let running = starting.await.map_err(|error| VaultError::Start(error.to_string()))??;
+    let mut starting =
+        clients.spawn(RunningVault::start(settings, Arc::new(host(config, view)), vault.listen));
+    let timeout = if config.clean.is_some() { START_TIMEOUT } else { Duration::MAX };
+    let Ok(started) = tokio::time::timeout(timeout, &mut starting).await else {
+        starting.abort();
+        let cause = format!("its files did not open within {} seconds", timeout.as_secs());
+        return Err(VaultError::Start(cause));
+    };
+    let running = started.map_err(|error| VaultError::Start(error.to_string()))??;
     tracing::info!(
         vault = %running.local_address().unwrap_or(vault.listen), key = %running.vault().key(),
         organisation = %vault.organisation, "listening for other vaults"

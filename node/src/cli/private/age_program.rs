@@ -5,7 +5,9 @@
 use crate::error::CliError;
 use quorate_platform::ErrorContext;
 use std::ffi::OsString;
+use std::fs::File;
 use std::io::Read;
+use std::path::Path;
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
 
 /// A running `age`, which is killed if it is dropped before it has finished.
@@ -20,15 +22,33 @@ impl Age {
     }
 
     /// Starts decrypting `file`, and returns the pipe with the plaintext.
-    pub(super) fn decrypt(options: &[OsString], file: Stdio) -> Result<(Self, ChildStdout), CliError> {
-        let mut age = Self::start("--decrypt", options, file, Stdio::piped())?;
+    pub(super) fn decrypt(
+        options: &[OsString],
+        file: File,
+        path: &Path,
+    ) -> Result<(Self, ChildStdout), CliError> {
+        let mut start = Vec::new();
+        (&file).take(1024).read_to_end(&mut start).map_err(CliError::file("read", path))?;
+        if !start.starts_with(b"age-encryption.org/")
+            && !start.trim_ascii_start().starts_with(b"-----BEGIN AGE ENCRYPTED FILE-----")
+        {
+            let problem =
+                "it is not encrypted with `age`. Give the file that `quorate private export` has written";
+            return Err(CliError::in_file(path, problem));
+        }
+        let mut age = Self::start("--decrypt", options, Stdio::piped(), Stdio::piped())?;
+        let mut input = age.0.stdin.take().ok_or_else(no_pipe)?;
+        // If the copy fails, `age` reports the incomplete input.
+        std::thread::Builder::new()
+            .spawn(move || std::io::copy(&mut start.as_slice().chain(file), &mut input))
+            .map_err(CliError::system("cannot start a thread"))?;
         let pipe = age.0.stdout.take().ok_or_else(no_pipe)?;
         Ok((age, pipe))
     }
 
     fn start(mode: &str, options: &[OsString], input: Stdio, output: Stdio) -> Result<Self, CliError> {
         let mut command = Command::new("age");
-        command.arg(mode).args(options).env_remove("QUORATE_TOKEN");
+        command.arg(mode).args(options).env_remove("QUORATE_TOKEN").env_remove("QUORATE_VAULT_TOKEN");
         command.stdin(input).stdout(output).stderr(Stdio::piped()).spawn().map(Self).map_err(|error| {
             CliError::Usage(format!(
                 "cannot run the encryption program `age`: {error}. Install it, on Debian with `apt-get install age`"
@@ -53,7 +73,7 @@ impl Age {
         let cause = message.lines().find_map(|line| line.split_once("error: "));
         Err(CliError::Usage(format!(
             "`age` failed: {}",
-            cause.map_or_else(|| status.to_string(), |(_, cause)| cause.to_owned())
+            cause.map_or_else(|| status.to_string(), |(_, cause)| without_quotations(cause))
         )))
     }
 }
@@ -64,6 +84,14 @@ impl Drop for Age {
         let _ = self.0.kill();
         let _ = self.0.wait();
     }
+}
+
+/// Removes the quoted parts of a message, in which `age` repeats its input.
+fn without_quotations(message: &str) -> String {
+    let Some((before, rest)) = message.split_once('"') else { return message.to_owned() };
+    let after =
+        rest.rsplit_once('"').filter(|(quoted, _)| !quoted.ends_with('\\')).map_or("", |(_, after)| after);
+    format!("{before}…{after}")
 }
 
 fn no_pipe() -> CliError {

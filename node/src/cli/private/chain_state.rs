@@ -1,16 +1,18 @@
 //! Reads the public state of organisations, vaults and collections, with proofs if the command has `--genesis`.
+//!
+//! A proof shows only what the validators have agreed on. Whatever an identity key may sign again must therefore be checked
+//! against the identity signatures that it already has.
 
 use super::quoting::labelled;
-use super::vault_access::public_client;
 use crate::cli::node_address::NodeAddress;
-use crate::cli::query::{Read, read};
+use crate::cli::query::{Read, bad_response, read};
 use crate::cli::trust::Trust;
 use crate::cli::tx::chain_of;
 use crate::error::CliError;
 use clap::Args;
 use quorate_genesis::Genesis;
 use quorate_rpc_client::Client;
-use quorate_rpc_client::types::private::{CollectionOf, CollectionView, VaultsOf};
+use quorate_rpc_client::types::private::{CollectionOf, CollectionView, VaultsOf, VaultsView};
 use quorate_rpc_client::types::state::{Organisation, StateCall};
 use quorate_types::private::VaultDescriptor;
 use quorate_types::{ChainId, CollectionId, OrganisationId, TimestampMs};
@@ -26,7 +28,7 @@ pub(crate) struct ChainState {
 
 impl ChainState {
     pub(super) fn client(&self) -> Result<Client, CliError> {
-        public_client(&self.node)
+        self.node.client()
     }
 
     /// Returns the node's chain id, after comparing it with `--genesis` and with the id that `source` names.
@@ -38,7 +40,6 @@ impl ChainState {
 
     /// Returns an item of the state with the time of the block that was read, or `None` if there is no such item.
     fn find<C: StateCall + Clone>(&self, call: C) -> Result<Option<(C::Value, TimestampMs)>, CliError> {
-        self.client()?;
         match read(&self.node, &self.trust, call) {
             Ok(Read { value, timestamp_ms, .. }) => Ok(value.map(|value| (value, timestamp_ms))),
             Err(CliError::Client(error)) if error.reason() == Some("not_found") => Ok(None),
@@ -46,8 +47,28 @@ impl ChainState {
         }
     }
 
-    pub(super) fn vaults(&self, organisation: OrganisationId) -> Result<Option<VaultDescriptor>, CliError> {
-        Ok(self.find(VaultsOf::new(organisation))?.map(|(view, _)| view.descriptor))
+    /// Returns the ids of the chains whose signatures on terms count, which are this one and any predecessor.
+    pub(super) fn lineage(&self, chain: ChainId, offline: bool) -> Result<Vec<ChainId>, CliError> {
+        let genesis = match self.trust.genesis() {
+            Some(path) => Some(Genesis::load(path)?),
+            None if offline => None,
+            None => Genesis::from_json(&self.client()?.genesis()?.to_string()).ok(),
+        };
+        // The chain id is the document's hash, so a node cannot invent a predecessor.
+        let genesis = genesis.filter(|genesis| genesis.chain_id() == chain);
+        let predecessor = genesis.and_then(|genesis| genesis.predecessor().map(|before| before.chain));
+        Ok(std::iter::once(chain).chain(predecessor).collect())
+    }
+
+    /// Returns an organisation's descriptor after verifying its signature. The node may still return an outdated one.
+    pub(super) fn vaults(
+        &self,
+        chain: ChainId,
+        organisation: OrganisationId,
+    ) -> Result<Option<VaultDescriptor>, CliError> {
+        let Some((view, _)) = self.find(VaultsOf::new(organisation))? else { return Ok(None) };
+        check_descriptor(&view, chain, organisation)?;
+        Ok(Some(view.descriptor))
     }
 
     /// Returns a collection with the time of the latest block, or `None` if it does not exist.
@@ -74,8 +95,21 @@ impl ChainState {
     }
 }
 
+/// Fails unless the organisation has signed the descriptor for this chain.
+pub(super) fn check_descriptor(
+    view: &VaultsView,
+    chain: ChainId,
+    organisation: OrganisationId,
+) -> Result<(), CliError> {
+    if view.descriptor.organisation == organisation && view.descriptor.verify(chain, &view.signature) {
+        Ok(())
+    } else {
+        Err(bad_response(format!("the organisation {organisation} has not signed this vault descriptor")))
+    }
+}
+
 /// Formats an organisation for display, with its name if the node provides one.
 pub(super) fn label(node: &NodeAddress, id: OrganisationId) -> String {
-    let found = public_client(node).ok().and_then(|client| client.ask(&Organisation::new(id)).ok());
+    let found = node.client().ok().and_then(|client| client.ask(&Organisation::new(id)).ok());
     found.map_or_else(|| id.to_string(), |found| labelled(id, &found.value.name))
 }

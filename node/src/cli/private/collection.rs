@@ -4,9 +4,9 @@ use super::chain_state::ChainState;
 use super::propose::{self, ProposeArgs};
 use super::quoting::quote;
 use super::signing::{SenderArgs, confirm, identity_key};
-use super::terms_file::TermsFile;
+use super::terms_file::{TermsFile, is_signed_by_all};
 use super::terms_text;
-use super::vault_access::{find_collection, public_client};
+use super::vault_access::{VaultToken, find_collection};
 use crate::cli::account_keys::Unlocking;
 use crate::cli::query::{self, Paging};
 use crate::error::CliError;
@@ -16,7 +16,7 @@ use quorate_platform::clock::now;
 use quorate_platform::files::replace;
 use quorate_platform::output::{Output, quoted, table};
 use quorate_rpc_client::types::private::{CollectionOf, CollectionRow, CollectionView, ListCollections};
-use quorate_types::OrganisationId;
+use quorate_types::{CollectionId, OrganisationId};
 use std::path::{Path, PathBuf};
 
 #[derive(Debug, Subcommand)]
@@ -35,8 +35,10 @@ pub(crate) enum CollectionCommand {
     },
     /// Show a collection's current terms and its number of records.
     Show {
-        /// The collection's id. With a token, you can give the name of one of your vault's collections.
+        /// The collection's id. With --vault-token, you can give the name of one of your vault's collections.
         collection: String,
+        #[command(flatten)]
+        token: VaultToken,
         #[command(flatten)]
         chain: ChainState,
     },
@@ -69,7 +71,7 @@ pub(crate) struct SignArgs {
     /// Sign without asking for confirmation.
     #[arg(long, short)]
     yes: bool,
-    /// Contact no node. The command then cannot check the chain id, or the previous terms that the file states.
+    /// Contact no node. The command then cannot check the chain id, or that the file's previous terms are the current ones.
     #[arg(long)]
     offline: bool,
     #[command(flatten)]
@@ -83,18 +85,10 @@ pub(super) fn run(command: &CollectionCommand, output: Output) -> Result<(), Cli
         CollectionCommand::Propose(args) => propose::run(args, output),
         CollectionCommand::Sign(args) => sign(args, output),
         CollectionCommand::Submit { files, sender, chain } => submit(files, sender, chain, output),
-        CollectionCommand::Show { collection, chain } => {
-            chain.client()?;
-            let id = find_collection(&chain.node, collection)?;
-            let text = |view: &CollectionView, _| {
-                let mut rows = terms_text::rows(id, &view.terms, &|id| chain.label(id));
-                rows.push(("records", view.count.to_string()));
-                Ok(table(&rows))
-            };
-            query::state_with_height(&chain.node, &chain.trust, None, |_| CollectionOf::new(id), text, output)
+        CollectionCommand::Show { collection, token, chain } => {
+            show(find_collection(&chain.node, token, collection)?, chain, output)
         }
         CollectionCommand::List { member, paging } => {
-            public_client(&paging.node)?;
             let mut call = ListCollections::default();
             call.member = *member;
             let line = |CollectionRow { id, terms, records, .. }: &CollectionRow| {
@@ -115,6 +109,20 @@ pub(super) fn run(command: &CollectionCommand, output: Output) -> Result<(), Cli
     }
 }
 
+fn show(id: CollectionId, chain: &ChainState, output: Output) -> Result<(), CliError> {
+    let chains = chain.lineage(chain.chain_id(None, "the node")?, false)?;
+    let check = |view: &CollectionView| {
+        let is_signed = is_signed_by_all(&view.terms, id, &view.signatures, &chains);
+        is_signed.then_some(()).ok_or_else(|| query::bad_response("not all members have signed these terms"))
+    };
+    let text = |view: &CollectionView| {
+        let mut rows = terms_text::rows(id, &view.terms, &|id| chain.label(id));
+        rows.push(("records", view.count.to_string()));
+        table(&rows)
+    };
+    query::checked_state(&chain.node, &chain.trust, &CollectionOf::new(id), check, text, output)
+}
+
 fn sign(args: &SignArgs, output: Output) -> Result<(), CliError> {
     let mut file = TermsFile::read(&args.file, &args.merge)?;
     if !args.offline {
@@ -126,13 +134,11 @@ fn sign(args: &SignArgs, output: Output) -> Result<(), CliError> {
         })?;
     }
     let label = |id: OrganisationId| if args.offline { id.to_string() } else { args.chain.label(id) };
-    let mut review = terms_text::proposal(&file, &label);
-    if args.offline && file.terms.version > 2 {
-        review += "The changes are relative to the previous terms as the file states them, which no node has confirmed.\n";
-    }
-    if let Some(path) = &args.identity {
-        let identity = identity_key(path, &args.unlocking)?;
-        let organisation = OrganisationId(identity.public().0);
+    let identity = args.identity.as_ref().map(|path| identity_key(path, &args.unlocking)).transpose()?;
+    let signer = identity.as_ref().map(|identity| OrganisationId(identity.public().0));
+    let chains = args.chain.lineage(file.chain_id, args.offline)?;
+    let mut review = terms_text::proposal(&file, file.verified_previous(&chains, signer), &label);
+    if let Some((identity, organisation)) = identity.zip(signer) {
         if !file.may_sign(organisation) {
             return Err(CliError::Usage(format!(
                 "cannot sign for {organisation}, because it is a member of neither these terms nor the current ones. Check \

@@ -23,6 +23,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
+const OTHER_FIELDS: &str = "it discloses other records or fields than the requested ones";
+
 /// Write a file that proves chosen fields to an outsider.
 ///
 /// The file proves who wrote the fields and when, and reveals no other field. Anybody can check it offline with `quorate
@@ -81,7 +83,14 @@ pub(super) fn run(args: &DiscloseArgs, output: Output) -> Result<(), CliError> {
             let mut call = PrivateDisclose::new(collection, commitment, args.chosen());
             (call.receipts, call.retained) = (args.receipts, args.retained);
             let file = Value::Object(ask(&client, &call)?.file);
-            write(&args.out, &format!("{file:#}\n"))?;
+            let text = format!("{file:#}\n");
+            // The parser's message is dropped, because it can repeat a field's value.
+            let saved =
+                SavedProof::from_json(&text).map_err(|_| bad_response("it is not a disclosure file"))?;
+            if !saved.disclosure().is_some_and(|disclosure| call.is_answered_by(disclosure)) {
+                return Err(bad_response(OTHER_FIELDS));
+            }
+            write(&args.out, &text)?;
             let record = &file["disclosure"]["records"][0];
             let opened = record["fields"].as_array().map_or(0, Vec::len);
             let hidden = record["count"].as_u64().unwrap_or(0).saturating_sub(opened as u64);
@@ -107,10 +116,12 @@ fn whole_collection(
     output: Output,
 ) -> Result<String, CliError> {
     let first = json!(CollectionRecords::new(collection, None, None));
-    let saved = client.save_proof(CollectionRecords::METHOD, first)?;
+    let public = args.target.public().client()?;
+    let saved = public.save_proof(CollectionRecords::METHOD, first)?;
     let head = saved.proof().map_err(ClientError::from)?;
     let mut draft = Draft {
         client,
+        public: &public,
         collection,
         height: head.block.header.height,
         disclosure: Disclosure::default(),
@@ -131,7 +142,7 @@ fn whole_collection(
     }
     let (opened, height) = (draft.disclosure.records.len(), draft.height);
     let mut saved = saved.with_disclosure(draft.disclosure);
-    complete_ends(client, &mut saved)?;
+    complete_ends(&public, &mut saved)?;
     write(&args.out, &serde_json::to_string(&saved).map_err(|error| CliError::Stopped(error.to_string()))?)?;
     (result["records"], result["disclosed"]) = (json!(count), json!(opened));
     (result["unopened"], result["height"]) = (json!(unopened), json!(height));
@@ -144,6 +155,8 @@ fn whole_collection(
 /// The disclosure of a collection while it is being fetched.
 struct Draft<'a> {
     client: &'a Client,
+    /// The client for the calls that need no access to the vault.
+    public: &'a Client,
     collection: CollectionId,
     /// The height at which the collection's head is proven.
     height: Height,
@@ -172,14 +185,14 @@ impl Draft<'_> {
             }
             let mut call = CollectionRecords::new(collection, page.next, Some(COLLECTION_PAGE_MAX)).proven();
             (call.height, call.min_height) = (at, Some(self.height));
-            let answer = match ask(self.client, &call) {
+            let answer = match ask(self.public, &call) {
                 // The node no longer keeps the head's state. The links between records are the same in later states.
                 Err(CliError::Client(error))
                     if at != At::Latest
                         && matches!(error.reason(), Some("pruned" | "not_provable" | "not_indexed")) =>
                 {
                     (at, call.height) = (At::Latest, At::Latest);
-                    ask(self.client, &call)?
+                    ask(self.public, &call)?
                 }
                 answer => answer?,
             };
@@ -201,6 +214,9 @@ impl Draft<'_> {
             let mut call = PrivateOpen::new(self.collection, batch, chosen.clone());
             (call.retained, call.min_height) = (args.retained, Some(self.height));
             let answer = ask(self.client, &call)?;
+            if !call.is_answered_by(&answer) {
+                return Err(bad_response(OTHER_FIELDS));
+            }
             let rest = wanted.get(answer.records.len() + answer.unopened.len()..);
             wanted = rest
                 .filter(|rest| rest.len() < wanted.len())

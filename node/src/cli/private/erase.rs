@@ -2,16 +2,15 @@
 
 use super::chain_state::label;
 use super::quoting::labelled;
-use super::signing::{SenderArgs, confirm, write_step};
-use super::vault_access::{CollectionArgs, ask};
+use super::signing::{SenderArgs, check_step_out, confirm, write_step};
+use super::vault_access::{CollectionArgs, ask, collection_status};
 use crate::cli::query::bad_response;
 use crate::error::CliError;
 use clap::Args;
-use quorate_platform::files::check_out;
 use quorate_platform::output::{Output, quoted, table};
 use quorate_rpc_client::types::private::PrivateErase;
+use quorate_types::Commitment;
 use quorate_types::text::shown;
-use quorate_types::{Commitment, Instruction};
 use serde_json::json;
 use std::path::PathBuf;
 
@@ -19,6 +18,8 @@ use std::path::PathBuf;
 ///
 /// Your vault signs your organisation's consent and passes it to the other members. Consent cannot be withdrawn. When as many
 /// members have agreed as the terms require, the command sends the transaction, and all members' vaults delete the record.
+///
+/// If your organisation was removed from the collection, the command instead deletes your own vault's copy at once.
 ///
 /// The command exits with code 0 while other members have yet to agree. In scripts, read `erased` in the --json output.
 #[derive(Debug, Args)]
@@ -38,27 +39,40 @@ pub(crate) struct EraseArgs {
 }
 
 pub(super) fn run(args: &EraseArgs, output: Output) -> Result<(), CliError> {
-    args.step_out.as_deref().map_or(Ok(()), |path| check_out(path, |_| false))?;
+    args.step_out.as_deref().map_or(Ok(()), check_step_out)?;
     let sender = args.sender.has_keys().then(|| args.sender.open()).transpose()?;
     let (client, collection) = args.target.open()?;
     let commitment = args.commitment;
-    let details =
+    let consent =
         format!("Erasing the record {commitment} is permanent, and your consent cannot be withdrawn.");
-    confirm(&details, "Agree to erase it?", args.yes, output)?;
-    let view = ask(&client, &PrivateErase::new(collection, commitment))?;
+    let own_copy = "this destroys your vault's own copy at once, and no member will send it again.";
+    let is_member = collection_status(&client, collection).map(|status| status.member);
+    let details = match is_member {
+        Some(true) => consent,
+        Some(false) => format!(
+            "Your organisation is not a member of the collection of the record {commitment}, so {own_copy}"
+        ),
+        None => format!("{consent}\nIf your organisation was removed from the collection, {own_copy}"),
+    };
+    confirm(&details, "Erase it?", args.yes, output)?;
+    let call = PrivateErase::new(collection, commitment);
+    let view = ask(&client, &call)?;
+    if !call.is_answered_by(&view) {
+        return Err(bad_response("its step does not erase the requested record"));
+    }
+    let public = args.target.public();
     let mut result = json!(view);
     let outcome = match (&view.step, &sender, &args.step_out) {
+        _ if view.deleted => "your vault's copy was deleted".to_owned(),
         _ if view.erased => "the record was already erased".to_owned(),
+        (None, ..) if is_member == Some(false) => "your vault has no copy to delete".to_owned(),
         (None, ..) => format!(
             "not erased yet, because {} of the {} required members have agreed. The others must run this command too",
             view.signers.len(),
             view.needed
         ),
-        (Some(step), ..) if !erases(&step.instruction, &PrivateErase::new(collection, commitment)) => {
-            return Err(bad_response("its step does not erase the requested record"));
-        }
         (Some(step), Some(sender), _) => {
-            sender.commit(&client, &step.instruction, &mut result, output)?;
+            sender.commit(&public.client()?, &step.instruction, &mut result, output)?;
             result["erased"] = json!(true);
             "erased. The members' vaults delete the record within a minute".to_owned()
         }
@@ -70,7 +84,7 @@ pub(super) fn run(args: &EraseArgs, output: Output) -> Result<(), CliError> {
             "not erased yet, but enough members have agreed. To send the transaction, repeat this command with --key".to_owned()
         }
     };
-    let mut rows: Vec<_> = view.signers.iter().map(|id| ("agreed", label(&args.target.node, *id))).collect();
+    let mut rows: Vec<_> = view.signers.iter().map(|id| ("agreed", label(&public, *id))).collect();
     for member in &view.silent {
         rows.push((
             "not reached",
@@ -79,10 +93,4 @@ pub(super) fn run(args: &EraseArgs, output: Output) -> Result<(), CliError> {
     }
     rows.push(("result", outcome));
     Ok(output.answer(&table(&rows), &result)?)
-}
-
-/// Checks the step before the account signs it, because a compromised node could return a transfer instead.
-fn erases(instruction: &Instruction, call: &PrivateErase) -> bool {
-    matches!(instruction, Instruction::ErasePrivate { collection, commitment, .. }
-        if (*collection, *commitment) == (call.collection, call.commitment))
 }

@@ -1,9 +1,11 @@
 //! `quorate private export`, and the lines of an export file.
 
 use super::age_program::{Age, option};
-use super::vault_access::{CollectionArgs, advance, ask};
+use super::field_input::open;
+use super::vault_access::{CollectionArgs, advance, ask, collection_status};
 use crate::error::CliError;
 use clap::{ArgGroup, Args};
+use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
 use quorate_platform::interruption::create_file;
 use quorate_platform::output::{Output, table};
@@ -14,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::ffi::OsString;
 use std::io::{BufWriter, Write};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// The version of the export format.
 pub(super) const FORMAT_VERSION: u32 = 1;
@@ -79,10 +81,15 @@ pub(super) fn run(args: &ExportArgs, output: Output) -> Result<(), CliError> {
         }
     })?;
     let mut rows = vec![("file", args.out.display().to_string()), ("records", records.to_string())];
+    let retained = collection_status(&client, collection).map_or(0, |status| status.retained);
+    rows.extend(
+        (retained > 0)
+            .then(|| ("retained", format!("{retained} of these, which the other members have erased"))),
+    );
     rows.extend(
         missing.iter().map(|record| ("missing", format!("{}  {}", record.number, record.commitment))),
     );
-    let result = json!({ "file": args.out.to_string_lossy(), "collection": collection, "records": records, "missing": missing });
+    let result = json!({ "file": args.out.to_string_lossy(), "collection": collection, "records": records, "retained": retained, "missing": missing });
     output.answer(&table(&rows), &result)?;
     if missing.is_empty() {
         return Ok(());
@@ -102,9 +109,32 @@ fn age_options(args: &ExportArgs) -> Result<Vec<OsString>, CliError> {
         ));
     }
     let mut options: Vec<_> = args.recipient.iter().map(|key| option("recipient", key)).collect();
-    options.extend(args.recipients_file.iter().map(|path| option("recipients-file", path)));
+    for path in &args.recipients_file {
+        options.extend(recipients_in(path)?);
+    }
     options.extend(args.passphrase.then(|| "--passphrase".into()));
     Ok(options)
+}
+
+/// Returns an option for each public key in a file. `age` itself would reject a byte order mark.
+fn recipients_in(path: &Path) -> Result<Vec<OsString>, CliError> {
+    const RECIPIENTS: FileKind = FileKind::binary("a list of recipients", 1 << 16);
+    let text =
+        open(path).and_then(|file| RECIPIENTS.read_text(&file)).map_err(CliError::file("read", path))?;
+    let lines = (1..).zip(text.trim_start_matches('\u{feff}').lines().map(str::trim));
+    let keys: Vec<_> = lines.filter(|(_, line)| !line.is_empty() && !line.starts_with('#')).collect();
+    if let Some((number, _)) =
+        keys.iter().find(|(_, key)| !key.starts_with("age1") && !key.starts_with("ssh-"))
+    {
+        let problem = format!(
+            "line {number} is not a public key. `age-keygen -y FILE` prints the public key of a secret one"
+        );
+        return Err(CliError::in_file(path, problem));
+    }
+    if keys.is_empty() {
+        return Err(CliError::in_file(path, "it contains no public key"));
+    }
+    Ok(keys.into_iter().map(|(_, key)| option("recipient", key)).collect())
 }
 
 /// Writes all lines, and closes the pipe.

@@ -56,8 +56,11 @@ fn parse(text: &str) -> Result<(&str, FieldValue), String> {
         None => value.into(),
         Some(literal) if literal.starts_with('@') => literal.into(),
         Some(path) => {
-            open(Path::new(path)).and_then(|file| VALUE_FILE.read_bytes(&file)).map_err(|error| {
+            let file = open(Path::new(path)).map_err(|error| {
                 format!("cannot read the file after the @: {error}. For a value that starts with @, write @@")
+            })?;
+            VALUE_FILE.read_bytes(&file).map_err(|error| {
+                format!("cannot read the file after the @: {error}. Split a file of more than 4 MiB into several records")
             })?
         }
     };

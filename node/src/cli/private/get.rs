@@ -63,7 +63,7 @@ pub(super) fn run(args: &GetArgs, output: Output) -> Result<(), CliError> {
         return print_field(args, &record, value, output);
     }
     let text =
-        if output.is_json() { String::new() } else { facts(&record, |id| label(&args.target.node, id)) };
+        if output.is_json() { String::new() } else { facts(&record, |id| label(&args.target.public(), id)) };
     Ok(output.answer(&format!("{text}\n{}", field_lines(fields, "")), &json!(record))?)
 }
 
@@ -103,7 +103,8 @@ fn print_field(
 fn obstacle(record: &PrivateRecord) -> &'static str {
     match record.state {
         RecordState::NotFetched => {
-            "it is committed, but your vault has not fetched it yet. Try again shortly, or check `quorate private status`"
+            "it is committed, but your vault has not fetched it yet. Try again shortly, or check `quorate private status`. If \
+             no member has it any more, restore it with `quorate private import`"
         }
         RecordState::NotReadable => {
             "it is committed, but the collection's terms do not let your organisation read it"
@@ -113,7 +114,10 @@ fn obstacle(record: &PrivateRecord) -> &'static str {
         }
         RecordState::Erased => "the members have erased it",
         RecordState::Expired => "it has expired",
-        _ => "it is not committed, and not pending in your vault. Check the collection and the commitment",
+        _ => {
+            "it is not committed, and not pending in your vault. Check the collection and the commitment. A pending \
+              record is deleted after its deadline"
+        }
     }
 }
 

@@ -3,7 +3,7 @@
 use super::age_program::{Age, option};
 use super::export::{FORMAT_VERSION, Line};
 use super::field_input::{RECORD_JSON_BYTES_MAX, open};
-use super::vault_access::{ask, vault_client};
+use super::vault_access::{VaultToken, ask};
 use crate::cli::node_address::NodeAddress;
 use crate::cli::query::bad_response;
 use crate::cli::tx::bad;
@@ -51,6 +51,8 @@ pub(crate) struct ImportArgs {
     identity: Vec<PathBuf>,
     #[command(flatten)]
     node: NodeAddress,
+    #[command(flatten)]
+    token: VaultToken,
 }
 
 /// The decrypted lines of an export.
@@ -145,7 +147,9 @@ impl Importer {
                     };
                 }
                 Some(_) => {
-                    return Err(lines.invalid("does not fit the lines before it, so the export is incomplete"));
+                    return Err(
+                        lines.invalid("does not fit the lines before it, so the export is incomplete")
+                    );
                 }
                 None => return Err(lines.invalid("is missing, so the export is incomplete")),
             }
@@ -155,10 +159,10 @@ impl Importer {
 }
 
 pub(super) fn run(args: &ImportArgs, output: Output) -> Result<(), CliError> {
-    let client = vault_client(&args.node)?;
+    let client = args.token.client(&args.node)?;
     let file = open(&args.file).map_err(CliError::file("read", &args.file))?;
     let options: Vec<_> = args.identity.iter().map(|path| option("identity", path)).collect();
-    let (age, pipe) = Age::decrypt(&options, file.into())?;
+    let (age, pipe) = Age::decrypt(&options, file, &args.file)?;
     let mut lines = Lines { path: &args.file, age, pipe: BufReader::new(pipe), number: 0 };
     let collection = match lines.next()? {
         Some((Line::QuoratePrivateExport { version: FORMAT_VERSION, collection }, _)) => collection,

@@ -44,6 +44,11 @@ impl Location {
 pub(super) fn run(command: &KeyCommand, output: Output) -> Result<(), CliError> {
     let (KeyCommand::New(location) | KeyCommand::Show(location)) = command;
     let path = location.path()?;
+    if let (None, Some(home)) = (&location.file, &location.home)
+        && !["config.toml", "genesis.json", "keys"].iter().any(|name| home.join(name).exists())
+    {
+        output.progress(&format!("warning: {} is not a node directory. Check --home", home.display()));
+    }
     if matches!(command, KeyCommand::New(_)) {
         KeyFile::generate(KEY_KIND).write_new(&path)?;
     }

@@ -1,9 +1,9 @@
 //! `quorate private collection propose`: turns options into the first or the next version of a collection's terms.
 
 use super::chain_state::ChainState;
-use super::terms_file::TermsFile;
+use super::terms_file::{TermsFile, is_signed_by_all};
 use super::terms_text;
-use super::vault_access::find_collection;
+use super::vault_access::{VaultToken, find_collection};
 use crate::cli::tx::bad;
 use crate::error::CliError;
 use clap::Args;
@@ -20,6 +20,9 @@ use std::path::PathBuf;
 
 /// The time that the members have to sign and submit a proposal without `--until`, which is seven days.
 const SIGNING_TIME_MS: u64 = 7 * 86_400_000;
+
+/// The age of the latest block from which its time is no default for a newcomer's --since, which is ten minutes.
+const STALE_BLOCK_MS: u64 = 600_000;
 
 /// Write the terms of a new collection, or its next version, to a file.
 ///
@@ -62,20 +65,31 @@ pub(crate) struct ProposeArgs {
     #[arg(long, value_name = "TIME")]
     until: Option<Time>,
     #[command(flatten)]
+    token: VaultToken,
+    #[command(flatten)]
     chain: ChainState,
 }
 
 pub(super) fn run(args: &ProposeArgs, output: Output) -> Result<(), CliError> {
     let chain = &args.chain;
     let chain_id = chain.chain_id(None, "the node")?;
-    let id = args.collection.as_ref().map(|text| find_collection(&chain.node, text)).transpose()?;
+    let id =
+        args.collection.as_ref().map(|text| find_collection(&chain.node, &args.token, text)).transpose()?;
     let unknown =
         |id| CliError::Usage(format!("the chain has no collection {id}. Check --collection and --rpc"));
     let current = id.map(|id| chain.collection(id)?.ok_or_else(|| unknown(id))).transpose()?;
     // The instant after the latest block excludes every existing record, and is valid whatever this machine's clock says.
     let joining =
         current.as_ref().map_or(TimestampMs::ZERO, |(_, time)| TimestampMs(time.0.saturating_add(1)));
+    let previous_signatures = current.as_ref().map(|(view, _)| view.signatures.to_vec()).unwrap_or_default();
     let previous = current.map(|(view, _)| view.terms);
+    let chains = chain.lineage(chain_id, false)?;
+    if let Some((id, previous)) = id.zip(previous.as_ref()) {
+        if !is_signed_by_all(previous, id, &previous_signatures, &chains) {
+            check_nothing_is_copied(args, previous)?;
+        }
+        check_joining_time(args, previous, joining)?;
+    }
     let terms = terms(args, previous.as_ref(), joining, output)?;
     terms.check(now().max(joining)).map_err(|error| CliError::Usage(format!("invalid terms: {error}")))?;
     if terms.until_ms <= now() {
@@ -83,16 +97,53 @@ pub(super) fn run(args: &ProposeArgs, output: Output) -> Result<(), CliError> {
     }
     terms.members.iter().try_for_each(|member| chain.check_organisation(member.organisation))?;
     let collection = id.unwrap_or_else(|| terms.id());
-    let file = TermsFile { chain_id, collection, terms, previous, signatures: Vec::new() };
+    let file =
+        TermsFile { chain_id, collection, terms, previous, previous_signatures, signatures: Vec::new() };
+    file.check().map_err(|problem| CliError::Usage(format!("invalid terms: {problem}")))?;
     write_out(&args.out, &file.to_bytes(), |_| false)?;
     let label = |id| chain.label(id);
     let text = format!(
         "{}\n{}\nTo sign:  quorate private collection sign {} --identity FILE",
-        terms_text::proposal(&file, &label),
+        terms_text::proposal(&file, file.verified_previous(&chains, None), &label),
         terms_text::signers(&file, &label),
         quoted(&args.out)
     );
     Ok(output.answer(&text, &file.summary())?)
+}
+
+impl ProposeArgs {
+    fn has_since(&self, id: OrganisationId) -> bool {
+        self.since.iter().any(|(named, _)| *named == id)
+    }
+}
+
+/// Fails unless the options state the rights of each member of terms whose signatures are invalid.
+fn check_nothing_is_copied(args: &ProposeArgs, unverified: &Terms) -> Result<(), CliError> {
+    let is_stated = |id: &OrganisationId| {
+        args.remove.contains(id)
+            || ((args.member.contains(id) || args.reader.contains(id)) && args.has_since(*id))
+    };
+    let copied = unverified.members.iter().map(|member| member.organisation).find(|id| !is_stated(id));
+    copied.map_or(Ok(()), |id| {
+        Err(CliError::Usage(format!(
+            "not all members have signed the terms that the node returned, so they may be forged. Try another node. To \
+             continue anyway, name {id} and every other member with --remove, or with --since and --member or --reader"
+        )))
+    })
+}
+
+/// Fails if a newcomer's access would start at a block time that is long past, which would give it existing records.
+fn check_joining_time(args: &ProposeArgs, previous: &Terms, joining: TimestampMs) -> Result<(), CliError> {
+    let is_stale = now().0.saturating_sub(joining.0) > STALE_BLOCK_MS;
+    let mut named = args.member.iter().chain(&args.reader);
+    let newcomer = named.find(|id| is_stale && previous.member(**id).is_none() && !args.has_since(**id));
+    newcomer.map_or(Ok(()), |id| {
+        Err(CliError::Usage(format!(
+            "the node's latest block is from {}, so a newcomer would read all records since then. Check that the node has \
+             caught up, or pass --since {id}=TIME",
+            joining.utc()
+        )))
+    })
 }
 
 fn terms(

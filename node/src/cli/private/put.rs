@@ -1,17 +1,15 @@
 //! `quorate private put`.
 
 use super::field_input;
-use super::signing::{SenderArgs, write_step};
+use super::signing::{SenderArgs, check_step_out, write_step};
 use super::vault_access::{CollectionArgs, ask};
 use crate::cli::query::bad_response;
 use crate::error::CliError;
 use clap::{ArgGroup, Args};
-use quorate_platform::files::check_out;
 use quorate_platform::output::{Output, quoted};
 use quorate_rpc_client::types::Time;
-use quorate_rpc_client::types::private::{PrivatePut, PrivatePutView};
-use quorate_types::private::commitment;
-use quorate_types::{Commitment, Instruction};
+use quorate_rpc_client::types::private::PrivatePut;
+use quorate_types::Commitment;
 use serde_json::json;
 use std::path::PathBuf;
 
@@ -52,14 +50,18 @@ pub(super) fn run(args: &PutArgs, output: Output) -> Result<(), CliError> {
     let fields = field_input::read(args.fields.as_deref(), &args.values)?;
     // The vault checks the limits too, but a record that is too large would first be uploaded.
     fields.clone().into_contents([0; 32]).map_err(|error| CliError::Usage(error.to_string()))?;
-    args.step_out.as_deref().map_or(Ok(()), |path| check_out(path, |_| false))?;
+    args.step_out.as_deref().map_or(Ok(()), check_step_out)?;
     let sender = args.sender.open()?;
     let (client, collection) = args.target.open()?;
+    let public = args.target.public().client()?;
+    if args.step_out.is_none() {
+        sender.check(&public)?;
+    }
     let mut call = PrivatePut::new(collection, fields, sender.account);
     call.replaces = args.replaces;
     call.until_ms = args.until.map(Time::last);
     let stored = ask(&client, &call)?;
-    if !is_requested(&call, &stored) {
+    if !call.is_answered_by(&stored) {
         return Err(bad_response("its step does not commit the requested record"));
     }
     let mut result = json!({ "collection": collection, "commitment": stored.commitment });
@@ -71,17 +73,7 @@ pub(super) fn run(args: &PutArgs, output: Output) -> Result<(), CliError> {
             quoted(path)
         ));
     } else {
-        sender.commit(&client, &stored.step.instruction, &mut result, output)?;
+        sender.commit(&public, &stored.step.instruction, &mut result, output)?;
     }
     Ok(output.answer(&stored.commitment.to_string(), &result)?)
-}
-
-/// Checks the step before the account signs it, because a compromised node could return a transfer instead.
-fn is_requested(call: &PrivatePut, stored: &PrivatePutView) -> bool {
-    let Instruction::PutPrivate { collection, written_by, digest, replaces, .. } = stored.step.instruction
-    else {
-        return false;
-    };
-    (collection, replaces, stored.step.actor) == (call.collection, call.replaces, Some(call.actor))
-        && commitment(collection, written_by, digest) == stored.commitment
 }

@@ -7,7 +7,7 @@ use clap::Args;
 use quorate_genesis::{GenesisError, KeyFile, KeyFileError, KeyKind};
 use quorate_keys::OpenKey;
 use quorate_platform::ErrorContext;
-use quorate_platform::files::write_out;
+use quorate_platform::files::{check_out, folder_of, unnamed_in, write_out};
 use quorate_platform::output::Output;
 use quorate_rpc_client::Client;
 use quorate_types::crypto::SecretKey;
@@ -48,6 +48,27 @@ impl SenderArgs {
 }
 
 impl Sender {
+    /// Fails unless the account exists and has the keys. A command calls this before it does anything that the transaction must complete.
+    pub(super) fn check(&self, client: &Client) -> Result<(), CliError> {
+        let address = self.account.bech32m();
+        let account = client.account(self.account).map_err(|error| match error.reason() {
+            Some("not_found") => {
+                CliError::Usage(format!("the chain has no account {address}. Check --key and --account"))
+            }
+            _ => error.into(),
+        })?;
+        let is_listed = |key: &OpenKey| match &account.keys[..] {
+            [] => AccountId::from(key.public()) == self.account,
+            keys => keys.iter().any(|listed| listed.key == key.public()),
+        };
+        if self.keys.iter().all(is_listed) {
+            return Ok(());
+        }
+        Err(CliError::Usage(format!(
+            "a --key does not belong to the account {address}. Check --key and --account"
+        )))
+    }
+
     /// Commits one instruction, and adds the transaction's `id` and `height` to the command's JSON result.
     pub(super) fn commit(
         &self,
@@ -66,6 +87,15 @@ impl Sender {
         }
         Ok(())
     }
+}
+
+/// Fails if [`write_step`] could not create the file.
+pub(super) fn check_step_out(path: &Path) -> Result<(), CliError> {
+    check_out(path, |_| false)?;
+    if !path.exists() {
+        unnamed_in(folder_of(path), 0o600).map_err(CliError::file("write", path))?;
+    }
+    Ok(())
 }
 
 /// Writes a file for `quorate tx steps` that contains one step.

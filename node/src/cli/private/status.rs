@@ -1,7 +1,7 @@
 //! `quorate private status`.
 
 use super::quoting::{labelled, quote};
-use super::vault_access::{find_collection, vault_client, vault_status};
+use super::vault_access::{VaultToken, find_collection, vault_status};
 use crate::cli::node_address::NodeAddress;
 use crate::error::CliError;
 use clap::Args;
@@ -21,11 +21,14 @@ pub(crate) struct StatusArgs {
     collection: Option<String>,
     #[command(flatten)]
     node: NodeAddress,
+    #[command(flatten)]
+    token: VaultToken,
 }
 
 pub(super) fn run(args: &StatusArgs, output: Output) -> Result<(), CliError> {
-    let client = vault_client(&args.node)?;
-    let collection = args.collection.as_ref().map(|text| find_collection(&args.node, text)).transpose()?;
+    let client = args.token.client(&args.node)?;
+    let collection =
+        args.collection.as_ref().map(|text| find_collection(&args.node, &args.token, text)).transpose()?;
     let view = vault_status(&client, collection)?;
     let mut problems = problems(&view);
     if let Some(id) = collection.filter(|_| view.collections.is_empty()) {

@@ -18,12 +18,43 @@ pub(super) struct TermsFile {
     pub(super) chain_id: ChainId,
     pub(super) collection: CollectionId,
     pub(super) terms: Terms,
-    /// The terms that these replace. No signature covers them, so a command compares them with the chain if it can.
+    /// The terms that these replace. A command compares them with the chain if it can.
     pub(super) previous: Option<Terms>,
+    /// The signatures with which the previous terms were adopted.
+    #[serde(default)]
+    pub(super) previous_signatures: Vec<TermsSignature>,
     pub(super) signatures: Vec<TermsSignature>,
 }
 
+/// Returns whether every member has signed a collection's terms, all for the same one of these chains.
+pub(super) fn is_signed_by_all(
+    terms: &Terms,
+    collection: CollectionId,
+    signatures: &[TermsSignature],
+    chains: &[ChainId],
+) -> bool {
+    chains.iter().any(|chain| {
+        terms.members.iter().all(|member| {
+            let signed = signatures.iter().find(|signed| signed.organisation == member.organisation);
+            signed.is_some_and(|signed| terms.verify(*chain, collection, signed))
+        })
+    })
+}
+
 impl TermsFile {
+    /// Returns the previous terms if all their members have signed them, and if `signer` is one of those members. Anybody
+    /// could have invented other terms, so a comparison with them would hide new members.
+    pub(super) fn verified_previous(
+        &self,
+        chains: &[ChainId],
+        signer: Option<OrganisationId>,
+    ) -> Option<&Terms> {
+        self.previous.as_ref().filter(|terms| {
+            signer.is_none_or(|signer| terms.member(signer).is_some())
+                && is_signed_by_all(terms, self.collection, &self.previous_signatures, chains)
+        })
+    }
+
     /// Reads a file, and merges the signatures of other copies into it.
     pub(super) fn read(path: &Path, copies: &[PathBuf]) -> Result<Self, CliError> {
         let mut file = Self::read_one(path)?;

@@ -32,18 +32,31 @@ pub(super) fn rows(collection: CollectionId, terms: &Terms, label: Label<'_>) ->
     rows
 }
 
-/// Describes a proposal with its changes and warnings.
-pub(super) fn proposal(file: &TermsFile, label: Label<'_>) -> String {
+/// Describes a proposal with its changes and warnings. `verified` is the result of [`TermsFile::verified_previous`].
+pub(super) fn proposal(file: &TermsFile, verified: Option<&Terms>, label: Label<'_>) -> String {
     let terms = &file.terms;
     let mut all = vec![("chain", file.chain_id.to_string())];
     all.extend(rows(file.collection, terms, label));
     all.push(("deadline", format!("these terms can be adopted until {}", terms.until_ms.utc())));
-    if let Some(previous) = &file.previous {
+    if let Some(previous) = verified {
         let changes = changes(previous, terms, label);
         all.extend(changes.is_empty().then(|| ("change", "none".to_owned())));
         all.extend(changes.into_iter().map(|change| ("change", change)));
-        all.extend(old_records(previous, terms, label).into_iter().map(|text| ("WARNING", text)));
+    } else if file.previous.is_some() {
+        let text =
+            "your own signature does not confirm the previous terms, so every member is shown as joining";
+        all.push(("WARNING", text.to_owned()));
+        all.extend(
+            terms.members.iter().map(|member| ("change", format!("{} joins", label(member.organisation)))),
+        );
     }
+    if file.previous.is_some() {
+        all.extend(old_records(verified, terms, label).into_iter().map(|text| ("WARNING", text)));
+    }
+    // A node can present old terms as the current ones, and a removed member then does not appear among the changes.
+    let readers =
+        "ALL members listed above will read records. Check each one, even if it is not shown as a change";
+    all.push(("readers", readers.to_owned()));
     if terms.members.len() > 1 && terms.copies == 1 {
         all.push(("WARNING", "a writer can commit a record that no other member ever receives".to_owned()));
     }
@@ -128,8 +141,8 @@ fn changes(old: &Terms, new: &Terms, label: Label<'_>) -> Vec<String> {
 }
 
 /// Names the organisations that gain access to records which may exist before the new terms are adopted.
-fn old_records(old: &Terms, new: &Terms, label: Label<'_>) -> Vec<String> {
-    let gains = |member: &&Member| !old.may_read(member.organisation, member.since_ms);
+fn old_records(old: Option<&Terms>, new: &Terms, label: Label<'_>) -> Vec<String> {
+    let gains = |member: &&Member| !old.is_some_and(|old| old.may_read(member.organisation, member.since_ms));
     let warning = |member: &Member| {
         let records = records_from(member.since_ms);
         format!(

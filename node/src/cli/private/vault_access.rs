@@ -6,9 +6,48 @@ use crate::error::CliError;
 use clap::Args;
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::Call;
-use quorate_rpc_client::types::private::{PrivateStatus, PrivateStatusView};
+use quorate_rpc_client::types::private::{CollectionStatus, PrivateStatus, PrivateStatusView};
 use quorate_types::CollectionId;
 use serde_json::json;
+use std::time::Duration;
+
+/// The number of times that a name lookup waits for a vault that is catching up, for half a second each.
+const LOOKUP_PAUSES: usize = 10;
+
+/// The token for a vault. It is separate from `--token`, which other commands send to any node.
+#[derive(Debug, Args)]
+pub(crate) struct VaultToken {
+    /// The token for your own node's vault. It is sent only over TLS or loopback.
+    #[arg(long, env = "QUORATE_VAULT_TOKEN", value_name = "TOKEN", hide_env_values = true)]
+    vault_token: Option<String>,
+}
+
+impl VaultToken {
+    fn get(&self) -> Option<&str> {
+        self.vault_token.as_deref().map(str::trim).filter(|token| !token.is_empty())
+    }
+
+    /// Returns a client for the vault's calls.
+    pub(super) fn client(&self, node: &NodeAddress) -> Result<Client, CliError> {
+        let token = self.get().ok_or_else(|| {
+            CliError::Usage(
+                "a vault needs a token. Set QUORATE_VAULT_TOKEN or pass --vault-token, because --token is never used for \
+                 private data. The node's operator creates one with `quorate token add NAME --collection ID --private \
+                 read,write`"
+                    .to_owned(),
+            )
+        })?;
+        let client = node.with_token(token).client()?;
+        if !node.is_confidential() {
+            return Err(CliError::Usage(
+                "nothing was sent, because plain HTTP would expose the token and the private data to the network. Give --rpc an \
+                 https:// URL, or a loopback address such as that of an SSH tunnel"
+                    .to_owned(),
+            ));
+        }
+        Ok(client)
+    }
+}
 
 /// The collection that a command works on, and the node whose vault has it.
 #[derive(Debug, Args)]
@@ -17,39 +56,22 @@ pub(crate) struct CollectionArgs {
     #[arg(value_name = "COLLECTION")]
     collection: String,
     #[command(flatten)]
-    pub(super) node: NodeAddress,
+    node: NodeAddress,
+    #[command(flatten)]
+    token: VaultToken,
 }
 
 impl CollectionArgs {
     /// Returns a client for the vault's calls, and the collection's id.
     pub(super) fn open(&self) -> Result<(Client, CollectionId), CliError> {
-        Ok((vault_client(&self.node)?, find_collection(&self.node, &self.collection)?))
+        Ok((self.token.client(&self.node)?, find_collection(&self.node, &self.token, &self.collection)?))
     }
-}
 
-/// Returns a client for the public calls. It refuses to expose a token, because that token may also open a vault.
-pub(super) fn public_client(node: &NodeAddress) -> Result<Client, CliError> {
-    let client = node.client()?;
-    if node.has_token() && !node.is_confidential() {
-        return Err(CliError::Usage(
-            "nothing was sent, because plain HTTP would expose the token and the private data to the network. Give --rpc an \
-             https:// URL, or a loopback address such as that of an SSH tunnel"
-                .to_owned(),
-        ));
+    /// Returns the vault's node for public calls. They use `--token`, or else the vault's token.
+    pub(super) fn public(&self) -> NodeAddress {
+        let token = self.token.get().filter(|_| !self.node.has_token() && self.node.is_confidential());
+        token.map_or_else(|| self.node.clone(), |token| self.node.with_token(token))
     }
-    Ok(client)
-}
-
-/// Returns a client for the vault's calls, which always need a token.
-pub(super) fn vault_client(node: &NodeAddress) -> Result<Client, CliError> {
-    if !node.has_token() {
-        return Err(CliError::Usage(
-            "a vault needs a token. Set QUORATE_TOKEN or pass --token. The node's operator creates one with `quorate token \
-             add NAME --collection ID --private read,write`"
-                .to_owned(),
-        ));
-    }
-    public_client(node)
 }
 
 /// Makes a call, and repeats it a few times while the node is busy or its vault is catching up.
@@ -81,27 +103,63 @@ pub(super) fn advance<T: Ord>(current: T, next: T) -> Result<T, CliError> {
 
 /// Parses a collection's id, or looks up a name among the vault's own collections. The chain's list is never used for names,
 /// because anybody can create a collection with any name.
-pub(super) fn find_collection(node: &NodeAddress, text: &str) -> Result<CollectionId, CliError> {
+pub(super) fn find_collection(
+    node: &NodeAddress,
+    token: &VaultToken,
+    text: &str,
+) -> Result<CollectionId, CliError> {
     if let Ok(id) = text.parse() {
         return Ok(id);
     }
-    if !node.has_token() {
+    // If the user has forgotten the collection, the argument is a field.
+    let name = if text.contains('=') {
+        "like the first argument, which seems to be a field".to_owned()
+    } else {
+        format!("{text:?}")
+    };
+    if token.get().is_none() {
         return Err(CliError::Usage(format!(
-            "{text:?} is not a collection id of 64 hexadecimal digits. To use a name, pass a token of your vault"
+            "cannot look up the collection named {name}. Give its id of 64 hexadecimal digits, or set QUORATE_VAULT_TOKEN"
         )));
     }
-    let status = vault_status(&vault_client(node)?, None)?;
-    let named: Vec<_> =
-        status.collections.iter().filter(|one| one.name == text).map(|one| one.collection).collect();
-    match named[..] {
-        [id] => Ok(id),
+    let mut named = current_status(&token.client(node)?)?.collections;
+    named.retain(|one| one.name == text);
+    if named.iter().any(|one| one.problem.is_none()) {
+        named.retain(|one| one.problem.is_none());
+    }
+    match &named[..] {
+        [one] => Ok(one.collection),
         [] => Err(CliError::Usage(format!(
-            "this vault has no collection named {text:?} that the token may use. Run `quorate private status` to see its \
-             collections, or give the collection's id"
+            "this vault has no collection named {name}, or the token does not name it. Run `quorate private status` to see \
+             its collections, or give the collection's id"
         ))),
         _ => Err(CliError::Usage(format!(
-            "several collections of this vault are named {text:?}. Give one of their ids instead: {}",
-            named.iter().map(CollectionId::to_string).collect::<Vec<_>>().join(", ")
+            "several collections of this vault are named {name}. Give one of their ids instead: {}",
+            named.iter().map(|one| one.collection.to_string()).collect::<Vec<_>>().join(", ")
         ))),
     }
+}
+
+/// Returns the status of a vault that has caught up. Before that, it may know only one of two collections with one name.
+fn current_status(client: &Client) -> Result<PrivateStatusView, CliError> {
+    for _ in 0..LOOKUP_PAUSES {
+        let status = vault_status(client, None).map_err(|error| match error {
+            CliError::Client(cause) if cause.reason() == Some("forbidden") => CliError::Usage(
+                "cannot look up a name, because the token lacks the private right `read`. Give the collection's id".to_owned(),
+            ),
+            error => error,
+        })?;
+        if !status.problem.as_ref().is_some_and(|problem| problem.contains("is catching up")) {
+            return Ok(status);
+        }
+        std::thread::sleep(Duration::from_millis(500));
+    }
+    Err(CliError::Usage(
+        "cannot look up a name while the vault is catching up with the chain (vault_catching_up). Try again shortly".to_owned(),
+    ))
+}
+
+/// Returns the state of one collection in the vault, or `None` if the token may not read it.
+pub(super) fn collection_status(client: &Client, collection: CollectionId) -> Option<CollectionStatus> {
+    vault_status(client, Some(collection)).ok()?.collections.pop()
 }

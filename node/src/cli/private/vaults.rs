@@ -1,7 +1,7 @@
 //! `quorate private vaults`: signs, publishes and shows an organisation's vault descriptor.
 
-use super::chain_state::ChainState;
-use super::signing::{SenderArgs, identity_key};
+use super::chain_state::{ChainState, check_descriptor};
+use super::signing::{SenderArgs, confirm, identity_key};
 use crate::cli::query;
 use crate::cli::tx::bad;
 use crate::error::CliError;
@@ -26,7 +26,10 @@ pub(crate) enum VaultsCommand {
     /// Sign and publish the keys and addresses of your vaults.
     ///
     /// The list of an organisation's vaults is its vault descriptor. A key that is left out is revoked. To rotate a key,
-    /// --add the new one, restart the node with it, and --remove the old one.
+    /// --remove the old one and --add the new one in one command, and then restart the node with the new key file.
+    ///
+    /// If --add or --remove keeps a key of the current list, you must confirm the complete new list, because a node could
+    /// return an old list with a key that you have revoked.
     ///
     /// If the identity key is on a machine without a network, pass --offline and --out there. Then publish the file with
     /// `quorate private vaults submit`.
@@ -70,8 +73,11 @@ pub(crate) struct SetArgs {
     #[arg(long, group = "change", conflicts_with_all = ["vault", "add", "remove"])]
     revoke_all: bool,
     /// The descriptor's serial number, which must exceed the current one [default: the next one].
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
+    #[arg(long, value_name = "N", value_parser = serial)]
     serial: Option<u64>,
+    /// Keep the other keys of the current list without asking for confirmation.
+    #[arg(long, short)]
+    yes: bool,
     /// Write the signed descriptor to this file instead of publishing it.
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
@@ -106,17 +112,22 @@ pub(super) fn run(command: &VaultsCommand, output: Output) -> Result<(), CliErro
                 return Err(CliError::in_file(path, problem));
             }
             chain.chain_id(Some(file.chain_id), "the file")?;
-            compare(chain.vaults(file.descriptor.organisation)?.as_ref(), &file.descriptor, output)?;
+            compare(
+                chain.vaults(file.chain_id, file.descriptor.organisation)?.as_ref(),
+                &file.descriptor,
+                output,
+            )?;
             publish(file, sender, chain, output)
         }
         VaultsCommand::Show { organisation, chain } => {
-            chain.client()?;
-            let text = |view: &VaultsView, _| Ok(described(&view.descriptor, chain.label(*organisation)));
-            query::state_with_height(
+            let chain_id = chain.chain_id(None, "the node")?;
+            let check = |view: &VaultsView| check_descriptor(view, chain_id, *organisation);
+            let text = |view: &VaultsView| described(&view.descriptor, chain.label(*organisation));
+            query::checked_state(
                 &chain.node,
                 &chain.trust,
-                None,
-                |_| VaultsOf::new(*organisation),
+                &VaultsOf::new(*organisation),
+                check,
                 text,
                 output,
             )
@@ -132,8 +143,13 @@ fn set(args: &SetArgs, output: Output) -> Result<(), CliError> {
         Some(chain_id) => (chain_id, None),
         None => {
             let chain_id = args.chain.chain_id(args.chain_id, "--chain-id")?;
-            args.chain.check_organisation(organisation)?;
-            (chain_id, args.chain.vaults(organisation)?)
+            args.chain.check_organisation(organisation).map_err(|error| match error {
+                CliError::Usage(cause) => CliError::Usage(format!(
+                    "{cause}. Also check --identity, which must be an identity key, not an account key"
+                )),
+                error => error,
+            })?;
+            (chain_id, args.chain.vaults(chain_id, organisation)?)
         }
     };
     let next_serial = current.as_ref().map_or(1, |current| current.serial.saturating_add(1));
@@ -141,6 +157,14 @@ fn set(args: &SetArgs, output: Output) -> Result<(), CliError> {
     let vaults = List::new(vaults).map_err(bad("the vaults"))?;
     let descriptor = VaultDescriptor { organisation, serial: args.serial.unwrap_or(next_serial), vaults };
     compare(current.as_ref(), &descriptor, output)?;
+    if descriptor.vaults.iter().any(|vault| !args.vault.contains(vault) && !args.add.contains(vault)) {
+        let details = format!(
+            "{}\nEvery key in this list can read all your records. The node has supplied some of them, so check that you \
+             have revoked none.",
+            described(&descriptor, organisation.to_string())
+        );
+        confirm(&details, "Sign this list?", args.yes, output)?;
+    }
     let file = DescriptorFile { chain_id, signature: descriptor.sign(chain_id, &identity), descriptor };
     let Some(path) = &args.out else { return publish(file, &args.sender, &args.chain, output) };
     write_out(path, format!("{:#}\n", json!(file)).as_bytes(), |_| false)?;
@@ -218,6 +242,13 @@ fn described(descriptor: &VaultDescriptor, organisation: String) -> String {
     );
     rows.extend(descriptor.vaults.is_empty().then(|| ("vault", "none".to_owned())));
     table(&rows)
+}
+
+/// Parses a serial number. One near the largest would make it impossible to revoke a key later.
+fn serial(text: &str) -> Result<u64, String> {
+    text.parse().ok().filter(|serial| (1..1 << 53).contains(serial)).ok_or_else(|| {
+        "expected a number of at least 1 and below 2^53, which leaves room for later descriptors".to_owned()
+    })
 }
 
 fn vault(text: &str) -> Result<VaultAddress, String> {

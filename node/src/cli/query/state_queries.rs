@@ -67,7 +67,7 @@ pub(super) fn state<C: StateCall + Clone>(
 }
 
 /// Runs a state query as [`state`] does, and gives `text` the height of the result.
-pub(crate) fn state_with_height<C: StateCall + Clone>(
+pub(super) fn state_with_height<C: StateCall + Clone>(
     node: &NodeAddress,
     trust: &Trust,
     moment: Option<&Moment>,
@@ -85,6 +85,20 @@ pub(crate) fn state_with_height<C: StateCall + Clone>(
     }
     show(&read, &call.name(), |value| text(value, read.height), output)?;
     Ok(selected.note.map_or(Ok(()), |note| output.text(&note))?)
+}
+
+/// Runs a query of the latest state, and prints its result only if `check` accepts it.
+pub(crate) fn checked_state<C: StateCall + Clone>(
+    node: &NodeAddress,
+    trust: &Trust,
+    call: &C,
+    check: impl FnOnce(&C::Value) -> Result<(), CliError>,
+    text: impl FnOnce(&C::Value) -> String,
+    output: Output,
+) -> Result<(), CliError> {
+    let read = read(node, trust, call.clone())?;
+    read.value.as_ref().map_or(Ok(()), check)?;
+    show(&read, &call.name(), |value| Ok(text(value)), output)
 }
 
 fn show<T>(

@@ -36,7 +36,7 @@ export interface Files {
   /** Reads a file to which only its owner has access. */
   readPrivate(path: string, limit: number): Uint8Array;
   /** Writes a file atomically. */
-  replace(path: string, text: string): void;
+  replace(path: string, text: string, mode?: number): void;
   /** Creates a file that only its owner can read. */
   createPrivate(path: string, text: string): void;
 }

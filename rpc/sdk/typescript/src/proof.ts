@@ -80,7 +80,9 @@ export class Proof {
 
   /** Writes the proof to a file. An existing file is replaced. */
   save(path: string): void {
-    files().replace(path, this.toString());
+    const text = this.toString();
+    // A disclosure contains private fields, so only the owner may read it.
+    files().replace(path, text, text.includes('"disclosure"') ? 0o600 : 0o666);
   }
 
   /** Verifies the proof without a node, or throws `Unverified`. */

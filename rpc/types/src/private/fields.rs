@@ -10,6 +10,8 @@ use std::fmt;
 
 const VALUE_FORM: &str =
     "a field's value must be a string, or {\"base64\": \"…\"} for binary data. Put numbers in quotes";
+const BASE64_FORM: &str =
+    "a field's value is not valid Base64. Use the standard alphabet with padding, and no line breaks";
 const FIELDS_FORM: &str = "the fields must be an object of names and values";
 
 /// The bytes of a field. In JSON, text is a string and other data is `{"base64": "…"}`.
@@ -43,14 +45,15 @@ impl Serialize for FieldValue {
 impl<'de> Deserialize<'de> for FieldValue {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let bytes = match Value::deserialize(deserializer)? {
-            Value::String(text) => Some(text.into_bytes()),
+            Value::String(text) => Ok(text.into_bytes()),
             Value::Object(object) if object.len() == 1 => object
                 .get("base64")
                 .and_then(Value::as_str)
-                .and_then(|text| BASE64_STANDARD.decode(text).ok()),
-            _ => None,
+                .ok_or(VALUE_FORM)
+                .and_then(|text| BASE64_STANDARD.decode(text).map_err(|_| BASE64_FORM)),
+            _ => Err(VALUE_FORM),
         };
-        bytes.map(Self).ok_or_else(|| D::Error::custom(VALUE_FORM))
+        bytes.map(Self).map_err(D::Error::custom)
     }
 }
 

@@ -4,6 +4,7 @@
 //! collection. They write, read, search, erase, export and import records, and report the state of the members' vaults.
 
 mod archive;
+mod checks;
 mod collection_list;
 mod collections;
 mod disclose;
@@ -16,6 +17,7 @@ pub use archive::{
     ExportedRecord, IMPORT_RECORDS_MAX, ImportOutcome, PrivateExport, PrivateExportView, PrivateImport,
     PrivateImportView,
 };
+pub use checks::is_confidential_url;
 pub use collection_list::{CollectionRow, ListCollections};
 pub use collections::{
     COLLECTION_PAGE_MAX, CollectionOf, CollectionRecord, CollectionRecords, CollectionView, RecordView,

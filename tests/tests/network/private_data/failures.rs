@@ -111,7 +111,7 @@ fn check_9_age_decrypts_an_export_and_an_import_restores_no_erased_record() {
     let recipient = tool("age-keygen", &["-y", &identity]);
     let (url, token) = (scenario.network.members[C].url.clone(), scenario.network.members[C].token.clone());
     let private =
-        |words: &[&str]| succeed(&[&["private"], words, &["--rpc", &url, "--token", &token]].concat());
+        |words: &[&str]| succeed(&[&["private"], words, &["--rpc", &url, "--vault-token", &token]].concat());
     private(&["export", &scenario.collection.to_string(), "--out", &export, "--recipient", recipient.trim()]);
     assert!(!String::from_utf8_lossy(&fs::read(&export).unwrap()).contains("value-"));
     assert_says(&tool("age", &["-d", "-i", &identity, &export]), &["value-kept", "value-erased"]);

@@ -120,6 +120,8 @@ class Erasure:
     silent: list[api.SilentMember]
     #: The step that erases the record, once enough members have agreed. Any account can send it.
     step: api.StepInput | None = None
+    #: Whether the call has deleted your vault's own copy, because your organisation was removed from the collection.
+    deleted: bool = False
 
 
 @dataclass(frozen=True)

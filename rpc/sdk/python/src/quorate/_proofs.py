@@ -37,8 +37,8 @@ class Proof:
         return Proof(_files.read(path, PROOF_BYTES))
 
     def save(self, path: _files.PathLike) -> None:
-        """Writes the proof to a file. An existing file is replaced."""
-        _files.replace(path, self.content.decode())
+        """Writes the proof to a file, which it replaces. Only the owner can read a saved disclosure."""
+        _files.replace(path, self.content.decode(), 0o600 if b'"disclosure"' in self.content else 0o666)
 
     def verify(self, genesis: _files.PathLike | bytes, *, trusted_checkpoint: str | None = None) -> dict[str, Any]:
         """Verifies the proof without a node, or raises `Unverified`.

@@ -91,15 +91,7 @@ impl Collection {
         let mut call = PrivatePut::new(self.id, fields, actor);
         (call.replaces, call.until_ms) = (options.replaces, options.until_ms);
         let put = self.ask(&call).await?;
-        let is_requested = matches!(
-            put.step.instruction,
-            Instruction::PutPrivate { replaces, until_ms, .. }
-                if replaces == options.replaces && options.until_ms.is_none_or(|wanted| wanted == until_ms)
-        );
-        if !is_requested
-            || put.step.actor != Some(actor)
-            || self.committed_by(&put.step) != Some(put.commitment)
-        {
+        if !call.is_answered_by(&put) {
             return Err(self.vault.mismatch("a step that does not commit the requested record"));
         }
         Ok(put)
@@ -200,16 +192,9 @@ impl Collection {
     /// # Errors
     /// Fails if the record is not committed, or if the vault returns any other step than the requested one.
     pub async fn erase(&self, commitment: Commitment) -> Result<PrivateEraseView, Error> {
-        let erasure = self.ask(&PrivateErase::new(self.id, commitment)).await?;
-        let is_requested = |step: &Step| {
-            step.actor.is_none()
-                && matches!(
-                    step.instruction,
-                    Instruction::ErasePrivate { collection, commitment: erased, .. }
-                        if (collection, erased) == (self.id, commitment)
-                )
-        };
-        if !erasure.step.as_ref().is_none_or(is_requested) {
+        let call = PrivateErase::new(self.id, commitment);
+        let erasure = self.ask(&call).await?;
+        if !call.is_answered_by(&erasure) {
             return Err(self.vault.mismatch("a step that does not erase the requested record"));
         }
         Ok(erasure)

@@ -37,16 +37,7 @@ impl Collection {
         // The parser's message is dropped, because it can repeat a field's value.
         let saved =
             SavedProof::from_json(&file).map_err(|_| self.vault.mismatch("an invalid disclosure file"))?;
-        let is_requested = match saved.disclosure().map(|disclosure| &disclosure.records[..]) {
-            Some([record]) => {
-                let is_revealed = |name: &str| record.fields.iter().any(|field| field.name == name);
-                record.commitment == commitment
-                    && record.fields.iter().all(|field| call.fields.contains(&field.name))
-                    && call.fields.first_missing(is_revealed).is_none()
-            }
-            _ => false,
-        };
-        if !is_requested {
+        if !saved.disclosure().is_some_and(|disclosure| call.is_answered_by(disclosure)) {
             return Err(self.vault.mismatch("a disclosure of other fields than the requested ones"));
         }
         if let Some(light) = self.vault.client.light_client() {

@@ -9,6 +9,8 @@ use quorate_types::{ChainId, CollectionId, Instruction, OrganisationId, Signatur
 
 /// Signs a vault descriptor, whose vaults can be in any order, and returns the `set_vaults` step. This needs no node.
 ///
+/// Every listed key can read your records. Take the keys from your own configuration, and never from a node's response.
+///
 /// # Errors
 /// Fails if `identity` is not the identity key of the descriptor's organisation, or if the signer fails.
 pub async fn sign_vaults(
@@ -36,7 +38,8 @@ pub async fn sign_vaults(
 /// node. Pass the id and all signatures to [`steps::set_collection`](crate::steps::set_collection).
 ///
 /// `collection` is `None` for version 1, whose hash is the id. Confirm each member's id with that member before you
-/// sign, because chain admins choose the display names.
+/// sign, because chain admins choose the display names. Every listed member will read records, so never copy the
+/// members from a node's response without checking each one.
 ///
 /// # Errors
 /// Fails if the terms are invalid or do not fit `collection`, or if the signer fails.

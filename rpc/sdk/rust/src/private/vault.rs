@@ -5,10 +5,9 @@ use crate::error::{Error, ErrorKind};
 use crate::failover::{LONGEST_PAUSE, PAUSE, result_of};
 use crate::host::Response;
 use quorate_rpc_types::Call;
-use quorate_rpc_types::private::{PrivateStatus, PrivateStatusView};
+use quorate_rpc_types::private::{PrivateStatus, PrivateStatusView, is_confidential_url};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
-use std::net::IpAddr;
 
 /// The errors with which a node refuses a call that it has not started, and that pass by themselves.
 const WAITING_REASONS: [&str; 4] = ["behind", "busy", "rate_limited", "vault_catching_up"];
@@ -36,23 +35,13 @@ impl Client {
         let [url] = &node.0.urls[..] else {
             return Err(Error::invalid("a vault has exactly one URL, because private calls never fail over"));
         };
-        if !url.starts_with("https://") && !is_loopback(url) {
+        if !is_confidential_url(url) {
             return Err(Error::invalid(format_args!(
                 "cannot use the vault at {url}, because plain HTTP would expose the token and the records. Use https://"
             )));
         }
         Ok(Vault { client: self.clone(), node })
     }
-}
-
-fn is_loopback(url: &str) -> bool {
-    let authority = url.strip_prefix("http://").and_then(|rest| rest.split('/').next()).unwrap_or_default();
-    let host = match authority.rsplit_once(':') {
-        Some((host, port)) if port.parse::<u16>().is_ok() => host,
-        _ => authority,
-    };
-    let address = host.strip_prefix('[').and_then(|host| host.strip_suffix(']')).unwrap_or(host);
-    host == "localhost" || address.parse().is_ok_and(|address: IpAddr| address.is_loopback())
 }
 
 impl Vault {
@@ -105,7 +94,12 @@ impl Vault {
         let envelope = self.node.decode(0, response).ok().and_then(result_of);
         envelope.unwrap_or_else(|| {
             let status = response.status;
-            Err(self.node.unavailable(0, format_args!("HTTP {status} without a valid API response")))
+            let hint = if status == 413 {
+                ". Raise the request body limit of the proxy in front of the node"
+            } else {
+                ""
+            };
+            Err(self.node.unavailable(0, format_args!("HTTP {status} without a valid API response{hint}")))
         })
     }
 

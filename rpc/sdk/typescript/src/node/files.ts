@@ -45,11 +45,11 @@ export const nodeFiles: Files = {
     }
     return content;
   },
-  replace(path, text) {
+  replace(path, text, mode = 0o666) {
     const target = fs.existsSync(path) ? fs.realpathSync(path) : path;
     const temporary = join(dirname(target), `.quorate-${randomUUID()}`);
     try {
-      create(temporary, text, 0o666);
+      create(temporary, text, mode);
       fs.renameSync(temporary, target);
     } finally {
       fs.rmSync(temporary, { force: true });

@@ -1,0 +1,87 @@
+//! The checks that every client of a vault makes. A compromised node could otherwise return a transfer for the account to
+//! sign, or a disclosure that reveals more than the user has chosen.
+
+use super::disclose::{PrivateDisclose, PrivateOpen, PrivateOpenView};
+use super::disclosure::Disclosure;
+use super::records::{PrivateErase, PrivateEraseView, PrivatePut, PrivatePutView};
+use quorate_types::Instruction;
+use quorate_types::private::commitment;
+use std::net::IpAddr;
+
+/// Returns whether requests to a URL are hidden from the network, because they use TLS or stay on this machine.
+#[must_use]
+pub fn is_confidential_url(url: &str) -> bool {
+    let url = url.to_ascii_lowercase();
+    let authority = url.strip_prefix("http://").and_then(|rest| rest.split('/').next()).unwrap_or_default();
+    let host = match authority.rsplit_once(':') {
+        Some((host, port)) if port.parse::<u16>().is_ok() => host,
+        _ => authority,
+    };
+    let address = host.strip_prefix('[').and_then(|host| host.strip_suffix(']')).unwrap_or(host);
+    url.starts_with("https://")
+        || host == "localhost"
+        || address.parse().is_ok_and(|address: IpAddr| address.is_loopback())
+}
+
+impl PrivatePut {
+    /// Returns whether a response's step commits its record with the requested collection, actor, predecessor and deadline.
+    #[must_use]
+    pub fn is_answered_by(&self, view: &PrivatePutView) -> bool {
+        let Instruction::PutPrivate { collection, written_by, digest, replaces, until_ms, .. } =
+            view.step.instruction
+        else {
+            return false;
+        };
+        (collection, replaces, view.step.actor) == (self.collection, self.replaces, Some(self.actor))
+            && self.until_ms.is_none_or(|wanted| wanted == until_ms)
+            && commitment(collection, written_by, digest) == view.commitment
+    }
+}
+
+impl PrivateErase {
+    /// Returns whether a response has either no step, or one that erases the requested record.
+    #[must_use]
+    pub fn is_answered_by(&self, view: &PrivateEraseView) -> bool {
+        view.step.as_ref().is_none_or(|step| {
+            step.actor.is_none()
+                && matches!(step.instruction, Instruction::ErasePrivate { collection, commitment, .. }
+                    if (collection, commitment) == (self.collection, self.commitment))
+        })
+    }
+}
+
+impl PrivateDisclose {
+    /// Returns whether a disclosure reveals the chosen fields of the requested record, and no other field or record.
+    #[must_use]
+    pub fn is_answered_by(&self, disclosure: &Disclosure) -> bool {
+        let [record] = &disclosure.records[..] else { return false };
+        let is_revealed = |name: &str| record.fields.iter().any(|field| field.name == name);
+        record.commitment == self.commitment
+            && record.fields.iter().all(|field| self.fields.contains(&field.name))
+            && self.fields.first_missing(is_revealed).is_none()
+    }
+}
+
+impl PrivateOpen {
+    /// Returns whether a response reveals only chosen fields of requested records.
+    #[must_use]
+    pub fn is_answered_by(&self, view: &PrivateOpenView) -> bool {
+        view.records.iter().all(|record| {
+            self.commitments.contains(&record.commitment)
+                && record.fields.iter().all(|field| self.fields.contains(&field.name))
+        })
+    }
+}
+
+#[test]
+fn only_tls_and_loopback_are_confidential() {
+    for url in ["https://node.example", "http://127.0.0.1:26600", "http://[::1]:26600", "http://LOCALHOST"] {
+        assert!(is_confidential_url(url), "{url}");
+    }
+    for host in
+        ["node.example", "192.0.2.1", "127.0.0.1.example", "localhost.example", "localhost:80@node.example"]
+    {
+        assert!(!is_confidential_url(&format!("http://{host}")), "{host}");
+    }
+    assert!(!is_confidential_url("localhost"));
+}
