@@ -2,7 +2,7 @@
 //! (P15, P16).
 
 use crate::error::{Result, VaultError};
-use crate::protocol::View;
+use crate::protocol::{DescriptorId, View};
 use crate::transport::Peer;
 use quorate_rpc_types::private::SilentMember;
 use quorate_types::private::{CollectionEntry, Member, Terms, VaultDescriptor};
@@ -134,7 +134,27 @@ impl Directory {
     }
 
     pub(crate) fn view(&self, chain: ChainId, terms: &Terms) -> View {
-        View::new(chain, terms, |member| self.descriptor(member).map_or(0, |descriptor| descriptor.serial))
+        View::new(chain, terms, |member| self.descriptor(member).map(DescriptorId::from))
+    }
+
+    /// Returns whether the vault has the same terms as the sender of some contents, and no older descriptor.
+    pub(crate) fn covers(&self, chain: ChainId, terms: &Terms, sender: &View) -> bool {
+        (chain, terms.id()) == (sender.chain, sender.terms) && self.has_descriptors_of(sender)
+    }
+
+    /// Returns whether the vault knows at least as much as the one that exported a record. Unsigned terms do not count,
+    /// because older ones can replace them. A successor chain accepts none of its predecessor's signatures.
+    pub(crate) fn follows(&self, chain: ChainId, collection: &Collection, exported: &View) -> bool {
+        let has_terms =
+            collection.terms.version > exported.version || collection.terms.id() == exported.terms;
+        chain != exported.chain || (collection.is_signed && has_terms && self.has_descriptors_of(exported))
+    }
+
+    fn has_descriptors_of(&self, view: &View) -> bool {
+        view.descriptors.iter().all(|other| {
+            let own = self.descriptor(other.organisation);
+            own.is_some_and(|own| own.serial > other.serial || DescriptorId::from(own) == *other)
+        })
     }
 
     /// Returns the members whose current descriptors list a key.

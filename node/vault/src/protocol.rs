@@ -4,8 +4,11 @@
 
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::codec::{Bytes, List};
-use quorate_types::private::{ErasureConsent, MEMBERS_MAX, StorageClaim, Terms, VaultSignature};
-use quorate_types::{ChainId, CollectionId, Commitment, Height, OrganisationId, TimestampMs};
+use quorate_types::crypto::{Domain, hash};
+use quorate_types::private::{
+    ErasureConsent, MEMBERS_MAX, StorageClaim, Terms, VaultDescriptor, VaultSignature,
+};
+use quorate_types::{ChainId, CollectionId, Commitment, Digest, Height, OrganisationId, TimestampMs};
 use std::fmt;
 
 /// Maximum size of the contents that an offer carries. The receiver fetches larger contents.
@@ -47,36 +50,38 @@ pub struct View {
     pub version: u32,
     /// The hash of the terms.
     pub terms: CollectionId,
-    /// The serial of each member's vault descriptor, or 0 if it has none.
-    pub serials: List<(OrganisationId, u64), 0, MEMBERS_MAX>,
+    /// The vault descriptors of the members that have one.
+    pub descriptors: List<DescriptorId, 0, MEMBERS_MAX>,
 }
 
 impl View {
-    /// Creates the view of a vault that has these terms, and descriptors with these serials.
-    pub fn new(chain: ChainId, terms: &Terms, serial: impl Fn(OrganisationId) -> u64) -> Self {
-        let serials = terms.members.iter().map(|member| (member.organisation, serial(member.organisation)));
-        let serials = List::new(serials.collect()).unwrap_or_default();
-        Self { chain, version: terms.version, terms: terms.id(), serials }
+    /// Creates the view of a vault that has these terms, and finds the members' descriptors with `descriptor`.
+    pub fn new(
+        chain: ChainId,
+        terms: &Terms,
+        descriptor: impl Fn(OrganisationId) -> Option<DescriptorId>,
+    ) -> Self {
+        let descriptors = terms.members.iter().filter_map(|member| descriptor(member.organisation));
+        let descriptors = List::new(descriptors.collect()).unwrap_or_default();
+        Self { chain, version: terms.version, terms: terms.id(), descriptors }
     }
+}
 
-    /// Returns whether this view has the same terms as `sender`, and no older descriptor.
-    #[must_use]
-    pub fn covers(&self, sender: &Self) -> bool {
-        (self.chain, self.terms) == (sender.chain, sender.terms) && self.has_descriptors_of(sender)
-    }
+/// The identity of a vault descriptor. An organisation can sign two with one serial, of which the chain adopts only one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub struct DescriptorId {
+    /// The descriptor's organisation.
+    pub organisation: OrganisationId,
+    /// The descriptor's serial.
+    pub serial: u64,
+    /// The hash of the descriptor.
+    pub hash: Digest,
+}
 
-    /// Returns whether this view is at least as new as the one with which a record was exported. A successor chain has only
-    /// new signatures.
-    #[must_use]
-    pub fn follows(&self, exported: &Self) -> bool {
-        let has_terms = self.version > exported.version || self.terms == exported.terms;
-        self.chain != exported.chain || (has_terms && self.has_descriptors_of(exported))
-    }
-
-    fn has_descriptors_of(&self, other: &Self) -> bool {
-        let is_older =
-            |own: &(OrganisationId, u64)| other.serials.iter().any(|one| one.0 == own.0 && one.1 > own.1);
-        !self.serials.iter().any(is_older)
+impl From<&VaultDescriptor> for DescriptorId {
+    fn from(descriptor: &VaultDescriptor) -> Self {
+        let hash = Digest(hash(Domain::Vaults, descriptor));
+        Self { organisation: descriptor.organisation, serial: descriptor.serial, hash }
     }
 }
 

@@ -155,7 +155,7 @@ impl Vault {
         };
         let records: Vec<_> = call.records.into_inner().into_iter().map(check).collect();
         let restore = move |keeper: &mut Keeper| {
-            keeper.check_known(collection)?;
+            keeper.prepare_import(collection, records.iter().flatten().map(|(_, view, _)| view))?;
             let restore = |record: &Option<_>| match record {
                 Some((contents, view, time_ms)) => keeper.restore(contents, Source::Export(view), *time_ms),
                 None => Ok(ImportOutcome::Invalid),

@@ -31,7 +31,7 @@ pub(crate) async fn start(
                 && let Ok(Request::Fetch(collection, commitments)) = decode(&request)
             {
                 // The collection's id is the hash of its first terms.
-                let view = View { chain, version: 1, terms: collection, serials: List::default() };
+                let view = View { chain, version: 1, terms: collection, descriptors: List::default() };
                 responder
                     .respond(encode(&Response::Records(view, records(&commitments, &contents_of))).into());
             }

@@ -7,7 +7,7 @@ use crate::host::Change;
 use crate::store::{Erasure, Record};
 use quorate_types::private::{CollectionEntry, CollectionHead, RecordEntry, VaultsEntry};
 use quorate_types::state::{AccountStatus, PrivateReader};
-use quorate_types::{CollectionId, Commitment, Height, OrganisationId};
+use quorate_types::{CollectionId, Commitment, Height, OrganisationId, TimestampMs};
 
 /// Maximum number of blocks that one round applies.
 const ROUND_BLOCKS_MAX: u64 = 1_024;
@@ -140,7 +140,9 @@ impl Keeper {
             stored.clone().unwrap_or_else(|| Record::new(collection.row, commitment, entry.writer));
         // The times are kept as first seen, so that a forged state cannot move a record past a member's `since_ms`.
         if record.time_ms.is_none() {
-            (record.time_ms, record.expiry_ms) = (Some(entry.time_ms), entry.expiry_ms);
+            // A pending record cannot be committed after its receipts have run out.
+            let latest = record.claim.and(record.due_ms).map_or(entry.time_ms, TimestampMs::previous);
+            (record.time_ms, record.expiry_ms) = (Some(entry.time_ms.min(latest)), entry.expiry_ms);
         }
         (record.number, record.claim) = (Some(entry.number), None);
         let erasure = match entry.erased {
@@ -218,7 +220,7 @@ impl Keeper {
     }
 
     /// Reads an organisation's status and descriptor. A descriptor counts only with a valid signature and a higher serial.
-    fn refresh(&mut self, id: OrganisationId) -> Result<()> {
+    pub(super) fn refresh(&mut self, id: OrganisationId) -> Result<()> {
         let is_valid = |entry: &VaultsEntry| {
             entry.descriptor.organisation == id && entry.descriptor.verify(self.chain, &entry.signature)
         };

@@ -6,10 +6,13 @@ use crate::error::{Result, VaultError};
 use crate::protocol::{REPORTED_ERASURES_MAX, Refusal, Report, Response};
 use quorate_rpc_types::private::{CollectionStatus, PrivateStatus, PrivateStatusView};
 use quorate_types::codec::List;
+use quorate_types::state::PrivateReader;
 use quorate_types::{CollectionId, PublicKey};
 
 /// Maximum number of collections in one page of the status.
 const STATUS_COLLECTIONS_MAX: usize = 32;
+const DISPUTED: &str = "the node's state has other terms than the last ones that this vault could verify, and the vault still \
+                        goes by those. Stop the node, and compare its blocks with those of the other members";
 
 /// A collection's state in this vault, before the other vaults have been asked.
 pub(crate) struct LocalStatus {
@@ -49,6 +52,7 @@ impl Keeper {
     ) -> Result<(PrivateStatusView, Vec<LocalStatus>)> {
         let mut view = PrivateStatusView::default();
         (view.organisation, view.key) = (self.directory.own, self.directory.key);
+        view.catching_up = self.ready() == Err(VaultError::CatchingUp);
         view.height = self.height.unwrap_or_default();
         view.problem =
             self.ready().and_then(|()| self.directory.own_descriptor()).err().map(|error| error.to_string());
@@ -73,12 +77,19 @@ impl Keeper {
         Ok((view, collections))
     }
 
+    /// Returns whether the state that the vault has applied has other terms than those that the vault accepts.
+    fn is_disputed(&self, id: CollectionId, collection: &Collection) -> Result<bool> {
+        let differs = self.host.collection_entry(id)?.is_none_or(|entry| entry.terms != collection.terms);
+        Ok(differs && self.is_level && self.host.tip() == self.tip)
+    }
+
     fn local_status(&self, id: CollectionId, collection: &Collection) -> Result<LocalStatus> {
         let (terms, totals) = (&collection.terms, self.store.totals_of_collection(collection.row)?);
         let mut status = CollectionStatus::default();
         (status.collection, status.name, status.version) = (id, terms.name.to_string(), terms.version);
         status.member = terms.member(self.directory.own).is_some();
-        status.problem = self.directory.shared(id).err().map(|error| error.to_string());
+        let disputed = self.is_disputed(id, collection)?.then(|| DISPUTED.to_owned());
+        status.problem = self.directory.shared(id).err().map(|error| error.to_string()).or(disputed);
         (status.stored, status.pending, status.retained) = (totals.stored, totals.pending, totals.retained);
         Ok(LocalStatus {
             status,

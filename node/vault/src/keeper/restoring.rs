@@ -46,11 +46,10 @@ impl Keeper {
         if self.read(&mut record)?.is_some() {
             return Ok(ImportOutcome::AlreadyStored);
         }
-        let own = self.directory.view(self.chain, &collection.terms);
         let is_up_to_date = match source {
             Source::Vault(_) if !record.wanted => return Ok(ImportOutcome::Unknown),
-            Source::Vault(view) => own.covers(view),
-            Source::Export(view) => own.follows(view),
+            Source::Vault(view) => self.directory.covers(self.chain, &collection.terms, view),
+            Source::Export(view) => self.directory.follows(self.chain, collection, view),
         };
         // A later time would open the record to members whose `since_ms` excludes it.
         if !is_up_to_date || time_ms.is_some_and(|time_ms| Some(time_ms) < record.time_ms) {
@@ -66,9 +65,22 @@ impl Keeper {
         Ok(ImportOutcome::Stored)
     }
 
-    /// Fails unless the organisation is or was a member of the collection.
-    pub(crate) fn check_known(&self, id: CollectionId) -> Result<()> {
-        self.known(id).map(drop)
+    /// Prepares an import. It looks up the descriptors that the exports name, because one of those members may join again.
+    pub(crate) fn prepare_import<'a>(
+        &mut self,
+        id: CollectionId,
+        views: impl Iterator<Item = &'a View>,
+    ) -> Result<()> {
+        self.known(id)?;
+        for named in views.flat_map(|view| view.descriptors.iter()).map(|descriptor| descriptor.organisation)
+        {
+            if !self.directory.organisations.contains_key(&named)
+                && self.host.organisation_entry(named)?.is_some()
+            {
+                self.refresh(named)?;
+            }
+        }
+        Ok(())
     }
 
     /// Returns the shared collections in which the vault lacks records.

@@ -152,7 +152,7 @@ impl Keeper {
             Some(record) if record.time_ms.is_some() => Refusal::Committed,
             _ if claim.version > terms.version => Refusal::CatchingUp,
             _ if claim.version < terms.version => Refusal::TermsChanged,
-            _ if !directory.view(self.chain, terms).covers(&offer.view) => Refusal::CatchingUp,
+            _ if !directory.covers(self.chain, terms, &offer.view) => Refusal::CatchingUp,
             _ if !self.accepts_deadline(claim.until_ms) => Refusal::Deadline,
             _ => return self.check_space(writer, bytes as usize, true).map(|()| None),
         }))

@@ -5,7 +5,10 @@ use crate::world::{
     World, account, descriptor, identity, members, organisation, pass_seconds, settle, signatures, terms,
     vault_key,
 };
-use quorate_rpc_types::private::{PrivateGet, PrivateStatus, RecordState};
+use quorate_rpc_types::private::{
+    ImportOutcome, PrivateExport, PrivateGet, PrivateImport, PrivateStatus, RecordState,
+};
+use quorate_types::codec::List;
 use quorate_types::private::{CollectionEntry, RecordEntry, Terms, VaultsEntry};
 use quorate_types::state::{AccountStatus, PrivateReader, StateKey, StateValue};
 use quorate_types::{ChainId, CollectionId, Commitment, TimestampMs};
@@ -157,6 +160,46 @@ async fn p15_a_member_that_is_shown_an_old_state_stores_nothing_that_it_fetches(
         settle().await;
         assert_eq!(world.state(1, id, record).await, RecordState::Available);
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn p15_a_vault_with_another_descriptor_of_the_same_serial_gets_nothing() {
+    let (mut world, id) = World::with_collection(3, 3, 1).await;
+    let stolen = vault_key(99).public();
+    let serial = world.chain.latest().vaults_entry(organisation(2)).unwrap().unwrap().descriptor.serial + 1;
+    let [abandoned, revoking] = [vec![stolen], vec![]].map(|keys| {
+        let descriptor = descriptor(2, serial, &keys);
+        VaultsEntry { signature: descriptor.sign(world.chain.id, identity(2)), descriptor }
+    });
+    world.sites[0].stop().await;
+    forge_descriptor(&world, 2, abandoned);
+    settle().await;
+    forge_descriptor(&world, 2, revoking);
+    world.sites[0].start();
+    settle().await;
+    let put = world.put(0, id, "1").await.unwrap();
+    let record = put.commitment;
+    world.commit(put);
+    pass_seconds(10).await;
+    assert_eq!(world.state(1, id, record).await, RecordState::NotFetched);
+    assert!(!world.serves(1, stolen, id, record).await);
+}
+
+#[tokio::test(start_paused = true)]
+async fn p15_an_import_needs_signed_terms_because_older_ones_could_replace_others() {
+    let (mut world, id) = World::with_collection(2, 1, 1).await;
+    world.write(0, id, "1").await;
+    let exported = world.vault(0).export(PrivateExport::new(id, 0)).await.unwrap().records;
+    forge_terms(&world, id, entry(world.chain.id, id, &Terms { version: 999, ..terms([0], 1) }, &[1]));
+    settle().await;
+    let status = world.vault(0).status(PrivateStatus::default(), |_| true).await.unwrap();
+    assert!(status.collections[0].problem.as_ref().unwrap().contains("other terms"));
+
+    world.node(0).prune();
+    world.sites[0].restart_from(&DiskImage::new()).await;
+    settle().await;
+    let call = PrivateImport::new(id, List::new(exported).unwrap());
+    assert_eq!(world.vault(0).import(call).await.unwrap().outcomes, [ImportOutcome::Behind]);
 }
 
 #[tokio::test(start_paused = true)]

@@ -4,9 +4,11 @@ use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::codec::{List, decode, encode};
 use quorate_types::private::{ErasureConsent, StorageClaim, VaultSignature};
 use quorate_types::{
-    AccountId, ChainId, CollectionId, Commitment, Height, OrganisationId, Signature, TimestampMs,
+    AccountId, ChainId, CollectionId, Commitment, Digest, Height, OrganisationId, Signature, TimestampMs,
 };
-use quorate_vault::protocol::{Fetched, Offer, Payload, Refusal, Report, Request, Response, View};
+use quorate_vault::protocol::{
+    DescriptorId, Fetched, Offer, Payload, Refusal, Report, Request, Response, View,
+};
 use std::fmt::Debug;
 
 const ORGANISATION: OrganisationId = OrganisationId([0x0a; 32]);
@@ -14,11 +16,12 @@ const COLLECTION: CollectionId = CollectionId([0xc0; 32]);
 const RECORD: Commitment = Commitment([0xc1; 32]);
 const SIGNED: VaultSignature =
     VaultSignature { organisation: ORGANISATION, key_index: 3, signature: Signature([0x51; 64]) };
-const VIEW: &str = "cc*32 02000000 7e*32 01000000 0a*32 0500000000000000";
+const VIEW: &str = "cc*32 02000000 7e*32 01000000 0a*32 0500000000000000 d5*32";
 
 fn view() -> View {
-    let serials = List::new(vec![(ORGANISATION, 5)]).unwrap();
-    View { chain: ChainId([0xcc; 32]), version: 2, terms: CollectionId([0x7e; 32]), serials }
+    let descriptor = DescriptorId { organisation: ORGANISATION, serial: 5, hash: Digest([0xd5; 32]) };
+    let descriptors = List::new(vec![descriptor]).unwrap();
+    View { chain: ChainId([0xcc; 32]), version: 2, terms: CollectionId([0x7e; 32]), descriptors }
 }
 
 #[track_caller]

@@ -64,9 +64,9 @@ pub struct ExportedRecord {
     pub seed: Digest,
     /// The record's fields.
     pub fields: Fields,
-    /// The record's time, terms and descriptor serials as the exporting vault knew them, in hexadecimal. A vault imports the
+    /// The record's time, terms and descriptors as the exporting vault knew them, in hexadecimal. A vault imports the
     /// record only once it knows at least as much.
-    pub origin: Bytes<1024>,
+    pub origin: Bytes<2048>,
 }
 
 impl fmt::Debug for ExportedRecord {
@@ -117,6 +117,7 @@ pub enum ImportOutcome {
     Invalid,
     /// The record was not stored, because its writer has reached the vault's storage limit or the disk is nearly full.
     NoSpace,
-    /// The record was not stored, because the node has older terms or descriptors than the exporting vault had.
+    /// The record was not stored, because the node has unsigned terms, or older terms or descriptors than the exporting
+    /// vault had.
     Behind,
 }

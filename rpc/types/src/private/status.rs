@@ -29,6 +29,8 @@ pub struct PrivateStatusView {
     pub key: PublicKey,
     /// The height of the last block that this vault has applied.
     pub height: Height,
+    /// Whether this vault is catching up with the chain, so that the list of collections may be incomplete.
+    pub catching_up: bool,
     /// The reason why this vault serves or exchanges nothing, or `null` if it works.
     pub problem: Option<String>,
     /// The collections of which the organisation is or was a member, in ascending order of id.

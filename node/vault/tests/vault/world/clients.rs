@@ -31,10 +31,8 @@ pub(crate) fn offer(world: &World, writer: usize, collection: CollectionId, cont
         replaces: None,
         until_ms: TimestampMs(world.chain.now().0 + 60_000),
     };
-    let serial = |member| {
-        world.chain.latest().vaults_entry(member).unwrap().map_or(0, |entry| entry.descriptor.serial)
-    };
-    let view = View::new(world.chain.id, &world.terms(collection), serial);
+    let descriptor = |member| Some((&world.chain.latest().vaults_entry(member).unwrap()?.descriptor).into());
+    let view = View::new(world.chain.id, &world.terms(collection), descriptor);
     let encoded = encode(contents);
     Offer {
         claim,
