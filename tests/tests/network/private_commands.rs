@@ -231,9 +231,8 @@ fn members_change_the_terms_and_their_vault_descriptors() {
     let old = seller.put("invoices price=1 --key KEY");
     let [seller_id, buyer_id, auditor_id] = [&seller, &buyer, &auditor].map(|user| user.fact("id"));
 
-    let proposed = seller.json(&format!(
-        "private collection propose --collection invoices --reader {auditor_id} --out a.json"
-    ));
+    let proposed = seller
+        .json(&format!("private collection propose --collection {id} --reader {auditor_id} --out a.json"));
     assert_eq!(["version", "copies", "erasers"].map(|name| &proposed["terms"][name]), [2, 2, 3]);
     seller.write("b.json", seller.read("a.json"));
     let sign = |file: &str| format!("private collection sign {file} --identity IDENTITY --yes");
@@ -302,10 +301,11 @@ fn descriptors_are_signed_offline_and_revoke_pending_steps(user: &User, collecti
     user.fails(&format!("{set} --add {new}@{address} --key KEY"), &[old, &new, "nothing was signed"]);
     user.ends_with(2, &format!("{set} --revoke-all --serial {} --key KEY", u64::MAX - 1));
     let added = user.json(&format!("{set} --add {new}@{address} --yes --key KEY"))["descriptor"].take();
-    assert_eq!((&added["serial"], added["vaults"].as_array().unwrap().len()), (&json!(2), 2));
-    for serial in [2, 3] {
+    let current = added["serial"].as_u64().unwrap();
+    assert!(current > 1_700_000_000_000 && added["vaults"].as_array().unwrap().len() == 2, "{added}");
+    for (serial, file) in [(current, 2), (current + 1, 3)] {
         user.ok(&format!(
-            "{set} --offline --chain-id {chain} --serial {serial} --vault {new}@{address} --out {serial}.json"
+            "{set} --offline --chain-id {chain} --serial {serial} --vault {new}@{address} --out {file}.json"
         ));
     }
     user.fails("private vaults submit 2.json --key KEY", &["higher --serial"]);
@@ -357,7 +357,7 @@ fn bad_input_is_refused_before_any_request_and_without_repeating_a_field() {
         .fails(&format!("private list {id} --token t"), &["--vault-token"]);
     // This address is no loopback address, but a connection to it would reach the test's own listener.
     let exposed = User { rpc: user.rpc.replace("127.0.0.1", "0.0.0.0"), ..user.clone() };
-    for line in [format!("put {id} a=1 --key KEY"), "status".into(), "collection show invoices".into()] {
+    for line in [format!("put {id} a=1 --key KEY"), "status".into(), "list invoices".into()] {
         exposed.fails(&format!("private {line}"), &["plain HTTP"]);
     }
     let printed =

@@ -6,7 +6,6 @@ use super::quoting::quote;
 use super::signing::{SenderArgs, confirm, identity_key};
 use super::terms_file::{TermsFile, is_signed_by_all};
 use super::terms_text;
-use super::vault_access::{VaultToken, find_collection};
 use crate::cli::account_keys::Unlocking;
 use crate::cli::query::{self, Paging};
 use crate::error::CliError;
@@ -35,10 +34,9 @@ pub(crate) enum CollectionCommand {
     },
     /// Show a collection's current terms and its number of records.
     Show {
-        /// The collection's id. With --vault-token, you can give the name of one of your vault's collections.
-        collection: String,
-        #[command(flatten)]
-        token: VaultToken,
+        /// The collection's id. `quorate private status` shows the ids of your collections.
+        #[arg(value_name = "ID")]
+        collection: CollectionId,
         #[command(flatten)]
         chain: ChainState,
     },
@@ -85,9 +83,7 @@ pub(super) fn run(command: &CollectionCommand, output: Output) -> Result<(), Cli
         CollectionCommand::Propose(args) => propose::run(args, output),
         CollectionCommand::Sign(args) => sign(args, output),
         CollectionCommand::Submit { files, sender, chain } => submit(files, sender, chain, output),
-        CollectionCommand::Show { collection, token, chain } => {
-            show(find_collection(&chain.node, token, collection)?, chain, output)
-        }
+        CollectionCommand::Show { collection, chain } => show(*collection, chain, output),
         CollectionCommand::List { member, paging } => {
             let mut call = ListCollections::default();
             call.member = *member;

@@ -3,7 +3,6 @@
 use super::chain_state::ChainState;
 use super::terms_file::{TermsFile, is_signed_by_all};
 use super::terms_text;
-use super::vault_access::{VaultToken, find_collection};
 use crate::cli::tx::bad;
 use crate::error::CliError;
 use clap::Args;
@@ -14,7 +13,7 @@ use quorate_platform::output::{Output, quoted};
 use quorate_rpc_client::types::Time;
 use quorate_types::codec::{List, Text};
 use quorate_types::private::{MEMBERS_MAX, Member, Terms};
-use quorate_types::{OrganisationId, TimestampMs};
+use quorate_types::{CollectionId, OrganisationId, TimestampMs};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
@@ -33,9 +32,9 @@ pub(crate) struct ProposeArgs {
     /// The terms file to create.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
-    /// The existing collection whose terms change.
-    #[arg(long, value_name = "COLLECTION")]
-    collection: Option<String>,
+    /// Propose the next version of the collection with this id. `quorate private status` shows the ids of your collections.
+    #[arg(long, value_name = "ID")]
+    collection: Option<CollectionId>,
     /// The collection's name, of at most 64 bytes.
     #[arg(long, value_name = "TEXT", required_unless_present = "collection")]
     name: Option<String>,
@@ -65,16 +64,13 @@ pub(crate) struct ProposeArgs {
     #[arg(long, value_name = "TIME")]
     until: Option<Time>,
     #[command(flatten)]
-    token: VaultToken,
-    #[command(flatten)]
     chain: ChainState,
 }
 
 pub(super) fn run(args: &ProposeArgs, output: Output) -> Result<(), CliError> {
     let chain = &args.chain;
     let chain_id = chain.chain_id(None, "the node")?;
-    let id =
-        args.collection.as_ref().map(|text| find_collection(&chain.node, &args.token, text)).transpose()?;
+    let id = args.collection;
     let unknown =
         |id| CliError::Usage(format!("the chain has no collection {id}. Check --collection and --rpc"));
     let current = id.map(|id| chain.collection(id)?.ok_or_else(|| unknown(id))).transpose()?;

@@ -103,11 +103,7 @@ pub(super) fn advance<T: Ord>(current: T, next: T) -> Result<T, CliError> {
 
 /// Parses a collection's id, or looks up a name among the vault's own collections. The chain's list is never used for names,
 /// because anybody can create a collection with any name.
-pub(super) fn find_collection(
-    node: &NodeAddress,
-    token: &VaultToken,
-    text: &str,
-) -> Result<CollectionId, CliError> {
+pub(super) fn find_collection(node: &NodeAddress, token: &VaultToken, text: &str) -> Result<CollectionId, CliError> {
     if let Ok(id) = text.parse() {
         return Ok(id);
     }
@@ -124,9 +120,7 @@ pub(super) fn find_collection(
     }
     let mut named = current_status(&token.client(node)?)?.collections;
     named.retain(|one| one.name == text);
-    if named.iter().any(|one| one.problem.is_none()) {
-        named.retain(|one| one.problem.is_none());
-    }
+
     match &named[..] {
         [one] => Ok(one.collection),
         [] => Err(CliError::Usage(format!(
@@ -149,7 +143,7 @@ fn current_status(client: &Client) -> Result<PrivateStatusView, CliError> {
             ),
             error => error,
         })?;
-        if !status.problem.as_ref().is_some_and(|problem| problem.contains("is catching up")) {
+        if !status.catching_up {
             return Ok(status);
         }
         std::thread::sleep(Duration::from_millis(500));

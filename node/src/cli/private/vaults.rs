@@ -8,6 +8,7 @@ use crate::error::CliError;
 use clap::{ArgGroup, Args, Subcommand};
 use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
+use quorate_platform::clock::now;
 use quorate_platform::files::{check_out, read_json, write_out};
 use quorate_platform::output::{Output, quoted, table};
 use quorate_rpc_client::types::private::{VaultsOf, VaultsView};
@@ -72,7 +73,7 @@ pub(crate) struct SetArgs {
     /// Revoke all keys, which cuts off all vaults of the organisation.
     #[arg(long, group = "change", conflicts_with_all = ["vault", "add", "remove"])]
     revoke_all: bool,
-    /// The descriptor's serial number, which must exceed the current one [default: the next one].
+    /// The descriptor's serial number, which must exceed the current one [default: the time in Unix milliseconds].
     #[arg(long, value_name = "N", value_parser = serial)]
     serial: Option<u64>,
     /// Keep the other keys of the current list without asking for confirmation.
@@ -152,7 +153,8 @@ fn set(args: &SetArgs, output: Output) -> Result<(), CliError> {
             (chain_id, args.chain.vaults(chain_id, organisation)?)
         }
     };
-    let next_serial = current.as_ref().map_or(1, |current| current.serial.saturating_add(1));
+    // The clock makes the serial exceed that of every earlier descriptor, even one that was signed but is not on the chain.
+    let next_serial = current.as_ref().map_or(1, |current| current.serial.saturating_add(1)).max(now().0);
     let vaults = new_list(args, current.as_ref().map_or(&[], |current| &current.vaults))?;
     let vaults = List::new(vaults).map_err(bad("the vaults"))?;
     let descriptor = VaultDescriptor { organisation, serial: args.serial.unwrap_or(next_serial), vaults };
@@ -165,6 +167,7 @@ fn set(args: &SetArgs, output: Output) -> Result<(), CliError> {
         );
         confirm(&details, "Sign this list?", args.yes, output)?;
     }
+    output.progress(&format!("signing for the chain {chain_id}"));
     let file = DescriptorFile { chain_id, signature: descriptor.sign(chain_id, &identity), descriptor };
     let Some(path) = &args.out else { return publish(file, &args.sender, &args.chain, output) };
     write_out(path, format!("{:#}\n", json!(file)).as_bytes(), |_| false)?;
