@@ -2294,8 +2294,10 @@ export interface UnexaminedRecord {
 
 /** The response of `private_erase`. */
 export interface PrivateEraseView {
-  /** Whether the chain has already erased the record. A copy that this vault had retained is then deleted. */
+  /** Whether the chain has already erased the record, or no longer lists it after disaster recovery. */
   erased: boolean;
+  /** Whether this call has deleted the vault's own copy. It does so in place of giving consent if the organisation was removed from the collection, or if the chain no longer lists the record. */
+  deleted: boolean;
   /** The members that have agreed so far. */
   signers: Array<OrganisationId>;
   /** The number of members that must agree. */
@@ -2374,6 +2376,8 @@ export interface PrivateStatusView {
   key: PublicKey;
   /** The height of the last block that this vault has applied. */
   height: Height;
+  /** Whether this vault is catching up with the chain, so that the list of collections may be incomplete. */
+  catching_up: boolean;
   /** The reason why this vault serves or exchanges nothing, or `null` if it works. */
   problem: string | null;
   /** The collections of which the organisation is or was a member, in ascending order of id. */
@@ -2452,7 +2456,7 @@ export interface ExportedRecord {
   seed: Digest;
   /** The record's fields. */
   fields: Fields;
-  /** The record's time, terms and descriptor serials as the exporting vault knew them, in hexadecimal. A vault imports the record only once it knows at least as much. */
+  /** The record's time, terms and descriptors as the exporting vault knew them, in hexadecimal. A vault imports the record only once it knows at least as much. */
   origin: string;
 }
 
@@ -2462,7 +2466,7 @@ export interface PrivateImportView {
   outcomes: Array<ImportOutcome>;
 }
 
-/** What became of an imported record. - `stored`: The vault has stored the record. - `already_stored`: The vault already had the record. - `erased`: The record was not stored, because it has been erased. - `expired`: The record was not stored, because it has expired. - `unknown`: The record was not stored, because the chain does not list it. - `invalid`: The record was not stored, because its fields do not match its commitment. - `no_space`: The record was not stored, because its writer has reached the vault's storage limit or the disk is nearly full. - `behind`: The record was not stored, because the node has older terms or descriptors than the exporting vault had. */
+/** What became of an imported record. - `stored`: The vault has stored the record. - `already_stored`: The vault already had the record. - `erased`: The record was not stored, because it has been erased. - `expired`: The record was not stored, because it has expired. - `unknown`: The record was not stored, because the chain does not list it. - `invalid`: The record was not stored, because its fields do not match its commitment. - `no_space`: The record was not stored, because its writer has reached the vault's storage limit or the disk is nearly full. - `behind`: The record was not stored, because the node has unsigned terms, or older terms or descriptors than the exporting vault had. */
 export type ImportOutcome = "stored" | "already_stored" | "erased" | "expired" | "unknown" | "invalid" | "no_space" | "behind";
 
 /** A step of a transaction in a request. Each byte field also has a text form, such as `memo_text`. */

@@ -3330,7 +3330,10 @@ class PrivateEraseView(TypedDict):
     """The response of `private_erase`."""
 
     erased: bool
-    """Whether the chain has already erased the record. A copy that this vault had retained is then deleted."""
+    """Whether the chain has already erased the record, or no longer lists it after disaster recovery."""
+    deleted: bool
+    """Whether this call has deleted the vault's own copy. It does so in place of giving consent if the organisation was
+    removed from the collection, or if the chain no longer lists the record."""
     signers: list[OrganisationId]
     """The members that have agreed so far."""
     needed: int
@@ -3459,6 +3462,8 @@ class PrivateStatusView(TypedDict):
     """This vault's public key."""
     height: Height
     """The height of the last block that this vault has applied."""
+    catching_up: bool
+    """Whether this vault is catching up with the chain, so that the list of collections may be incomplete."""
     problem: str | None
     """The reason why this vault serves or exchanges nothing, or `null` if it works."""
     collections: list[CollectionStatus]
@@ -3479,8 +3484,8 @@ class ExportedRecord(TypedDict):
     fields: Fields
     """The record's fields."""
     origin: str
-    """The record's time, terms and descriptor serials as the exporting vault knew them, in hexadecimal. A vault imports
-    the record only once it knows at least as much."""
+    """The record's time, terms and descriptors as the exporting vault knew them, in hexadecimal. A vault imports the
+    record only once it knows at least as much."""
 
 
 class PrivateExportView(TypedDict):
