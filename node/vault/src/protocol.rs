@@ -145,7 +145,7 @@ pub enum Response {
 pub enum Fetched {
     /// The vault does not have the record, or may not send it.
     Absent = 0,
-    /// The record's time, unless the sender knows it only as pending, and the encoded contents.
+    /// The record's time, or its deadline if the sender knows it only as pending, and the encoded contents.
     Contents(Option<TimestampMs>, Payload<PART_BYTES_MAX>) = 1,
     /// The record's time, and the size of contents that must be fetched in parts.
     Large(Option<TimestampMs>, u32) = 2,

@@ -31,7 +31,7 @@ const OUTCOMES: [(ImportOutcome, &str, &str, bool); 8] = [
     (ImportOutcome::Erased, "erased", "skipped, erased", false),
     (ImportOutcome::Expired, "expired", "skipped, expired", false),
     (ImportOutcome::Unknown, "unknown", "not on this chain", true),
-    (ImportOutcome::Behind, "behind", "newer than the node's state", true),
+    (ImportOutcome::Behind, "behind", "newer than the node's signed terms", true),
     (ImportOutcome::Invalid, "invalid", "damaged", true),
     (ImportOutcome::NoSpace, "no_space", "no space in the vault", true),
 ];
@@ -193,8 +193,8 @@ pub(super) fn run(args: &ImportArgs, output: Output) -> Result<(), CliError> {
     }
     if failed > 0 {
         return Err(CliError::Usage(format!(
-            "{failed} of the records could not be restored. Check that the node has caught up with the right chain and that \
-             its vault has space, and import the file again"
+            "{failed} of the records could not be restored. Check that the node has caught up with the right chain, that \
+             the members have signed the terms for that chain and that the vault has space, and import the file again"
         )));
     }
     Ok(())

@@ -103,7 +103,11 @@ pub(super) fn advance<T: Ord>(current: T, next: T) -> Result<T, CliError> {
 
 /// Parses a collection's id, or looks up a name among the vault's own collections. The chain's list is never used for names,
 /// because anybody can create a collection with any name.
-pub(super) fn find_collection(node: &NodeAddress, token: &VaultToken, text: &str) -> Result<CollectionId, CliError> {
+pub(super) fn find_collection(
+    node: &NodeAddress,
+    token: &VaultToken,
+    text: &str,
+) -> Result<CollectionId, CliError> {
     if let Ok(id) = text.parse() {
         return Ok(id);
     }

@@ -22,7 +22,7 @@ const EXAMINED_BYTES: u64 = 16 * 1024 * 1024;
 /// The number of stored bytes after which a page returns no further record.
 const PAGE_BYTES: u64 = 1024 * 1024;
 
-/// A record's time, unless it is pending, and its encoded contents.
+/// A record's time, or its deadline while it is pending, and its encoded contents.
 type Readable = (Option<TimestampMs>, Zeroizing<Vec<u8>>);
 
 fn unexamined(record: &Record, state: RecordState) -> UnexaminedRecord {
@@ -215,7 +215,8 @@ impl Keeper {
             _ => false,
         };
         let encoded = if may_read { self.read(&mut record)? } else { None };
-        Ok(encoded.map(|encoded| (record.time_ms, encoded)))
+        let time_ms = record.time_ms.or(record.claim.map(|claim| claim.until_ms));
+        Ok(encoded.map(|encoded| (time_ms, encoded)))
     }
 
     pub(crate) fn serve(

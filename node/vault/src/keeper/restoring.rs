@@ -46,13 +46,18 @@ impl Keeper {
         if self.read(&mut record)?.is_some() {
             return Ok(ImportOutcome::AlreadyStored);
         }
+        // A later time than the source's would open the record to members whose `since_ms` excludes it.
         let is_up_to_date = match source {
             Source::Vault(_) if !record.wanted => return Ok(ImportOutcome::Unknown),
-            Source::Vault(view) => self.directory.covers(self.chain, &collection.terms, view),
-            Source::Export(view) => self.directory.follows(self.chain, collection, view),
+            Source::Vault(view) => {
+                record.time_ms <= time_ms && self.directory.covers(self.chain, &collection.terms, view)
+            }
+            Source::Export(view) => {
+                record.time_ms = record.time_ms.min(time_ms);
+                time_ms.is_some() && self.directory.follows(self.chain, collection, view)
+            }
         };
-        // A later time would open the record to members whose `since_ms` excludes it.
-        if !is_up_to_date || time_ms.is_some_and(|time_ms| Some(time_ms) < record.time_ms) {
+        if !is_up_to_date {
             return Ok(ImportOutcome::Behind);
         }
         match self.check_space(record.writer, contents.encoded().len(), false) {

@@ -46,14 +46,17 @@ impl Keeper {
             return Err(VaultError::Frozen);
         }
         replaces.map(|commitment| self.check_replaceable(id, commitment)).transpose()?;
-        let (now, ahead_ms) = (self.latest_time(), millis(self.settings.deadline_max));
-        let until_ms =
-            until_ms.unwrap_or(TimestampMs(now.0.saturating_add(DEFAULT_DEADLINE_MS.min(ahead_ms))));
-        if until_ms <= now || !self.accepts_deadline(until_ms) {
-            let (from, to) = (now.utc(), TimestampMs(now.0.saturating_add(ahead_ms)).utc());
-            return Err(VaultError::Invalid(format!(
-                "the deadline `until_ms` must be between {from} and {to}"
-            )));
+        let (now, latest) = (self.tip.time_ms.max(self.host.now()), self.latest_deadline());
+        let until_ms = until_ms.unwrap_or(TimestampMs(now.0.saturating_add(DEFAULT_DEADLINE_MS)).min(latest));
+        if until_ms <= now || until_ms > latest {
+            let (from, to) = (now.utc(), latest.utc());
+            return Err(VaultError::Invalid(if now < latest {
+                format!("the deadline `until_ms` must be between {from} and {to}")
+            } else {
+                format!(
+                    "no deadline is possible, because the latest block has the time {from}. Check this node's clock"
+                )
+            }));
         }
         self.check_space(own, record.encoded().len(), true)?;
         let (version, commitment) = (terms.version, record.commitment());
@@ -80,13 +83,9 @@ impl Keeper {
         }
     }
 
-    fn latest_time(&self) -> TimestampMs {
-        self.tip.time_ms.max(self.host.now())
-    }
-
-    fn accepts_deadline(&self, until_ms: TimestampMs) -> bool {
-        let latest = self.latest_time().0.saturating_add(millis(self.settings.deadline_max));
-        (self.tip.time_ms.0..=latest).contains(&until_ms.0)
+    /// Returns the latest deadline that the vault accepts. It bounds a record's time, so the block time must not affect it.
+    fn latest_deadline(&self) -> TimestampMs {
+        TimestampMs(self.host.now().0.saturating_add(millis(self.settings.deadline_max)))
     }
 
     pub(super) fn check_space(
@@ -153,7 +152,7 @@ impl Keeper {
             _ if claim.version > terms.version => Refusal::CatchingUp,
             _ if claim.version < terms.version => Refusal::TermsChanged,
             _ if !directory.covers(self.chain, terms, &offer.view) => Refusal::CatchingUp,
-            _ if !self.accepts_deadline(claim.until_ms) => Refusal::Deadline,
+            _ if !(self.tip.time_ms..=self.latest_deadline()).contains(&claim.until_ms) => Refusal::Deadline,
             _ => return self.check_space(writer, bytes as usize, true).map(|()| None),
         }))
     }
@@ -168,9 +167,9 @@ impl Keeper {
         match self.check_offer(from, offer)? {
             None => self.hold(&offer.claim, contents).map(Ok),
             // The other members' receipts were enough, and the block was faster than the offer.
-            Some(Refusal::Committed) => {
-                self.restore(contents, Source::Vault(&offer.view), None).map(|_| Err(Refusal::Committed))
-            }
+            Some(Refusal::Committed) => self
+                .restore(contents, Source::Vault(&offer.view), Some(offer.claim.until_ms))
+                .map(|_| Err(Refusal::Committed)),
             Some(refusal) => Ok(Err(refusal)),
         }
     }

@@ -203,6 +203,33 @@ async fn p15_an_import_needs_signed_terms_because_older_ones_could_replace_other
 }
 
 #[tokio::test(start_paused = true)]
+async fn p15_a_forged_time_cannot_exceed_the_deadline_of_a_pending_record() {
+    let (mut world, id) = World::with_collection(2, 2, 1).await;
+    world.sites[1].stop().await;
+    let record = world.put(0, id, "1").await.unwrap().commitment;
+    world.node(0).lag();
+    let forged = RecordEntry {
+        number: 1,
+        previous: Commitment::NONE,
+        writer: organisation(0),
+        time_ms: TimestampMs(u64::MAX / 4),
+        expiry_ms: TimestampMs::ZERO,
+        replaced_by: Commitment::NONE,
+        erased: false,
+    };
+    let value = StateValue::PrivateRecord(Box::new(forged));
+    world.chain.forge(StateKey::PrivateRecord(id, record), value, Change::Record(id, record));
+    world.sites[1].start();
+    pass_seconds(10).await;
+    assert!(!world.network.traffic().fetch_sizes.is_empty());
+    assert_eq!(world.state(1, id, record).await, RecordState::NotFetched);
+
+    world.chain.forge_time(std::time::Duration::from_hours(8 * 24));
+    world.node(0).catch_up();
+    assert!(matches!(world.put(0, id, "2").await, Err(VaultError::Invalid(text)) if text.contains("clock")));
+}
+
+#[tokio::test(start_paused = true)]
 async fn p15_a_forged_time_does_not_move_a_record_past_a_members_since_ms() {
     let (mut world, id) = World::with_collection(3, 2, 2).await;
     let record = world.write(0, id, "1").await;
