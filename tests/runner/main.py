@@ -48,7 +48,7 @@ def parse_arguments(arguments: list[str]) -> Selection:
     headings = {"quick": "the quick tier", "full": "the full tier adds", "named": "only when named"}
     listing = []
     for tier, heading in headings.items():
-        listing += [f"\n{heading}:"] + [f"  {name:<12}{s.summary}" for name, s in STEPS.items() if s.tier == tier]
+        listing += [f"\n{heading}:"] + [f"  {name:<22}{s.summary}" for name, s in STEPS.items() if s.tier == tier]
     parser = argparse.ArgumentParser(
         prog="tests/run",
         description="Without arguments, runs the quick tier, which installs nothing.\n"

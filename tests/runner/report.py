@@ -58,7 +58,7 @@ class Report:
     def summarize(self, note: str) -> bool:
         """Prints the summary, which ends with the note and the totals. Returns whether nothing failed."""
         print(f"\n== summary: {time.monotonic() - self.started:.0f} s in all, with steps running side by side")
-        print(f"{'step':<12}{'result':<9}{'wall':>7}{'CPU':>8}")
+        print(f"{'step':<22}{'result':<9}{'wall':>7}{'CPU':>8}")
         for step, verdicts in self.verdicts.items():
             print(self._step_line(step, verdicts))
         tests = [one for one in self._slowest_first() if one.job.name != one.job.step]
@@ -82,7 +82,7 @@ class Report:
         counts = Counter(verdict.outcome for verdict in verdicts)
         result = "FAILED" if counts["failed"] else "passed" if counts["passed"] else "skipped"
         details = ", ".join(f"{outcome}: {count}" for outcome, count in counts.items()) if len(verdicts) > 1 else ""
-        return f"{step:<12}{result:<9}{end - start:>5.0f} s{cpu:>6.0f} s  {details}".rstrip()
+        return f"{step:<22}{result:<9}{end - start:>5.0f} s{cpu:>6.0f} s  {details}".rstrip()
 
     def _slowest_first(self) -> list[Finished]:
         return sorted(self.finished, key=lambda one: -one.wall_seconds)

@@ -139,9 +139,12 @@ pub(crate) fn show_log(path: &Path) {
 
 /// Whether the process runs; one that nobody has waited for does not.
 pub(crate) fn is_alive(pid: u32) -> bool {
-    // The state stands behind the name, which is in brackets and may hold anything.
-    let stat = fs::read_to_string(format!("/proc/{pid}/stat")).unwrap_or_default();
-    stat.rsplit_once(") ").is_some_and(|(_, rest)| !rest.starts_with(['Z', 'X']))
+    // The main thread can be a zombie while another one, for example in a sync, still holds the process's file locks.
+    let threads = fs::read_dir(format!("/proc/{pid}/task")).into_iter().flatten().flatten();
+    threads.filter_map(|thread| fs::read_to_string(thread.path().join("stat")).ok()).any(|stat| {
+        // The state stands behind the name, which is in brackets and may hold anything.
+        stat.rsplit_once(") ").is_some_and(|(_, rest)| !rest.starts_with(['Z', 'X']))
+    })
 }
 
 /// Sends a signal to a node's process, if that still is one with this home.
