@@ -30,8 +30,9 @@ TABLES = {
     name: (re.findall(r"`(\w+)`", columns), re.findall(r"\*\*`(\w+)`", columns))
     for name, columns in re.findall(r"^\| `(\w+)` \| [^|]+ \| (\*\*.*) \|$", MANUAL, re.MULTILINE)
 }
-#: The workload has no private data. `rpc/tests/native_api_v3/private_sql.rs` checks the rows of these tables.
+#: The workload has no private data. `rpc/tests/native_api_v3/private_sql.rs` checks these tables and steps.
 PRIVATE_TABLES = {"collections", "private_records"}
+PRIVATE_STEPS = {"require_private", "set_vaults", "set_collection", "put_private", "erase_private"}
 LAST_MS = 4 * 10**12
 ROLES = ("admin", "issuer", "member", "auditor", "deployer")
 
@@ -93,8 +94,8 @@ def check_blocks(net: Devnet, tables: Tables) -> int:
     source = (ROOT / "chain/types/src/instruction.rs").read_text().split("pub enum Instruction {")[1].split("\n}")[0]
     kinds = {re.sub(r"(?<=.)([A-Z])", r"_\1", name).lower() for name in re.findall(r"^    ([A-Z]\w+)", source, re.MULTILINE)}
     used = {step["type"] for row in tables["transactions"] if row["succeeded"] for step in row["instructions"]}
-    same("the kinds of instruction in the workload", used, kinds)
-    return len(kinds)
+    same("the kinds of instruction in the workload", used, kinds - PRIVATE_STEPS)
+    return len(used)
 
 
 def check_state(net: Devnet, tables: Tables) -> None:
