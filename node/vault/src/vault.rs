@@ -126,7 +126,7 @@ impl Vault {
     /// Gives the organisation's consent to an erasure, and returns the step once enough members have agreed.
     ///
     /// # Errors
-    /// Fails if the record is not committed, or if the organisation has never been a member.
+    /// Fails if the record is not committed, or if the organisation is not a member and does not ask to delete its copy.
     pub async fn erase(&self, call: PrivateErase) -> Result<PrivateEraseView> {
         let _call = self.admit()?;
         write::erase(&self.0.shared, call).await

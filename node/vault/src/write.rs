@@ -132,14 +132,16 @@ fn receipt(
 
 /// Gives this organisation's consent to an erasure, and exchanges it for that of the other members.
 pub(crate) async fn erase(shared: &Shared, call: PrivateErase) -> Result<PrivateEraseView> {
-    let PrivateErase { collection, commitment, .. } = call;
-    let (silent, deleted) = match shared.write(move |keeper| keeper.consent(collection, commitment)).await? {
-        Consent::Given(plan) => {
-            let told = join_all(plan.members.iter().map(|member| tell_member(shared, &plan, member))).await;
-            (told.into_iter().filter_map(Result::err).collect(), false)
-        }
-        Consent::NotNeeded { deleted } => (Vec::new(), deleted),
-    };
+    let PrivateErase { collection, commitment, own_copy, .. } = call;
+    let (silent, deleted) =
+        match shared.write(move |keeper| keeper.consent(collection, commitment, own_copy)).await? {
+            Consent::Given(plan) => {
+                let told =
+                    join_all(plan.members.iter().map(|member| tell_member(shared, &plan, member))).await;
+                (told.into_iter().filter_map(Result::err).collect(), false)
+            }
+            Consent::NotNeeded { deleted } => (Vec::new(), deleted),
+        };
     let mut view = shared.read(move |keeper| keeper.erasure(collection, commitment)).await?;
     (view.silent, view.deleted) = (silent, deleted);
     Ok(view)

@@ -19,7 +19,8 @@ use std::path::PathBuf;
 /// Your vault signs your organisation's consent and passes it to the other members. Consent cannot be withdrawn. When as many
 /// members have agreed as the terms require, the command sends the transaction, and all members' vaults delete the record.
 ///
-/// If your organisation was removed from the collection, the command instead deletes your own vault's copy at once.
+/// If your organisation was removed from the collection, the command instead deletes your vault's retained copy of an erased
+/// record. To delete your copy of any other record, pass --own-copy.
 ///
 /// The command exits with code 0 while other members have yet to agree. In scripts, read `erased` in the --json output.
 #[derive(Debug, Args)]
@@ -28,6 +29,9 @@ pub(crate) struct EraseArgs {
     target: CollectionArgs,
     /// The record's commitment.
     commitment: Commitment,
+    /// Delete only your vault's copy of a record that is not erased, in a collection from which you were removed.
+    #[arg(long)]
+    own_copy: bool,
     /// Agree without asking for confirmation.
     #[arg(long, short)]
     yes: bool,
@@ -48,14 +52,17 @@ pub(super) fn run(args: &EraseArgs, output: Output) -> Result<(), CliError> {
     let own_copy = "this destroys your vault's own copy at once, and no member will send it again.";
     let is_member = collection_status(&client, collection).map(|status| status.member);
     let details = match is_member {
+        _ if args.own_copy => format!("For the record {commitment}, {own_copy}"),
         Some(true) => consent,
         Some(false) => format!(
-            "Your organisation is not a member of the collection of the record {commitment}, so {own_copy}"
+            "Your organisation is not a member of the collection of the record {commitment}. If the members have erased it, \
+             {own_copy} Otherwise, you need --own-copy."
         ),
-        None => format!("{consent}\nIf your organisation was removed from the collection, {own_copy}"),
+        None => format!("{consent}\nIf your vault has retained the erased record, {own_copy}"),
     };
     confirm(&details, "Erase it?", args.yes, output)?;
-    let call = PrivateErase::new(collection, commitment);
+    let mut call = PrivateErase::new(collection, commitment);
+    call.own_copy = args.own_copy;
     let view = ask(&client, &call)?;
     if !call.is_answered_by(&view) {
         return Err(bad_response("its step does not erase the requested record"));
@@ -65,7 +72,7 @@ pub(super) fn run(args: &EraseArgs, output: Output) -> Result<(), CliError> {
     let outcome = match (&view.step, &sender, &args.step_out) {
         _ if view.deleted => "your vault's copy was deleted".to_owned(),
         _ if view.erased => "the record was already erased".to_owned(),
-        (None, ..) if is_member == Some(false) => "your vault has no copy to delete".to_owned(),
+        (None, ..) if args.own_copy => "your vault has no copy to delete".to_owned(),
         (None, ..) => format!(
             "not erased yet, because {} of the {} required members have agreed. The others must run this command too",
             view.signers.len(),

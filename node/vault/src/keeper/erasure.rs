@@ -48,9 +48,24 @@ impl Keeper {
 
     /// Records the operator's consent, unless the record can only be deleted locally or is already erased. The job must be
     /// durable.
-    pub(crate) fn consent(&self, id: CollectionId, commitment: Commitment) -> Result<Consent> {
+    pub(crate) fn consent(
+        &self,
+        id: CollectionId,
+        commitment: Commitment,
+        own_copy: bool,
+    ) -> Result<Consent> {
         let mut record = self.committed(id, commitment)?;
         let is_member = self.known(id)?.terms.member(self.directory.own).is_some();
+        let is_live = record.number.is_some() && record.erasure == Erasure::None;
+        match (is_member, own_copy) {
+            // Consent must never turn into a deletion, because the node may not know yet that the organisation has rejoined.
+            (false, false) if is_live => return Err(VaultError::NotMember(id)),
+            (true, true) => {
+                let problem = "a member cannot delete only its own copy, because its vault would fetch the record again";
+                return Err(VaultError::Invalid(problem.to_owned()));
+            }
+            _ => {}
+        }
         if !is_member || record.number.is_none() {
             let deleted = self.store.destroy_contents(std::slice::from_mut(&mut record))?;
             self.signals.count(|figures| figures.deleted_total += deleted as u64);

@@ -190,9 +190,14 @@ async fn p22_a_removed_member_retains_an_erased_record_until_its_operator_delete
 async fn p23_a_removed_member_can_delete_its_copy_of_a_current_record() {
     let (world, id, record) = with_record(|_| ()).await;
     world.amend(id, |terms| (terms.members, terms.copies) = (members(0..2), 2));
-    let view = consent(&world, 2, id, record).await;
+    let mut call = PrivateErase::new(id, record);
+    assert_eq!(world.vault(2).erase(call.clone()).await, Err(VaultError::NotMember(id)));
+    assert_eq!(world.state(2, id, record).await, RecordState::Available);
+    call.own_copy = true;
+    assert!(matches!(world.vault(1).erase(call.clone()).await, Err(VaultError::Invalid(_))));
+    let view = world.vault(2).erase(call.clone()).await.unwrap();
     assert_eq!((view.erased, view.deleted, view.step), (false, true, None));
-    assert!(!consent(&world, 2, id, record).await.deleted);
+    assert!(!world.vault(2).erase(call).await.unwrap().deleted);
     assert_eq!(world.state(2, id, record).await, RecordState::NotReadable);
     assert_eq!(world.state(1, id, record).await, RecordState::Available);
 }

@@ -2628,6 +2628,8 @@ export interface PrivateEraseRequest {
   collection: string;
   /** The record's commitment. */
   commitment: string;
+  /** Whether to delete only this vault's copy of a record that is not erased. Only a removed member can do that. */
+  own_copy?: boolean;
   /** The height that the node must have committed before it responds. */
   min_height?: number | null;
 }

@@ -84,6 +84,9 @@ call! {
         collection: CollectionId,
         /// The record's commitment.
         commitment: Commitment,
+        /// Whether to delete only this vault's copy of a record that is not erased. Only a removed member can do that.
+        #[serde(default, skip_serializing_if = "crate::call::is_false")]
+        own_copy: bool,
         /// The height that the node must have committed before it responds.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         min_height: Option<Height>,
@@ -118,7 +121,7 @@ impl PrivateErase {
     /// Creates a request to erase a record.
     #[must_use]
     pub const fn new(collection: CollectionId, commitment: Commitment) -> Self {
-        Self { collection, commitment, min_height: None }
+        Self { collection, commitment, own_copy: false, min_height: None }
     }
 }
 

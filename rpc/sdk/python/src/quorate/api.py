@@ -4200,6 +4200,8 @@ class PrivateEraseRequest(TypedDict):
     """The collection's id."""
     commitment: str
     """The record's commitment."""
+    own_copy: NotRequired[bool]
+    """Whether to delete only this vault's copy of a record that is not erased. Only a removed member can do that."""
     min_height: NotRequired[int | None]
     """The height that the node must have committed before it responds."""
 
