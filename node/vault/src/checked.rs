@@ -10,12 +10,20 @@ pub(crate) struct Checked {
     collection: CollectionId,
     writer: OrganisationId,
     digest: Digest,
+    commitment: Commitment,
     encoded: Zeroizing<Vec<u8>>,
 }
 
 impl Checked {
     pub(crate) fn new(collection: CollectionId, writer: OrganisationId, contents: &Contents) -> Self {
-        Self { collection, writer, digest: contents.digest(), encoded: Zeroizing::new(encode(contents)) }
+        let digest = contents.digest();
+        Self {
+            collection,
+            writer,
+            digest,
+            commitment: commitment(collection, writer, digest),
+            encoded: Zeroizing::new(encode(contents)),
+        }
     }
 
     /// Decodes bytes from another vault. Returns `None` unless they are the contents of the expected record (P4).
@@ -41,8 +49,8 @@ impl Checked {
         self.digest
     }
 
-    pub(crate) fn commitment(&self) -> Commitment {
-        commitment(self.collection, self.writer, self.digest)
+    pub(crate) const fn commitment(&self) -> Commitment {
+        self.commitment
     }
 
     pub(crate) fn encoded(&self) -> &[u8] {

@@ -56,7 +56,7 @@ impl Collection {
     }
 }
 
-/// What the vault knows about a member of one of its collections.
+/// The name, status and descriptor of a member of one of the vault's collections.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Organisation {
     pub(crate) name: String,
@@ -109,6 +109,11 @@ impl Directory {
         self.organisations.get(&organisation)?.descriptor.as_ref()
     }
 
+    /// Returns whether the vault's own organisation is a member under these terms.
+    pub(crate) fn is_member(&self, terms: &Terms) -> bool {
+        terms.member(self.own).is_some()
+    }
+
     pub(crate) fn is_active(&self, organisation: OrganisationId) -> bool {
         self.organisations.get(&organisation).is_some_and(|known| known.is_active)
     }
@@ -125,7 +130,7 @@ impl Directory {
 
     /// Returns a collection whose data this vault may exchange. Its own organisation has then signed the current terms.
     pub(crate) fn shared(&self, id: CollectionId) -> Result<&Collection> {
-        let collection = self.collections.get(&id).filter(|one| one.terms.member(self.own).is_some());
+        let collection = self.collections.get(&id).filter(|one| self.is_member(&one.terms));
         let collection = collection.ok_or(VaultError::NotMember(id))?;
         if !collection.is_signed {
             return Err(VaultError::TermsNotSigned(id));

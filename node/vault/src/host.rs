@@ -1,4 +1,4 @@
-//! What a vault needs from the node on which it runs.
+//! The interface between a vault and the node on which it runs.
 
 use quorate_types::private::CollectionEntry;
 use quorate_types::receipt::{Receipt, ReceiptStatus};

@@ -1,4 +1,4 @@
-//! What all tasks of a vault share: the keeper's queue, and the way to ask other vaults.
+//! The state that all tasks of a vault share: the keeper's queue, and the way to ask other vaults.
 
 use crate::error::{Result, VaultError};
 use crate::keeper::{Job, Keeper, Message, Signals};

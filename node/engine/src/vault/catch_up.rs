@@ -16,7 +16,7 @@ const TRAILING_TIME: Duration = Duration::from_secs(10);
 /// The time for further peers to respond after the first one, which may itself be behind.
 const MORE_PEERS_TIME: Duration = Duration::from_secs(3);
 
-/// What the peers have recently reported.
+/// A summary of the peers' recent reports.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Seen {
     /// The height to reach, or `None` if no peer responds. One peer cannot raise it while another one responds.

@@ -9,7 +9,7 @@ use std::str::FromStr;
 /// An amount as it is typed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum AmountArg {
-    /// So many of the smallest units: `525`, `525 units`.
+    /// A number of the smallest units: `525`, `525 units`.
     Units(Amount),
     /// As people count: `5.25 EUR`, `5.25`.
     Counted { number: String, symbol: Option<String> },

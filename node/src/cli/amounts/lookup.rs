@@ -16,7 +16,7 @@ use std::collections::BTreeMap;
 const ADDRESS_FIELDS: [&str; 9] =
     ["account", "actor", "from", "holder", "issuer", "namespace", "owner", "sponsor", "to"];
 
-/// Who says what assets are.
+/// The source of assets' symbols and decimals.
 enum Source {
     /// Nobody is there to ask.
     Nobody,

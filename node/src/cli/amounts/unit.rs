@@ -4,7 +4,7 @@ use crate::error::CliError;
 use quorate_ledger::NATIVE_SYMBOL;
 use quorate_types::Amount;
 
-/// What one asset is counted in.
+/// The unit in which an asset is counted.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Unit {
     pub(crate) symbol: String,

@@ -55,7 +55,7 @@ impl Keeper {
         own_copy: bool,
     ) -> Result<Consent> {
         let mut record = self.committed(id, commitment)?;
-        let is_member = self.known(id)?.terms.member(self.directory.own).is_some();
+        let is_member = self.directory.is_member(&self.known(id)?.terms);
         let is_live = record.number.is_some() && record.erasure == Erasure::None;
         match (is_member, own_copy) {
             // Consent must never turn into a deletion, because the node may not know yet that the organisation has rejoined.

@@ -119,7 +119,7 @@ impl Keeper {
         let Some(collection) = self.directory.collections.get(&id) else { return Ok(()) };
         // The state can be ahead of this block. An erasure counts when it comes, under the terms of that moment.
         let entry = RecordEntry { erased, ..self.record_entry(id, commitment)? };
-        self.reconcile(collection, commitment, &entry, collection.terms.member(self.directory.own).is_some())
+        self.reconcile(collection, commitment, &entry, self.directory.is_member(&collection.terms))
     }
 
     fn record_entry(&self, id: CollectionId, commitment: Commitment) -> Result<RecordEntry> {
@@ -274,7 +274,7 @@ impl Keeper {
             }
             // The terms are read last, so that a removal is seen whenever an erasure after it is.
             let current = self.host.collection_entry(id)?;
-            let is_member = current.is_some_and(|entry| entry.terms.member(self.directory.own).is_some());
+            let is_member = current.is_some_and(|entry| self.directory.is_member(&entry.terms));
             for (commitment, entry) in entries.iter().rev() {
                 self.reconcile(collection, *commitment, entry, is_member)?;
             }

@@ -87,7 +87,7 @@ impl Keeper {
         let (terms, totals) = (&collection.terms, self.store.totals_of_collection(collection.row)?);
         let mut status = CollectionStatus::default();
         (status.collection, status.name, status.version) = (id, terms.name.to_string(), terms.version);
-        status.member = terms.member(self.directory.own).is_some();
+        status.member = self.directory.is_member(terms);
         let disputed = self.is_disputed(id, collection)?.then(|| DISPUTED.to_owned());
         status.problem = self.directory.shared(id).err().map(|error| error.to_string()).or(disputed);
         (status.stored, status.pending, status.retained) = (totals.stored, totals.pending, totals.retained);
@@ -108,7 +108,7 @@ impl Keeper {
             ))
         });
         let memberships =
-            self.directory.collections.values().filter(|one| one.terms.member(self.directory.own).is_some());
+            self.directory.collections.values().filter(|one| self.directory.is_member(&one.terms));
         self.signals.figures.send_modify(|figures| {
             figures.ready = self.ready().is_ok() && self.comparing.is_empty();
             figures.key_published = self.directory.own_descriptor().is_ok();

@@ -7,7 +7,7 @@ use tokio::sync::{mpsc, oneshot};
 /// Maximum number of jobs that share one transaction and its sync.
 const ROUND_JOBS_MAX: usize = 256;
 
-/// What the keeper is asked to do.
+/// A request to the keeper.
 pub(crate) enum Message {
     Job(Job),
     /// Applies new blocks, and does the upkeep that is due.

@@ -116,9 +116,7 @@ impl Keeper {
             None => match self.host.collection_entry(id)? {
                 None => Err(VaultError::UnknownCollection(id)),
                 // The node has committed another block since this round began.
-                Some(entry) if entry.terms.member(self.directory.own).is_some() => {
-                    Err(VaultError::CatchingUp)
-                }
+                Some(entry) if self.directory.is_member(&entry.terms) => Err(VaultError::CatchingUp),
                 Some(_) => Err(VaultError::NotMember(id)),
             },
         }

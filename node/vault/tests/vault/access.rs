@@ -1,4 +1,4 @@
-//! Who gets a record's contents, even if all validators forge the state (P15, P16, P18).
+//! Access to a record's contents, even if all validators forge the state (P15, P16, P18).
 
 use crate::world::site::DiskImage;
 use crate::world::{

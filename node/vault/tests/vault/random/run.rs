@@ -18,7 +18,7 @@ pub(super) const BYZANTINE: usize = 4;
 
 pub(super) type Counts = BTreeMap<&'static str, u64>;
 
-/// What was true when a write began.
+/// The conditions at the start of a write.
 #[derive(Clone)]
 pub(super) struct Write {
     pub(super) site: usize,

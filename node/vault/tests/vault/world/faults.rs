@@ -1,4 +1,4 @@
-//! What a bad link or a Byzantine member does to a vault's responses.
+//! The effects of a bad link or a Byzantine member on a vault's responses.
 
 use quorate_types::codec::List;
 use quorate_types::private::VaultSignature;
