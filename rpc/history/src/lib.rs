@@ -123,6 +123,12 @@ impl History {
         self.indexed.borrow().as_ref().map_or(0, |indexed| indexed.store.disk_bytes())
     }
 
+    /// Returns an estimate of the memory that the index uses, in bytes.
+    #[must_use]
+    pub fn memory_bytes(&self) -> usize {
+        self.indexed.borrow().as_ref().map_or(0, |indexed| indexed.store.memory_bytes())
+    }
+
     /// Waits up to `timeout` for the index to reach `height`. Returns at once if the index is far behind.
     pub async fn wait_for(&self, height: Height, timeout: Duration) {
         let deadline = tokio::time::Instant::now() + timeout;
