@@ -83,7 +83,7 @@ pub use reader::{
     StateProof, TransactionRecord,
 };
 pub use scrub::ScrubStatus;
-pub use shared::VersionReader;
+pub use shared::{LedgerMemory, VersionReader};
 pub use snapshot::{BaseId, BaseStatus, Pace, Shelf, Task, Work};
 pub use snapshots_and_pruning::{CONSUMER_LAG_BLOCKS_MAX, CONSUMER_LAG_BYTES_MAX, Upkeep, UpkeepOptions};
 pub use store::{Applied, Index, Manifest, MemoryStore, Run, SledStore, Store, Table, TreeFile};

@@ -7,6 +7,7 @@ mod damage;
 mod epochs;
 mod executor;
 mod history;
+mod memory;
 mod opening;
 mod overlays;
 mod retention;

@@ -111,6 +111,11 @@ impl RecentBlocks {
         blocks.iter().rev().map(|(block, _)| block).find(|block| block.block.header.height == height).cloned()
     }
 
+    /// Returns the estimated memory of the blocks.
+    pub(super) fn bytes(&self) -> usize {
+        self.0.lock().iter().map(|(_, bytes)| bytes).sum()
+    }
+
     #[cfg(test)]
     pub(super) fn count(&self) -> usize {
         self.0.lock().len()

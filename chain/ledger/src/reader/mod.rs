@@ -10,6 +10,7 @@
 //! | `pruned_blocks.rs` | what is still known of blocks that are pruned |
 //! | `snapshot_entries.rs` | the entries of a state snapshot |
 //! | `state_at.rs` | [`StateAt`]: the state at one height |
+//! | `memory.rs` | reporting and limiting the ledger's memory |
 //! | `nonce_lookup.rs` | a transaction by account and nonce |
 //! | `state_proofs.rs` | [`Recorded`]: the same with proof of all that was read |
 
@@ -17,6 +18,7 @@ mod audit;
 mod audit_changes;
 pub(super) mod blocks;
 mod consumers;
+mod memory;
 mod nonce_lookup;
 mod pruned_blocks;
 mod snapshot_entries;

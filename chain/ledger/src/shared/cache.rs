@@ -1,5 +1,6 @@
 //! A cache bounded in bytes: what was not used since the hand came by goes first (CLOCK).
 
+use super::slots::Slots;
 use hashbrown::{DefaultHashBuilder, HashTable};
 use quorate_types::state::tree::{Digest, Pair};
 use quorate_types::state::{Entry, StateKey};
@@ -8,10 +9,14 @@ use std::sync::Arc;
 
 /// What an entry costs beside its value: its slot and place.
 const ENTRY_BYTES: usize = 48;
+/// The number of entries that one step of a resize evicts.
+const EVICTIONS_PER_STEP: usize = 1_024;
 
 /// What is found in a cache, by a key of its own.
 pub(super) trait Keyed {
     type Key: Hash + Eq;
+    /// The memory of an entry in addition to the size that the caller states, in bytes.
+    const OVERHEAD_BYTES: usize = ENTRY_BYTES;
     fn key(&self) -> &Self::Key;
 }
 
@@ -25,6 +30,8 @@ impl Keyed for Entry {
 /// A leaf by its digest.
 impl Keyed for (Digest, Arc<[Pair]>) {
     type Key = Digest;
+    // The last term is for the reference counts and for the allocator's rounding.
+    const OVERHEAD_BYTES: usize = ENTRY_BYTES + size_of::<Self>() + 64;
     fn key(&self) -> &Digest {
         &self.0
     }
@@ -35,7 +42,7 @@ pub(super) struct Cache<V> {
     /// Places in `slots`, by a hash that nobody outside can foresee.
     places: HashTable<usize>,
     hashes: DefaultHashBuilder,
-    slots: Vec<Slot<V>>,
+    slots: Slots<Slot<V>>,
     hand: usize,
     bytes: usize,
     bytes_max: usize,
@@ -51,7 +58,7 @@ struct Slot<V> {
 impl<V: Keyed> Cache<V> {
     pub(super) fn new(bytes_max: usize) -> Self {
         let (places, hashes) = (HashTable::new(), DefaultHashBuilder::default());
-        Self { places, hashes, slots: Vec::new(), hand: 0, bytes: 0, bytes_max }
+        Self { places, hashes, slots: Slots::new(), hand: 0, bytes: 0, bytes_max }
     }
 
     fn place(&self, hash: u64, key: &V::Key) -> Option<usize> {
@@ -68,7 +75,7 @@ impl<V: Keyed> Cache<V> {
 
     /// Keeps a value of so many bytes, in the place of an older one of the same key.
     pub(super) fn insert(&mut self, value: V, bytes: usize) {
-        let (hash, bytes) = (self.hashes.hash_one(value.key()), bytes + ENTRY_BYTES);
+        let (hash, bytes) = (self.hashes.hash_one(value.key()), bytes + V::OVERHEAD_BYTES);
         if let Some(at) = self.place(hash, value.key()) {
             self.put(at, Slot { hash, value, bytes, used: true });
         } else if bytes <= self.bytes_max {
@@ -90,7 +97,7 @@ impl<V: Keyed> Cache<V> {
         };
         self.unlist(at);
         self.places.insert_unique(hash, at, |at| self.slots[*at].hash);
-        self.put(at, Slot { hash, value, bytes: bytes + ENTRY_BYTES, used: true });
+        self.put(at, Slot { hash, value, bytes: bytes + V::OVERHEAD_BYTES, used: true });
     }
 
     fn put(&mut self, at: usize, slot: Slot<V>) {
@@ -135,7 +142,7 @@ impl<V: Keyed> Cache<V> {
     /// Takes a slot out; the last one comes to its place.
     fn take(&mut self, at: usize) {
         self.unlist(at);
-        self.bytes -= self.slots.swap_remove(at).bytes;
+        self.bytes -= self.slots.swap_remove(at).map_or(0, |slot| slot.bytes);
         if let Some(moved) = self.slots.get(at)
             && let Some(place) = self.places.find_mut(moved.hash, |place| *place == self.slots.len())
         {
@@ -143,7 +150,17 @@ impl<V: Keyed> Cache<V> {
         }
     }
 
-    #[cfg(test)]
+    /// Moves the limit towards `bytes_max` with a bounded number of evictions. Returns whether it has reached that limit.
+    pub(super) fn resize_step(&mut self, bytes_max: usize) -> bool {
+        for _ in 0..EVICTIONS_PER_STEP {
+            if self.bytes > bytes_max {
+                self.evict();
+            }
+        }
+        self.bytes_max = bytes_max.max(self.bytes);
+        self.bytes <= bytes_max
+    }
+
     pub(super) const fn bytes(&self) -> usize {
         self.bytes
     }
@@ -172,6 +189,21 @@ mod tests {
         let kept: Vec<_> = (0..10).filter_map(|key| cache.get(&key).copied()).collect();
         assert_eq!(kept, [(2, 7), (5, 7), (6, 7)]);
         assert_eq!((cache.bytes(), cache.places.len(), cache.slots.len()), (3 * (ENTRY_BYTES + 20), 3, 3));
+    }
+
+    #[test]
+    fn it_shrinks_in_steps_and_grows_again() {
+        let entries = |count: usize| count * (ENTRY_BYTES + 10);
+        let mut cache = Cache::new(entries(2_000));
+        (0..2_000).for_each(|key| cache.insert((key, key), 10));
+        assert!(!cache.resize_step(entries(100)));
+        cache.insert((2_000, 0), 10);
+        assert_eq!(cache.bytes(), entries(2_000 - EVICTIONS_PER_STEP), "inserts do not undo a step");
+        assert!(cache.resize_step(entries(100)));
+        assert_eq!((cache.bytes(), cache.places.len()), (entries(100), 100));
+        assert!(cache.resize_step(entries(3_000)));
+        (3_000..9_000).for_each(|key| cache.insert((key, key), 10));
+        assert_eq!(cache.bytes(), entries(3_000));
     }
 
     #[test]

@@ -5,12 +5,12 @@
 
 use crate::tip::Tip;
 use quorate_types::ids::{AccountId, AssetId, Height};
-use quorate_types::state::tree::{KeyHash, Tree};
+use quorate_types::state::tree::{KeyHash, LEAF_KEYS_MAX, Tree};
 use quorate_types::state::{Entry, StateError};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// Bytes above which fewer states are kept than asked for. Two always are.
+/// The default memory limit of the recent states, in bytes. Above it, fewer states are kept than `retain_states`.
 pub(crate) const HISTORY_BYTES_MAX: usize = 64 * 1024 * 1024;
 /// States that are kept whatever they take.
 const KEPT_MIN: usize = 2;
@@ -65,17 +65,33 @@ fn tree_bytes(keys: u64, changes: usize) -> usize {
     nodes * INNER_NODE_BYTES
 }
 
+/// Estimates the memory of all inner nodes of a tree with the given number of keys.
+pub(super) fn whole_tree_bytes(keys: u64) -> u64 {
+    // Keys are hashes, so the nodes of a level split at about the same time: while their mean size goes from three quarters to
+    // five quarters of a full leaf.
+    let (first, span) = (LEAF_KEYS_MAX as u64 * 3 / 4, LEAF_KEYS_MAX as u64 / 2);
+    let widths = std::iter::successors(Some(1u64), |width| width.checked_mul(16));
+    let levels = widths.take_while(|width| keys / width >= first);
+    levels.map(|width| ((keys - width * first) / span).min(width)).sum::<u64>() * INNER_NODE_BYTES as u64
+}
+
 /// Consecutive heights, the tip's last.
 pub(crate) struct History {
     past: VecDeque<Past>,
     states_max: usize,
     bytes: usize,
+    byte_limit: usize,
 }
 
 impl History {
     pub(crate) fn new(tip: Arc<Tip>, tree: Tree, states_max: usize) -> Self {
         let past = VecDeque::from([Past::new(tip, tree, Vec::new(), 0)]);
-        Self { past, states_max, bytes: 0 }
+        Self { past, states_max, bytes: 0, byte_limit: HISTORY_BYTES_MAX }
+    }
+
+    /// Sets the memory limit, which applies from the next height.
+    pub(crate) const fn limit(&mut self, bytes: usize) {
+        self.byte_limit = bytes;
     }
 
     /// The lowest height that can be read.
@@ -102,8 +118,7 @@ impl History {
     pub(crate) fn push(&mut self, past: Past) {
         self.bytes += past.bytes;
         self.past.push_back(past);
-        while self.past.len() > self.states_max
-            || self.bytes > HISTORY_BYTES_MAX && self.past.len() > KEPT_MIN
+        while self.past.len() > self.states_max || self.bytes > self.byte_limit && self.past.len() > KEPT_MIN
         {
             let oldest = self.past.pop_front();
             self.bytes -= oldest.map_or(0, |past| past.bytes);
@@ -154,7 +169,6 @@ impl History {
         self.above(height).flat_map(of).collect()
     }
 
-    #[cfg(test)]
     pub(crate) const fn bytes(&self) -> usize {
         self.bytes
     }

@@ -13,6 +13,8 @@
 //! | --- | --- |
 //! | `history.rs` | the last states: trees, and what blocks overwrote |
 //! | `cache.rs` | a cache bounded in bytes |
+//! | `slots.rs` | the chunked list that holds a cache's entries |
+//! | `memory.rs` | measuring the memory of these parts, and resizing the caches |
 //! | `change_counter.rs` | how much the last blocks have changed |
 //! | `leaves.rs` | reading the tree at a height, leaf by leaf |
 //! | `version_reader.rs` | reading the state after an executed block |
@@ -23,8 +25,11 @@ pub(super) mod change_counter;
 pub(super) mod history;
 pub(super) mod index_lookup;
 pub(super) mod leaves;
+mod memory;
+mod slots;
 mod version_reader;
 
+pub use memory::LedgerMemory;
 pub use version_reader::VersionReader;
 
 use crate::consumers::Registry;

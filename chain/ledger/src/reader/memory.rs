@@ -1,0 +1,26 @@
+//! Reports and limits the ledger's memory while it is open.
+
+use super::Reader;
+use crate::shared::LedgerMemory;
+
+impl Reader {
+    /// Returns the estimated memory of the ledger's parts. It does not read the disk.
+    #[must_use]
+    pub fn memory(&self) -> LedgerMemory {
+        LedgerMemory { recent_blocks: self.recent.bytes() as u64, ..self.shared.memory() }
+    }
+
+    /// Limits the caches of state values and Merkle tree leaves to `bytes` together, and evicts entries until they fit.
+    ///
+    /// The initial limit is half of [`cache_bytes`](crate::LedgerOptions::cache_bytes). Values get the room that leaves do not
+    /// use at the time of the call, so call this regularly.
+    pub fn resize_caches(&self, bytes: u64) {
+        self.shared.resize_caches(usize::try_from(bytes).unwrap_or(usize::MAX));
+    }
+
+    /// Limits the memory that keeps recent heights readable, starting with the next commit. The initial limit is 64 MiB. The
+    /// last two heights always remain readable.
+    pub fn limit_recent_states(&self, bytes: u64) {
+        self.shared.inner().history.limit(usize::try_from(bytes).unwrap_or(usize::MAX));
+    }
+}
