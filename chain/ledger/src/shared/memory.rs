@@ -17,8 +17,6 @@ pub struct LedgerMemory {
     pub recent_states: u64,
     /// The most recent committed blocks.
     pub recent_blocks: u64,
-    /// The page keys and filters of the transaction indexes.
-    pub indexes: u64,
 }
 
 impl Shared {

@@ -13,6 +13,7 @@
 //!   damage everywhere (`refused`); only what is damaged is moved aside by the caller and made again from the journal.
 //! - Who waits for a write that fails may wait for ever (`waker.rs`).
 //! - Some damage makes a call compute for ever (`stuck_calls.rs`).
+//! - Its cache evicts late, which matters for large values (`touch.rs`).
 
 mod files;
 mod floor;
@@ -20,6 +21,7 @@ mod floor;
 mod floor_tests;
 mod state;
 mod stuck_calls;
+mod touch;
 mod waker;
 
 use super::{Applied, Manifest, Pair, Store, StoreError, Table, TreeFile, guarded, open, seal};
@@ -340,7 +342,13 @@ const fn name(layer: Layer) -> &'static str {
 
 impl Layers for SledStore {
     fn scan(&self, layer: Layer, from: &[u8]) -> impl Iterator<Item = Result<(IVec, IVec), StoreError>> {
-        let rows = self.tables.get(name(layer)).map(|tree| tree.range(from..));
+        let rows = self.tables.get(name(layer)).map(|tree| {
+            tree.range(from..).inspect(move |row| {
+                if let Ok((key, value)) = row {
+                    touch::scanned(tree, key, value.len());
+                }
+            })
+        });
         rows.into_iter().flatten().map(|row| row.map_err(|error| self.failed(error)))
     }
 
@@ -355,8 +363,10 @@ impl Layers for SledStore {
             self.note(checkpoint, true)?;
         }
         let unread = (layer == Layer::Pages).then(|| self.pages.write());
+        let bytes = value.as_ref().map_or(0, Vec::len);
         let was_there = self.write(name(layer), key, value)?;
         drop(unread);
+        touch::written(self.table(name(layer))?, key, bytes);
         self.keep_floor().map(|()| was_there)
     }
 }

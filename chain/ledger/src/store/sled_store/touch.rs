@@ -1,0 +1,32 @@
+//! Makes sled's cache notice large nodes in time.
+//!
+//! The cache has 256 shards, and a shard evicts only after every 64th access. Until then, the nodes that were accessed stay in
+//! memory without being counted. With values of 16 KiB, that is over 250 MiB beyond the cache's capacity. Reading a large value's
+//! key repeatedly fills the batch of its shard, and costs little compared with handling the value.
+
+/// Values below this size are left alone, in bytes.
+const LARGE_BYTES: usize = 4 * 1024;
+/// The number of accesses after which a shard of sled's cache evicts.
+const BATCH_ACCESSES: usize = 64;
+/// The approximate number of values that a scan passes in one node.
+const VALUES_PER_NODE: usize = 8;
+
+/// Reports a value of `bytes` that has been written.
+pub(super) fn written(tree: &sled::Tree, key: &[u8], bytes: usize) {
+    touch(tree, key, accesses(bytes));
+}
+
+/// Reports a value of `bytes` that a scan has returned.
+pub(super) fn scanned(tree: &sled::Tree, key: &[u8], bytes: usize) {
+    touch(tree, key, accesses(bytes) / VALUES_PER_NODE);
+}
+
+/// Returns a whole batch for a value of 16 KiB, and proportionally fewer accesses for a smaller one.
+fn accesses(bytes: usize) -> usize {
+    if bytes < LARGE_BYTES { 0 } else { (bytes / 256).min(BATCH_ACCESSES) }
+}
+
+fn touch(tree: &sled::Tree, key: &[u8], times: usize) {
+    // The caller has just accessed this node, and its next real access reports any failure.
+    let _ = (0..times).try_for_each(|_| tree.contains_key(key).map(drop));
+}
