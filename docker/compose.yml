@@ -40,7 +40,7 @@ x-validator: &validator
   pids_limit: 256
   depends_on: { genesis: { condition: service_completed_successfully } }
   environment: &settings
-    QUORATE_CACHE_BYTES: "134217728"
+    QUORATE_MEMORY_BYTES: "536870912"
     QUORATE_RPC_HOSTS: validator-0,validator-1,validator-2,validator-3,observer
   entrypoint: [sh, -ec]
   command:

@@ -71,6 +71,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B of free disk space. It pauses when less than `disk_reserve_bytes` is left."
+      - alert: MemoryOverBudget
+        expr: quorate_memory_resident_bytes > 1.15 * quorate_memory_budget_bytes
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value | humanize1024 }}B of memory, which exceeds its budget. Raise `memory_bytes`."
       - alert: BaseStuck
         expr: quorate_base_waiting + quorate_bases_damaged > 0
         for: 10m
@@ -78,7 +84,10 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot create, download or repair a state snapshot. Run `quorate query sync` for the cause."
       - alert: MempoolFull
-        expr: quorate_mempool_transactions > 80000 or quorate_mempool_bytes > 50000000
+        expr: >-
+          quorate_mempool_transactions > 80000 or quorate_mempool_bytes > 50000000
+          or quorate_mempool_transactions > 0.8 * quorate_mempool_capacity_transactions
+          or quorate_mempool_bytes > 0.8 * quorate_mempool_capacity_bytes
         for: 30s
         labels: { severity: warning }
         annotations:

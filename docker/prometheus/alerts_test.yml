@@ -9,6 +9,8 @@ tests:
       - { series: 'up{job="quorate", instance="a"}', values: "1x360" }
       - { series: 'quorate_height{instance="a"}', values: "1000+20x360" }
       - { series: 'quorate_highest_height{instance="a"}', values: "1003+20x360" }
+      - { series: 'quorate_memory_budget_bytes{instance="a"}', values: "1000x360" }
+      - { series: 'quorate_memory_resident_bytes{instance="a"}', values: "1100x360" }
       - { series: 'quorate_view{instance="a"}', values: "3x360" }
       - { series: 'quorate_halted{instance="a"}', values: "0x360" }
       - { series: 'quorate_record_lost{instance="a"}', values: "0x360" }
@@ -53,6 +55,7 @@ tests:
       - { eval_time: 60m, alertname: ViewChanges }
       - { eval_time: 60m, alertname: ClockOffset }
       - { eval_time: 60m, alertname: DiskFillsUp }
+      - { eval_time: 60m, alertname: MemoryOverBudget }
       - { eval_time: 60m, alertname: MempoolFull }
       - { eval_time: 60m, alertname: SlowDisk }
       - { eval_time: 60m, alertname: ValidatorNotVoting }
@@ -61,6 +64,25 @@ tests:
       - { eval_time: 60m, alertname: CertificateExpires }
       - { eval_time: 60m, alertname: TrustUnreached }
       - { eval_time: 60m, alertname: StalePeers }
+
+  - name: a node with a small memory budget is overloaded
+    interval: 10s
+    input_series:
+      - { series: 'quorate_memory_budget_bytes{instance="a"}', values: "268435456x60" }
+      - { series: 'quorate_memory_resident_bytes{instance="a"}', values: "335544320x60" }
+      - { series: 'quorate_mempool_capacity_transactions{instance="a"}', values: "20000x60" }
+      - { series: 'quorate_mempool_transactions{instance="a"}', values: "19000x60" }
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: MemoryOverBudget
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: "a uses 320MiB of memory, which exceeds its budget. Raise `memory_bytes`." }
+      - eval_time: 6m
+        alertname: MempoolFull
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: "The mempool of a is about 80 % full. When it is full, the node rejects or evicts transactions." }
 
   - name: two of four validators are down, and no block is committed
     interval: 10s

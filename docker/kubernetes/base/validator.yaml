@@ -47,7 +47,8 @@ spec:
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
           resources: &resources
-            requests: { cpu: 500m, memory: 1Gi }
+            # The request is the default memory budget. If you set QUORATE_MEMORY_BYTES, keep the limit a third above it.
+            requests: { cpu: 500m, memory: 1536Mi }
             limits: { memory: 2Gi }
           volumeMounts:
             - &home { name: home, mountPath: /quorate }
