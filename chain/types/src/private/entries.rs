@@ -53,11 +53,17 @@ pub struct RecordEntry {
     pub erased: bool,
 }
 
+/// Returns whether a record with this expiry time is expired in a block with the time `at`. An expiry time of 0 means never.
+#[must_use]
+pub fn is_expired(expiry_ms: TimestampMs, at: TimestampMs) -> bool {
+    expiry_ms != TimestampMs::ZERO && expiry_ms <= at
+}
+
 impl RecordEntry {
     /// Returns whether the record is expired in a block with the time `at`.
     #[must_use]
     pub fn is_expired(&self, at: TimestampMs) -> bool {
-        self.expiry_ms != TimestampMs::ZERO && self.expiry_ms <= at
+        is_expired(self.expiry_ms, at)
     }
 
     /// Returns whether the record is neither replaced, erased nor expired in a block with the time `at`.

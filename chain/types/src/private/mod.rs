@@ -30,7 +30,7 @@ mod terms;
 mod vaults;
 
 pub use contents::{Contents, ContentsError, Field, OpenedField, Opening, commitment};
-pub use entries::{CollectionEntry, CollectionHead, RecordEntry, VaultsEntry};
+pub use entries::{CollectionEntry, CollectionHead, RecordEntry, VaultsEntry, is_expired};
 pub use signatures::{ErasureConsent, StorageClaim, VaultSignature, VaultSignatures, VaultStatement};
 pub use terms::{Member, Terms, TermsError, TermsSignature, TermsSignatures};
 pub use vaults::{VaultAddress, VaultDescriptor};

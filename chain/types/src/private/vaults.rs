@@ -44,6 +44,13 @@ impl VaultDescriptor {
         verify_strict(PublicKey(self.organisation.0), Domain::Vaults, chain, self, signature)
     }
 
+    /// Returns whether this is the descriptor of `organisation`, signed by its identity key for this chain. Use it for a
+    /// descriptor that was requested by organisation, because [`Self::verify`] accepts that of any organisation.
+    #[must_use]
+    pub fn verify_for(&self, organisation: OrganisationId, chain: ChainId, signature: &Signature) -> bool {
+        self.organisation == organisation && self.verify(chain, signature)
+    }
+
     /// Returns the position of a vault key in the descriptor, or `None` if the key is not listed.
     #[must_use]
     pub fn index_of(&self, key: PublicKey) -> Option<u8> {

@@ -101,7 +101,7 @@ pub(super) fn check_descriptor(
     chain: ChainId,
     organisation: OrganisationId,
 ) -> Result<(), CliError> {
-    if view.descriptor.organisation == organisation && view.descriptor.verify(chain, &view.signature) {
+    if view.descriptor.verify_for(organisation, chain, &view.signature) {
         Ok(())
     } else {
         Err(bad_response(format!("the organisation {organisation} has not signed this vault descriptor")))

@@ -82,11 +82,7 @@ impl Keeper {
             match self.host.changes(height.next())? {
                 Some(more) => changes.extend(more),
                 None if height > applied => break,
-                None if self.host.scan(self.directory.own)?.height > applied => {
-                    self.height = None;
-                    return Ok(());
-                }
-                None => return Err(VaultError::Storage(format!("the ledger lacks block {}", height.next()))),
+                None => return self.skip_blocks(applied),
             }
             height = height.next();
         }
@@ -103,6 +99,16 @@ impl Keeper {
             }
         }
         self.height = Some(height);
+        Ok(())
+    }
+
+    /// Starts the search of a later state, because the ledger no longer has the block after `applied`.
+    fn skip_blocks(&mut self, applied: Height) -> Result<()> {
+        let scan = self.host.scan(self.directory.own)?;
+        if scan.height <= applied {
+            return Err(VaultError::Storage(format!("the ledger lacks block {}", applied.next())));
+        }
+        (self.height, self.scan) = (None, Some(scan));
         Ok(())
     }
 
@@ -221,9 +227,7 @@ impl Keeper {
 
     /// Reads an organisation's status and descriptor. A descriptor counts only with a valid signature and a higher serial.
     pub(super) fn refresh(&mut self, id: OrganisationId) -> Result<()> {
-        let is_valid = |entry: &VaultsEntry| {
-            entry.descriptor.organisation == id && entry.descriptor.verify(self.chain, &entry.signature)
-        };
+        let is_valid = |entry: &VaultsEntry| entry.descriptor.verify_for(id, self.chain, &entry.signature);
         // The stored one is verified too, because an intruder may have added a key to it.
         let mut descriptor = self.store.descriptor(id)?.filter(is_valid).map(|stored| stored.descriptor);
         let mut replaced_ms = self.directory.organisations.get(&id).and_then(|known| known.replaced_ms);

@@ -3,7 +3,7 @@
 use super::database::{Store, decoded, integer, number};
 use crate::error::Result;
 use quorate_types::codec::encode;
-use quorate_types::private::StorageClaim;
+use quorate_types::private::{StorageClaim, is_expired};
 use quorate_types::{Commitment, OrganisationId, TimestampMs};
 use rusqlite::{Row, params};
 
@@ -42,7 +42,7 @@ impl Record {
     }
 
     pub(crate) fn is_expired(&self, at: TimestampMs) -> bool {
-        self.expiry_ms != TimestampMs::ZERO && self.expiry_ms <= at
+        is_expired(self.expiry_ms, at)
     }
 
     /// Returns the expiry time, if the record has one.
