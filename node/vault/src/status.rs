@@ -22,14 +22,20 @@ const POLL_PAUSE: Duration = Duration::from_secs(5);
 /// The results of the last poll.
 pub(crate) type Polled = watch::Sender<BTreeMap<CollectionId, CollectionStatus>>;
 
-/// Returns a page of the collections that are `visible`, each with a fresh report of every member's vault.
+/// Returns a page of the collections that are `visible`, each with a fresh report of every member's vault unless the
+/// call asks only for the local state.
 pub(crate) async fn status(
     shared: &Shared,
     call: PrivateStatus,
     visible: impl Fn(CollectionId) -> bool + Send + 'static,
 ) -> Result<PrivateStatusView> {
+    let is_local = call.local;
     let (mut view, collections) = shared.read(move |keeper| keeper.status(&call, visible)).await?;
-    view.collections = join_all(collections.into_iter().map(|local| complete(shared, local))).await;
+    view.collections = if is_local {
+        collections.into_iter().map(|local| local.status).collect()
+    } else {
+        join_all(collections.into_iter().map(|local| complete(shared, local))).await
+    };
     Ok(view)
 }
 

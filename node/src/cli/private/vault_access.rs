@@ -86,6 +86,17 @@ pub(super) fn vault_status(
 ) -> Result<PrivateStatusView, CliError> {
     let mut call = PrivateStatus::default();
     call.collection = collection;
+    all_pages(client, call)
+}
+
+/// Returns the status as [`vault_status`] does, but without waiting for reports from the other members' vaults.
+fn local_status(client: &Client, collection: Option<CollectionId>) -> Result<PrivateStatusView, CliError> {
+    let mut call = PrivateStatus::default();
+    (call.collection, call.local) = (collection, true);
+    all_pages(client, call)
+}
+
+fn all_pages(client: &Client, mut call: PrivateStatus) -> Result<PrivateStatusView, CliError> {
     let mut all = ask(client, &call)?;
     while all.next.is_some() {
         call.after = advance(call.after, all.next)?;
@@ -141,7 +152,7 @@ pub(super) fn find_collection(
 /// Returns the status of a vault that has caught up. Before that, it may know only one of two collections with one name.
 fn current_status(client: &Client) -> Result<PrivateStatusView, CliError> {
     for _ in 0..LOOKUP_PAUSES {
-        let status = vault_status(client, None).map_err(|error| match error {
+        let status = local_status(client, None).map_err(|error| match error {
             CliError::Client(cause) if cause.reason() == Some("forbidden") => CliError::Usage(
                 "cannot look up a name, because the token lacks the private right `read`. Give the collection's id".to_owned(),
             ),
@@ -157,7 +168,7 @@ fn current_status(client: &Client) -> Result<PrivateStatusView, CliError> {
     ))
 }
 
-/// Returns the state of one collection in the vault, or `None` if the token may not read it.
+/// Returns the local state of one collection in the vault, or `None` if the token may not read it.
 pub(super) fn collection_status(client: &Client, collection: CollectionId) -> Option<CollectionStatus> {
-    vault_status(client, Some(collection)).ok()?.collections.pop()
+    local_status(client, Some(collection)).ok()?.collections.pop()
 }

@@ -128,6 +128,11 @@ async fn p23_the_status_counts_missing_records_and_names_silent_members() {
         (vaults[2].organisation, vaults[1].report.as_ref().unwrap().height),
         (organisation(2), world.chain.height())
     );
+    let mut call = PrivateStatus::default();
+    call.local = true;
+    let mut expected = status.collections.clone();
+    expected[0].vaults.clear();
+    assert_eq!(world.vault(0).status(call, |_| true).await.unwrap().collections, expected);
     pass_seconds(6).await;
     assert_eq!(world.vault(0).last_status(id).as_ref(), status.collections.first());
     assert_eq!(world.vault(0).status(PrivateStatus::default(), |_| false).await.unwrap().collections, []);

@@ -97,7 +97,7 @@ pub struct PrivateImportView {
     pub outcomes: Vec<ImportOutcome>,
 }
 
-/// What became of an imported record.
+/// The outcome of importing one record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]

@@ -295,6 +295,6 @@ pub struct SilentMember {
     pub organisation: OrganisationId,
     /// The member's display name, which a chain admin has chosen.
     pub name: String,
-    /// What went wrong, in words.
+    /// A description of the failure.
     pub reason: String,
 }

@@ -15,6 +15,9 @@ call! {
         /// The collection after which the page starts. Pass `next` of the previous page.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         after: Option<CollectionId>,
+        /// Whether to report only this vault's own state, without asking other vaults. Each `vaults` list is then empty.
+        #[serde(default, skip_serializing_if = "crate::call::is_false")]
+        local: bool,
     }
 }
 
@@ -81,7 +84,7 @@ pub struct MemberVault {
     pub problem: Option<String>,
 }
 
-/// What a vault reports about one collection.
+/// A vault's report on one collection.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
