@@ -2,9 +2,10 @@
 //! tokens, and no cipher gets into the program that validators run.
 
 use crate::error::{FileError, Result};
-use std::io::Write;
+use std::ffi::{OsStr, OsString};
+use std::io::{self, Write};
 use std::path::PathBuf;
-use std::process::{Command, Stdio};
+use std::process::{Child, Command, Stdio};
 
 /// Who can read what this relay writes.
 #[derive(Clone, Debug)]
@@ -24,25 +25,44 @@ impl Age {
         self.decrypt(&self.encrypt(b"")?).map(drop)
     }
 
+    /// Starts the program `age` with a pipe for its error output. The program does not inherit Quorate's API tokens.
+    ///
+    /// # Errors
+    /// Fails if the program cannot be started. The message says how to install it.
+    pub fn start_program(
+        arguments: impl IntoIterator<Item: AsRef<OsStr>>,
+        input: Stdio,
+        output: Stdio,
+    ) -> io::Result<Child> {
+        let mut command = Command::new("age");
+        command.args(arguments).env_remove("QUORATE_TOKEN").env_remove("QUORATE_VAULT_TOKEN");
+        command.stdin(input).stdout(output).stderr(Stdio::piped()).spawn().map_err(|error| {
+            let message = format!(
+                "cannot run the encryption program `age`: {error}. Check that it is installed (on Debian, run \
+                 `apt-get install age`)"
+            );
+            io::Error::new(error.kind(), message)
+        })
+    }
+
     pub(crate) fn encrypt(&self, plain: &[u8]) -> Result<Vec<u8>> {
-        let recipients = self.recipients.iter().map(|one| format!("--recipient={one}"));
-        run(
-            Command::new("age").arg("--encrypt").args(recipients).arg("--identity").arg(&self.identity),
-            plain,
-        )
+        run(encrypting(&self.recipients).chain(["--identity".into(), self.identity.clone().into()]), plain)
     }
 
     pub(crate) fn decrypt(&self, stored: &[u8]) -> Result<Vec<u8>> {
-        run(Command::new("age").arg("--decrypt").arg("--identity").arg(&self.identity), stored)
+        run(["--decrypt".into(), "--identity".into(), self.identity.clone().into()], stored)
     }
+}
+
+/// Returns the arguments that encrypt for these recipients.
+fn encrypting(recipients: &[String]) -> impl Iterator<Item = OsString> {
+    let options = recipients.iter().map(|one| format!("--recipient={one}").into());
+    std::iter::once("--encrypt".into()).chain(options)
 }
 
 /// Encrypts for exactly these recipients.
 pub(crate) fn encrypt_for(recipients: &[String], plain: &[u8]) -> Result<Vec<u8>> {
-    run(
-        Command::new("age").arg("--encrypt").args(recipients.iter().map(|one| format!("--recipient={one}"))),
-        plain,
-    )
+    run(encrypting(recipients), plain)
 }
 
 /// Counts the recipients in the header of an encrypted file.
@@ -53,26 +73,16 @@ pub(crate) fn count_recipients(stored: &[u8]) -> usize {
     kinds.filter(|kind| !kind.ends_with(b"-grease")).count()
 }
 
-fn run(command: &mut Command, input: &[u8]) -> Result<Vec<u8>> {
-    let failed = |error| {
-        FileError::Encrypted(format!(
-            "cannot run the encryption program `age`: {error}. Check that it is installed (on Debian, \
-                 run `apt-get install age`)"
-        ))
-    };
-    let mut child = command
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
-        .spawn()
-        .map_err(failed)?;
+fn run(arguments: impl IntoIterator<Item = OsString>, input: &[u8]) -> Result<Vec<u8>> {
+    let mut child = Age::start_program(arguments, Stdio::piped(), Stdio::piped())
+        .map_err(|error| FileError::Encrypted(error.to_string()))?;
     let stdin = child.stdin.take();
     let (written, output) = std::thread::scope(|threads| {
         let writing = threads.spawn(move || stdin.is_some_and(|mut stdin| stdin.write_all(input).is_ok()));
         let output = child.wait_with_output();
         (writing.join().unwrap_or(false), output)
     });
-    let output = output.map_err(failed)?;
+    let output = output.map_err(|error| FileError::Encrypted(format!("cannot read from `age`: {error}")))?;
     if written && output.status.success() {
         return Ok(output.stdout);
     }

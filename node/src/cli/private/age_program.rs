@@ -8,7 +8,7 @@ use std::ffi::OsString;
 use std::fs::File;
 use std::io::Read;
 use std::path::Path;
-use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
+use std::process::{Child, ChildStdin, ChildStdout, Stdio};
 
 /// A running `age`, which is killed if it is dropped before it has finished.
 pub(super) struct Age(Child);
@@ -47,13 +47,9 @@ impl Age {
     }
 
     fn start(mode: &str, options: &[OsString], input: Stdio, output: Stdio) -> Result<Self, CliError> {
-        let mut command = Command::new("age");
-        command.arg(mode).args(options).env_remove("QUORATE_TOKEN").env_remove("QUORATE_VAULT_TOKEN");
-        command.stdin(input).stdout(output).stderr(Stdio::piped()).spawn().map(Self).map_err(|error| {
-            CliError::Usage(format!(
-                "cannot run the encryption program `age`: {error}. Install it, on Debian with `apt-get install age`"
-            ))
-        })
+        let arguments = std::iter::once(OsString::from(mode)).chain(options.iter().cloned());
+        let started = quorate_files::Age::start_program(arguments, input, output);
+        started.map(Self).map_err(|error| CliError::Usage(error.to_string()))
     }
 
     /// Waits for the program's end, and fails with its message unless it has succeeded. The pipe must be closed or empty.
