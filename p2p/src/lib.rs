@@ -11,7 +11,7 @@
 //! | --- | --- |
 //! | `network.rs` | [`Network`], the handle; [`start`], over TCP, and [`start_on`], over anything |
 //! | `event.rs` | [`Event`] and what it is answered with |
-//! | `swarm.rs` | the task that owns the swarm |
+//! | `swarm/` | the task that owns the swarm |
 //! | `command.rs` | what it is asked to do |
 //! | `allowlist.rs` | who is let in |
 //! | `peer_memory_limits.rs` | what one peer may have waiting here, in bytes |

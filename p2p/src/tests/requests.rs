@@ -2,7 +2,7 @@
 
 use super::{CHAIN, Node, at, config, key, mesh, node};
 use crate::behaviour::REQUESTS_PER_CONNECTION_MAX;
-use crate::swarm::REQUESTS_MAX;
+use crate::swarm::requests::REQUESTS_MAX;
 use crate::{Error, Event, REQUEST_BYTES_MAX, REQUEST_TIMEOUT, RESPONSE_BYTES_MAX, Responder};
 use bytes::Bytes;
 use tokio::task::JoinHandle;

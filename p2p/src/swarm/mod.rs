@@ -1,28 +1,32 @@
 //! The task that owns the swarm. It never waits for whoever reads the events.
+//!
+//! This file has the task's loop, which passes commands and swarm events to the modules below.
+
+mod connections;
+mod gossip;
+pub(crate) mod requests;
 
 use crate::backlog::Backlog;
 use crate::bans::Refusals;
-use crate::behaviour::{Behaviour, BehaviourEvent, NO_LAZY_GOSSIP_SCORE, Names};
+use crate::behaviour::{Behaviour, BehaviourEvent, Names};
 use crate::command::Command;
 use crate::dial::{Dialer, LOOK_EVERY, reason};
-use crate::direct_messages::{Acceptor, Sender};
+use crate::direct_messages::Acceptor;
 use crate::error::Error;
-use crate::event::{Event, GossipVerdict, Responder};
+use crate::event::Event;
 use crate::gossip_scoring::Standing;
 use crate::key::{NetworkKey, PeerAddress};
 use crate::link::acknowledgements;
-use crate::peer_memory_limits::{KEPT_OVERHEAD_BYTES, WITH_GOSSIP_BYTES_MAX, WITH_REQUEST_BYTES_MAX};
-use crate::peers::{Member, Peers};
-use crate::session::{Arrival, Connection, Sessions};
+use crate::peers::Peers;
+use crate::session::Sessions;
 use crate::setup::{MakeSwarm, keypair, listen};
 use crate::stats::{Counters, add, count};
 use bytes::Bytes;
 use futures::StreamExt;
-use libp2p::gossipsub::{self, MessageAcceptance, MessageId};
-use libp2p::request_response::{self, OutboundRequestId};
+use libp2p::request_response::OutboundRequestId;
 use libp2p::swarm::dial_opts::DialOpts;
-use libp2p::swarm::{ConnectionId, DialError, SwarmEvent};
-use libp2p::{PeerId, Swarm, identify, ping};
+use libp2p::swarm::{DialError, SwarmEvent};
+use libp2p::{PeerId, Swarm, gossipsub, identify, ping};
 use libp2p_stream::Control;
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::net::SocketAddr;
@@ -33,11 +37,6 @@ use zeroize::Zeroizing;
 
 /// Commands that wait for the task.
 pub(crate) const COMMANDS_WAITING_MAX: usize = 512;
-/// Own requests under way.
-pub(crate) const REQUESTS_MAX: usize = 128;
-/// With so many waiting bytes a peer's gossip is no longer heard. What is not heard does not count as seen, so an
-/// honest peer's copy still comes; one more message of gossipsub, full of empty batches, finds room before that.
-const HEARD_BYTES_MAX: usize = WITH_GOSSIP_BYTES_MAX - 1_400 * (KEPT_OVERHEAD_BYTES + 100);
 
 /// How long it counts that a peer named another chain. It is dialled, and says so again, every few seconds.
 pub(crate) const ELSEWHERE_FOR: Duration = Duration::from_secs(10);
@@ -206,22 +205,6 @@ impl Task {
         }
     }
 
-    fn request(&mut self, to: NetworkKey, request: Bytes, answer: oneshot::Sender<Result<Bytes, Error>>) {
-        let peer = to.peer_id().ok().filter(|_| self.peers.is_connected(to));
-        let Some(peer) = peer else {
-            let _ = answer.send(Err(Error::NotConnected(to)));
-            return;
-        };
-        self.requests.retain(|_, (_, answer)| !answer.is_closed());
-        if self.requests.len() >= REQUESTS_MAX {
-            let _ = answer.send(Err(Error::Busy));
-            return;
-        }
-        add(&self.counters.request_bytes_sent, request.len());
-        let id = self.swarm.behaviour_mut().requests.send_request(&peer, request);
-        self.requests.insert(id, (to, answer));
-    }
-
     fn on_swarm(&mut self, event: SwarmEvent<BehaviourEvent>) {
         match event {
             SwarmEvent::ConnectionEstablished { peer_id, connection_id, endpoint, .. } => {
@@ -272,20 +255,6 @@ impl Task {
         }
     }
 
-    /// gossipsub tells a peer of its topics on their first connection only. If this side still had an old one when the new one
-    /// came, the other has never heard of them, and would publish nothing to this node any more.
-    fn name_topic_again(&mut self) {
-        let gossip = &mut self.swarm.behaviour_mut().gossip;
-        gossip.unsubscribe(&self.names.topic);
-        if let Err(error) = gossip.subscribe(&self.names.topic) {
-            tracing::warn!(
-                %error,
-                "cannot resubscribe to transaction gossip, so this node may miss transactions from its \
-                 peers. If this persists, restart the node"
-            );
-        }
-    }
-
     fn on_behaviour(&mut self, event: BehaviourEvent) {
         match event {
             BehaviourEvent::Gossip(gossipsub::Event::Message { propagation_source, message_id, message }) => {
@@ -324,193 +293,9 @@ impl Task {
         }
     }
 
-    /// A peer says which chain it is of.
-    fn on_chain(&mut self, peer: PeerId, connection: ConnectionId, identify: &str) {
-        let other = (identify != self.names.identify).then(|| Names::chain_of(identify).to_owned());
-        if let Some(chain) = &other {
-            tracing::warn!(
-                %peer,
-                %chain,
-                "disconnecting a peer that is on a different chain. Check that both nodes use the same \
-                 genesis document"
-            );
-            self.swarm.close_connection(connection);
-        }
-        let Some(key) = self.peers.key(&peer) else { return };
-        self.elsewhere.send_modify(|elsewhere| {
-            elsewhere.retain(|other, (_, at)| *other != key && at.elapsed() < ELSEWHERE_FOR);
-            if let Some(chain) = other {
-                elsewhere.insert(key, (chain, Instant::now()));
-            }
-        });
-    }
-
-    fn on_connection(&mut self, peer: PeerId, id: ConnectionId, dialled: bool) {
-        count(&self.counters.connections);
-        let Some(key) = self.peers.key(&peer) else {
-            self.swarm.close_connection(id);
-            return;
-        };
-        let connection = Connection { id, by_smaller: dialled == (self.local < key) };
-        let Arrival::Session(replaced) = self.sessions.arrive(key, connection) else { return };
-        if !replaced.is_empty() {
-            self.end_session(key);
-        }
-        for old in replaced {
-            self.swarm.close_connection(old);
-        }
-        let sender = Sender {
-            peer,
-            key,
-            session: self.sessions.next_id(),
-            control: self.control.clone(),
-            protocol: self.names.direct.clone(),
-            commands: self.commands.clone(),
-            counters: Arc::clone(&self.counters),
-        };
-        let (control, protocol, peers) = (self.control.clone(), self.names.link.clone(), self.peers.clone());
-        let measured = Box::new(move |meter: &_| peers.measure(key, meter));
-        let acknowledgements = acknowledgements::Receiver { peer, key, control, protocol, measured };
-        self.sessions.start(key, connection, sender.start(acknowledgements));
-    }
-
-    /// The peer has accepted our stream.
-    fn on_ready(&mut self, key: NetworkKey, id: u64) {
-        let Some(session) = self.sessions.get_mut(key) else { return };
-        if session.id != id || session.announced {
-            return;
-        }
-        session.announced = true;
-        self.peers.connect(key, session.queue.clone());
-        self.dialer.succeeded(Instant::now(), key);
-        self.reached(key);
-        self.announce(Event::Connected(key), key);
-    }
-
-    /// Drops what waits for the peer.
-    pub(crate) fn end_session(&mut self, key: NetworkKey) {
-        if let Ok(peer) = key.peer_id()
-            && self.standing.disconnected(peer) | self.full.remove(&peer)
-        {
-            self.swarm.behaviour_mut().gossip.remove_blacklisted_peer(&peer);
-        }
-        if self.sessions.remove(key).is_some_and(|session| session.announced) {
-            self.peers.disconnect(key);
-            self.announce(Event::Disconnected(key), key);
-        }
-    }
-
-    fn announce(&mut self, event: Event, key: NetworkKey) {
-        self.connected.send_replace(self.peers.connected());
-        self.behind.announce(event, key);
-    }
-
     fn offer(&mut self, event: Event) {
         if !self.behind.offer(event) {
             count(&self.counters.events_dropped);
-        }
-    }
-
-    fn on_gossip(&mut self, source: PeerId, message: MessageId, batch: Vec<u8>) {
-        count(&self.counters.gossip_received);
-        add(&self.counters.gossip_bytes_received, batch.len());
-        if batch.len() > crate::GOSSIP_BATCH_BYTES_MAX {
-            return self.on_verdict(&message, source, MessageAcceptance::Reject);
-        }
-        let from = self.peers.member(&source);
-        let kept = from.and_then(|Member { key, budget, .. }| {
-            let share = budget.take(batch.len(), WITH_GOSSIP_BYTES_MAX)?;
-            if budget.waiting() >= HEARD_BYTES_MAX && self.full.insert(source) {
-                self.swarm.behaviour_mut().gossip.blacklist_peer(&source);
-            }
-            Some((key, share.keep(batch)))
-        });
-        let Some((from, batch)) = kept else {
-            count(&self.counters.events_dropped);
-            return self.on_verdict(&message, source, MessageAcceptance::Ignore);
-        };
-        let verdict = GossipVerdict::new(message, source, self.commands.clone());
-        self.offer(Event::Gossip { from, batch, verdict });
-    }
-
-    fn on_verdict(&mut self, message: &MessageId, source: PeerId, acceptance: MessageAcceptance) {
-        let gossip = &mut self.swarm.behaviour_mut().gossip;
-        if matches!(acceptance, MessageAcceptance::Reject) {
-            count(&self.counters.gossip_rejected);
-            // Only those admitted have a standing, which bounds them.
-            if let Some(key) = self.peers.key(&source)
-                && self.standing.reject(Instant::now(), source)
-            {
-                tracing::warn!(
-                    peer = %key,
-                    "ignoring a peer's transaction gossip for one minute, because it has sent too many \
-                     invalid batches"
-                );
-                gossip.blacklist_peer(&source);
-            }
-        }
-        gossip.report_message_validation_result(message, &source, acceptance);
-    }
-
-    /// While a link is saturated, an advertised batch is usually still on its way, and requesting it would only add a copy.
-    ///
-    /// A minority of saturated links affects only those peers, because lazy gossip also forwards an observer's transactions.
-    fn suspend_lazy_gossip(&mut self) {
-        let mut links = self.peers.links();
-        links.retain(|_, link| !link.is_stalled);
-        let are_most = 2 * links.values().filter(|link| link.is_saturated).count() > links.len();
-        for peer in self.peers.ids() {
-            let own = self.peers.key(&peer).and_then(|key| links.get(&key));
-            // gossipsub remembers a score for an hour after its peer has left, so it is also reset when nothing has changed.
-            let is_suspended = are_most || own.is_some_and(|link| link.is_saturated);
-            let score = if is_suspended { NO_LAZY_GOSSIP_SCORE } else { 0.0 };
-            self.swarm.behaviour_mut().gossip.set_application_score(&peer, score);
-        }
-    }
-
-    /// Hears those again whose time is over, or who have room again.
-    fn hear_again(&mut self) {
-        let mut heard = self.standing.expire(Instant::now());
-        let has_room = |peer: &PeerId| {
-            let member = self.peers.member(peer);
-            member.is_none_or(|member| member.budget.waiting() < HEARD_BYTES_MAX / 2)
-        };
-        heard.extend(self.full.extract_if(has_room));
-        for peer in heard {
-            if !self.full.contains(&peer) && !self.standing.is_silenced(&peer) {
-                self.swarm.behaviour_mut().gossip.remove_blacklisted_peer(&peer);
-            }
-        }
-    }
-
-    fn on_request_event(&mut self, event: request_response::Event<Bytes, Bytes>) {
-        match event {
-            request_response::Event::Message { peer, message, .. } => match message {
-                request_response::Message::Request { request, channel, .. } => {
-                    add(&self.counters.request_bytes_received, request.len());
-                    let Some(Member { key: from, budget, answers }) = self.peers.member(&peer) else {
-                        return;
-                    };
-                    // Without its channel the asker is told that there is no answer.
-                    let Some(share) = budget.take(request.len(), WITH_REQUEST_BYTES_MAX) else {
-                        return count(&self.counters.events_dropped);
-                    };
-                    let responder = Responder { channel, answers, commands: self.commands.clone() };
-                    self.offer(Event::Request { from, request: share.keep(request), responder });
-                }
-                request_response::Message::Response { request_id, response } => {
-                    add(&self.counters.request_bytes_received, response.len());
-                    if let Some((_, answer)) = self.requests.remove(&request_id) {
-                        let _ = answer.send(Ok(response));
-                    }
-                }
-            },
-            request_response::Event::OutboundFailure { request_id, error, .. } => {
-                if let Some((peer, answer)) = self.requests.remove(&request_id) {
-                    let _ = answer.send(Err(Error::NoAnswer { peer, reason: error.to_string() }));
-                }
-            }
-            _ => {}
         }
     }
 }

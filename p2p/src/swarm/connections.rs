@@ -1,0 +1,97 @@
+//! Turns connections into sessions with peers, and ends those sessions.
+
+use super::{ELSEWHERE_FOR, Task};
+use crate::behaviour::Names;
+use crate::direct_messages::Sender;
+use crate::event::Event;
+use crate::key::NetworkKey;
+use crate::link::acknowledgements;
+use crate::session::{Arrival, Connection};
+use crate::stats::count;
+use libp2p::PeerId;
+use libp2p::swarm::ConnectionId;
+use std::sync::Arc;
+use std::time::Instant;
+
+impl Task {
+    pub(super) fn on_connection(&mut self, peer: PeerId, id: ConnectionId, dialled: bool) {
+        count(&self.counters.connections);
+        let Some(key) = self.peers.key(&peer) else {
+            self.swarm.close_connection(id);
+            return;
+        };
+        let connection = Connection { id, by_smaller: dialled == (self.local < key) };
+        let Arrival::Session(replaced) = self.sessions.arrive(key, connection) else { return };
+        if !replaced.is_empty() {
+            self.end_session(key);
+        }
+        for old in replaced {
+            self.swarm.close_connection(old);
+        }
+        let sender = Sender {
+            peer,
+            key,
+            session: self.sessions.next_id(),
+            control: self.control.clone(),
+            protocol: self.names.direct.clone(),
+            commands: self.commands.clone(),
+            counters: Arc::clone(&self.counters),
+        };
+        let (control, protocol, peers) = (self.control.clone(), self.names.link.clone(), self.peers.clone());
+        let measured = Box::new(move |meter: &_| peers.measure(key, meter));
+        let acknowledgements = acknowledgements::Receiver { peer, key, control, protocol, measured };
+        self.sessions.start(key, connection, sender.start(acknowledgements));
+    }
+
+    /// A peer says which chain it is of.
+    pub(super) fn on_chain(&mut self, peer: PeerId, connection: ConnectionId, identify: &str) {
+        let other = (identify != self.names.identify).then(|| Names::chain_of(identify).to_owned());
+        if let Some(chain) = &other {
+            tracing::warn!(
+                %peer,
+                %chain,
+                "disconnecting a peer that is on a different chain. Check that both nodes use the same \
+                 genesis document"
+            );
+            self.swarm.close_connection(connection);
+        }
+        let Some(key) = self.peers.key(&peer) else { return };
+        self.elsewhere.send_modify(|elsewhere| {
+            elsewhere.retain(|other, (_, at)| *other != key && at.elapsed() < ELSEWHERE_FOR);
+            if let Some(chain) = other {
+                elsewhere.insert(key, (chain, Instant::now()));
+            }
+        });
+    }
+
+    /// The peer has accepted our stream.
+    pub(super) fn on_ready(&mut self, key: NetworkKey, id: u64) {
+        let Some(session) = self.sessions.get_mut(key) else { return };
+        if session.id != id || session.announced {
+            return;
+        }
+        session.announced = true;
+        self.peers.connect(key, session.queue.clone());
+        self.dialer.succeeded(Instant::now(), key);
+        self.reached(key);
+        self.announce(Event::Connected(key), key);
+    }
+
+    /// Drops what waits for the peer.
+    pub(crate) fn end_session(&mut self, key: NetworkKey) {
+        if let Ok(peer) = key.peer_id()
+            && self.standing.disconnected(peer) | self.full.remove(&peer)
+        {
+            self.swarm.behaviour_mut().gossip.remove_blacklisted_peer(&peer);
+        }
+        if self.sessions.remove(key).is_some_and(|session| session.announced) {
+            self.peers.disconnect(key);
+            self.announce(Event::Disconnected(key), key);
+        }
+    }
+
+    fn announce(&mut self, event: Event, key: NetworkKey) {
+        self.connected.send_replace(self.peers.connected());
+        self.behind.announce(event, key);
+    }
+}

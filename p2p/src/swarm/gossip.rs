@@ -1,0 +1,103 @@
+//! Handles transaction gossip: incoming batches, their verdicts, and the peers whose gossip is ignored for a while.
+
+use super::Task;
+use crate::behaviour::NO_LAZY_GOSSIP_SCORE;
+use crate::event::{Event, GossipVerdict};
+use crate::peer_memory_limits::{KEPT_OVERHEAD_BYTES, WITH_GOSSIP_BYTES_MAX};
+use crate::peers::Member;
+use crate::stats::{add, count};
+use libp2p::PeerId;
+use libp2p::gossipsub::{MessageAcceptance, MessageId};
+use std::time::Instant;
+
+/// With so many waiting bytes a peer's gossip is no longer heard. What is not heard does not count as seen, so an
+/// honest peer's copy still comes; one more message of gossipsub, full of empty batches, finds room before that.
+const HEARD_BYTES_MAX: usize = WITH_GOSSIP_BYTES_MAX - 1_400 * (KEPT_OVERHEAD_BYTES + 100);
+
+impl Task {
+    pub(super) fn on_gossip(&mut self, source: PeerId, message: MessageId, batch: Vec<u8>) {
+        count(&self.counters.gossip_received);
+        add(&self.counters.gossip_bytes_received, batch.len());
+        if batch.len() > crate::GOSSIP_BATCH_BYTES_MAX {
+            return self.on_verdict(&message, source, MessageAcceptance::Reject);
+        }
+        let from = self.peers.member(&source);
+        let kept = from.and_then(|Member { key, budget, .. }| {
+            let share = budget.take(batch.len(), WITH_GOSSIP_BYTES_MAX)?;
+            if budget.waiting() >= HEARD_BYTES_MAX && self.full.insert(source) {
+                self.swarm.behaviour_mut().gossip.blacklist_peer(&source);
+            }
+            Some((key, share.keep(batch)))
+        });
+        let Some((from, batch)) = kept else {
+            count(&self.counters.events_dropped);
+            return self.on_verdict(&message, source, MessageAcceptance::Ignore);
+        };
+        let verdict = GossipVerdict::new(message, source, self.commands.clone());
+        self.offer(Event::Gossip { from, batch, verdict });
+    }
+
+    pub(super) fn on_verdict(&mut self, message: &MessageId, source: PeerId, acceptance: MessageAcceptance) {
+        let gossip = &mut self.swarm.behaviour_mut().gossip;
+        if matches!(acceptance, MessageAcceptance::Reject) {
+            count(&self.counters.gossip_rejected);
+            // Only those admitted have a standing, which bounds them.
+            if let Some(key) = self.peers.key(&source)
+                && self.standing.reject(Instant::now(), source)
+            {
+                tracing::warn!(
+                    peer = %key,
+                    "ignoring a peer's transaction gossip for one minute, because it has sent too many \
+                     invalid batches"
+                );
+                gossip.blacklist_peer(&source);
+            }
+        }
+        gossip.report_message_validation_result(message, &source, acceptance);
+    }
+
+    /// gossipsub tells a peer of its topics on their first connection only. If this side still had an old one when the new one
+    /// came, the other has never heard of them, and would publish nothing to this node any more.
+    pub(super) fn name_topic_again(&mut self) {
+        let gossip = &mut self.swarm.behaviour_mut().gossip;
+        gossip.unsubscribe(&self.names.topic);
+        if let Err(error) = gossip.subscribe(&self.names.topic) {
+            tracing::warn!(
+                %error,
+                "cannot resubscribe to transaction gossip, so this node may miss transactions from its \
+                 peers. If this persists, restart the node"
+            );
+        }
+    }
+
+    /// While a link is saturated, an advertised batch is usually still on its way, and requesting it would only add a copy.
+    ///
+    /// A minority of saturated links affects only those peers, because lazy gossip also forwards an observer's transactions.
+    pub(super) fn suspend_lazy_gossip(&mut self) {
+        let mut links = self.peers.links();
+        links.retain(|_, link| !link.is_stalled);
+        let are_most = 2 * links.values().filter(|link| link.is_saturated).count() > links.len();
+        for peer in self.peers.ids() {
+            let own = self.peers.key(&peer).and_then(|key| links.get(&key));
+            // gossipsub remembers a score for an hour after its peer has left, so it is also reset when nothing has changed.
+            let is_suspended = are_most || own.is_some_and(|link| link.is_saturated);
+            let score = if is_suspended { NO_LAZY_GOSSIP_SCORE } else { 0.0 };
+            self.swarm.behaviour_mut().gossip.set_application_score(&peer, score);
+        }
+    }
+
+    /// Hears those again whose time is over, or who have room again.
+    pub(super) fn hear_again(&mut self) {
+        let mut heard = self.standing.expire(Instant::now());
+        let has_room = |peer: &PeerId| {
+            let member = self.peers.member(peer);
+            member.is_none_or(|member| member.budget.waiting() < HEARD_BYTES_MAX / 2)
+        };
+        heard.extend(self.full.extract_if(has_room));
+        for peer in heard {
+            if !self.full.contains(&peer) && !self.standing.is_silenced(&peer) {
+                self.swarm.behaviour_mut().gossip.remove_blacklisted_peer(&peer);
+            }
+        }
+    }
+}
