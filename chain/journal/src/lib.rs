@@ -20,6 +20,7 @@
 //! - `segments`: a segment's file, made or checked
 //! - `recovery`: what opening does with what a crash left
 //! - `pruner`: [`Pruner`], deletion of old segments
+//! - `durability`: [`PendingSync`], a sync that any thread can run
 //! - `writer`: [`Journal`], append and group commit, creation of segments
 //! - `survey`: [`Survey`], a look through all files that changes nothing and goes past damage
 //!
@@ -44,6 +45,7 @@
 //! with zeros 111/168. Filling costs 12 ms for 4 MiB and 35–190 ms for 64 MiB, `fallocate` under 0.2 ms.
 
 mod disk;
+mod durability;
 mod error;
 mod format;
 mod fs_disk;
@@ -61,6 +63,7 @@ mod tests;
 mod writer;
 
 pub use disk::{Disk, DiskFile, DiskLock, read_exact_at, write_all_at};
+pub use durability::PendingSync;
 pub use error::{Corruption, Error};
 pub use fs_disk::FsDisk;
 pub use inspection::{Found, Survey};

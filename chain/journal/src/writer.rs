@@ -5,6 +5,7 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, PoisonError};
 
 use super::disk::{Disk, DiskFile, DiskLock, write_all_at};
+use super::durability::{Durability, PendingSync};
 use super::error::Error;
 use super::format::{RecordHeader, SegmentHeader, record_bytes, segment_path};
 use super::layout::{ALIGNMENT, Position, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES};
@@ -73,7 +74,9 @@ pub struct Journal {
     /// Where the next record goes, if it fits.
     tail: u64,
     next_sequence: u64,
+    /// The last record that was durable at the latest append or sync by this writer.
     synced_sequence: u64,
+    durability: Arc<Durability>,
     buffer: Vec<u8>,
     _lock: DiskLock,
 }
@@ -106,6 +109,7 @@ impl Journal {
             tail: recovered.end.offset,
             next_sequence: opened.next_sequence,
             synced_sequence: opened.next_sequence - 1,
+            durability: Durability::new(opened.next_sequence - 1),
             buffer: Vec::new(),
             _lock: lock,
         };
@@ -129,6 +133,7 @@ impl Journal {
         if self.tail + record_bytes(bytes) > self.segment.bytes {
             self.start_segment()?;
         }
+        self.synced_sequence = self.durability.synced();
         let header =
             RecordHeader { length, sequence: self.next_sequence, synced: self.synced_sequence, kind };
         self.buffer.clear();
@@ -151,14 +156,19 @@ impl Journal {
     /// After [`Error::Io`] nothing is known of the records since the last sync, and every later call, of readers
     /// too, answers [`Error::Poisoned`]: the node must stop.
     pub fn sync(&mut self) -> Result<(), Error> {
-        self.shared().check_poison()?;
-        if self.synced_sequence + 1 == self.next_sequence {
-            return Ok(());
-        }
-        let path = segment_path(&self.shared().dir, self.number);
-        self.file.sync_data().map_err(|source| self.poison("sync", &path, source))?;
+        self.prepare_sync().run()?;
         self.synced_sequence = self.next_sequence - 1;
         Ok(())
+    }
+
+    /// Returns a sync of all records that have been appended so far, which another thread can run.
+    pub fn prepare_sync(&self) -> PendingSync {
+        PendingSync {
+            shared: Arc::clone(&self.reader.shared),
+            durability: Arc::clone(&self.durability),
+            segment: (self.number, Arc::clone(&self.file)),
+            sequence: self.next_sequence - 1,
+        }
     }
 
     /// Kind and payload of a record; see [`Reader::read`].
@@ -277,14 +287,10 @@ impl Journal {
         if written == 0 {
             return;
         }
+        let _syncing = self.durability.lock();
         let erased = write_all_at(self.file.as_ref(), self.tail, &vec![0; written]).is_ok();
         if !(erased && self.file.sync_data().is_ok()) {
             self.shared().poisoned.store(true, Ordering::Release);
         }
-    }
-
-    fn poison(&self, operation: &'static str, path: &Path, source: std::io::Error) -> Error {
-        self.shared().poisoned.store(true, Ordering::Release);
-        Error::io(operation, path)(source)
     }
 }

@@ -15,6 +15,7 @@
 //! | `locks.rs` | the order in which a thread may take the ledger's locks |
 //! | `options.rs` | [`LedgerOptions`], what an operator chooses |
 //! | `error.rs` | [`LedgerError`], [`StoreError`] |
+//! | `workers.rs` | [`Workers`], the threads that hash large blocks |
 //! | `data_directory.rs` | whose the data folder is |
 //! | `consumers/` | the durable positions of the block stream's consumers |
 //! | `store/` | the store's interface; sled and memory behind it |
@@ -67,6 +68,7 @@ mod tail;
 mod tests;
 mod tip;
 pub mod tools;
+mod workers;
 mod write_behind;
 mod writer;
 
@@ -88,9 +90,12 @@ pub use snapshot::{BaseId, BaseStatus, Pace, Shelf, Task, Work};
 pub use snapshots_and_pruning::{CONSUMER_LAG_BLOCKS_MAX, CONSUMER_LAG_BYTES_MAX, Upkeep, UpkeepOptions};
 pub use store::{Applied, Index, Manifest, MemoryStore, Run, SledStore, Store, Table, TreeFile};
 pub use tip::Tip;
+pub use workers::Workers;
 /// What [`ExecutedBlock`] was called.
 pub use writer::ExecutedBlock as Executed;
-pub use writer::{BODIES_MAX, ExecutedBlock, Ledger, OVERLAYS_MAX, OpenReport, Opened};
+pub use writer::{
+    BODIES_MAX, BlockState, ExecutedBlock, JournalSync, Ledger, OVERLAYS_MAX, OpenReport, Opened,
+};
 
 pub mod transfer {
     //! A base from peers: for a node that is far behind, and for one whose own is damaged. Knows no network, and time is passed in.

@@ -75,6 +75,7 @@ pub mod limits;
 pub mod merkle;
 #[doc(hidden)]
 pub mod mistakes;
+pub mod parallel;
 pub mod parameters;
 #[cfg(feature = "v0_5")]
 pub mod private;

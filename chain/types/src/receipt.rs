@@ -276,6 +276,12 @@ pub fn receipts_root(receipts: &[Receipt]) -> MerkleRoot {
     merkle::root(&hashes)
 }
 
+/// Computes the same root as [`receipts_root`], and hashes the receipts in parallel.
+#[must_use]
+pub fn receipts_root_parallel(receipts: &[Receipt], threads: &impl crate::parallel::Parallel) -> MerkleRoot {
+    merkle::root(&threads.map(receipts, Receipt::hash))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

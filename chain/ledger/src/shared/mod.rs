@@ -261,10 +261,15 @@ impl Shared {
         before.collect()
     }
 
-    /// All commits are durable.
-    pub(super) fn synced(&self) {
+    /// Records that the commits up to `height` are durable.
+    pub(super) fn synced(&self, height: Height) {
         let mut inner = self.inner();
-        if std::mem::take(&mut inner.unsynced) > 0 && inner.is_full(&self.options) {
+        let later = inner.history.last().0.saturating_sub(height.0);
+        if later >= inner.unsynced {
+            return;
+        }
+        inner.unsynced = later;
+        if inner.is_full(&self.options) {
             self.work.notify_all();
         }
     }

@@ -54,9 +54,7 @@ impl Ledger {
         path: List<Header, 0, PATH_HEADERS_MAX>,
         certificate: CommitCertificate,
     ) -> Result<Arc<CommittedBlock>, LedgerError> {
-        if self.is_unsynced() {
-            self.sync()?;
-        }
+        self.sync_last_commit()?;
         self.settle_fetched(hash, path, certificate)
     }
 
@@ -72,8 +70,10 @@ impl Ledger {
         certificate: CommitCertificate,
     ) -> Result<Arc<CommittedBlock>, LedgerError> {
         let unsynced = self.shared.inner().unsynced;
-        if unsynced >= FETCHED_A_SYNC || self.journal_bytes - self.synced_bytes >= FETCHED_BYTES_A_SYNC {
-            self.sync()?;
+        let unsynced_bytes = self.journal_bytes - self.synced_bytes;
+        if !(1..FETCHED_A_SYNC).contains(&unsynced) || unsynced_bytes >= FETCHED_BYTES_A_SYNC {
+            self.sync_last_commit()?;
+            self.synced_bytes = self.journal_bytes;
         }
         let overlay = self.overlays.get(&hash).filter(|overlay| overlay.parent == self.tip.block);
         let overlay = overlay.ok_or(LedgerError::NotExecuted(hash))?;
@@ -123,6 +123,7 @@ impl Ledger {
             journal_bytes: self.journal_bytes,
         };
         self.shared.publish(publication);
+        self.last_commit_sync = Some(self.prepare_sync());
         if self.tip.ends_epoch && !Mistake::EndNotDurable.is_made() {
             self.sync()?;
         }

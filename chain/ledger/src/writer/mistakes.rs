@@ -2,8 +2,7 @@
 //! `mistakes` is for the tests' crate only.
 
 use super::Ledger;
-use crate::shared::leaves::Leaves;
-use quorate_types::state::{Changes, StateError, Version};
+use quorate_types::state::{StateError, Version};
 
 impl Ledger {
     /// From now on the state root leaves out what blocks change in one bucket of four.
@@ -11,15 +10,13 @@ impl Ledger {
         self.skips_bucket = true;
     }
 
-    /// The version after `changes`, right or wrong.
-    pub(super) fn child(&self, parent: &Version, changes: Changes) -> Result<Version, StateError> {
-        let leaves = Leaves { shared: &self.shared, height: None };
-        let child = parent.child(&leaves, changes.clone())?;
+    /// Returns `child`, with a wrong state root if the mistake is being made.
+    pub(super) fn mistaken(&self, parent: &Version, child: Version) -> Result<Version, StateError> {
         if !self.skips_bucket {
             return Ok(child);
         }
-        let hashed = changes.iter().filter(|entry| entry.key.hash().0[0] >> 6 != 0);
+        let hashed = child.changes().iter().filter(|entry| entry.key.hash().0[0] >> 6 != 0);
         let hashed = hashed.map(|entry| (entry.key.clone(), entry.value.clone())).collect();
-        Ok(child.rooted_as(&parent.child(&leaves, hashed)?))
+        Ok(child.rooted_as(&self.child(parent, hashed)?))
     }
 }

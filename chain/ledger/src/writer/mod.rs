@@ -3,17 +3,23 @@
 //! | file | what |
 //! | --- | --- |
 //! | `speculative_execution.rs` | execution beside the tip, by the parent's state |
+//! | `block_state.rs` | the state after a block, for other threads |
+//! | `journal_sync.rs` | making bodies and commits durable |
 //! | `commit.rs` | what makes an executed block final |
 //! | `threads.rs` | the ledger's own threads, for what is written behind and for the scrub |
 //! | `open.rs` | opening: journal and store |
 
+mod block_state;
 mod commit;
+mod journal_sync;
 #[cfg(feature = "mistakes")]
 mod mistakes;
 mod open;
 mod speculative_execution;
 mod threads;
 
+pub use block_state::BlockState;
+pub use journal_sync::JournalSync;
 pub(super) use open::open_watched;
 pub use open::{OpenReport, Opened};
 pub use speculative_execution::{ExecutedBlock, OVERLAYS_MAX};
@@ -27,6 +33,7 @@ use crate::scrub::Scrub;
 use crate::shared::Shared;
 use crate::store::cause;
 use crate::tip::Tip;
+use crate::workers::Workers;
 use crate::write_behind::WriteBehind;
 use quorate_journal::{Journal, Position};
 use quorate_types::block::Block;
@@ -68,8 +75,11 @@ pub struct Ledger {
     written: u64,
     /// Bytes committed to the journal since it was opened.
     journal_bytes: u64,
-    /// Those of them that are durable.
+    /// Those of them that were durable when the last commit began.
     synced_bytes: u64,
+    /// A sync that covers the last commit.
+    last_commit_sync: Option<JournalSync>,
+    workers: Workers,
     #[cfg(feature = "mistakes")]
     skips_bucket: bool,
     /// The journal positions of the bodies above the tip. An outage adds about 100 bytes here for each failed view.
@@ -136,23 +146,6 @@ impl Ledger {
         let position = self.journal.append(journal_records::BODY, &encode(block))?;
         self.bodies.insert(hash, (block.header.height, position));
         Ok(position)
-    }
-
-    /// Makes everything appended so far durable.
-    ///
-    /// # Errors
-    /// When it could not be synced; the node must then stop.
-    pub fn sync(&mut self) -> Result<(), LedgerError> {
-        self.journal.sync()?;
-        self.shared.synced();
-        self.synced_bytes = self.journal_bytes;
-        Ok(())
-    }
-
-    /// Whether the last commit is shown and not durable yet.
-    #[must_use]
-    pub fn is_unsynced(&self) -> bool {
-        self.shared.inner().unsynced > 0
     }
 
     /// A block above the tip whose body is here, or a committed one.

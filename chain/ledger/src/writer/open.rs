@@ -274,6 +274,8 @@ fn start(
         tip,
         overlays: BTreeMap::new(),
         executions: 0,
+        last_commit_sync: None,
+        workers: crate::workers::Workers::default(),
         written: 0,
         journal_bytes: 0,
         synced_bytes: 0,

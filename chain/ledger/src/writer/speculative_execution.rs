@@ -4,15 +4,17 @@ use super::Ledger;
 use crate::error::LedgerError;
 use crate::executor::ParentState;
 use crate::shared::VersionReader;
+use crate::shared::leaves::Leaves;
 use crate::state_and_index_updates::next_epoch;
+use crate::workers::Workers;
 use quorate_types::block::{Block, BlockResult};
 use quorate_types::execution::{BlockError, Parent};
 use quorate_types::ids::{
     BlockHash, Epoch, Height, ResultHash, TimestampMs, TransactionId, ValidatorSetHash,
 };
 use quorate_types::parameters::{Parameters, WINDOW_MAX};
-use quorate_types::receipt::{Receipt, receipts_root};
-use quorate_types::state::{Changes, StateKey, StateValue, Version};
+use quorate_types::receipt::{Receipt, receipts_root, receipts_root_parallel};
+use quorate_types::state::{Changes, StateError, StateKey, StateValue, Version};
 use quorate_types::validator::ValidatorSet;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -21,6 +23,9 @@ use std::sync::Arc;
 /// for the next; it can be executed again.
 pub const OVERLAYS_MAX: usize = 128;
 const _: () = assert!(OVERLAYS_MAX >= 2 * WINDOW_MAX as usize, "a whole window, and what a view dropped");
+
+/// The number of entries or receipts from which hashing them on the workers saves more time than waking the workers costs.
+pub(crate) const PARALLEL_FROM: usize = 256;
 
 /// What the state after a block lays down for its children.
 #[derive(Clone, Debug)]
@@ -95,23 +100,39 @@ impl Overlay {
 pub(super) struct Base<'a> {
     pub(super) version: &'a Version,
     pub(super) context: &'a Context,
-    parent: Parent,
+    pub(super) parent: Parent,
     /// It ends its epoch and is not committed: it has no children yet (R45).
-    ending: bool,
+    pub(super) ending: bool,
 }
 
 impl Ledger {
-    fn base(&self, block: BlockHash) -> Option<Base<'_>> {
-        let (version, context, height, timestamp_ms, executed) = if block == self.tip.block {
-            let executed = ExecutedBlock { result: self.tip.result, ends_epoch: false };
-            (&self.version, &self.context, self.tip.height, self.tip.timestamp_ms, executed)
-        } else {
-            let overlay = self.overlays.get(&block)?;
-            let header = &overlay.block.header;
-            (&overlay.version, &overlay.context, header.height, header.timestamp_ms, overlay.executed)
-        };
+    pub(super) fn tip_base(&self) -> Base<'_> {
+        let (tip, context) = (&self.tip, &self.context);
+        let (height, timestamp_ms, result) = (tip.height, tip.timestamp_ms, tip.result.hash());
+        let parent = Parent { height, block: tip.block, timestamp_ms, result, epoch: context.epoch };
+        Base { version: &self.version, context, parent, ending: false }
+    }
+
+    pub(super) fn base(&self, block: BlockHash) -> Option<Base<'_>> {
+        if block == self.tip.block {
+            return Some(self.tip_base());
+        }
+        let Overlay { version, context, executed, block: Block { header, .. }, .. } =
+            self.overlays.get(&block)?;
+        let (height, timestamp_ms) = (header.height, header.timestamp_ms);
         let parent = Parent { height, block, timestamp_ms, result: executed.hash(), epoch: context.epoch };
         Some(Base { version, context, parent, ending: executed.ends_epoch })
+    }
+
+    /// Lets these threads hash the entries and subtrees of large blocks.
+    pub fn set_workers(&mut self, workers: Workers) {
+        self.workers = workers;
+    }
+
+    /// Returns whether any executed block waits for its commit.
+    #[must_use]
+    pub fn has_executed_blocks(&self) -> bool {
+        !self.overlays.is_empty()
     }
 
     fn parent_state<'a>(&'a self, base: &Base<'a>) -> ParentState<'a> {
@@ -183,10 +204,16 @@ impl Ledger {
             "the block executor must return one receipt per transaction"
         );
         let version = self.child(base.version, execution.changes)?;
+        #[cfg(feature = "mistakes")]
+        let version = self.mistaken(base.version, version)?;
         let context = base.context.after(version.changes());
         let result = BlockResult {
             state_root: version.root(),
-            receipts_root: receipts_root(&execution.receipts),
+            receipts_root: if execution.receipts.len() < PARALLEL_FROM {
+                receipts_root(&execution.receipts)
+            } else {
+                receipts_root_parallel(&execution.receipts, &self.workers)
+            },
             next_set_hash: context.validators_hash,
         };
         let executed = ExecutedBlock { result, ends_epoch: next_epoch(version.changes()).is_some() };
@@ -206,9 +233,14 @@ impl Ledger {
         Ok(executed)
     }
 
-    #[cfg(not(feature = "mistakes"))]
-    fn child(&self, parent: &Version, changes: Changes) -> Result<Version, quorate_types::state::StateError> {
-        parent.child(&crate::shared::leaves::Leaves { shared: &self.shared, height: None }, changes)
+    /// Returns the version after a block's changes.
+    pub(super) fn child(&self, parent: &Version, changes: Changes) -> Result<Version, StateError> {
+        let leaves = Leaves { shared: &self.shared, height: None };
+        if changes.len() < PARALLEL_FROM {
+            parent.child(&leaves, changes)
+        } else {
+            parent.child_parallel(&leaves, changes, &self.workers)
+        }
     }
 
     /// What goes for a child of `parent` when there is no room: of the blocks that nothing builds on, the one

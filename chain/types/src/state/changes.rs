@@ -123,13 +123,19 @@ pub(super) struct Indexed {
 
 impl Indexed {
     pub(super) fn new(changes: Changes) -> Self {
+        let hashes: Vec<_> = changes.iter().map(|entry| entry.key.hash()).collect();
+        Self::with_hashes(changes, hashes)
+    }
+
+    /// `hashes` has the hash of each entry's key, in the order of the entries.
+    pub(super) fn with_hashes(changes: Changes, hashes: impl IntoIterator<Item = KeyHash>) -> Self {
         let hasher = DefaultHashBuilder::default();
         let mut places = HashTable::with_capacity(changes.0.len());
         for (entry, place) in changes.0.iter().zip(0u32..) {
             let again = |at: &u32| hasher.hash_one(&changes.0[*at as usize].key);
             places.insert_unique(hasher.hash_one(&entry.key), place, again);
         }
-        let mut hashed: Vec<_> = changes.iter().map(|entry| entry.key.hash()).zip(0..).collect();
+        let mut hashed: Vec<_> = hashes.into_iter().zip(0..).collect();
         hashed.sort_unstable_by_key(|(hash, _)| *hash);
         Self { changes: Arc::new(changes), hashed, places, hasher }
     }

@@ -7,6 +7,7 @@ use super::tree::{KeyHash, LeafSource, Tree};
 use crate::codec::Bytes;
 use crate::ids::{AccountId, ChainId, Epoch, Height, OrganisationId, PublicKey, StateRoot, TimestampMs};
 use crate::limits::DATA_KEY_BYTES_MAX;
+use crate::parallel::Parallel;
 use crate::parameters::Parameters;
 use crate::validator::ValidatorSet;
 use std::sync::Arc;
@@ -183,6 +184,26 @@ impl Version {
             .hashed()
             .map(|(hash, entry)| (*hash, entry.value.as_ref().map(|value| value_hash(&entry.key, value))));
         let tree = self.0.tree.update_all(source, values.collect())?;
+        Ok(Self(Arc::new(Inner { parent: Some(self.clone()), changed, tree })))
+    }
+
+    /// Returns the same version as [`Self::child`]. The entries are hashed in parallel, and so are the 16 subtrees below
+    /// the root.
+    ///
+    /// # Errors
+    /// Returns the same error as [`Self::child`].
+    pub fn child_parallel(
+        &self,
+        source: &(dyn LeafSource + Sync),
+        changes: Changes,
+        threads: &impl Parallel,
+    ) -> Result<Self, StateError> {
+        let hashes = threads.map(&changes, |Entry { key, value }| {
+            (key.hash(), value.as_ref().map(|value| value_hash(key, value)))
+        });
+        let changed = Arc::new(Indexed::with_hashes(changes, hashes.iter().map(|(key, _)| *key)));
+        let sorted: Vec<_> = changed.hashed.iter().map(|(_, place)| hashes[*place as usize]).collect();
+        let tree = self.0.tree.update_parallel(source, &sorted, threads)?;
         Ok(Self(Arc::new(Inner { parent: Some(self.clone()), changed, tree })))
     }
 

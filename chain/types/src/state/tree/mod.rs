@@ -48,6 +48,7 @@ pub use proof::{PROOF_BYTES_MAX, Proof};
 pub use summary::Summary;
 pub use versions::ChangedNode;
 
+use crate::parallel::Parallel;
 use hashes::Change;
 use node::Node;
 use std::collections::BTreeMap;
@@ -172,6 +173,19 @@ impl Tree {
             return Ok(self.clone());
         }
         Ok(Self { root: update::apply(&self.root, source, 0, &changes)? })
+    }
+
+    /// Applies changes in strictly ascending order of key, with one job for each subtree below the root.
+    pub(super) fn update_parallel(
+        &self,
+        source: &(dyn LeafSource + Sync),
+        changes: &[Change],
+        threads: &impl Parallel,
+    ) -> Result<Self, Error> {
+        if changes.is_empty() {
+            return Ok(self.clone());
+        }
+        Ok(Self { root: update::apply_parallel(&self.root, source, changes, threads)? })
     }
 
     /// Returns a copy of this version that releases from memory the leaves which the store now holds. The

@@ -4,6 +4,7 @@ use super::hashes::{Change, Pair};
 use super::node::{Node, collect_children};
 use super::prefix::Prefix;
 use super::{Error, LEAF_KEYS_MAX, LeafSource};
+use crate::parallel::Parallel;
 use std::cmp::Ordering;
 
 /// The node at `depth` after `changes`, which are ascending, not empty, and all below it.
@@ -26,14 +27,37 @@ pub(super) fn apply(
         let child = &mut children[group[0].0.nibble(depth)];
         *child = apply(child, source, depth + 1, group)?;
     }
+    joined(children, source, &prefix)
+}
+
+/// Returns the same root node as [`apply`], and updates the root's children in parallel (R63).
+pub(super) fn apply_parallel(
+    root: &Node,
+    source: &(dyn LeafSource + Sync),
+    changes: &[Change],
+    threads: &impl Parallel,
+) -> Result<Node, Error> {
+    let Node::Inner(inner) = root else { return apply(root, source, 0, changes) };
+    let groups: Vec<_> = changes.chunk_by(|a, b| a.0.nibble(0) == b.0.nibble(0)).collect();
+    let updated =
+        threads.map(&groups, |group| apply(&inner.children[group[0].0.nibble(0)], source, 1, group));
+    let mut children = inner.children.clone();
+    for (group, child) in groups.iter().zip(updated) {
+        children[group[0].0.nibble(0)] = child?;
+    }
+    joined(children, source, &Prefix::ROOT)
+}
+
+/// Returns the node at `prefix` that has these subtrees.
+fn joined(children: [Node; 16], source: &dyn LeafSource, prefix: &Prefix) -> Result<Node, Error> {
     let count: u64 = children.iter().map(Node::count).sum();
     if count > LEAF_KEYS_MAX as u64 {
         return Ok(Node::inner(children));
     }
     // The shape follows from the content alone: so few keys are a leaf.
     let mut pairs = Vec::with_capacity(LEAF_KEYS_MAX);
-    collect_children(&children, source, &prefix, &mut pairs)?;
-    Ok(Node::of(pairs, depth))
+    collect_children(&children, source, prefix, &mut pairs)?;
+    Ok(Node::of(pairs, prefix.depth()))
 }
 
 /// Merges ascending changes into ascending pairs.

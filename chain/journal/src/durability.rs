@@ -1,0 +1,77 @@
+//! Syncing a journal, from the writer's thread or from another one.
+
+use super::disk::DiskFile;
+use super::error::Error;
+use super::format::segment_path;
+use super::reader::Shared;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+/// Records how much of a journal is durable.
+#[derive(Debug)]
+pub(super) struct Durability {
+    /// Held during a sync. The kernel reports a write error to only one caller, so a concurrent sync could succeed
+    /// although the data was lost.
+    syncing: Mutex<()>,
+    /// The sequence number of the last durable record.
+    synced: AtomicU64,
+}
+
+impl Durability {
+    pub(super) fn new(synced: u64) -> Arc<Self> {
+        Arc::new(Self { syncing: Mutex::new(()), synced: AtomicU64::new(synced) })
+    }
+
+    pub(super) fn synced(&self) -> u64 {
+        self.synced.load(Ordering::Acquire)
+    }
+
+    pub(super) fn lock(&self) -> MutexGuard<'_, ()> {
+        self.syncing.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// A sync of the records that were appended before [`Journal::prepare_sync`](super::Journal::prepare_sync). Any thread
+/// can run it, while the writer goes on appending.
+#[derive(Clone, Debug)]
+#[must_use = "nothing is synced until `run` is called"]
+pub struct PendingSync {
+    pub(super) shared: Arc<Shared>,
+    pub(super) durability: Arc<Durability>,
+    /// The segment with the last of the records. Earlier segments were synced before it was created.
+    pub(super) segment: (u64, Arc<dyn DiskFile>),
+    /// The sequence number of the last of the records.
+    pub(super) sequence: u64,
+}
+
+impl PendingSync {
+    /// Returns whether the records are already durable.
+    #[must_use]
+    pub fn is_done(&self) -> bool {
+        self.durability.synced() >= self.sequence
+    }
+
+    /// Makes the records durable, unless another sync has done so.
+    ///
+    /// # Errors
+    /// Returns the errors of [`Journal::sync`](super::Journal::sync), with the same consequences.
+    pub fn run(&self) -> Result<(), Error> {
+        self.shared.check_poison()?;
+        if self.is_done() {
+            return Ok(());
+        }
+        let _syncing = self.durability.lock();
+        self.shared.check_poison()?;
+        if self.is_done() {
+            return Ok(());
+        }
+        let (number, file) = &self.segment;
+        if let Err(source) = file.sync_data() {
+            self.shared.poisoned.store(true, Ordering::Release);
+            return Err(Error::io("sync", &segment_path(&self.shared.dir, *number))(source));
+        }
+        // R61: records that were appended meanwhile may have missed this sync.
+        self.durability.synced.store(self.sequence, Ordering::Release);
+        Ok(())
+    }
+}

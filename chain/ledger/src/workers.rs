@@ -1,0 +1,43 @@
+//! [`Workers`], the threads among which the independent parts of a block's work are divided.
+
+use crate::error::LedgerError;
+use quorate_types::parallel::Parallel;
+use rayon::iter::{IntoParallelRefIterator, ParallelIterator};
+use rayon::{ThreadPool, ThreadPoolBuilder};
+use std::sync::Arc;
+
+/// A pool of threads that compute hashes and subtrees. Results do not depend on their number (R63).
+///
+/// The default has no threads, and runs all jobs on the calling thread. Clones share the threads.
+#[derive(Clone, Debug, Default)]
+pub struct Workers(Option<Arc<ThreadPool>>);
+
+impl Workers {
+    /// Starts `count` threads, or none if `count` is below 2.
+    ///
+    /// # Errors
+    /// Fails if the operating system cannot start a thread.
+    pub fn start(count: usize) -> Result<Self, LedgerError> {
+        if count < 2 {
+            return Ok(Self::default());
+        }
+        let pool = ThreadPoolBuilder::new().num_threads(count).thread_name(|index| format!("block-{index}"));
+        let failed = |error| LedgerError::Failed(format!("cannot start a worker thread: {error}"));
+        Ok(Self(Some(Arc::new(pool.build().map_err(failed)?))))
+    }
+
+    /// Returns the number of jobs that can run at the same time.
+    #[must_use]
+    pub fn count(&self) -> usize {
+        self.0.as_ref().map_or(1, |pool| pool.current_num_threads())
+    }
+}
+
+impl Parallel for Workers {
+    fn map<T: Sync, R: Send>(&self, items: &[T], job: impl Fn(&T) -> R + Sync + Send) -> Vec<R> {
+        match &self.0 {
+            Some(pool) if items.len() > 1 => pool.install(|| items.par_iter().map(job).collect()),
+            _ => items.iter().map(job).collect(),
+        }
+    }
+}

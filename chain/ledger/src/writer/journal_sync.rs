@@ -1,0 +1,68 @@
+//! Making bodies and commits durable, on the writer's thread or on another one.
+
+use super::Ledger;
+use crate::error::LedgerError;
+use crate::shared::Shared;
+use quorate_journal::PendingSync;
+use quorate_types::ids::Height;
+use std::sync::Arc;
+
+/// A sync of the bodies and commits that the ledger had appended at [`Ledger::prepare_sync`].
+#[must_use = "nothing is synced until `run` is called"]
+pub struct JournalSync {
+    pending: PendingSync,
+    shared: Arc<Shared>,
+    /// The last commit that it covers.
+    height: Height,
+}
+
+impl std::fmt::Debug for JournalSync {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("JournalSync").field("height", &self.height).finish_non_exhaustive()
+    }
+}
+
+impl JournalSync {
+    /// Returns whether the records are already durable, so that [`Self::run`] does not wait for the disk.
+    #[must_use]
+    pub fn is_done(&self) -> bool {
+        self.pending.is_done()
+    }
+
+    /// Makes the records durable, and returns the height of the last commit among them.
+    ///
+    /// # Errors
+    /// Fails if the journal cannot be synced. The node must then stop.
+    pub fn run(&self) -> Result<Height, LedgerError> {
+        self.pending.run()?;
+        self.shared.synced(self.height);
+        Ok(self.height)
+    }
+}
+
+impl Ledger {
+    /// Makes everything appended so far durable.
+    ///
+    /// # Errors
+    /// Fails if the journal cannot be synced. The node must then stop.
+    pub fn sync(&mut self) -> Result<(), LedgerError> {
+        self.prepare_sync().run().map(drop)
+    }
+
+    /// Returns a sync of everything appended so far. Another thread can run it while the ledger goes on executing blocks.
+    pub fn prepare_sync(&self) -> JournalSync {
+        let shared = Arc::clone(&self.shared);
+        JournalSync { pending: self.journal.prepare_sync(), shared, height: self.tip.height }
+    }
+
+    /// Returns whether the last commit is visible but not durable yet.
+    #[must_use]
+    pub fn is_unsynced(&self) -> bool {
+        self.shared.inner().unsynced > 0
+    }
+
+    /// Makes the last commit durable. If another thread is syncing it, this only waits for that thread.
+    pub(super) fn sync_last_commit(&mut self) -> Result<(), LedgerError> {
+        self.last_commit_sync.take().map_or(Ok(()), |sync| sync.run().map(drop))
+    }
+}
