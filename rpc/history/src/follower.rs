@@ -3,6 +3,7 @@
 use crate::error::{HistoryError, Result};
 use crate::indexer::Indexer;
 use crate::keys::damaged;
+use crate::memory::MemoryLimit;
 use crate::store::{Coverage, Store};
 use crate::{History, Indexed, Options};
 use quorate_ledger::Reader;
@@ -79,6 +80,10 @@ impl Worker {
         self.stop.load(Ordering::Relaxed)
     }
 
+    const fn memory_limit(&self) -> MemoryLimit {
+        MemoryLimit(self.options.memory_bytes)
+    }
+
     fn run(&self) {
         let mut pause = POLL;
         let mut rebuild = false;
@@ -107,7 +112,7 @@ impl Worker {
 
     /// Opens the index if it fits the ledger and the settings.
     fn open(&self) -> Result<Store> {
-        let store = Store::open(&self.options.directory, self.options.reserve_bytes)?;
+        let store = Store::open(&self.options.directory, self.options.reserve_bytes, self.memory_limit())?;
         let Coverage { chain, history, floor, durable, block } = store.coverage();
         let first = self.reader.first_block().previous();
         let problem = match durable {
@@ -146,7 +151,7 @@ impl Worker {
             durable: None,
             block: None,
         };
-        Store::create(&self.options.directory, self.options.reserve_bytes, coverage)
+        Store::create(&self.options.directory, self.options.reserve_bytes, self.memory_limit(), coverage)
     }
 
     fn follow_with_merges(&self, rebuild: bool) -> Result<()> {
@@ -200,10 +205,6 @@ impl Pass<'_> {
         self.worker.indexed.send_replace(Some(Indexed { store: Arc::clone(self.store), height }));
     }
 
-    fn is_full(&self) -> bool {
-        self.store.memory_bytes() >= self.worker.options.memory_bytes
-    }
-
     fn flush(&self, height: Option<Height>) -> Result<()> {
         if self.store.is_crowded() {
             tracing::warn!("the index of lists and history waits for a merge, which needs free disk space");
@@ -240,7 +241,7 @@ impl Pass<'_> {
             } else {
                 thread::park_timeout(POLL);
             }
-            if height > flushed.0 && (self.is_full() || flushed.1.elapsed() >= FLUSH_EVERY) {
+            if height > flushed.0 && (self.store.is_full() || flushed.1.elapsed() >= FLUSH_EVERY) {
                 self.flush(Some(height))?;
                 flushed = (height, Instant::now());
             }
@@ -254,7 +255,7 @@ impl Pass<'_> {
         let add = |indexer: &mut Indexer<'_>, time: TimestampMs, entries: Vec<_>| {
             let changes: Changes = entries.into_iter().map(|(key, value)| (key, Some(value))).collect();
             indexer.import(height, time, &changes)?;
-            if self.is_full() { self.flush(None) } else { Ok(()) }
+            if self.store.is_full() { self.flush(None) } else { Ok(()) }
         };
         if height == Height::ZERO {
             let genesis = (self.worker.options.genesis)().map_err(HistoryError::State)?;

@@ -1,41 +1,48 @@
 //! Turns state entries and blocks into entries of the index.
 
 use crate::error::{HistoryError, Result};
-use crate::keys::{Position, Table, symbol_hash};
+use crate::keys::{Position, Table, inverted, symbol_hash};
 use crate::past_tree::PastTree;
-use crate::store::{Entry, Store};
+use crate::store::{Batch, Store};
+#[cfg(feature = "v0_5")]
 use crate::terms::Term;
+use crate::terms::TermFinder;
+use hashbrown::HashMap;
 use quorate_ledger::{BlockWithChanges, CommittedBlock};
 use quorate_rpc_types::movements::TransactionRow;
 #[cfg(feature = "v0_5")]
 use quorate_rpc_types::publishers::PUBLICATION_PREFIX;
-use quorate_types::codec::encode;
 use quorate_types::state::{Account, Changes, StateKey, StateValue};
 use quorate_types::{AccountId, AssetId, Height, OrganisationId, StateRoot, TimestampMs};
-use std::collections::{BTreeMap, HashMap};
-
-/// The number of accounts whose list entries are remembered, so that a transfer need not write them again.
-const REMEMBERED_ACCOUNTS: usize = 100_000;
+use std::collections::BTreeMap;
 
 pub(crate) struct Indexer<'a> {
     store: &'a Store,
     /// The Merkle tree of the indexed state. It is absent if only the lists are indexed.
     tree: Option<PastTree<'a>>,
-    /// Whether an account has a native balance and an organisation, as last written to the lists.
-    listed: HashMap<AccountId, (bool, bool)>,
-    entries: Vec<Entry>,
+    /// Whether an account has a native balance, and its organisation, as last written to the lists. A transfer between
+    /// these accounts need not write their list entries again.
+    listed: HashMap<AccountId, (bool, Option<OrganisationId>)>,
+    terms: TermFinder,
+    batch: Batch,
 }
 
 impl<'a> Indexer<'a> {
     pub(crate) fn new(store: &'a Store) -> Result<Self> {
         let tree = store.coverage().history.then(|| PastTree::load(store)).transpose()?;
-        Ok(Self { store, tree, listed: HashMap::new(), entries: Vec::new() })
+        Ok(Self {
+            store,
+            tree,
+            listed: HashMap::new(),
+            terms: TermFinder::default(),
+            batch: Batch::default(),
+        })
     }
 
     /// Indexes a part of the initial state.
     pub(crate) fn import(&mut self, height: Height, time: TimestampMs, changes: &Changes) -> Result<()> {
         self.index_state(height, time, changes)?;
-        self.store.write(std::mem::take(&mut self.entries));
+        self.write(height);
         Ok(())
     }
 
@@ -55,16 +62,30 @@ impl<'a> Indexer<'a> {
         self.index_state(header.height, header.timestamp_ms, &block.changes)?;
         if self.tree.is_some() {
             self.check_root(header.height, block.committed.result.state_root)?;
-            self.entries.push((Table::Headers.versioned(&[], header.height), Some(encode(header))));
+            self.batch.put(Table::Headers, &[&inverted(header.height)], header);
             self.index_transactions(&block.committed);
             self.count_activity(block)?;
         }
-        self.store.write(std::mem::take(&mut self.entries));
+        self.write(header.height);
         Ok(())
     }
 
+    fn write(&mut self, height: Height) {
+        self.store.write(height, &mut self.batch);
+        let tree_bytes = self.tree.as_ref().map_or(0, PastTree::memory_bytes);
+        let limit = self.store.memory_limit.accounts(self.tree.is_some());
+        if self.listed.allocation_size() > limit {
+            self.listed = HashMap::new();
+        }
+        if self.terms.memory_bytes() > limit / 2 {
+            self.terms = TermFinder::default();
+        }
+        let account_bytes = self.listed.allocation_size() + self.terms.memory_bytes();
+        self.store.set_indexer_bytes(tree_bytes + account_bytes + self.batch.memory_bytes());
+    }
+
     fn list(&mut self, table: Table, parts: &[&[u8]], exists: bool) {
-        self.entries.push((table.key(parts), exists.then(Vec::new)));
+        if exists { self.batch.put(table, parts, &()) } else { self.batch.delete(table, parts) }
     }
 
     fn index_state(&mut self, height: Height, time: TimestampMs, changes: &Changes) -> Result<()> {
@@ -107,19 +128,16 @@ impl<'a> Indexer<'a> {
             }
         }
         let Some(tree) = &mut self.tree else { return Ok(()) };
-        tree.update(height, changes, &mut self.entries)?;
-        self.entries.push((Table::Blocks.versioned(&[], height), Some(encode(&time))));
-        self.entries.push((Table::Times.key(&[&(!time.0).to_be_bytes()]), Some(encode(&(height, time)))));
+        tree.update(height, changes, &mut self.batch)?;
+        self.batch.put(Table::Blocks, &[&inverted(height)], &time);
+        self.batch.put(Table::Times, &[&(!time.0).to_be_bytes()], &(height, time));
         Ok(())
     }
 
     /// Accounts are never removed. Queries skip the rare account that has left its organisation by becoming a contract.
     fn list_account(&mut self, id: AccountId, account: &Account) {
         let has_balance = account.balance.0 > 0;
-        let listed = (has_balance, account.organisation.is_some());
-        if self.listed.len() >= REMEMBERED_ACCOUNTS {
-            self.listed.clear();
-        }
+        let listed = (has_balance, account.organisation);
         if self.listed.insert(id, listed) == Some(listed) {
             return;
         }
@@ -137,30 +155,28 @@ impl<'a> Indexer<'a> {
         {
             let position = Position::new(header.height, index);
             let row = TransactionRow::new(header, index, transaction, receipt);
-            let terms = Term::all_of(&row, transaction, receipt);
-            self.entries.extend(terms.into_iter().map(|term| (term.key(position), Some(Vec::new()))));
-            self.entries.push((Table::Rows.key(&[&position.bytes()]), Some(encode(&row))));
+            for term in self.terms.terms_of(&row, transaction, receipt) {
+                term.post(position, &mut self.batch);
+            }
+            self.batch.put(Table::Rows, &[&position.bytes()], &row);
         }
         #[cfg(feature = "v0_5")]
         for term in Term::of_block(&committed.receipts) {
-            self.entries.push((term.key(Position::new(header.height, 0)), Some(Vec::new())));
+            term.post(Position::new(header.height, 0), &mut self.batch);
         }
     }
 
     fn count_activity(&mut self, block: &BlockWithChanges) -> Result<()> {
         let mut sent = BTreeMap::<OrganisationId, u64>::new();
         for transaction in block.committed.block.transactions.iter() {
-            // The sender's nonce has changed, so its account is among the changes.
-            if let Some(StateValue::Account(Account { organisation: Some(organisation), .. })) =
-                block.changes.value(&StateKey::Account(transaction.body().account))
-            {
+            // The sender's nonce has changed, so its account has just been listed.
+            if let Some((_, Some(organisation))) = self.listed.get(&transaction.body().account) {
                 *sent.entry(*organisation).or_default() += 1;
             }
         }
         for (organisation, count) in sent {
             let total = activity(self.store, organisation, block.height())?.saturating_add(count);
-            self.entries
-                .push((Table::Activity.versioned(&organisation.0, block.height()), Some(encode(&total))));
+            self.batch.put(Table::Activity, &[&organisation.0, &inverted(block.height())], &total);
         }
         Ok(())
     }

@@ -68,8 +68,13 @@ impl Table {
     }
 
     pub(crate) fn versioned(self, id: &[u8], height: Height) -> Vec<u8> {
-        self.key(&[id, &(!height.0).to_be_bytes()])
+        self.key(&[id, &inverted(height)])
     }
+}
+
+/// Returns the end of a key in a versioned table.
+pub(crate) const fn inverted(height: Height) -> [u8; 8] {
+    (!height.0).to_be_bytes()
 }
 
 pub(crate) fn damaged(what: &str) -> HistoryError {
@@ -83,15 +88,19 @@ pub(crate) fn node_id(prefix: &Prefix) -> Vec<u8> {
 }
 
 /// Returns the shortened hash under which a symbol or a search term is stored.
+#[inline]
 pub(crate) fn short_hash(kind: u8, parts: &[&[u8]]) -> [u8; 16] {
-    let mut hasher = blake3::Hasher::new();
-    hasher.update(&[kind]);
-    for part in parts {
-        hasher.update(part);
-    }
-    let mut hash = [0; 16];
-    hash.copy_from_slice(&hasher.finalize().as_bytes()[..16]);
-    hash
+    // Hashing one slice costs half as much as an incremental hasher. Only a long word does not fit on the stack.
+    let mut input = [kind; 65];
+    let end = parts.iter().try_fold(1, |at, part| {
+        input.get_mut(at..at + part.len())?.copy_from_slice(part);
+        Some(at + part.len())
+    });
+    let hash = match end {
+        Some(end) => blake3::hash(&input[..end]),
+        None => blake3::hash(&[vec![kind], parts.concat()].concat()),
+    };
+    hash.as_bytes().first_chunk().copied().unwrap_or_default()
 }
 
 pub(crate) fn symbol_hash(symbol: &str) -> [u8; 16] {
@@ -135,27 +144,29 @@ impl Position {
 
     /// Reads the position at the end of a key.
     pub(crate) fn of_key(key: &[u8]) -> Self {
-        Self(
-            key[key.len().saturating_sub(12)..]
-                .iter()
-                .fold(0, |number, byte| number << 8 | u128::from(*byte)),
-        )
+        let mut bytes = [0; 16];
+        bytes[4..].copy_from_slice(key.last_chunk().unwrap_or(&[0; 12]));
+        Self(u128::from_be_bytes(bytes))
     }
 }
 
 /// Decides which entries a merge keeps when the blocks up to `floor` are pruned. It must see the keys in ascending order.
 pub(crate) struct Pruner {
     floor: Height,
+    /// Whether the merge includes the oldest run. Otherwise deletions must stay, because an older run may have the entry.
+    is_oldest: bool,
     /// The table and id whose version at the floor was kept last.
     settled: Vec<u8>,
 }
 
 impl Pruner {
-    pub(crate) const fn new(floor: Height) -> Self {
-        Self { floor, settled: Vec::new() }
+    pub(crate) const fn new(floor: Height, is_oldest: bool) -> Self {
+        Self { floor, is_oldest, settled: Vec::new() }
     }
 
-    pub(crate) fn keeps(&mut self, key: &[u8], value: &[u8]) -> bool {
+    #[inline]
+    pub(crate) fn keeps(&mut self, key: &[u8], value: Option<&[u8]>) -> bool {
+        let Some(value) = value else { return !self.is_oldest };
         match (key.first().copied().unwrap_or(0), key.split_last_chunk()) {
             (table, _) if table >= Table::Rows as u8 => Position::of_key(key).height() > self.floor,
             (table, Some((id, inverted))) if table >= Table::State as u8 => {
@@ -164,12 +175,27 @@ impl Pruner {
                 }
                 let is_newest = self.settled != id;
                 id.clone_into(&mut self.settled);
-                is_newest
+                let is_deleted = table == Table::State as u8 && value.is_empty();
+                is_newest && !(is_deleted && self.is_oldest)
             }
             (table, _) if table == Table::Times as u8 => {
                 value.first_chunk().is_none_or(|height| u64::from_le_bytes(*height) >= self.floor.0)
             }
             _ => true,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_short_hash_is_the_start_of_the_hash_of_its_kind_and_parts() {
+        for length in [0, 32, 33, 200] {
+            let (first, second) = ([1; 32], vec![2; length]);
+            let whole = blake3::hash(&[&[7], &first[..], &second].concat());
+            assert_eq!(short_hash(7, &[&first, &second]), whole.as_bytes()[..16]);
         }
     }
 }

@@ -4,7 +4,7 @@
 //! missing or damaged, it is rebuilt from genesis or a state snapshot and the stored blocks.
 //!
 //! ```text
-//!  ledger's journal ─► follower ─► indexer ─► store (memory, sorted runs) ─► query ─► API
+//!  ledger's journal ─► follower ─► indexer ─► store (memtable, sorted runs) ─► query ─► API
 //! ```
 //!
 //! The lists of assets, holders, organisations, accounts, data entries and collections are always indexed. With
@@ -17,6 +17,7 @@
 //! | `indexer.rs`, `past_tree.rs`, `terms.rs` | the entries that a block causes |
 //! | `logs.rs` | the logs of a transaction, including those derived from native transfers |
 //! | `keys.rs` | the tables and their keys |
+//! | `memory.rs` | the shares of the memory limit |
 //! | `store/` | the ordered key-value store |
 //! | `query/` | [`Query`], with one function for each API method |
 
@@ -26,6 +27,7 @@ mod indexer;
 mod keys;
 #[cfg(feature = "v0_5")]
 pub mod logs;
+mod memory;
 mod past_tree;
 mod query;
 mod store;
@@ -59,7 +61,11 @@ pub struct Options {
     pub history: bool,
     /// The free disk space that the index leaves to the ledger, in bytes.
     pub reserve_bytes: u64,
-    /// The memory for entries that are not on disk yet, in bytes.
+    /// The memory limit of the index, in bytes. The default is 128 MiB.
+    ///
+    /// The index can exceed it by the entries of one block. It also always keeps about 0.02 % of its size on disk in
+    /// memory, and with history 8 bytes for each state entry. With history, indexing is much slower below 128 bytes for
+    /// each state entry that changes regularly.
     pub memory_bytes: usize,
     directory: PathBuf,
     genesis: Box<dyn Fn() -> Result<GenesisState, String> + Send + Sync>,
@@ -75,7 +81,7 @@ impl Options {
         Self {
             history: false,
             reserve_bytes: 0,
-            memory_bytes: 32 * 1024 * 1024,
+            memory_bytes: 128 * 1024 * 1024,
             directory,
             genesis: Box::new(genesis),
         }

@@ -1,18 +1,19 @@
 //! Records every version of the state and of its Merkle tree, and builds proofs from those records.
 
 use crate::error::{HistoryError, Result};
-use crate::keys::{Table, damaged, node_id};
-use crate::store::{Entry, Store};
-use quorate_types::codec::encode;
+use crate::keys::{Table, damaged, inverted, node_id};
+use crate::store::{Batch, Entry, Store};
 use quorate_types::state::tree::{self, Digest, KeyHash, LeafSource, Pair, Prefix, Proof, Tree, ValueHash};
 use quorate_types::state::{Changes, StateValue, value_hash};
 use quorate_types::{Height, StateRoot};
-use std::collections::BTreeMap;
+use std::cell::RefCell;
+use std::collections::HashMap;
+use std::sync::Arc;
 
-/// A tree with more keys than this releases its leaves from memory regularly. A key takes 64 bytes.
-const LOADED_KEYS: u64 = 2_000_000;
-/// The number of changes after which a large tree releases its leaves. Each change loads up to 32 keys.
-const CHANGES_PER_RELEASE: usize = 100_000;
+/// The average memory for a key of a leaf that is in memory.
+const LOADED_KEY_BYTES: usize = 72;
+/// The average memory for the inner nodes, per key. They always stay in memory.
+const INNER_KEY_BYTES: usize = 8;
 /// The number of pairs that are read at a time.
 const BATCH: usize = 4_096;
 
@@ -20,10 +21,15 @@ const BATCH: usize = 4_096;
 pub(crate) struct PastTree<'a> {
     leaves: Leaves<'a>,
     tree: Tree,
-    changes: usize,
+    /// An upper bound of the number of keys in the leaves that are in memory.
+    loaded_keys: usize,
 }
 
-struct Leaves<'a>(&'a Store);
+struct Leaves<'a> {
+    store: &'a Store,
+    /// The leaves that were read from the store during the current update, which needs each of them twice.
+    read: RefCell<HashMap<Digest, Arc<[Pair]>>>,
+}
 
 impl Leaves<'_> {
     /// Returns the current pairs below a prefix in ascending order.
@@ -32,7 +38,7 @@ impl Leaves<'_> {
         let high = Table::Current.key(&[&high.0]);
         let mut next = Some(Table::Current.key(&[&low.0]));
         let batch = move || -> Option<Result<Vec<Pair>>> {
-            let entries = match self.0.scan(&next.take()?, &high, false, BATCH) {
+            let entries = match self.store.scan(&next.take()?, &high, false, BATCH) {
                 Ok(entries) => entries,
                 Err(error) => return Some(Err(error)),
             };
@@ -53,50 +59,69 @@ impl LeafSource for Leaves<'_> {
     fn leaf(&self, prefix: &Prefix) -> std::result::Result<Vec<Pair>, tree::Error> {
         self.below(prefix).collect()
     }
+
+    fn known(&self, digest: &Digest) -> Option<Arc<[Pair]>> {
+        self.read.borrow().get(digest).cloned()
+    }
+
+    fn learn(&self, digest: &Digest, pairs: &Arc<[Pair]>) {
+        self.read.borrow_mut().insert(*digest, Arc::clone(pairs));
+    }
 }
 
 impl<'a> PastTree<'a> {
     pub(crate) fn load(store: &'a Store) -> Result<Self> {
-        let leaves = Leaves(store);
+        let leaves = Leaves { store, read: RefCell::default() };
         let tree = Tree::try_build(leaves.below(&Prefix::ROOT))?;
-        Ok(Self { leaves, tree, changes: 0 })
+        Ok(Self { leaves, tree, loaded_keys: 0 })
     }
 
     pub(crate) fn root(&self) -> StateRoot {
         StateRoot(self.tree.root())
     }
 
-    /// Applies the changes at `height` and appends their records to `entries`, which must be written to the store
-    /// before the next update.
-    pub(crate) fn update(
-        &mut self,
-        height: Height,
-        changes: &Changes,
-        entries: &mut Vec<Entry>,
-    ) -> Result<()> {
-        if self.changes >= CHANGES_PER_RELEASE && self.tree.len() > LOADED_KEYS {
+    pub(crate) fn memory_bytes(&self) -> usize {
+        self.loaded_keys * LOADED_KEY_BYTES + self.tree.len() as usize * INNER_KEY_BYTES
+    }
+
+    /// Applies the changes at `height` and adds their records to `batch`, which must be written to the store before the
+    /// next update.
+    pub(crate) fn update(&mut self, height: Height, changes: &Changes, batch: &mut Batch) -> Result<()> {
+        if self.loaded_keys * LOADED_KEY_BYTES > self.leaves.store.memory_limit.leaves() {
             self.tree = self.tree.evict_all();
-            self.changes = 0;
+            self.loaded_keys = 0;
         }
-        self.changes += changes.len();
-        let mut hashes = BTreeMap::new();
-        for change in changes.iter() {
-            let key = change.key.hash();
-            let hashed = change.value.as_ref().map(|value| (value_hash(&change.key, value), value));
-            let version = hashed.map(|(hash, value)| encode(&(hash.0, value))).unwrap_or_default();
-            entries.push((Table::State.versioned(&key.0, height), Some(version)));
-            entries.push((Table::Current.key(&[&key.0]), hashed.map(|(hash, _)| hash.0.to_vec())));
-            hashes.insert(key, hashed.map(|(hash, _)| hash));
+        let version = inverted(height);
+        let mut sorted: Vec<_> = changes.iter().map(|change| (change.key.hash(), change)).collect();
+        // In this order, the map below is built without sorting, and a flush reads the values sequentially.
+        sorted.sort_unstable_by_key(|(key, _)| key.0.first_chunk().copied().map(u64::from_be_bytes));
+        let mut hashes = Vec::with_capacity(sorted.len());
+        for (key, change) in sorted {
+            if let Some(value) = &change.value {
+                let hash = value_hash(&change.key, value);
+                batch.put(Table::State, &[&key.0, &version], &(hash.0, value));
+                batch.put(Table::Current, &[&key.0], &hash.0);
+                hashes.push((key, Some(hash)));
+            } else {
+                batch.put(Table::State, &[&key.0, &version], &());
+                batch.delete(Table::Current, &[&key.0]);
+                hashes.push((key, None));
+            }
         }
-        let updated = self.tree.update(&self.leaves, &hashes)?;
+        let updated = self.tree.update(&self.leaves, &hashes.into_iter().collect())?;
         updated.changed_nodes(&self.tree, &self.leaves, &mut |node| {
             let id = node_id(&node.prefix);
-            entries.push((Table::Nodes.versioned(&id, height), Some(encode(&(node.digest, node.is_inner)))));
+            let key = [id.as_slice(), &version];
+            batch.put(Table::Nodes, &key, &(node.digest, node.is_inner));
             if let Some(pairs) = node.new_keys {
-                let keys = pairs.iter().flat_map(|(key, _)| key.0).collect();
-                entries.push((Table::Leaves.versioned(&id, height), Some(keys)));
+                batch.put_with(Table::Leaves, &key, |bytes| {
+                    pairs.iter().for_each(|(key, _)| bytes.extend(key.0))
+                });
             }
         })?;
+        let read_keys: usize = self.leaves.read.take().values().map(|pairs| pairs.len()).sum();
+        let new_keys = updated.len().saturating_sub(self.tree.len()) as usize;
+        self.loaded_keys = (self.loaded_keys + read_keys + new_keys).min(updated.len() as usize);
         self.tree = updated;
         Ok(())
     }

@@ -7,7 +7,8 @@ mod private_data;
 
 use crate::error::Result;
 use crate::keys::{Position, Table, damaged, short_hash};
-use crate::store::Store;
+use crate::store::{Batch, Store};
+use hashbrown::HashMap;
 use quorate_ledger::accounts_of;
 use quorate_rpc_types::movements::TransactionRow;
 use quorate_types::receipt::{Event, Receipt};
@@ -54,31 +55,82 @@ impl Term {
         Self(short_hash(7, &[&digest.0]))
     }
 
-    /// Returns the terms of a transaction, sorted and without duplicates.
-    pub(crate) fn all_of(row: &TransactionRow, transaction: &Transaction, receipt: &Receipt) -> Vec<Self> {
-        let mut terms = vec![Self::sender(row.sender)];
-        terms.extend(accounts_of(transaction, receipt).into_iter().map(Self::account));
-        terms.extend(receipt.events.iter().filter_map(Event::asset).map(Self::asset));
-        terms.extend(row.documents.iter().copied().map(Self::document));
+    /// Records that the transaction at `position` has this term.
+    pub(crate) fn post(self, position: Position, batch: &mut Batch) {
+        batch.put(Table::Postings, &[&self.0, &position.bytes()], &());
+    }
+
+    fn key(self, position: Position) -> Vec<u8> {
+        Table::Postings.key(&[&self.0, &position.bytes()])
+    }
+}
+
+/// The terms of an account that every native transfer has. Each is computed when it is first needed.
+#[derive(Default)]
+struct AccountTerms {
+    account: Option<Term>,
+    sender: Option<Term>,
+    receiver: Option<Term>,
+    native_holding: Option<Term>,
+}
+
+/// Finds the terms of transactions. It remembers those of the accounts that it has seen, because hashing them is expensive.
+#[derive(Default)]
+pub(crate) struct TermFinder {
+    accounts: HashMap<AccountId, AccountTerms>,
+    native_asset: Option<Term>,
+    terms: Vec<Term>,
+}
+
+impl TermFinder {
+    /// Returns the terms of a transaction, possibly with duplicates.
+    pub(crate) fn terms_of(
+        &mut self,
+        row: &TransactionRow,
+        transaction: &Transaction,
+        receipt: &Receipt,
+    ) -> &[Term] {
+        let Self { accounts, native_asset, terms } = self;
+        let mut known =
+            |id, field: fn(&mut AccountTerms) -> &mut Option<Term>, compute: fn(AccountId) -> Term| {
+                *field(accounts.entry(id).or_default()).get_or_insert_with(|| compute(id))
+            };
+        terms.clear();
+        terms.push(known(row.sender, |it| &mut it.sender, Term::sender));
+        for id in accounts_of(transaction, receipt) {
+            terms.push(known(id, |it| &mut it.account, Term::account));
+        }
+        for asset in receipt.events.iter().filter_map(Event::asset) {
+            let compute = || Term::asset(asset);
+            terms.push(if asset == AssetId::NATIVE {
+                *native_asset.get_or_insert_with(compute)
+            } else {
+                compute()
+            });
+        }
+        terms.extend(row.documents.iter().copied().map(Term::document));
         for movement in &row.movements {
-            terms.extend(movement.from.filter(|from| *from != row.sender).map(Self::sender));
-            terms.extend(movement.to.map(Self::receiver));
-            terms.extend(movement.contract.then(|| Self::asset(movement.asset)));
-            let parties = movement.from.into_iter().chain(movement.to);
-            terms.extend(parties.map(|account| Self::holding(account, movement.asset)));
-            terms.extend(words(&movement.memo).iter().map(|word| Self::word(word)));
+            terms.extend(movement.from.filter(|from| *from != row.sender).map(Term::sender));
+            terms.extend(movement.to.map(|id| known(id, |it| &mut it.receiver, Term::receiver)));
+            terms.extend(movement.contract.then(|| Term::asset(movement.asset)));
+            for id in movement.from.into_iter().chain(movement.to) {
+                terms.push(if movement.asset == AssetId::NATIVE {
+                    known(id, |it| &mut it.native_holding, |id| Term::holding(id, AssetId::NATIVE))
+                } else {
+                    Term::holding(id, movement.asset)
+                });
+            }
+            terms.extend(words(&movement.memo).iter().map(|word| Term::word(word)));
         }
         #[cfg(feature = "v0_5")]
-        terms.extend(Self::of_contracts(transaction, receipt));
+        terms.extend(Term::of_contracts(transaction, receipt));
         #[cfg(feature = "v0_5")]
-        terms.extend(Self::of_private_data(receipt));
-        terms.sort_unstable();
-        terms.dedup();
+        terms.extend(Term::of_private_data(receipt));
         terms
     }
 
-    pub(crate) fn key(self, position: Position) -> Vec<u8> {
-        Table::Postings.key(&[&self.0, &position.bytes()])
+    pub(crate) fn memory_bytes(&self) -> usize {
+        self.accounts.allocation_size()
     }
 }
 

@@ -4,7 +4,7 @@ use super::{Query, invalid_cursor, is_reverse, page_size};
 use crate::error::{HistoryError, Result};
 use crate::keys::Position;
 use crate::store::Store;
-use crate::terms::{Postings, Term, row, words};
+use crate::terms::{Postings, Term, TermFinder, row, words};
 use quorate_ledger::CommittedBlock;
 use quorate_rpc_types::lists::{ListTransactions, Order, Page};
 use quorate_rpc_types::movements::{Movement, TransactionRow};
@@ -142,8 +142,9 @@ impl Scan<'_> {
             return Ok(Step::Skip(next.step(self.reverse)));
         };
         let row = TransactionRow::new(&block.block.header, position.index(), transaction, receipt);
-        let terms = Term::all_of(&row, transaction, receipt);
-        let has_all = self.filter.terms.iter().all(|term| terms.binary_search(term).is_ok());
+        let mut finder = TermFinder::default();
+        let terms = finder.terms_of(&row, transaction, receipt);
+        let has_all = self.filter.terms.iter().all(|term| terms.contains(term));
         Ok(if has_all { Step::Found(row) } else { Step::Skip(position.step(self.reverse)) })
     }
 }

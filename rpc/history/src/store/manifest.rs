@@ -1,6 +1,7 @@
 //! The manifest, which names the runs that make up the index. Replacing it is the only commit point.
 
-use super::run::{RunId, seal, unseal};
+use super::page::{seal, unseal};
+use super::run::RunId;
 use crate::error::{HistoryError, Result};
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::{BlockHash, ChainId, Height};

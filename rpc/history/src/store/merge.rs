@@ -1,7 +1,9 @@
-//! Reads several runs as one, and merges runs of similar size so that their number stays logarithmic.
+//! Merges runs of similar size so that their number stays logarithmic, and rewrites old runs to drop pruned history.
 
-use super::run::{Run, RunCursor, RunId, RunWriter};
-use super::{RUNS_MAX, Store};
+use super::cursor::Merged;
+use super::run::{ForwardCursor, Run, RunId};
+use super::run_writer::RunWriter;
+use super::{RUNS_MAX, Store, read};
 use crate::error::Result;
 use crate::keys::Pruner;
 use quorate_types::Height;
@@ -12,40 +14,8 @@ use std::sync::Arc;
 const FAN_IN: usize = 4;
 /// The size of the runs in the lowest tier. Each further tier is [`FAN_IN`] times as large.
 const TIER_BYTES: u64 = 64 * 1024;
-
-/// The entries of several runs in key order. Of equal keys, only the entry of the newest run is returned.
-pub(super) struct Merged<'a> {
-    /// The cursors, newest run first.
-    cursors: Vec<RunCursor<'a>>,
-    reverse: bool,
-    key: Vec<u8>,
-}
-
-impl<'a> Merged<'a> {
-    /// Starts at `key` in `runs`, which are ordered from oldest to newest.
-    pub(super) fn seek(runs: &'a [Arc<Run>], key: &[u8], reverse: bool) -> Result<Self> {
-        let cursors =
-            runs.iter().rev().map(|run| RunCursor::seek(run, key, reverse)).collect::<Result<_>>()?;
-        Ok(Self { cursors, reverse, key: Vec::new() })
-    }
-
-    /// Passes the next entry to `visit`. Returns `None` after the last one.
-    pub(super) fn next<T>(&mut self, visit: impl FnOnce(&[u8], Option<&[u8]>) -> T) -> Result<Option<T>> {
-        let entries = self.cursors.iter().filter_map(RunCursor::entry);
-        let next =
-            entries.min_by(|one, other| if self.reverse { other.0.cmp(one.0) } else { one.0.cmp(other.0) });
-        let Some((key, value)) = next else { return Ok(None) };
-        let visited = visit(key, value);
-        self.key.clear();
-        self.key.extend_from_slice(key);
-        for cursor in &mut self.cursors {
-            if cursor.entry().is_some_and(|(key, _)| *key == *self.key) {
-                cursor.advance()?;
-            }
-        }
-        Ok(Some(visited))
-    }
-}
+/// Old runs are rewritten when pruned history is estimated to take one part in this many of the index.
+const PRUNED_PARTS: u64 = 4;
 
 /// Finds neighbouring runs that include [`FAN_IN`] of one tier and none of a higher one. Runs of alternating sizes can
 /// have no such group, so beyond a certain number the smallest neighbours are merged instead.
@@ -64,37 +34,78 @@ fn choose(sizes: &[u64]) -> Option<Range<usize>> {
     groups.min_by_key(|(_, group)| group.iter().sum::<u64>()).map(|(start, _)| start..start + FAN_IN)
 }
 
+/// Finds the oldest runs if enough of their history is below `floor`. `starts` has the first height of each run, and then
+/// the height after the last run.
+///
+/// The estimate assumes that the blocks of a run have equal sizes. The oldest run also holds the state at its first height,
+/// which stays, so its blocks are assumed to be no larger than those of the other runs.
+fn choose_pruned(sizes: &[u64], starts: &[u64], floor: u64) -> Option<Range<usize>> {
+    let part = |bytes: u64, blocks: u64, of_blocks: u64| {
+        u64::try_from(u128::from(bytes) * u128::from(blocks) / u128::from(of_blocks.max(1)))
+            .unwrap_or(u64::MAX)
+    };
+    let total: u64 = sizes.iter().sum();
+    let count = starts[..sizes.len()].iter().rposition(|start| *start < floor)? + 1;
+    let pruned = |run: usize| {
+        let blocks = floor.min(starts[run + 1]).saturating_sub(starts[run]);
+        let bytes = part(sizes[run], blocks, starts[run + 1].saturating_sub(starts[run]));
+        let later_blocks = starts[sizes.len()].saturating_sub(starts[1]);
+        if run == 0 { bytes.min(part(total - sizes[0], blocks, later_blocks)) } else { bytes }
+    };
+    ((0..count).map(pruned).sum::<u64>() > total / PRUNED_PARTS).then_some(0..count)
+}
+
 impl Store {
     /// Merges one group of runs if that is due, and drops the history below `floor` from them. Returns whether it did.
     /// Only one thread may call this.
     pub(crate) fn merge(&self, floor: Height, is_stopping: &dyn Fn() -> bool) -> Result<bool> {
-        let runs = self.runs();
-        let sizes: Vec<_> = runs.iter().map(|run| run.bytes).collect();
-        let Some(chosen) = choose(&sizes) else { return Ok(false) };
-        let inputs = &runs[chosen.clone()];
-        if !self.has_room(inputs.iter().map(|run| run.bytes).sum())? {
-            return Ok(false);
-        }
+        let (coverage, runs) = read(&self.committed).clone();
+        let durable = coverage.durable.unwrap_or_default();
         // A run may hold the newest version of an entry only if the floor is not above the indexed blocks.
-        let floor = floor.min(self.coverage().durable.unwrap_or_default());
-        let id = RunId { number: self.next_number(), first_height: inputs[0].id.first_height };
-        let mut writer = RunWriter::create(&self.directory, id)?;
-        let mut entries = Merged::seek(inputs, &[], false)?;
-        let mut pruner = Pruner::new(floor);
-        let mut copy = |key: &[u8], value: Option<&[u8]>| {
-            // A deletion must stay for as long as an older run may have the entry.
-            let keep = value.map_or(chosen.start > 0, |value| pruner.keeps(key, value));
-            if keep { writer.push(key, value) } else { Ok(()) }
-        };
+        let floor = floor.min(durable);
+        let sizes: Vec<_> = runs.iter().map(|run| run.bytes).collect();
+        let starts: Vec<_> = runs.iter().map(|run| run.id.first_height).chain([durable.next().0]).collect();
+        let pruned = choose_pruned(&sizes, &starts, floor.0).filter(|_| coverage.history);
+        // A group that is too large for the disk must not keep the other one from being merged.
+        for chosen in pruned.into_iter().chain(choose(&sizes)) {
+            if self.has_room(sizes[chosen.clone()].iter().sum())? {
+                return self.merge_runs(&runs, chosen, floor, is_stopping);
+            }
+        }
+        Ok(false)
+    }
+
+    /// Replaces the chosen runs by one. Returns `false` if it was interrupted.
+    fn merge_runs(
+        &self,
+        runs: &[Arc<Run>],
+        chosen: Range<usize>,
+        floor: Height,
+        is_stopping: &dyn Fn() -> bool,
+    ) -> Result<bool> {
+        let inputs = &runs[chosen.clone()];
+        let is_oldest = chosen.start == 0;
+        let first_height = inputs[0].id.first_height.max(if is_oldest { floor.0 } else { 0 });
+        let mut writer =
+            RunWriter::create(&self.directory, RunId { number: self.next_number(), first_height })?;
+        let cursors = inputs.iter().map(|run| ForwardCursor::seek(run, &[])).collect::<Result<_>>()?;
+        let mut entries = Merged::new(cursors, false)?;
+        let mut pruner = Pruner::new(floor, is_oldest);
         let mut count = 0_u64;
-        while entries.next(&mut copy)?.transpose()?.is_some() {
+        while let Some((key, value)) = entries.entry() {
+            if pruner.keeps(key, value) {
+                writer.push(key, value)?;
+            }
+            entries.advance()?;
             count += 1;
             // The ledger fills the disk too while a long merge runs.
-            if is_stopping() || (count.is_multiple_of(100_000) && !self.has_room(0)?) {
+            if (count.is_multiple_of(64) && is_stopping())
+                || (count.is_multiple_of(100_000) && !self.has_room(0)?)
+            {
                 return Ok(false);
             }
         }
-        let merged = Arc::new(writer.finish()?);
+        let merged = Arc::new(writer.finish(&self.sections)?);
         self.commit(|coverage, runs| {
             coverage.floor = coverage.floor.max(floor);
             runs.splice(chosen, [merged]);
@@ -109,6 +120,13 @@ impl Store {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_large_state_is_not_rewritten_for_a_little_pruned_history() {
+        assert_eq!(choose_pruned(&[9_000, 10], &[0, 100, 200], 100), None);
+        assert_eq!(choose_pruned(&[9_000, 9_000], &[0, 100, 200], 100), Some(0..1));
+        assert_eq!(choose_pruned(&[9_000, 9_000], &[0, 100, 200], 10), None);
+    }
 
     #[test]
     fn runs_of_alternating_sizes_are_merged_before_the_store_is_crowded() {

@@ -1,56 +1,68 @@
-//! An ordered key-value store, made of a table in memory and sorted runs on disk.
+//! An ordered key-value store, made of a memtable and sorted runs on disk.
 //!
 //! It has no log of its own, because the blocks since the last flush are replayed from the ledger's journal. One thread
 //! writes and flushes, another merges, and any number read.
 
+mod cache;
+mod cursor;
+mod directory;
 mod manifest;
+mod memtable;
 mod merge;
+mod page;
 mod run;
+mod run_writer;
+#[cfg(test)]
+mod tests;
 mod values;
 
 pub(crate) use manifest::Coverage;
+pub(crate) use memtable::Batch;
 
 use crate::error::{HistoryError, Result};
-use merge::Merged;
+use crate::memory::MemoryLimit;
+use cache::Cache;
+use cursor::{Cursor, Merged};
+use directory::SectionCache;
+use memtable::Memtable;
 use quorate_types::{BlockHash, Height};
-use run::{Run, RunId, RunWriter};
-use std::collections::BTreeMap;
-use std::ops::Bound::{Included, Unbounded};
+use run::{ForwardCursor, ReverseCursor, Run, RunId};
+use run_writer::RunWriter;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, OnceLock, PoisonError, RwLock, RwLockReadGuard};
+use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 
-/// The memory that the table uses for an entry in addition to its key and value.
-const ENTRY_OVERHEAD_BYTES: usize = 96;
 /// Indexing pauses at this number of runs until a merge has finished.
 const RUNS_MAX: usize = 64;
 
 /// A key and its value. A value of `None` is a deletion.
 pub(crate) type Entry = (Vec<u8>, Option<Vec<u8>>);
 
-#[derive(Debug, Default)]
-struct Memory {
-    entries: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
-    bytes: usize,
-}
-
 #[derive(Debug)]
 pub(crate) struct Store {
     directory: PathBuf,
     /// The free disk space that the store leaves to the ledger.
     reserve_bytes: u64,
-    memory: RwLock<Memory>,
+    pub(crate) memory_limit: MemoryLimit,
+    /// The memory that the indexer last reported for itself, in bytes.
+    indexer_bytes: AtomicUsize,
+    memtable: RwLock<Memtable>,
     /// The content of the manifest. The runs are ordered from oldest to newest.
     committed: RwLock<(Coverage, Arc<[Arc<Run>]>)>,
     /// Held while the manifest is replaced.
     committing: Mutex<()>,
     numbers: AtomicU64,
     damage: OnceLock<String>,
-    newest: RwLock<values::NewestVersions>,
+    sections: Arc<SectionCache>,
+    newest: values::NewestVersions,
 }
 
 fn read<T>(lock: &RwLock<T>) -> RwLockReadGuard<'_, T> {
     lock.read().unwrap_or_else(PoisonError::into_inner)
+}
+
+fn write<T>(lock: &RwLock<T>) -> RwLockWriteGuard<'_, T> {
+    lock.write().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// Returns the free space that an index of `size` bytes needs in order to write `bytes` more. The node stops voting at
@@ -62,31 +74,41 @@ fn free_bytes_needed(reserve: u64, size: u64, bytes: u64) -> u64 {
 
 impl Store {
     /// Opens an existing store, and removes the files that an interrupted flush or merge has left.
-    pub(crate) fn open(directory: &Path, reserve_bytes: u64) -> Result<Self> {
+    pub(crate) fn open(directory: &Path, reserve_bytes: u64, memory_limit: MemoryLimit) -> Result<Self> {
         let (coverage, ids) = manifest::read(directory)?;
         manifest::remove_runs(directory, &ids)?;
-        let runs = ids.iter().map(|id| Run::open(directory, *id).map(Arc::new)).collect::<Result<_>>()?;
+        let sections = Arc::new(Cache::new(memory_limit.page_keys()));
+        let open = |id: &RunId| Run::open(&id.path(directory), *id, &sections).map(Arc::new);
+        let runs = ids.iter().map(open).collect::<Result<_>>()?;
         Ok(Self {
             directory: directory.to_owned(),
             reserve_bytes,
-            memory: RwLock::default(),
+            memory_limit,
+            indexer_bytes: AtomicUsize::new(0),
+            memtable: RwLock::new(Memtable::new(memory_limit.memtable(0) / 4 * 5)),
             committed: RwLock::new((coverage, runs)),
             committing: Mutex::new(()),
             numbers: AtomicU64::new(ids.iter().map(|id| id.number.saturating_add(1)).max().unwrap_or(0)),
             damage: OnceLock::new(),
-            newest: RwLock::default(),
+            sections,
+            newest: Cache::new(memory_limit.versions()),
         })
     }
 
     /// Creates an empty store in place of whatever `directory` holds.
-    pub(crate) fn create(directory: &Path, reserve_bytes: u64, coverage: Coverage) -> Result<Self> {
+    pub(crate) fn create(
+        directory: &Path,
+        reserve_bytes: u64,
+        memory_limit: MemoryLimit,
+        coverage: Coverage,
+    ) -> Result<Self> {
         match std::fs::create_dir(directory) {
             Err(error) if error.kind() == std::io::ErrorKind::AlreadyExists => {}
             created => created?,
         }
         manifest::remove_runs(directory, &[])?;
         manifest::write(directory, coverage, &[])?;
-        Self::open(directory, reserve_bytes)
+        Self::open(directory, reserve_bytes, memory_limit)
     }
 
     pub(crate) fn coverage(&self) -> Coverage {
@@ -106,8 +128,30 @@ impl Store {
         self.runs().iter().map(|run| run.bytes).sum()
     }
 
+    /// Returns an estimate of the memory that the whole index uses, in bytes.
     pub(crate) fn memory_bytes(&self) -> usize {
-        read(&self.memory).bytes
+        self.bytes_beside_memtable() + read(&self.memtable).resident_bytes()
+    }
+
+    fn bytes_beside_memtable(&self) -> usize {
+        let directories: usize = self.runs().iter().map(|run| run.memory_bytes()).sum();
+        directories + self.sections.bytes() + self.newest.bytes() + self.indexer_bytes.load(Ordering::Relaxed)
+    }
+
+    pub(crate) fn set_indexer_bytes(&self, bytes: usize) {
+        self.indexer_bytes.store(bytes, Ordering::Relaxed);
+    }
+
+    fn memtable_limit(&self) -> usize {
+        self.memory_limit.memtable(self.bytes_beside_memtable())
+    }
+
+    /// Returns whether the memtable must be flushed to keep the memory limit.
+    pub(crate) fn is_full(&self) -> bool {
+        let limit = self.memtable_limit();
+        let memtable = read(&self.memtable);
+        // A flush also releases the memory that earlier entries took and the current ones have left unused.
+        memtable.bytes() >= limit / 8 * 7 || memtable.resident_bytes() >= limit
     }
 
     /// Fails if any thread has found damage.
@@ -123,40 +167,41 @@ impl Store {
         result
     }
 
-    /// Makes entries visible to readers, all at once.
-    pub(crate) fn write(&self, entries: Vec<Entry>) {
-        let mut memory = self.memory.write().unwrap_or_else(PoisonError::into_inner);
-        for (key, value) in entries {
-            let bytes = ENTRY_OVERHEAD_BYTES + key.len() + value.as_ref().map_or(0, Vec::len);
-            if memory.entries.insert(key, value).is_none() {
-                memory.bytes += bytes;
-            }
-        }
+    /// Makes the entries of the block at `height` visible to readers, all at once, and empties the batch.
+    pub(crate) fn write(&self, height: Height, batch: &mut Batch) {
+        batch.sort();
+        write(&self.memtable).add(height, batch);
+        batch.clear();
     }
 
-    /// Writes the table in memory as a run, and records that the store is complete up to `height` and `block`.
+    /// Writes the memtable as a run, and records that the store is complete up to `height` and `block`.
     pub(crate) fn flush(&self, height: Option<Height>, block: Option<BlockHash>) -> Result<()> {
-        let memory = read(&self.memory);
+        let memtable = read(&self.memtable);
         let mut run = None;
-        if !memory.entries.is_empty() {
-            if !self.has_room(memory.bytes as u64)? {
+        if !memtable.is_empty() {
+            if !self.has_room(memtable.bytes() as u64)? {
                 return Err(
                     std::io::Error::other("too little disk space is free above disk_reserve_bytes").into()
                 );
             }
-            let first_height = self.coverage().durable.map_or(0, |durable| durable.next().0);
+            let Coverage { floor, durable, .. } = self.coverage();
+            let first_height = durable.map_or(floor, Height::next).0;
             let id = RunId { number: self.next_number(), first_height };
             let mut writer = RunWriter::create(&self.directory, id)?;
-            memory.entries.iter().try_for_each(|(key, value)| writer.push(key, value.as_deref()))?;
-            run = Some(Arc::new(writer.finish()?));
+            let mut entries = Merged::new(memtable.seek(&[], false, Height(u64::MAX)).collect(), false)?;
+            while let Some((key, value)) = entries.entry() {
+                writer.push(key, value)?;
+                entries.advance()?;
+            }
+            run = Some(Arc::new(writer.finish(&self.sections)?));
         }
-        drop(memory);
+        drop(memtable);
         self.commit(|coverage, runs| {
             (coverage.durable, coverage.block) = (height, block);
             runs.extend(run);
         })?;
-        // The entries are freed after the lock is released.
-        let _flushed = std::mem::take(&mut *self.memory.write().unwrap_or_else(PoisonError::into_inner));
+        let limit = self.memtable_limit();
+        write(&self.memtable).clear(limit);
         Ok(())
     }
 
@@ -166,7 +211,7 @@ impl Store {
         let mut runs = self.runs().to_vec();
         change(&mut coverage, &mut runs);
         manifest::write(&self.directory, coverage, &runs.iter().map(|run| run.id).collect::<Vec<_>>())?;
-        *self.committed.write().unwrap_or_else(PoisonError::into_inner) = (coverage, runs.into());
+        *write(&self.committed) = (coverage, runs.into());
         Ok(())
     }
 
@@ -180,8 +225,8 @@ impl Store {
         Ok(disk.f_bavail.saturating_mul(disk.f_frsize) >= needed)
     }
 
-    /// Returns the value of the first key at or after `key` that shares its first `shared` bytes, in the newest run that
-    /// has one. Runs of blocks above `height` are skipped. The table must have no deletions.
+    /// Returns the value of the first key at or after `key` that shares its first `shared` bytes, in the newest level or
+    /// run that has one. Those of blocks above `height` are skipped. The table must have no deletions.
     pub(crate) fn find(&self, key: &[u8], shared: usize, height: Height) -> Result<Option<Vec<u8>>> {
         self.find_with(key, shared, height, |_, value| value.to_vec())
     }
@@ -194,17 +239,19 @@ impl Store {
         height: Height,
         convert: impl FnOnce(&[u8], &[u8]) -> T,
     ) -> Result<Option<T>> {
-        let matches = |found: &[u8]| found.starts_with(&key[..shared]);
-        let memory = read(&self.memory);
-        let next = memory.entries.range::<[u8], _>((Included(key), Unbounded)).next();
-        if let Some((found, value)) = next.filter(|(found, _)| matches(found)) {
-            return Ok(value.as_deref().map(|value| convert(found, value)));
+        let matches = |found: &&[u8]| found.starts_with(&key[..shared]);
+        let memtable = read(&self.memtable);
+        for cursor in memtable.seek(key, false, height).rev() {
+            if let Some(found) = cursor.key().filter(matches) {
+                return Ok(cursor.value().map(|value| convert(found, value)));
+            }
         }
         let runs = self.runs();
-        drop(memory);
+        drop(memtable);
         for run in runs.iter().rev().filter(|run| run.id.first_height <= height.0) {
-            if let Some((found, value)) = self.note_damage(run.find(key, shared))? {
-                return Ok(value.map(|value| convert(&found, &value)));
+            let cursor = self.note_damage(ForwardCursor::seek(run, key))?;
+            if let Some(found) = cursor.key().filter(matches) {
+                return Ok(cursor.value().map(|value| convert(found, value)));
             }
         }
         Ok(None)
@@ -216,25 +263,18 @@ impl Store {
         if low > high {
             return Ok(Vec::new());
         }
-        let memory = read(&self.memory);
-        let range = memory.entries.range::<[u8], _>((Included(low), Included(high)));
-        let copy = |(key, value): (&Vec<u8>, &Option<Vec<u8>>)| (key.clone(), value.clone());
-        let mut entries: Vec<Entry> = if reverse {
-            range.rev().take(limit).map(copy).collect()
-        } else {
-            range.take(limit).map(copy).collect()
-        };
+        let scan = Scan { low, high, reverse, limit };
+        let memtable = read(&self.memtable);
+        let start = if reverse { high } else { low };
+        let mut entries = scan.collect(memtable.seek(start, reverse, Height(u64::MAX)).map(Ok))?;
         let runs = self.runs();
-        drop(memory);
+        drop(memtable);
 
-        let mut stored = self.note_damage(Merged::seek(&runs, if reverse { high } else { low }, reverse))?;
-        let within = |key: &[u8], value: Option<&[u8]>| {
-            (low..=high).contains(&key).then(|| (key.to_vec(), value.map(<[u8]>::to_vec)))
-        };
-        for _ in 0..limit {
-            let Some(entry) = self.note_damage(stored.next(within))?.flatten() else { break };
-            entries.push(entry);
-        }
+        entries.extend(self.note_damage(if reverse {
+            scan.collect(runs.iter().map(|run| ReverseCursor::seek(run, start)))
+        } else {
+            scan.collect(runs.iter().map(|run| ForwardCursor::seek(run, start)))
+        })?);
         // The sort is stable, so an entry from memory stays before the stored one that it replaces.
         entries.sort_by(|one, other| if reverse { other.0.cmp(&one.0) } else { one.0.cmp(&other.0) });
         entries.dedup_by(|one, other| one.0 == other.0);
@@ -243,34 +283,25 @@ impl Store {
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
+/// The parameters of [`Store::scan`].
+struct Scan<'a> {
+    low: &'a [u8],
+    high: &'a [u8],
+    reverse: bool,
+    limit: usize,
+}
 
-    #[test]
-    fn a_crowded_store_is_merged_without_reviving_deleted_entries() {
-        let directory = tempfile::tempdir().unwrap();
-        let chain = quorate_types::ChainId([0; 32]);
-        let coverage = Coverage { chain, history: false, floor: Height::ZERO, durable: None, block: None };
-        let store = Store::create(directory.path(), 0, coverage).unwrap();
-        for number in 0..RUNS_MAX as u8 {
-            assert!(!store.is_crowded());
-            store.write(vec![(vec![1, number], None), (vec![1, number + 1], Some(vec![number]))]);
-            store.flush(Some(Height(number.into())), None).unwrap();
+impl Scan<'_> {
+    /// Returns the entries of cursors that are at the start of the range and are ordered from oldest to newest.
+    fn collect<C: Cursor>(&self, cursors: impl Iterator<Item = Result<C>>) -> Result<Vec<Entry>> {
+        let mut merged = Merged::new(cursors.collect::<Result<_>>()?, self.reverse)?;
+        let mut entries = Vec::new();
+        while entries.len() < self.limit
+            && let Some((key, value)) = merged.entry().filter(|(key, _)| (self.low..=self.high).contains(key))
+        {
+            entries.push((key.to_vec(), value.map(<[u8]>::to_vec)));
+            merged.advance()?;
         }
-        assert!(store.is_crowded() && store.merge(Height::ZERO, &|| false).unwrap() && !store.is_crowded());
-        assert_eq!(store.scan(&[0], &[2], false, 100).unwrap(), [(vec![1, 64], Some(vec![63]))]);
-    }
-
-    #[test]
-    fn the_store_leaves_the_reserve_to_the_ledger() {
-        assert_eq!((free_bytes_needed(500, 0, 1), free_bytes_needed(500, 9_000, 30)), (508, 4_030));
-        let directory = tempfile::tempdir().unwrap();
-        let chain = quorate_types::ChainId([0; 32]);
-        let coverage = Coverage { chain, history: false, floor: Height::ZERO, durable: None, block: None };
-        let store = Store::create(directory.path(), u64::MAX, coverage).unwrap();
-        store.write(vec![(vec![1], Some(Vec::new()))]);
-        assert!(store.flush(Some(Height(1)), None).unwrap_err().to_string().contains("disk_reserve_bytes"));
-        assert_eq!((store.coverage(), store.disk_bytes()), (coverage, 0));
+        Ok(entries)
     }
 }

@@ -1,19 +1,16 @@
 //! Reads and decodes the values of versioned tables.
 
-use super::{ENTRY_OVERHEAD_BYTES, Store, read};
+use super::Store;
+use super::cache::Cache;
 use crate::error::Result;
 use crate::keys::{Table, damaged};
 use borsh::BorshDeserialize;
 use quorate_types::Height;
-use std::collections::HashMap;
-use std::sync::{Arc, PoisonError};
-
-/// The size at which the cache of newest versions is emptied, in bytes.
-const CACHE_BYTES: usize = 16 * 1024 * 1024;
+use std::sync::Arc;
 
 /// The version of a state entry that was the newest when it was read.
 #[derive(Clone, Debug)]
-struct Newest {
+pub(super) struct Newest {
     /// The height that wrote the version, or 0 if the entry has never existed.
     since: Height,
     /// The last indexed height at the time of reading.
@@ -26,11 +23,7 @@ struct Newest {
 ///
 /// Most entries that a contract call reads, such as code and parameters, have not changed for a long time. Finding one
 /// takes a page of every newer run.
-#[derive(Debug, Default)]
-pub(super) struct NewestVersions {
-    versions: HashMap<[u8; 32], Newest>,
-    bytes: usize,
-}
+pub(super) type NewestVersions = Cache<[u8; 32], Newest>;
 
 impl Store {
     /// Reads the version of `id` that was valid after the block at `height`.
@@ -41,7 +34,7 @@ impl Store {
     /// Reads a version in [`Table::State`] through the cache. The result is empty for an absent entry. The store must be
     /// complete up to `indexed`, which must not be below `height`.
     pub(crate) fn state_version(&self, key: [u8; 32], height: Height, indexed: Height) -> Result<Arc<[u8]>> {
-        let cached = read(&self.newest).versions.get(&key).filter(|known| known.until >= height).cloned();
+        let cached = self.newest.get(&key).filter(|known| known.until >= height);
         let newest = cached.map_or_else(|| self.load_newest(key, indexed), Ok)?;
         if newest.since <= height {
             return Ok(newest.bytes);
@@ -57,12 +50,7 @@ impl Store {
         };
         let found = self.find_with(&Table::State.versioned(&key, until), 1 + key.len(), until, convert)?;
         let newest = found.unwrap_or_else(|| Newest { since: Height::ZERO, until, bytes: Arc::default() });
-        let mut cache = self.newest.write().unwrap_or_else(PoisonError::into_inner);
-        if cache.bytes > CACHE_BYTES {
-            *cache = NewestVersions::default();
-        }
-        cache.bytes += ENTRY_OVERHEAD_BYTES + newest.bytes.len();
-        cache.versions.insert(key, newest.clone());
+        self.newest.insert(key, newest.clone(), newest.bytes.len());
         Ok(newest)
     }
 

@@ -1,0 +1,36 @@
+//! Divides [`Options::memory_bytes`](crate::Options::memory_bytes) among the parts of the index.
+
+/// The size beyond which a larger memtable only makes flushes and restarts longer.
+const LARGEST_MEMTABLE_BYTES: usize = 64 * 1024 * 1024;
+
+/// The memory limit of an index, in bytes.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct MemoryLimit(pub(crate) usize);
+
+impl MemoryLimit {
+    /// Returns the share of the cache of page keys.
+    pub(crate) const fn page_keys(self) -> usize {
+        self.0 / 8
+    }
+
+    /// Returns the share of the cache of state entries that queries have read.
+    pub(crate) const fn versions(self) -> usize {
+        self.0 / 8
+    }
+
+    /// Returns the share of the leaves of the Merkle tree.
+    pub(crate) const fn leaves(self) -> usize {
+        self.0 / 16 * 9
+    }
+
+    /// Returns the share of the accounts that are known to be listed. Without history, there are no leaves to make room for.
+    /// With it, the search terms of accounts take up to half as much again.
+    pub(crate) const fn accounts(self, history: bool) -> usize {
+        self.0 / if history { 24 } else { 2 }
+    }
+
+    /// Returns the size at which the memtable is flushed. It takes the memory that the other parts do not use at present.
+    pub(crate) fn memtable(self, others_bytes: usize) -> usize {
+        self.0.saturating_sub(others_bytes).max(self.0 / 8).min(LARGEST_MEMTABLE_BYTES)
+    }
+}

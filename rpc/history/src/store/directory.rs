@@ -1,0 +1,163 @@
+//! The directory at the end of a run, which finds the page of a key.
+//!
+//! ```text
+//! directory = count(u32) item… crc32
+//! item      = length(u32) last_key[length] end_offset(u64)     one for each page
+//! ```
+//!
+//! The directory takes about 0.5 % of a run, which is too much to keep in memory for an index of many years. It is
+//! therefore read in *sections* through a cache, and only the last key of each section stays in memory.
+
+use super::cache::Cache;
+use std::fs::File;
+use std::io::{self, BufReader, ErrorKind, Read, Seek, SeekFrom};
+use std::ops::Range;
+use std::os::unix::fs::FileExt;
+use std::sync::Arc;
+
+/// The number of pages in a section.
+const SECTION_PAGES: usize = 64;
+
+/// Recently used sections, by the numbers of the run and of the section.
+pub(super) type SectionCache = Cache<(u64, usize), Arc<Section>>;
+
+/// The items of consecutive pages.
+#[derive(Debug)]
+pub(super) struct Section {
+    bytes: Vec<u8>,
+    /// The range of each page's last key in `bytes`, and the page's end offset.
+    pages: Vec<(Range<u16>, u64)>,
+}
+
+impl Section {
+    fn decode(bytes: Vec<u8>) -> Option<Self> {
+        let mut pages = Vec::with_capacity(SECTION_PAGES);
+        let mut at = 0;
+        while at < bytes.len() {
+            let end = at + 4 + u32::from_le_bytes(*bytes[at..].first_chunk()?) as usize;
+            let key = u16::try_from(at + 4).ok()?..u16::try_from(end).ok()?;
+            pages.push((key, u64::from_le_bytes(*bytes.get(end..)?.first_chunk()?)));
+            at = end + 8;
+        }
+        Some(Self { bytes, pages })
+    }
+}
+
+/// The part of a section that stays in memory.
+#[derive(Debug)]
+struct Summary {
+    last_key: Box<[u8]>,
+    /// The offset of the section's first page.
+    first_page: u64,
+    offset: u64,
+    length: u32,
+    checksum: u32,
+}
+
+/// The directory of an open run. Methods that return `None` have found it damaged or unreadable.
+#[derive(Debug)]
+pub(super) struct Directory {
+    run: u64,
+    /// The number of pages.
+    pub(super) pages: usize,
+    /// The memory that the directory takes outside the cache, in bytes.
+    pub(super) memory_bytes: usize,
+    summaries: Vec<Summary>,
+    cache: Arc<SectionCache>,
+}
+
+/// Encodes the item of a page.
+pub(super) fn write_item(output: &mut impl io::Write, last_key: &[u8], end: u64) -> io::Result<()> {
+    borsh::to_writer(output, &(last_key, end))
+}
+
+fn read_array<const N: usize>(input: &mut impl Read) -> io::Result<[u8; N]> {
+    let mut bytes = [0; N];
+    input.read_exact(&mut bytes).map(|()| bytes)
+}
+
+impl Directory {
+    /// Reads and verifies the directory in `range` of a run's file. Damage causes [`ErrorKind::InvalidData`] or
+    /// [`ErrorKind::UnexpectedEof`].
+    pub(super) fn open(
+        mut file: &File,
+        range: Range<u64>,
+        run: u64,
+        cache: Arc<SectionCache>,
+    ) -> io::Result<Self> {
+        file.seek(SeekFrom::Start(range.start))?;
+        let mut input = BufReader::with_capacity(64 * 1024, file.take(range.end - range.start));
+        let count = read_array(&mut input)?;
+        let pages = u32::from_le_bytes(count) as usize;
+        let mut whole = crc32fast::Hasher::new();
+        whole.update(&count);
+
+        let (mut summaries, mut section) = (Vec::new(), Vec::new());
+        let (mut offset, mut first_page) = (range.start + 4, 0);
+        for page in 1..=pages {
+            let length = read_array(&mut input)?;
+            section.extend(length);
+            let length = u8::try_from(u32::from_le_bytes(length)).map_err(|_| ErrorKind::InvalidData)?;
+            let key = section.len()..section.len() + usize::from(length);
+            section.resize(key.end, 0);
+            input.read_exact(&mut section[key.clone()])?;
+            let end = read_array(&mut input)?;
+            section.extend(end);
+            if page % SECTION_PAGES == 0 || page == pages {
+                whole.update(&section);
+                let (length, checksum) = (section.len() as u32, crc32fast::hash(&section));
+                summaries.push(Summary {
+                    last_key: section[key].into(),
+                    first_page,
+                    offset,
+                    length,
+                    checksum,
+                });
+                offset += u64::from(length);
+                first_page = u64::from_le_bytes(end);
+                section.clear();
+            }
+        }
+        if read_array(&mut input)? != whole.finalize().to_le_bytes() || offset + 4 != range.end {
+            return Err(ErrorKind::InvalidData.into());
+        }
+        summaries.shrink_to_fit();
+        let memory_bytes = summaries.iter().map(|it| size_of::<Summary>() + it.last_key.len()).sum();
+        Ok(Self { run, pages, memory_bytes, summaries, cache })
+    }
+
+    fn section(&self, file: &File, number: usize) -> Option<Arc<Section>> {
+        if let Some(section) = self.cache.get(&(self.run, number)) {
+            return Some(section);
+        }
+        let summary = self.summaries.get(number)?;
+        let mut bytes = vec![0; summary.length as usize];
+        file.read_exact_at(&mut bytes, summary.offset).ok()?;
+        if crc32fast::hash(&bytes) != summary.checksum {
+            return None;
+        }
+        let section = Arc::new(Section::decode(bytes)?);
+        let memory_bytes = section.bytes.len() + size_of_val(section.pages.as_slice());
+        self.cache.insert((self.run, number), Arc::clone(&section), memory_bytes);
+        Some(section)
+    }
+
+    /// Returns the number of the first page whose last key is not below `key`, or the number of pages if there is none.
+    pub(super) fn page_of(&self, file: &File, key: &[u8]) -> Option<usize> {
+        let number = self.summaries.partition_point(|summary| *summary.last_key < *key);
+        if number == self.summaries.len() {
+            return Some(self.pages);
+        }
+        let Section { bytes, pages } = &*self.section(file, number)?;
+        let before = pages.partition_point(|(last, _)| bytes[last.start.into()..last.end.into()] < *key);
+        Some(number * SECTION_PAGES + before)
+    }
+
+    /// Returns the range of a page in the file.
+    pub(super) fn range_of(&self, file: &File, page: usize) -> Option<Range<u64>> {
+        let (number, at) = (page / SECTION_PAGES, page % SECTION_PAGES);
+        let pages = &self.section(file, number)?.pages;
+        let end = pages.get(at)?.1;
+        Some(at.checked_sub(1).map_or(self.summaries[number].first_page, |before| pages[before].1)..end)
+    }
+}
