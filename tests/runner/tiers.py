@@ -49,6 +49,7 @@ FULL_ONLY = [
     "tests:damage:crash_images_open_*",
     "tests:damage:rot_in_any_file_*",
     "tests:power_loss:a_checkpoint_of_the_store_is_a_floor_*",
+    "tests:store_migration:r66_a_power_loss_*",
     # Long simulations.
     "tests:byzantine:contradictions_are_named",
     "tests:byzantine:each_kind_alone",

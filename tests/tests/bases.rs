@@ -186,10 +186,7 @@ fn r56_blocks_and_what_leads_to_them_go_as_far_as_the_operator_says() {
     let ((all, archive), (fewest, pruned)) = (kept(None, None), kept(Some(1), None));
     assert_eq!((all, fewest), (120, 121 - heights(&pruned)[0]));
     assert!(2 * pruned.files(".journal").len() < archive.files(".journal").len());
-    assert!(
-        pruned.stored(Table::Blocks) as u64 <= fewest
-            && pruned.stored(Table::Runs) < archive.stored(Table::Runs)
-    );
+    assert!(pruned.stored(Table::Blocks) as u64 <= fewest && pruned.indexed() < archive.indexed());
     // A block a millisecond; whichever keeps more counts.
     for (blocks, ms) in [(Some(70), None), (None, Some(70)), (Some(70), Some(5)), (Some(5), Some(70))] {
         assert!((70..85).contains(&kept(blocks, ms).0), "{blocks:?} {ms:?}");

@@ -2,6 +2,7 @@
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
 
+use quorate_ledger::StoreBug;
 use quorate_tests::damage::{Images, Tally};
 
 /// Spread over all write points: a prime, so that stories and places vary.
@@ -32,6 +33,18 @@ fn a_checkpoint_that_is_noted_before_it_is_durable_is_found() {
     let found = found.unwrap_or_else(|| panic!("{IMAGES} images did not show it"));
     // At opening, or by the first answer that would rest on it.
     assert!(found.contains("made again") || found.contains("refused"), "{found}");
+}
+
+#[test]
+fn r64_a_run_that_is_not_synced_or_is_removed_too_early_is_found() {
+    let images = Images::new().unwrap();
+    for bug in [StoreBug::RunNotSynced, StoreBug::RunRemovedBeforeCheckpoint] {
+        StoreBug::inject(Some(bug));
+        let found = (0..IMAGES).find_map(|place| Some((place, images.run(place * STRIDE, false).err()?)));
+        let (place, found) = found.unwrap_or_else(|| panic!("{IMAGES} images did not show {bug:?}"));
+        assert!(found.contains("index for heights"), "{found}");
+        println!("{bug:?} was found by {} images", place + 1);
+    }
 }
 
 /// In processes of its own, as in the campaign.

@@ -130,6 +130,7 @@ fn the_corpus_of_instructions_reaches_every_step_for_private_data() {
 #[test]
 fn files() {
     check(&["archive"], 4);
+    check(&["store_files"], 200);
     check(&["journal", "ledger", "base"], 20);
     check(&["genesis_document", "member_files", "succession"], 60);
 }

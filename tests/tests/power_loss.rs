@@ -152,28 +152,44 @@ fn the_snapshot_that_an_opening_writes_is_durable_before_any_checkpoint() {
     assert_eq!((written.len(), snapshots()), (1, written));
 }
 
+#[test]
+fn r65_a_blob_that_is_not_synced_is_found() {
+    lose_power_repeatedly(300, 40_000, |_| Loss::Drop, "BlobNotSynced").unwrap_err();
+}
+
 fn check_floor(keys: usize, value_bytes: usize, loss: impl Fn(u64) -> Loss) {
+    lose_power_repeatedly(keys, value_bytes, loss, "").unwrap();
+}
+
+/// Returns what the store lacks after a power loss, although a checkpoint covered it.
+fn lose_power_repeatedly(
+    keys: usize,
+    value_bytes: usize,
+    loss: impl Fn(u64) -> Loss,
+    bug: &str,
+) -> Result<(), String> {
     let machine = Machine::new();
     let asked = std::env::var("QUORATE_STORE_LOSSES").ok();
     for seed in 0..asked.map_or(LOSSES_OF_THE_STORE, |losses| losses.parse().unwrap()) {
-        let command = store_writer(&machine, keys, value_bytes);
+        let mut command = store_writer(&machine, keys, value_bytes);
+        command.env("QUORATE_STORE_BUG", bug);
         // Somewhere on the way to the next checkpoint.
         let noted = machine.run_until(command, 1, Duration::from_millis(seed * 97 % 700));
         machine.power_loss(loss(seed));
-        let store = SledStore::open(&machine.root.join("state"), 1 << 20)
-            .unwrap_or_else(|error| panic!("loss {seed}: {error}"));
+        let failed = |error| format!("loss {seed}: {error}");
+        let store = SledStore::open(&machine.root.join("state"), 1 << 20).map_err(failed)?;
         assert!(store.applied().is_some_and(|applied| applied.height.0 >= noted));
-        let found = store.range(Table::State, &[], &[u8::MAX; 32], keys + 1);
-        let found = found.unwrap_or_else(|error| panic!("loss {seed}: {error}"));
-        let rounds: Vec<_> =
-            found.iter().map(|(_, value)| u64::from_le_bytes(*value.first_chunk().unwrap())).collect();
-        let old = rounds.iter().filter(|round| **round < noted).count();
-        assert_eq!(
-            (rounds.len(), old),
-            (keys, 0),
-            "loss {seed}: keys, and how many are older than round {noted}"
-        );
+        let found = store.range(Table::State, &[], &[u8::MAX; 32], keys + 1).map_err(failed)?;
+        let rounds = found.iter().map(|(_, value)| u64::from_le_bytes(*value.first_chunk().unwrap()));
+        let old = rounds.filter(|round| *round < noted).count();
+        if (found.len(), old) != (keys, 0) {
+            return Err(format!(
+                "loss {seed}: {} keys, of which {old} are older than round {noted}",
+                found.len()
+            ));
+        }
     }
+    Ok(())
 }
 
 #[test]

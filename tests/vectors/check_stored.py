@@ -104,9 +104,11 @@ def stored(file):
     made = Chain(chain, file["genesis"])
     for record in records:
         {files.BODY: made.body, files.COMMIT: made.commit}[record["kind"]](record)
-    made.rows["runs"] = {}
-    for tag, name in enumerate(files.INDEXES):
-        made.rows["runs"].update(files.run_rows(tag, 1, made.height, made.entered[name]))
+    runs = {
+        f"{name}-1-{made.height}-0.run": files.run_file(tag, 1, made.height, made.entered[name]).hex()
+        for tag, name in enumerate(files.INDEXES)
+    }
+    same(file["runs"], runs, "run files")
     for table, rows in file["tables"].items():
         expected = {key.hex(): files.sealed(table, key, value).hex() for key, value in made.rows[table].items()}
         same(dict(rows), expected, f"rows of {table}")
@@ -126,7 +128,7 @@ def noted(file, made, records):
     waiting = [record["place"] for record in records if record["kind"] == files.BODY][made.height]
     same(applied, {"height": made.height, "scan_from": waiting, "index": "full"}, "applied")
     runs = [(tag, 1, made.height, 0, len(made.entered[name])) for tag, name in enumerate(files.INDEXES)]
-    same(body[size:].hex(), files.manifest_bytes(runs).hex(), "runs")
+    same(body[size:].hex(), (files.manifest_bytes(runs) + b"files").hex(), "runs")
     tree = b"QRTTREE1" + body[:size] + files.tree_bytes(made.pairs())
     same((tree + blake3(tree)).hex(), file["tree"], "tree")
 

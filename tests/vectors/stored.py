@@ -1,5 +1,7 @@
 """The files of a node: journals, archives, what the store keeps of the blocks. docs/FORMATS.md."""
 
+import zlib
+
 import formats
 import rules
 from blake3 import blake3, derived, keyed
@@ -147,22 +149,22 @@ def archive_bytes(chain, first, blocks):
     return data
 
 
-PAGE_BYTES = 8192
+PAGE_BYTES = 4096
 # What a run's pages are named after.
 INDEXES = ("hashes", "transactions", "history")
 
 
-def run_rows(tag, first, last, entries):
-    """A run as the store has it: pages of ascending entries, each with the first key of the next one."""
-    entries = sorted(entries.items())
-    keys = [key for key, _ in entries]
-    step = PAGE_BYTES // sum(map(len, entries[0]))
+def run_file(tag: int, first: int, last: int, entries: dict[bytes, bytes]) -> bytes:
+    """Returns the file of a run that fits into one page, which is then its root."""
+    body, previous = b"\0" + len(entries).to_bytes(2, "little"), b""
+    for key, value in sorted(entries.items()):
+        shared = next((at for at, byte in enumerate(previous) if byte != key[at]), 0)
+        body += bytes([shared]) + key[shared:] + value
+        previous = key
+    body = body.ljust(PAGE_BYTES - 4, b"\0")
     name = bytes([tag]) + first.to_bytes(8, "big") + last.to_bytes(8, "big")
-    rows = {}
-    for at in range(0, len(entries), step):
-        follows = b"\1" + keys[at + step] if at + step < len(entries) else b"\0"
-        rows[name + (keys[at] if at else b"")] = follows + b"".join(map(b"".join, entries[at : at + step]))
-    return rows
+    address = name + bytes(8) + len(entries).to_bytes(8, "little")
+    return zlib.crc32(address + body).to_bytes(4, "little") + body
 
 
 def manifest_bytes(runs):

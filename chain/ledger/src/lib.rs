@@ -19,7 +19,7 @@
 //! | `data_directory.rs` | whose the data folder is |
 //! | `consumers/` | the durable positions of the block stream's consumers |
 //! | `store/` | the store's interface; sled and memory behind it |
-//! | `index_runs/` | indexes whose entries are set once |
+//! | `index_runs/` | the indexes whose entries are written once, in immutable files |
 //! | | |
 //! | `journal_records.rs` | what the journal's records hold |
 //! | `state_and_index_updates.rs` | what a commit writes into the store: state, indexes |
@@ -75,6 +75,8 @@ mod writer;
 pub use consumers::{CONSUMER_NAME_BYTES_MAX, CONSUMERS_MAX, Consumer, StreamError};
 pub use error::{LedgerError, StoreError};
 pub use executor::{BlockExecutor, NativeExecutor, ParentState, WithExecutor};
+#[cfg(feature = "mistakes")]
+pub use index_runs::{fuzzing::decode_store_files, legacy::move_runs_to_table};
 pub use options::{IndexLevel, LAG_BYTES_MAX, LAG_HEIGHTS_MAX, LedgerOptions, Probe, RETAIN_STATES_MAX};
 pub use quorate_journal as journal;
 pub use quorate_journal::Lack;
@@ -82,13 +84,17 @@ pub use quorate_types::genesis::{GenesisState, NATIVE_SYMBOL};
 pub use quorate_types::receipt::accounts_of;
 pub use reader::{
     AccountRecord, BlockWithChanges, CommittedBlock, Consumers, HISTORY_PAGE_MAX, Reader, Recorded, StateAt,
-    StateProof, TransactionRecord,
+    StateProof, StoreUsage, TransactionRecord,
 };
 pub use scrub::ScrubStatus;
 pub use shared::{LedgerMemory, VersionReader};
 pub use snapshot::{BaseId, BaseStatus, Pace, Shelf, Task, Work};
 pub use snapshots_and_pruning::{CONSUMER_LAG_BLOCKS_MAX, CONSUMER_LAG_BYTES_MAX, Upkeep, UpkeepOptions};
-pub use store::{Applied, Index, Manifest, MemoryStore, Run, SledStore, Store, Table, TreeFile};
+#[cfg(feature = "mistakes")]
+pub use store::StoreBug;
+pub use store::{
+    Applied, Index, Manifest, MemoryStore, Run, RunDirectory, SledStore, Store, Table, TreeFile,
+};
 pub use tip::Tip;
 pub use workers::Workers;
 /// What [`ExecutedBlock`] was called.

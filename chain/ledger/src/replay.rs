@@ -9,7 +9,7 @@ use crate::options::IndexLevel;
 use crate::snapshot::Shelf;
 use crate::state_and_index_updates::{BlockPlace, Commit, EpochStart, decoded, pair, run_entries};
 use crate::store::{Applied, Entries, Store, Table, TreeFile};
-use crate::tail::{Batch, Cursor};
+use crate::tail::{Batch, Cursor, Slice};
 use crate::tip::Tip;
 use quorate_journal::{Journal, Position};
 use quorate_types::block::Block;
@@ -26,7 +26,7 @@ use std::sync::Arc;
 /// Bytes of changes that are collected before they go into the store: a key is written once for all of them.
 const REPLAY_BATCH_BYTES: usize = 16 * 1024 * 1024;
 /// Entries of a batch that are written before merges go on.
-const REPLAY_SLICE_ENTRIES: usize = 4_096;
+const REPLAY_SLICE: Slice = Slice { rows: 4_096, run_entries: 4_096 };
 /// Replayed blocks between two lines of progress in the log.
 const PROGRESS_HEIGHTS: u64 = 10_000;
 
@@ -286,9 +286,9 @@ fn write(store: &dyn Store, runs: &mut Writer, batch: &Batch) -> Result<(), Ledg
         return Ok(());
     }
     let mut at = Cursor::Start;
-    while !batch.write(store, runs, &mut at, REPLAY_SLICE_ENTRIES)? {
+    while !batch.write(store, runs, &mut at, REPLAY_SLICE)? {
         // Nobody reads yet.
-        runs.work(store, REPLAY_SLICE_ENTRIES, |_| {})?;
+        runs.work(REPLAY_SLICE.run_entries, |_| {})?;
     }
     Ok(())
 }

@@ -69,6 +69,15 @@ pub(super) struct Batch {
     runs: Entered,
 }
 
+/// The amount of work that is done at once. An entry of a run costs far less than a row of the store.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Slice {
+    /// Maximum number of rows to write to the store.
+    pub(super) rows: usize,
+    /// Maximum number of entries to add to runs, and to pass through each merge.
+    pub(super) run_entries: usize,
+}
+
 /// Where the writing of a batch has come to.
 #[derive(Clone, Debug, Default)]
 pub(super) enum Cursor {
@@ -161,15 +170,15 @@ impl Batch {
         self.state.range(range).map(|(hash, changed)| (hash, changed.entry()))
     }
 
-    /// Writes the next entries, at most `max`; whether that was the last one, and the batch's runs are complete.
+    /// Writes the next slice, and returns whether the batch and its runs are complete.
     pub(super) fn write(
         &self,
         store: &dyn Store,
         runs: &mut Writer,
         at: &mut Cursor,
-        max: usize,
+        slice: Slice,
     ) -> Result<bool, StoreError> {
-        let mut left = max;
+        let mut left = slice.rows;
         if matches!(at, Cursor::Start | Cursor::State(_)) {
             let from = match at {
                 Cursor::State(hash) => Bound::Excluded(*hash),
@@ -198,12 +207,12 @@ impl Batch {
         }
         let Cursor::Runs(taken) = at else { return Ok(false) };
         let mut rest = self.runs.rest(taken);
-        for _ in 0..left {
+        for _ in 0..slice.run_entries {
             let Some((row, value)) = rest.next() else {
-                runs.seal(store, self.applied.index, self.applied.height)?;
+                runs.seal(self.applied.index, self.applied.height)?;
                 return Ok(true);
             };
-            runs.push(store, self.applied.height, row.index, &row.key, value)?;
+            runs.push(self.applied.height, row.index, &row.key, value)?;
         }
         Ok(false)
     }

@@ -197,18 +197,16 @@ fn with(disk: &MemDisk, store: &MemoryStore, options: LedgerOptions) -> Result<O
     options.open_with(disk, folder, Box::new(store.clone()), &genesis())
 }
 
-/// The keys of an index's pages.
-fn pages(store: &MemoryStore, index: Index) -> Vec<Vec<u8>> {
-    let mut keys = store.keys(Table::Runs);
-    keys.retain(|key| key[0] == index as u8);
-    keys
+/// Returns the paths of an index's files on the store's disk, including those that no checkpoint lists.
+fn run_files(store: &MemoryStore, index: Index) -> Vec<std::path::PathBuf> {
+    let directory = store.run_directory().unwrap();
+    let names = store.disk.list(directory.path()).unwrap().into_iter();
+    names.filter(|name| name.starts_with(index.name())).map(|name| directory.path().join(name)).collect()
 }
 
-/// The key of the page in which an index has a key, where it has one run.
-fn page_of(store: &MemoryStore, index: Index, key: &[u8]) -> Vec<u8> {
-    let pages = pages(store, index);
-    let page = [&pages[0], key].concat();
-    pages.into_iter().rev().find(|one| *one <= page).unwrap()
+/// Overwrites some bytes in the first page of an index's first file.
+fn damage_run(store: &MemoryStore, index: Index) {
+    store.disk.damage(&run_files(store, index)[0], 40, &[0xa5; 8]).unwrap();
 }
 
 /// Everything that two ledgers of one chain must agree on.

@@ -5,14 +5,14 @@ use crate::index_runs::Writer;
 use crate::locks::{Mutex, Rank};
 use crate::shared::Shared;
 use crate::store::{Table, TreeFile, guarded};
-use crate::tail::{Batch, Cursor};
+use crate::tail::{Batch, Cursor, Slice};
 use quorate_types::Height;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-/// Entries that are written at once, about a millisecond's work.
-const SLICE_ENTRIES: usize = 128;
+/// About a millisecond's work.
+const SLICE: Slice = Slice { rows: 128, run_entries: 2_048 };
 /// Between two slices while commits have room: others get disk and processor.
 const PAUSE: Duration = Duration::from_millis(1);
 /// How long a batch waits for more commits to come into it: an entry that changes meanwhile is written once, and
@@ -36,7 +36,7 @@ enum Work {
 }
 
 /// Who holds it writes into the store.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 struct Pen {
     at: Cursor,
     runs: Writer,
@@ -59,12 +59,16 @@ impl WriteBehind {
     /// Goes on with these runs.
     pub(super) fn new(shared: Arc<Shared>, runs: Writer) -> Self {
         let merging = AtomicBool::new(runs.is_busy());
-        let pen = Mutex::new(Rank::Pen, Pen { runs, ..Pen::default() });
+        let pen = Mutex::new(Rank::Pen, Pen { at: Cursor::Start, runs, checkpointed: (0, 0), tree_at: None });
         Self { shared, pen, merging, closing: AtomicBool::new(false) }
     }
 
     /// Writes at most `max` entries of what the store lacks, and merges runs meanwhile; whether there is more.
     pub(super) fn write_slice(&self, max: usize) -> Result<bool, LedgerError> {
+        self.write(Slice { rows: max, run_entries: max })
+    }
+
+    fn write(&self, slice: Slice) -> Result<bool, LedgerError> {
         self.shared.check()?;
         let mut pen = self.pen.lock();
         let batch = {
@@ -72,13 +76,13 @@ impl WriteBehind {
             inner.seal();
             inner.sealed.clone()
         };
-        let Some(batch) = batch else { return self.merge(&mut pen, max) };
+        let Some(batch) = batch else { return self.merge(&mut pen, slice.run_entries) };
         let written = guarded::<_, StoreError>(|| {
             let Pen { at, runs, .. } = &mut *pen;
-            batch.write(self.shared.store.as_ref(), runs, at, max)
+            batch.write(self.shared.store.as_ref(), runs, at, slice)
         });
         let done = written.inspect_err(|error| self.shared.fail(&error.to_string()))?;
-        let merges = self.merge(&mut pen, max)?;
+        let merges = self.merge(&mut pen, slice.run_entries)?;
         if !done {
             return Ok(true);
         }
@@ -91,7 +95,8 @@ impl WriteBehind {
         self.shared.room.notify_all();
         let (height, bytes) = pen.checkpointed;
         let due = batch.applied.height.0 >= height + CHECKPOINT_HEIGHTS
-            || batch.journal_bytes >= bytes + CHECKPOINT_BYTES;
+            || batch.journal_bytes >= bytes + CHECKPOINT_BYTES
+            || pen.runs.is_checkpoint_due();
         if due {
             self.checkpoint_at(&mut pen, &batch)?;
         }
@@ -102,7 +107,7 @@ impl WriteBehind {
     /// to merge or remove.
     fn merge(&self, pen: &mut Pen, max: usize) -> Result<bool, LedgerError> {
         let show = |runs: &Arc<_>| self.shared.show_runs(runs);
-        let merged = guarded::<_, StoreError>(|| pen.runs.work(self.shared.store.as_ref(), max, show));
+        let merged = guarded::<_, StoreError>(|| pen.runs.work(max, show));
         merged.inspect_err(|error| self.shared.fail(&error.to_string()))?;
         let busy = pen.runs.is_busy();
         self.merging.store(busy, Ordering::Relaxed);
@@ -114,15 +119,15 @@ impl WriteBehind {
         self.shared.check()?;
         let (mut pen, store) = (self.pen.lock(), self.shared.store.as_ref());
         let removed = guarded::<_, StoreError>(|| {
-            let places = store.range(Table::Blocks, &[], &first.previous().0.to_be_bytes(), SLICE_ENTRIES)?;
+            let places = store.range(Table::Blocks, &[], &first.previous().0.to_be_bytes(), SLICE.rows)?;
             places.iter().try_for_each(|(key, _)| store.set(Table::Blocks, key, None))?;
             Ok(places.len())
         });
-        if removed.inspect_err(|error| self.shared.fail(&error.to_string()))? == SLICE_ENTRIES {
+        if removed.inspect_err(|error| self.shared.fail(&error.to_string()))? == SLICE.rows {
             return Ok(true);
         }
-        pen.runs.prune(first);
-        self.merge(&mut pen, SLICE_ENTRIES).map(|_| false)
+        pen.runs.prune(first).inspect_err(|error| self.shared.fail(&error.to_string()))?;
+        self.merge(&mut pen, SLICE.run_entries).map(|_| false)
     }
 
     /// The store is durable up to a batch that is in it.
@@ -132,11 +137,10 @@ impl WriteBehind {
         let tree = (bytes <= since.max(TREE_FILE_BYTES))
             .then_some(TreeFile { applied: batch.applied, tree: batch.tree.clone() });
         let save = || {
-            self.shared.store.checkpoint(batch.applied, pen.runs.manifest())?;
+            pen.runs.checkpoint(self.shared.store.as_ref(), batch.applied)?;
             tree.as_ref().map_or(Ok(()), |tree| self.shared.store.save_tree(tree))
         };
         guarded::<_, StoreError>(save).inspect_err(|error| self.shared.fail(&error.to_string()))?;
-        pen.runs.noted();
         pen.checkpointed = (batch.applied.height.0, batch.journal_bytes);
         if tree.is_some() {
             pen.tree_at = Some(batch.journal_bytes);
@@ -147,7 +151,7 @@ impl WriteBehind {
     /// Writes everything and makes it durable; `current` stands for a tail without commits.
     pub(super) fn checkpoint(&self, current: Batch) -> Result<(), LedgerError> {
         while self.shared.inner().batches().next().is_some() {
-            self.write_slice(SLICE_ENTRIES)?;
+            self.write(SLICE)?;
         }
         self.checkpoint_at(&mut self.pen.lock(), &current)
     }
@@ -169,7 +173,7 @@ impl WriteBehind {
                 drop(inner.wait_timeout(&self.shared.room, LINGER));
             } else {
                 drop(inner);
-                self.write_slice(SLICE_ENTRIES)?;
+                self.write(SLICE)?;
             }
         }
     }
@@ -206,8 +210,8 @@ impl WriteBehind {
     pub(super) fn run(&self) {
         while let Some(work) = self.wait_for_work() {
             let done = match work {
-                Work::Write => self.write_slice(SLICE_ENTRIES),
-                Work::Merge => self.merge(&mut self.pen.lock(), SLICE_ENTRIES),
+                Work::Write => self.write(SLICE),
+                Work::Merge => self.merge(&mut self.pen.lock(), SLICE.run_entries),
             };
             // What it failed at is remembered, and stops the ledger.
             let Ok(_) = done else { return };

@@ -28,7 +28,7 @@ const ACCOUNTS: u8 = 40;
 /// The height of the block that changes the validators, and has nothing else.
 const EPOCH_END: Height = Height(5);
 /// Tables whose rows are written down.
-const TABLES: [&str; 5] = ["state", "holdings", "blocks", "epochs", "runs"];
+const TABLES: [&str; 4] = ["state", "holdings", "blocks", "epochs"];
 
 fn genesis() -> GenesisState {
     let accounts = (1..=ACCOUNTS).map(|number| {
@@ -152,6 +152,12 @@ fn stored() {
     let database = sled::open(home.path().join("sled")).unwrap();
     let tables: serde_json::Map<_, _> =
         TABLES.iter().map(|table| ((*table).to_owned(), rows(&database, table).into())).collect();
+    let mut names: Vec<_> =
+        home.path().join("runs").read_dir().unwrap().map(|file| file.unwrap().file_name()).collect();
+    names.sort_unstable();
+    let names = names.iter().map(|name| name.to_str().unwrap());
+    let runs: serde_json::Map<_, _> =
+        names.map(|name| (name.to_owned(), file(&format!("runs/{name}")).into())).collect();
     let genesis = genesis();
     let entries: Vec<_> =
         genesis.entries.iter().map(|(key, value)| json!([bytes(key), bytes(value)])).collect();
@@ -160,6 +166,7 @@ fn stored() {
         "genesis": entries,
         "journal": segments(&disk),
         "tables": tables,
+        "runs": runs,
         "applied": file("applied"),
         "tree": file("tree"),
         "archive": hex::encode(archive(&blocks)),

@@ -1,5 +1,7 @@
 //! The entries of the C library that stand before the real ones.
 
+use std::sync::atomic::{AtomicU64, Ordering};
+
 use libc::{c_char, c_int, c_uint, c_void, iovec, mode_t, off64_t, size_t, ssize_t};
 
 use crate::descriptors;
@@ -54,10 +56,23 @@ fn wrote_somewhere(fd: c_int) {
     }
 }
 
+/// Kills the process if this is the sync that `QUORATE_SHIM_KILL_AT_SYNC` names.
+fn count_sync() {
+    static SYNCS: AtomicU64 = AtomicU64::new(0);
+    let number = SYNCS.fetch_add(1, Ordering::Relaxed) + 1;
+    if std::env::var("QUORATE_SHIM_KILL_AT_SYNC").is_ok_and(|fatal| fatal.parse() == Ok(number)) {
+        // SAFETY: the call takes no pointers.
+        unsafe { libc::raise(libc::SIGKILL) };
+    }
+}
+
 fn synced(fd: c_int, real: impl FnOnce() -> c_int) -> c_int {
     // A descriptor that came in another way, inherited perhaps, is looked up now.
     match descriptors::get(fd).or_else(|| tracked::find(fd)) {
-        Some(file) => file.sync(fd, real),
+        Some(file) => {
+            count_sync();
+            file.sync(fd, real)
+        }
         None => real(),
     }
 }

@@ -18,6 +18,8 @@
 //! lost with the power even when synced. The Rust standard library and sled use the C library; `rustix` does not,
 //! unless built with its `use-libc` feature, and must not be used to write file content.
 //!
+//! With `QUORATE_SHIM_KILL_AT_SYNC=N`, the process is killed just before its N-th sync of a followed file or directory.
+//!
 //! The shim ends the process when it can't do its work.
 
 #[cfg(not(all(target_os = "linux", target_pointer_width = "64")))]

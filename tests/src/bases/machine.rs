@@ -250,7 +250,7 @@ impl<'a> Machine<'a> {
         self.stop(PowerLoss::Keep);
         let old = std::mem::replace(&mut self.store, FragileStore::beside(&self.disk));
         let Some(applied) = old.applied().filter(|_| silently) else { return };
-        for table in [Table::State, Table::Holdings, Table::Blocks, Table::Epochs, Table::Runs] {
+        for table in [Table::State, Table::Holdings, Table::Blocks, Table::Epochs] {
             let entries = old.range(table, &[], &[255; 99], usize::MAX).unwrap();
             entries.iter().for_each(|(key, value)| self.store.set(table, key, Some(value)).unwrap());
         }
@@ -264,6 +264,12 @@ impl<'a> Machine<'a> {
     #[must_use]
     pub fn stored(&self, table: Table) -> usize {
         self.store.range(table, &[], &[255; 99], usize::MAX).unwrap().len()
+    }
+
+    /// Returns the number of entries in the index runs of the last checkpoint.
+    #[must_use]
+    pub fn indexed(&self) -> u64 {
+        self.store.manifest().runs().iter().map(|run| run.entries).sum()
     }
 
     /// The files of journal and bases whose names end so, ascending.

@@ -3,9 +3,13 @@
 //! `store_writer DIRECTORY KEYS BYTES`. A round sets every key once, in another order than the last; its number is the value's
 //! first eight bytes, and up to `BYTES` follow. After some rounds comes a checkpoint, then the number is printed. Without keys the store
 //! is only opened.
+//!
+//! `store_writer DIRECTORY` opens the [`small_ledger`] in that directory, which migrates an old store, and exits.
+//! `QUORATE_STORE_BUG` names a bug to inject.
 
 use quorate_journal::Position;
-use quorate_ledger::{Applied, IndexLevel, Manifest, SledStore, Store, Table};
+use quorate_ledger::{Applied, IndexLevel, Manifest, SledStore, Store, StoreBug, Table};
+use quorate_tests::damage::small_ledger;
 use quorate_types::Height;
 use std::error::Error;
 use std::io::Write;
@@ -18,8 +22,16 @@ const ROUNDS: u64 = 4;
 
 fn main() -> Result<(), Box<dyn Error>> {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
+    let bugs = [StoreBug::BlobNotSynced, StoreBug::OldRunsDroppedBeforeSync];
+    let named = std::env::var("QUORATE_STORE_BUG").unwrap_or_default();
+    StoreBug::inject(bugs.into_iter().find(|bug| format!("{bug:?}") == named));
+    if let [directory] = arguments.as_slice() {
+        let (story, options) = small_ledger()?;
+        options.open(Path::new(directory), &story.genesis)?;
+        return Ok(());
+    }
     let [directory, keys, bytes] = arguments.as_slice() else {
-        return Err("usage: store_writer DIRECTORY KEYS BYTES".into());
+        return Err("usage: store_writer DIRECTORY [KEYS BYTES]".into());
     };
     let (keys, bytes): (u64, u64) = (keys.parse()?, bytes.parse()?);
     let store = SledStore::open(&Path::new(directory).join("state"), CACHE_BYTES)?;

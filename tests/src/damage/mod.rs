@@ -30,5 +30,5 @@ pub use image::{Images, Tally};
 pub use rot::{Folder, Harm, Mend, Probe, Verdict};
 pub use small_disk::SmallDisk;
 pub(crate) use store::FragileStore;
-pub use story::{Failure, Plan, Step, Story};
+pub use story::{Failure, Plan, Step, Story, small_ledger};
 pub use truth::{Trouble, Truth};

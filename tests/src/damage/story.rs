@@ -1,7 +1,8 @@
 //! A chain that is written down once and then told again and again, to disks that lose power and rot.
 
 use super::truth::Truth;
-use quorate_ledger::{GenesisState, Ledger, LedgerError};
+use quorate_journal::Options;
+use quorate_ledger::{GenesisState, Ledger, LedgerError, LedgerOptions};
 use quorate_types::{Block, Height};
 
 /// Why a story could not be written.
@@ -60,6 +61,16 @@ pub struct Story {
     pub steps: Vec<Step>,
     /// What a reader must find at each height.
     pub truth: Truth,
+}
+
+/// Returns a short story that is always the same, and options that keep its ledger small.
+///
+/// # Errors
+/// Fails if the story cannot be written.
+pub fn small_ledger() -> Result<(Story, LedgerOptions), Failure> {
+    let story = Story::write(Plan { seed: 1, heights: 6, checkpoint_percent: 20, epoch_heights: 5 })?;
+    let segments = Options { segment_bytes: 256 * 1024, record_bytes_max: 128 * 1024 };
+    Ok((story, LedgerOptions { background: false, segments, ..LedgerOptions::default() }))
 }
 
 impl Story {

@@ -9,6 +9,7 @@
 //! | `contract_abi.rs` | storage paths and layouts, signatures and ABI-encoded data |
 //! | `proofs.rs` | what a client verifies, and forged |
 //! | `journal.rs` | files of the journal and of the ledger |
+//! | `store_files.rs` | index runs, and sled's log and snapshot |
 //! | `archive.rs` | exported blocks, damaged and forged |
 //! | `base.rs` | what a source of a state transfer answers |
 //! | `instructions.rs` | blocks of instructions on a small state |
@@ -41,6 +42,7 @@ mod proofs;
 mod replica;
 mod script;
 mod seeds;
+mod store_files;
 mod succession;
 
 pub use archive::archive;
@@ -58,6 +60,7 @@ pub use replica::{
     Novelty, Reach, replica_heals, replica_is_new, replica_reach, replica_step, replica_twice,
     replica_verified,
 };
+pub use store_files::store_files;
 pub use succession::succession;
 
 pub use seeds::{CORPUS_BYTES_MAX, CORPUS_FILES_MAX, seeds};
@@ -66,7 +69,7 @@ pub use seeds::{CORPUS_BYTES_MAX, CORPUS_FILES_MAX, seeds};
 pub type Target = (&'static str, fn(&[u8]));
 
 /// All targets.
-pub const TARGETS: [Target; 25] = [
+pub const TARGETS: [Target; 26] = [
     ("archive", archive),
     ("base", base),
     ("certificates", certificates),
@@ -90,6 +93,7 @@ pub const TARGETS: [Target; 25] = [
     ("replica_verified", replica_verified),
     ("state_proof", state_proof),
     ("storage_path", storage_path),
+    ("store_files", store_files),
     ("succession", succession),
     ("transaction", transaction),
 ];

@@ -1,72 +1,112 @@
-//! A run page by page.
+//! Writing one run file from its entries in ascending order.
 
-use super::page::{Entry, encode};
+use super::file::RunFile;
+use super::page::{Address, Encoder, PAGE_BYTES};
 use crate::error::StoreError;
-use crate::store::{Run, Store, Table};
+use crate::store::{Run, RunDirectory};
+use quorate_journal::{DiskFile, write_all_at};
+use std::sync::Arc;
+
+/// Number of pages that are written at once.
+const WRITE_PAGES: u64 = 16;
+/// Number of pages after which a long file is synced, so that little is left for the checkpoint that first lists it.
+const SYNC_PAGES: u64 = 256 * WRITE_PAGES;
+
+/// A complete run, and its file if it has entries. The file is not durable yet.
+pub(super) type Built = (Run, Option<Arc<RunFile>>);
 
 /// A run that is being written. Its heights are known from the start.
 #[derive(Debug)]
 pub(super) struct Build {
     run: Run,
-    /// The first key of the page that is filled; empty for the run's first page.
-    first_key: Vec<u8>,
-    /// The page's entries.
-    entries: Vec<u8>,
+    directory: RunDirectory,
+    /// Created by the first write.
+    file: Option<Arc<dyn DiskFile>>,
+    /// The unfinished page of each depth, starting with the leaf.
+    open_pages: Vec<Encoder>,
+    /// Finished pages that are not written yet.
+    buffer: Vec<u8>,
+    /// Number of finished pages.
+    pages: u64,
 }
 
 impl Build {
-    pub(super) const fn new(run: Run) -> Self {
-        Self { run, first_key: Vec::new(), entries: Vec::new() }
+    pub(super) fn new(directory: &RunDirectory, run: Run) -> Self {
+        Self {
+            run: Run { entries: 0, ..run },
+            directory: directory.clone(),
+            file: None,
+            open_pages: vec![Encoder::new()],
+            buffer: Vec::new(),
+            pages: 0,
+        }
     }
 
-    /// The run as far as it is there.
     pub(super) const fn run(&self) -> &Run {
         &self.run
     }
 
-    fn last_key(&self) -> Option<&[u8]> {
-        let (key, value) = self.run.index.widths();
-        let from = self.entries.len().checked_sub(key + value)?;
-        self.entries.get(from..from + key)
-    }
-
-    /// Adds the next entry. A page is written when the first key of the next one is known.
-    ///
-    /// # Errors
-    /// When the store fails, or the entry does not follow.
-    pub(super) fn push(&mut self, store: &dyn Store, (key, value): Entry<'_>) -> Result<(), StoreError> {
-        let widths = self.run.index.widths();
-        if (key.len(), value.len()) != widths || self.last_key().is_some_and(|last| last >= key) {
-            let what = format!(
+    /// Adds the next entry, and fails if its key does not follow the previous one.
+    pub(super) fn push(&mut self, key: &[u8], value: &[u8]) -> Result<(), StoreError> {
+        if (key.len(), value.len()) != self.run.index.widths() || self.open_pages[0].last_key() >= key {
+            return Err(StoreError::Failed(format!(
                 "cannot add the key {} to {}: it is out of order or has the wrong length",
                 hex::encode(key),
                 self.run
-            );
-            return Err(StoreError::Failed(what));
+            )));
         }
-        if self.entries.len() >= self.run.index.page_entries() * (widths.0 + widths.1) {
-            self.write(store, Some(key))?;
-            self.first_key = key.to_vec();
-            self.entries.clear();
-        }
-        self.entries.extend_from_slice(key);
-        self.entries.extend_from_slice(value);
         self.run.entries += 1;
+        self.push_at(0, key, value)
+    }
+
+    fn push_at(&mut self, depth: usize, key: &[u8], value: &[u8]) -> Result<(), StoreError> {
+        if depth == self.open_pages.len() {
+            self.open_pages.push(Encoder::new());
+        }
+        while !self.open_pages[depth].push(key, value) {
+            self.finish_child(depth)?;
+        }
         Ok(())
     }
 
-    fn write(&self, store: &dyn Store, next: Option<&[u8]>) -> Result<(), StoreError> {
-        store.set(Table::Runs, &self.run.page(&self.first_key), Some(&encode(&self.entries, next)))
+    /// Finishes the open page of a depth and adds it to its parent.
+    fn finish_child(&mut self, depth: usize) -> Result<(), StoreError> {
+        let first_key = self.open_pages[depth].first_key().to_vec();
+        let number = self.pages;
+        self.finish_page(depth, false)?;
+        self.push_at(depth + 1, &first_key, &number.to_le_bytes())
     }
 
-    /// Writes the last page; a run without entries has none.
-    ///
-    /// # Errors
-    /// When the store fails.
-    pub(super) fn finish(self, store: &dyn Store) -> Result<Run, StoreError> {
+    fn finish_page(&mut self, depth: usize, is_root: bool) -> Result<(), StoreError> {
+        let address = Address { run: &self.run, number: self.pages, is_root };
+        self.open_pages[depth].finish(address, depth as u8, &mut self.buffer);
+        self.pages += 1;
+        if is_root || self.pages.is_multiple_of(WRITE_PAGES) { self.write() } else { Ok(()) }
+    }
+
+    fn write(&mut self) -> Result<(), StoreError> {
+        let file = match &self.file {
+            Some(file) => file,
+            None => self.file.insert(self.directory.create(&self.run)?),
+        };
+        let failed = |error| self.directory.failed(&self.run, error);
+        let offset = self.pages * PAGE_BYTES as u64 - self.buffer.len() as u64;
+        write_all_at(file.as_ref(), offset, &self.buffer).map_err(|(_, error)| failed(error))?;
+        self.buffer.clear();
+        if self.pages.is_multiple_of(SYNC_PAGES) { file.sync_data().map_err(failed) } else { Ok(()) }
+    }
+
+    /// Writes the remaining pages, with the root last.
+    pub(super) fn finish(mut self) -> Result<Built, StoreError> {
         if self.run.entries > 0 {
-            self.write(store, None)?;
+            let mut depth = 0;
+            while depth + 1 < self.open_pages.len() {
+                self.finish_child(depth)?;
+                depth += 1;
+            }
+            self.finish_page(depth, true)?;
         }
-        Ok(self.run)
+        let file = self.file.map(|file| RunFile::new(&self.directory, self.run, file)).transpose()?;
+        Ok((self.run, file))
     }
 }

@@ -1,57 +1,70 @@
-//! Several runs into one, in slices.
+//! Merging runs into one in slices, without the entries of pruned blocks.
 
 use super::build::Build;
-use super::read::Cursor;
+use super::file::Cursor;
+use super::page::Decoder;
+use super::set::RunSet;
 use crate::error::StoreError;
-use crate::store::{Run, Store};
+use crate::store::{Index, Run, RunDirectory};
+use std::sync::Arc;
 
-/// Runs of consecutive heights that become one. They stay as they are.
+/// Runs of consecutive heights that are being merged into one. Their files do not change.
 #[derive(Debug)]
 pub(super) struct Merge {
-    inputs: Vec<Cursor>,
-    /// `None` when it is done.
-    build: Option<Build>,
+    pub(super) inputs: Vec<Run>,
+    pub(super) output: Build,
+    /// One cursor for each input that has entries left.
+    cursors: Vec<Cursor>,
 }
 
 impl Merge {
-    /// Of runs of one index, ascending by heights and without a gap; `None` if there are none.
-    ///
-    /// # Errors
-    /// When the store fails, is damaged or lacks a page.
-    pub(super) fn new(store: &dyn Store, runs: &[Run]) -> Result<Option<Self>, StoreError> {
-        let (Some(oldest), Some(newest)) = (runs.first(), runs.last()) else { return Ok(None) };
-        let run = Run { last: newest.last, level: oldest.level.saturating_add(1), entries: 0, ..*oldest };
-        let inputs = runs.iter().map(|run| Cursor::new(store, *run)).collect::<Result<_, _>>()?;
-        Ok(Some(Self { inputs, build: Some(Build::new(run)) }))
-    }
-
-    /// The runs that it replaces.
-    pub(super) fn inputs(&self) -> Vec<Run> {
-        self.inputs.iter().map(|cursor| *cursor.run()).collect()
-    }
-
-    /// Whether it is of an index and a level.
-    pub(super) fn is_of(&self, run: &Run) -> bool {
-        self.inputs.iter().any(|cursor| (cursor.run().index, cursor.run().level) == (run.index, run.level))
-    }
-
-    /// Writes the next entries, at most `max`; the new run when that is all of it.
-    ///
-    /// # Errors
-    /// When the store fails, is damaged or lacks a page, and when runs contradict each other.
-    pub(super) fn step(&mut self, store: &dyn Store, max: usize) -> Result<Option<Run>, StoreError> {
-        let Some(build) = &mut self.build else { return Ok(None) };
-        for _ in 0..max {
-            let lowest = self.inputs.iter_mut().filter(|cursor| cursor.peek().is_some());
-            let lowest = lowest.min_by(|one, other| one.peek().cmp(&other.peek()));
-            let Some(lowest) = lowest else {
-                return self.build.take().map(|build| build.finish(store)).transpose();
-            };
-            if let Some(entry) = lowest.peek() {
-                build.push(store, entry)?;
+    /// Starts to merge `inputs` into `output`. Entries below the first height of `output` are dropped.
+    pub(super) fn new(
+        directory: &RunDirectory,
+        runs: &RunSet,
+        inputs: Vec<Run>,
+        output: Run,
+    ) -> Result<Self, StoreError> {
+        let mut cursors = Vec::new();
+        for file in inputs.iter().filter_map(|run| runs.files.get(run)) {
+            let mut cursor = Cursor::new(Arc::clone(file));
+            if cursor.advance()? {
+                cursors.push(cursor);
             }
-            lowest.advance(store)?;
         }
-        Ok(None)
+        Ok(Self { inputs, output: Build::new(directory, output), cursors })
     }
+
+    /// Checks whether the inputs have the index and level of `run`.
+    pub(super) fn is_of(&self, run: &Run) -> bool {
+        self.inputs.first().is_some_and(|input| (input.index, input.level) == (run.index, run.level))
+    }
+
+    /// Merges at most `max` entries, and returns whether none are left.
+    pub(super) fn step(&mut self, max: usize) -> Result<bool, StoreError> {
+        let Run { index, first, .. } = *self.output.run();
+        for _ in 0..max {
+            let lowest = self.cursors.iter_mut().enumerate().min_by(|(_, one), (_, other)| {
+                let by_prefix = one.entry.key_prefix().cmp(&other.entry.key_prefix());
+                by_prefix.then_with(|| one.entry.key().cmp(other.entry.key()))
+            });
+            let Some((at, lowest)) = lowest else { break };
+            if height_of(index, &lowest.entry) >= first.0 {
+                self.output.push(lowest.entry.key(), lowest.entry.value())?;
+            }
+            if !lowest.advance()? {
+                self.cursors.swap_remove(at);
+            }
+        }
+        Ok(self.cursors.is_empty())
+    }
+}
+
+/// Returns the height of the block that added an entry (see `state_and_index_updates.rs`).
+fn height_of(index: Index, entry: &Decoder) -> u64 {
+    let height = match index {
+        Index::Hashes | Index::Transactions => entry.value().first_chunk().copied().map(u64::from_le_bytes),
+        Index::History => entry.key()[32..].first_chunk().copied().map(u64::from_be_bytes),
+    };
+    height.unwrap_or(u64::MAX)
 }

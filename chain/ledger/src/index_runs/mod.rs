@@ -1,4 +1,4 @@
-//! Indexes whose entries are set once and then stay, as sorted runs.
+//! The indexes whose entries are written once, stored as sorted runs in immutable files.
 //!
 //! ```text
 //!   batch of heights 201–230 ──push──► level 0   [201–230]
@@ -7,59 +7,39 @@
 //!   lookup: the newest first           level 2   [  1–120]
 //! ```
 //!
-//! A run holds what the blocks of some consecutive heights have entered into an index, ascending by key, in pages of
-//! about 8 KiB: an insert into the store serves a page. Each page says where the next one begins, and the store's
-//! [`Manifest`](crate::store::Manifest) says which runs there are, so that a page that the store lost is noticed, and a
-//! key that is not found was never there.
+//! A run holds the entries that the blocks of consecutive heights have added to one index. Its file is a B-tree of
+//! checksummed pages, of which only the root stays in memory. The store's [`Manifest`](crate::store::Manifest) lists the
+//! runs, so a lost page or file is an error, and a key that is not found never existed.
 //!
-//! A run is named after its heights, and these decide what is in it. So a page that a crash or rot brings back is the
-//! same page, whenever it was written.
-//!
-//! | file | what |
+//! | file | content |
 //! | --- | --- |
-//! | `page.rs` | sorted entries as bytes |
-//! | `read.rs` | finding a key, the latest keys, a run's entries in order |
-//! | `build.rs` | a run page by page |
-//! | `merge.rs` | several runs into one, in slices |
-//! | `writer.rs` | [`Writer`]: runs of batches, merges, and the removal of what these replaced |
+//! | `page.rs` | the encoding of a page |
+//! | `file.rs` | searching and walking one run file |
+//! | `set.rs` | [`RunSet`]: the runs that a reader searches |
+//! | `build.rs` | writing one run file |
+//! | `merge.rs` | merging runs in slices, without the entries of pruned blocks |
+//! | `writer.rs` | [`Writer`]: runs of batches, merges, checkpoints and the removal of replaced files |
+//! | `legacy.rs` | runs that releases before 0.5 kept in a table of the store, and their migration |
 
 mod build;
+mod file;
+#[cfg(test)]
+mod file_tests;
+#[cfg(feature = "mistakes")]
+pub(super) mod fuzzing;
+pub(super) mod legacy;
 mod merge;
 mod page;
-#[cfg(test)]
-mod page_tests;
-mod read;
+mod set;
 #[cfg(test)]
 mod tests;
 mod writer;
 
-pub(super) use read::Cursor;
+pub(super) use set::RunSet;
 pub(super) use writer::Writer;
 
-use crate::store::Index;
-
-/// Runs of a level that are merged into one of the next.
+/// Number of runs of one level that are merged into one run of the next.
 const MERGED_RUNS: usize = 8;
-/// Most runs of a level. Merges keep pace with what is written, so there are hardly more than half as many; if there
-/// are, a merge is finished before anything else.
+/// Maximum number of runs in one level of an index. A merge is finished at once if its level exceeds this number, which
+/// also bounds the open files.
 const RUNS_A_LEVEL_MAX: usize = 16;
-/// Entries of a full page take no more: for each entry sled does least at this size. With another number a run's pages
-/// would differ from those of the same run that are stored already: that is another format.
-const PAGE_BYTES: usize = 8_192;
-
-impl Index {
-    /// Bytes of each key and of each value.
-    const fn widths(self) -> (usize, usize) {
-        match self {
-            Self::Hashes => (32, 8),
-            Self::Transactions => (32, 12),
-            Self::History => (44, 0),
-        }
-    }
-
-    /// Entries of a full page.
-    const fn page_entries(self) -> usize {
-        let (key, value) = self.widths();
-        PAGE_BYTES / (key + value)
-    }
-}

@@ -1,83 +1,147 @@
-//! A page of a run: sorted entries, and where the next page begins.
+//! The encoding of one page of a run file.
 //!
-//! Bytes: 1 and the first key of the next page, or 0 in the last one; then the entries, key ‖ value, ascending. Keys
-//! and values of an index have one length each, so that an entry is found without decoding the others.
+//! A page has a CRC-32, its depth (0 for a leaf), its number of entries, the entries in ascending order, and zeros up to
+//! [`PAGE_BYTES`]. An entry starts with the number of bytes that its key shares with the previous key in the page. The
+//! rest of the key and the value follow. In an inner page, the key is a child's first key and the value is its page number.
 
-use crate::store::Index;
+use crate::store::{Index, Run};
 
-/// A page whose entries ascend.
-#[derive(Clone, Debug)]
-pub(super) struct Page {
-    index: Index,
-    bytes: Vec<u8>,
-    /// Where the entries begin.
-    entries_at: usize,
+/// Size of every page.
+pub(super) const PAGE_BYTES: usize = 4_096;
+const CHECKSUM_BYTES: usize = 4;
+const HEADER_BYTES: usize = CHECKSUM_BYTES + 3;
+/// Size of the largest entry, which is a key of the history index with a page number.
+const ENTRY_BYTES: usize = 52;
+
+/// The position of a page, which its checksum covers so that a page in the wrong place is detected.
+#[derive(Clone, Copy)]
+pub(super) struct Address<'a> {
+    pub(super) run: &'a Run,
+    pub(super) number: u64,
+    /// The root's checksum also covers the run's number of entries, so a truncated file has no valid root.
+    pub(super) is_root: bool,
 }
 
-/// A key and its value.
-pub(super) type Entry<'a> = (&'a [u8], &'a [u8]);
+impl Address<'_> {
+    pub(super) fn checksum(&self, body: &[u8]) -> [u8; CHECKSUM_BYTES] {
+        let entries = if self.is_root { self.run.entries } else { 0 };
+        let mut hasher = crc32fast::Hasher::new();
+        hasher.update(&self.run.name());
+        hasher.update(&self.number.to_le_bytes());
+        hasher.update(&entries.to_le_bytes());
+        hasher.update(body);
+        hasher.finalize().to_le_bytes()
+    }
 
-/// The bytes of a page of these entries.
-pub(super) fn encode(entries: &[u8], next: Option<&[u8]>) -> Vec<u8> {
-    [&[u8::from(next.is_some())], next.unwrap_or_default(), entries].concat()
+    /// Checks that `page` was written for this address.
+    pub(super) fn matches(&self, page: &[u8]) -> bool {
+        page.len() == PAGE_BYTES && page[..CHECKSUM_BYTES] == self.checksum(&page[CHECKSUM_BYTES..])
+    }
 }
 
-impl Page {
-    /// The page that is stored under a first key, which is empty for the first page of a run; `None` if these are not
-    /// a page's bytes.
-    pub(super) fn decode(index: Index, first: &[u8], bytes: Vec<u8>) -> Option<Self> {
-        let entries_at = match bytes.first()? {
-            0 => 1,
-            1 => 1 + index.widths().0,
-            _ => return None,
-        };
-        let page = Self { index, bytes, entries_at };
-        let (key, value) = index.widths();
-        let len = page.bytes.get(entries_at..)?.len();
-        let whole = len > 0 && len.is_multiple_of(key + value) && page.len() <= index.page_entries();
-        let ascends = whole
-            && (1..page.len()).all(|at| page.key(at - 1) < page.key(at))
-            && (first.is_empty() || page.key(0) == first)
-            && page.next().is_none_or(|next| page.key(page.len() - 1) < next);
-        ascends.then_some(page)
+/// A page that is being filled.
+#[derive(Debug)]
+pub(super) struct Encoder {
+    entries: Vec<u8>,
+    count: u16,
+    last_key: Vec<u8>,
+}
+
+impl Encoder {
+    pub(super) const fn new() -> Self {
+        Self { entries: Vec::new(), count: 0, last_key: Vec::new() }
     }
 
-    /// How many entries it has; at least one.
-    pub(super) fn len(&self) -> usize {
-        let (key, value) = self.index.widths();
-        (self.bytes.len() - self.entries_at) / (key + value)
+    /// Returns the key that was added last, which is empty in an empty page.
+    pub(super) fn last_key(&self) -> &[u8] {
+        &self.last_key
     }
 
-    /// The first key of the next page; `None` in the last one.
-    pub(super) fn next(&self) -> Option<&[u8]> {
-        (self.entries_at > 1).then(|| self.bytes.get(1..self.entries_at).unwrap_or_default())
+    /// Returns the first key of a page that is not empty.
+    pub(super) fn first_key(&self) -> &[u8] {
+        &self.entries[1..=self.last_key.len()]
     }
 
-    /// The entry at a place below [`Self::len`].
-    pub(super) fn entry(&self, at: usize) -> Entry<'_> {
-        let (key, value) = self.index.widths();
-        let from = self.entries_at + at * (key + value);
-        self.bytes.get(from..from + key + value).unwrap_or_default().split_at_checked(key).unwrap_or_default()
-    }
-
-    fn key(&self, at: usize) -> &[u8] {
-        self.entry(at).0
-    }
-
-    /// How many entries have a key below this one.
-    pub(super) fn below(&self, key: &[u8]) -> usize {
-        let (mut low, mut high) = (0, self.len());
-        while low < high {
-            let middle = low.midpoint(high);
-            if self.key(middle) < key { low = middle + 1 } else { high = middle }
+    /// Adds an entry, or returns `false` if the page has no room for it.
+    pub(super) fn push(&mut self, key: &[u8], value: &[u8]) -> bool {
+        let shared = key.iter().zip(&self.last_key).take_while(|(new, old)| new == old).count();
+        if HEADER_BYTES + self.entries.len() + 1 + key.len() - shared + value.len() > PAGE_BYTES {
+            return false;
         }
-        low
+        self.entries.push(shared as u8);
+        self.entries.extend_from_slice(&key[shared..]);
+        self.entries.extend_from_slice(value);
+        self.last_key.clear();
+        self.last_key.extend_from_slice(key);
+        self.count += 1;
+        true
     }
 
-    /// The value at a key.
-    pub(super) fn get(&self, key: &[u8]) -> Option<&[u8]> {
-        let at = self.below(key);
-        let (found, value) = (at < self.len()).then(|| self.entry(at))?;
-        (found == key).then_some(value)
+    /// Appends the finished page to `output` and starts an empty page.
+    pub(super) fn finish(&mut self, address: Address<'_>, depth: u8, output: &mut Vec<u8>) {
+        let start = output.len();
+        output.extend_from_slice(&[0; CHECKSUM_BYTES]);
+        output.push(depth);
+        output.extend_from_slice(&self.count.to_le_bytes());
+        output.append(&mut self.entries);
+        output.resize(start + PAGE_BYTES, 0);
+        let (checksum, body) = output[start..].split_at_mut(CHECKSUM_BYTES);
+        checksum.copy_from_slice(&address.checksum(body));
+        self.count = 0;
+        self.last_key.clear();
+    }
+}
+
+/// The error for a page whose entries cannot be decoded.
+#[derive(Debug)]
+pub(super) struct Malformed;
+
+/// A position among the entries of a page. It starts before the first entry.
+#[derive(Debug)]
+pub(super) struct Decoder {
+    pub(super) depth: u8,
+    key_bytes: usize,
+    entry_bytes: usize,
+    offset: usize,
+    left: u16,
+    entry: [u8; ENTRY_BYTES],
+}
+
+impl Decoder {
+    /// Reads the header of a page. Anything shorter than a header has no entries.
+    pub(super) fn new(index: Index, page: &[u8]) -> Self {
+        let [.., depth, low, high] = page.first_chunk::<HEADER_BYTES>().copied().unwrap_or_default();
+        let (key_bytes, value_bytes) = index.widths();
+        let entry_bytes = key_bytes + if depth == 0 { value_bytes } else { size_of::<u64>() };
+        let left = u16::from_le_bytes([low, high]);
+        Self { depth, key_bytes, entry_bytes, offset: HEADER_BYTES, left, entry: [0; ENTRY_BYTES] }
+    }
+
+    /// Moves to the next entry of `page`, or returns `false` after the last one.
+    pub(super) fn advance(&mut self, page: &[u8]) -> Result<bool, Malformed> {
+        if self.left == 0 {
+            return Ok(false);
+        }
+        let shared = page.get(self.offset).map(|shared| usize::from(*shared));
+        let shared = shared.filter(|shared| *shared < self.key_bytes).ok_or(Malformed)?;
+        let end = self.offset + 1 + self.entry_bytes - shared;
+        self.entry[shared..self.entry_bytes]
+            .copy_from_slice(page.get(self.offset + 1..end).ok_or(Malformed)?);
+        self.offset = end;
+        self.left -= 1;
+        Ok(true)
+    }
+
+    pub(super) fn key(&self) -> &[u8] {
+        &self.entry[..self.key_bytes]
+    }
+
+    pub(super) fn value(&self) -> &[u8] {
+        &self.entry[self.key_bytes..self.entry_bytes]
+    }
+
+    /// Returns the key's first eight bytes, which decide most comparisons because keys start with a hash.
+    pub(super) fn key_prefix(&self) -> u64 {
+        self.entry.first_chunk().copied().map_or(0, u64::from_be_bytes)
     }
 }

@@ -1,236 +1,269 @@
-//! The one who writes runs.
+//! The writer of runs.
+//!
+//! R64: a checkpoint lists a run only after its file and its name are durable. A file is removed only after a checkpoint
+//! without it is durable, and when no reader has it open.
 
-use super::build::Build;
+use super::build::{Build, Built};
+use super::file::RunFile;
 use super::merge::Merge;
-use super::read::pages;
+use super::set::RunSet;
 use super::{MERGED_RUNS, RUNS_A_LEVEL_MAX};
 use crate::error::StoreError;
 use crate::options::IndexLevel;
-use crate::store::{Index, Manifest, Run, Store, Table};
+use crate::store::{Applied, Index, Manifest, Run, RunDirectory, Store, StoreBug};
 use quorate_types::ids::Height;
-use std::sync::Arc;
+use std::collections::BTreeMap;
+use std::sync::{Arc, Weak};
 
-/// Makes a run of each batch, merges runs, and removes those that were merged.
-///
-/// A merged run that the last checkpoint names stays until the next one: a crash before needs it.
-#[derive(Debug, Default)]
+/// A run is rewritten when one in this many of its heights is pruned.
+const PRUNED_SHARE: u64 = 3;
+/// Live bytes of replaced runs that justify an early checkpoint, which allows their files to be removed.
+const RECLAIM_BYTES: u64 = 16 * 1024 * 1024;
+
+/// Writes a run for each batch, merges runs, and removes the files that were replaced.
+#[derive(Debug)]
 pub(crate) struct Writer {
-    manifest: Arc<Manifest>,
+    directory: RunDirectory,
+    runs: Arc<RunSet>,
     /// The manifest of the last checkpoint.
-    noted: Arc<Manifest>,
-    /// Runs of the batch that is written.
+    durable: Manifest,
+    /// The runs of the batch that is being written.
     builds: Vec<Build>,
     merges: Vec<Merge>,
-    /// Runs that only the manifest of the last checkpoint names.
-    replaced: Vec<Run>,
-    /// Runs that nothing names any more.
-    unused: Vec<Run>,
+    /// Files that the last checkpoint or a reader may still need.
+    retired: BTreeMap<Run, Weak<RunFile>>,
+    /// The first height that is not pruned.
+    first_kept: Height,
 }
 
 impl Writer {
-    /// Goes on where a checkpoint noted `manifest`, at the same or a lower level. Removes what was written after it:
-    /// that is not complete, and will be written again.
+    /// Continues from the manifest of a checkpoint, at the same or a lower index level. Removes all files that the
+    /// manifest does not list.
     ///
     /// # Errors
-    /// When the store fails.
-    pub(crate) fn new(
-        store: &dyn Store,
-        mut manifest: Manifest,
-        level: IndexLevel,
-    ) -> Result<Self, StoreError> {
-        remove_others(store, &manifest)?;
-        let noted = Arc::new(manifest.clone());
-        let replaced = manifest.lower(level);
-        let mut writer = Self { manifest: Arc::new(manifest), noted, replaced, ..Self::default() };
-        writer.begin_merges(store)?;
+    /// Fails if a file is missing, damaged or cannot be read.
+    pub(crate) fn new(store: &dyn Store, durable: Manifest, level: IndexLevel) -> Result<Self, StoreError> {
+        let directory = RunDirectory::of(store)?;
+        directory.keep_only(&durable)?;
+        let mut manifest = durable.clone();
+        let retired = manifest.lower(level).into_iter().map(|run| (run, Weak::new())).collect();
+        let files = manifest.stored().map(|run| Ok((*run, RunFile::open(&directory, *run)?)));
+        let files = files.collect::<Result<_, StoreError>>()?;
+        let mut writer = Self {
+            directory,
+            runs: Arc::new(RunSet { manifest, files }),
+            durable,
+            builds: Vec::new(),
+            merges: Vec::new(),
+            retired,
+            first_kept: Height::ZERO,
+        };
+        writer.plan()?;
         Ok(writer)
     }
 
-    /// The runs that are there: what a reader may look at from now on.
-    pub(crate) const fn manifest(&self) -> &Arc<Manifest> {
-        &self.manifest
+    /// Returns the complete runs, which readers may search.
+    pub(crate) const fn runs(&self) -> &Arc<RunSet> {
+        &self.runs
     }
 
-    /// Adds an entry of a batch that ends at a height. Those of an index come in ascending order.
+    /// Adds an entry of the batch that ends at the height `last`. The entries of an index must ascend.
     ///
     /// # Errors
-    /// When the store fails, or the entry does not follow.
+    /// Fails if the file cannot be written or the entry is out of order.
     pub(crate) fn push(
         &mut self,
-        store: &dyn Store,
         last: Height,
         index: Index,
         key: &[u8],
         value: &[u8],
     ) -> Result<(), StoreError> {
-        self.build(index, last).push(store, (key, value))
+        self.build(index, last).push(key, value)
     }
 
     fn build(&mut self, index: Index, last: Height) -> &mut Build {
         let at = self.builds.iter().position(|build| build.run().index == index);
         let at = at.unwrap_or_else(|| {
-            let first = self.manifest.last(index).next();
-            self.builds.push(Build::new(Run { index, first, last, level: 0, entries: 0 }));
+            let first = self.runs.manifest.last(index).next();
+            self.builds.push(Build::new(&self.directory, Run { index, first, last, level: 0, entries: 0 }));
             self.builds.len() - 1
         });
         &mut self.builds[at]
     }
 
-    /// Ends a batch: its runs are complete and in the manifest, for every index that a level keeps.
+    /// Ends a batch, which adds one run to each index that `level` keeps.
     ///
     /// # Errors
-    /// When the store fails.
-    pub(crate) fn seal(
-        &mut self,
-        store: &dyn Store,
-        level: IndexLevel,
-        last: Height,
-    ) -> Result<(), StoreError> {
+    /// Fails if a file cannot be written, or if a file that is merged is damaged.
+    pub(crate) fn seal(&mut self, level: IndexLevel, last: Height) -> Result<(), StoreError> {
         for index in Index::ALL {
-            // One that is made anew ends with the batch that it is at; the others are there already.
-            if index.is_kept(level) && self.manifest.last(index) < last {
+            // While one index is rebuilt, the others already cover this height.
+            if index.is_kept(level) && self.runs.manifest.last(index) < last {
                 self.build(index, last);
             }
         }
         for build in std::mem::take(&mut self.builds) {
-            let run = build.finish(store)?;
-            Arc::make_mut(&mut self.manifest).add(run);
+            self.add(build.finish()?);
         }
-        self.begin_merges(store)?;
-        self.bound(store)
+        self.plan()?;
+        while let Some(at) = self.merges.iter().position(|merge| self.is_level_full(merge)) {
+            self.step(at, usize::MAX)?;
+            self.plan()?;
+        }
+        Ok(())
     }
 
-    /// Begins the merges for which there are enough runs: at most one for a level of an index.
-    fn begin_merges(&mut self, store: &dyn Store) -> Result<(), StoreError> {
-        for run in self.manifest.runs() {
-            if self.merges.iter().any(|merge| merge.is_of(run)) {
-                continue;
+    fn is_level_full(&self, merge: &Merge) -> bool {
+        self.runs.manifest.runs().iter().filter(|run| merge.is_of(run)).count() > RUNS_A_LEVEL_MAX
+    }
+
+    fn add(&mut self, (run, file): Built) {
+        let runs = Arc::make_mut(&mut self.runs);
+        runs.manifest.add(run);
+        runs.files.extend(file.map(|file| (run, file)));
+    }
+
+    /// Takes runs out of the set, and schedules the removal of their files.
+    fn retire(&mut self, gone: &[Run]) {
+        let runs = Arc::make_mut(&mut self.runs);
+        runs.manifest.remove(gone);
+        let files = gone.iter().filter_map(|run| runs.files.remove(run));
+        self.retired.extend(files.map(|file| (file.run, Arc::downgrade(&file))));
+    }
+
+    /// Retires the runs of an index that end at or below a height.
+    fn retire_up_to(&mut self, index: Index, last: Height) {
+        let gone = Arc::make_mut(&mut self.runs).manifest.prune(index, last);
+        self.retire(&gone);
+    }
+
+    /// Retires the runs that are completely pruned, and starts the merges that are due, at most one for each level.
+    fn plan(&mut self) -> Result<(), StoreError> {
+        for index in Index::ALL {
+            let is_merged = |run: &Run| self.merges.iter().any(|merge| merge.inputs.contains(run));
+            let runs = self.runs.manifest.retained(index);
+            let pruned = runs.take_while(|run| run.last < self.first_kept && !is_merged(run));
+            if let Some(last) = pruned.last().map(|run| run.last) {
+                self.retire_up_to(index, last);
             }
-            if let Some(runs) = self.manifest.due(run.index, run.level, MERGED_RUNS) {
-                self.merges.extend(Merge::new(store, &runs)?);
+            let runs: Vec<Run> = self.runs.manifest.retained(index).copied().collect();
+            for level in runs.chunk_by(|one, other| one.level == other.level) {
+                if self.merges.iter().any(|merge| merge.is_of(&level[0])) {
+                    continue;
+                }
+                // Only the oldest run can lose heights without leaving a gap in the manifest.
+                let first_kept = if level[0] == runs[0] { self.first_kept } else { Height::ZERO };
+                if let Some((inputs, output)) = due_merge(level, first_kept) {
+                    self.merges.push(Merge::new(&self.directory, &self.runs, inputs.to_vec(), output)?);
+                }
             }
         }
         Ok(())
     }
 
-    /// Finishes merges of levels that have too many runs.
-    fn bound(&mut self, store: &dyn Store) -> Result<(), StoreError> {
-        while let Some(at) = self.merges.iter().position(|merge| self.is_full(merge)) {
-            while !self.step(store, at, usize::MAX)? {}
-            self.begin_merges(store)?;
+    /// Advances one merge by at most `max` entries, and returns whether its run has replaced the inputs.
+    fn step(&mut self, at: usize, max: usize) -> Result<bool, StoreError> {
+        if !self.merges[at].step(max)? {
+            return Ok(false);
         }
-        Ok(())
-    }
-
-    fn is_full(&self, merge: &Merge) -> bool {
-        let of = |run: &&Run| merge.is_of(run);
-        self.manifest.runs().iter().filter(of).count() > RUNS_A_LEVEL_MAX
-    }
-
-    /// The next entries of a merge; whether it is done, and its run in the manifest.
-    fn step(&mut self, store: &dyn Store, at: usize, max: usize) -> Result<bool, StoreError> {
-        let Some(run) = self.merges[at].step(store, max)? else { return Ok(false) };
-        let inputs = self.merges.swap_remove(at).inputs();
-        Arc::make_mut(&mut self.manifest).merged(&inputs, run);
-        self.give_up(inputs);
+        let Merge { inputs, output, .. } = self.merges.swap_remove(at);
+        let (run, file) = output.finish()?;
+        self.retire(&inputs);
+        if run.first > inputs[0].first {
+            self.retire_up_to(run.index, run.first.previous());
+        }
+        self.add((run, file));
         Ok(true)
     }
 
-    fn give_up(&mut self, runs: Vec<Run>) {
-        for run in runs {
-            if self.noted.has(&run) { self.replaced.push(run) } else { self.unused.push(run) }
-        }
-    }
-
-    /// Gives up the runs that lie wholly below a height, unless they are being merged.
-    pub(crate) fn prune(&mut self, first: Height) {
-        let merged: Vec<_> = self.merges.iter().flat_map(Merge::inputs).collect();
-        for index in Index::ALL {
-            let below = self.manifest.of(index).take_while(|run| run.last < first && !merged.contains(run));
-            if let Some(last) = below.last().map(|run| run.last) {
-                let gone = Arc::make_mut(&mut self.manifest).prune(index, last);
-                self.give_up(gone);
-            }
-        }
-    }
-
-    /// The indexes of a level that have no run yet begin at this height.
-    pub(crate) fn begin_at(&mut self, first: Height, level: IndexLevel) {
-        for index in Index::ALL {
-            if index.is_kept(level) && self.manifest.last(index) == Height::ZERO {
-                Arc::make_mut(&mut self.manifest).prune(index, first.previous());
-            }
-        }
-    }
-
-    /// Whether there are merges under way, or runs to remove.
-    pub(crate) fn is_busy(&self) -> bool {
-        !self.merges.is_empty() || !self.unused.is_empty()
-    }
-
-    /// Goes on with every merge by at most `max` entries, shows which runs there are now, and only then removes about
-    /// as many entries of every run that nothing names any more: who looks by what was shown finds it, or finds that
-    /// something else is shown. With as many as a batch writes at a time both keep pace with batches: an entry is merged
-    /// once a level.
+    /// Starts to drop the entries of the blocks below `first`.
     ///
     /// # Errors
-    /// When the store fails, is damaged or lacks a page.
-    pub(crate) fn work(
-        &mut self,
-        store: &dyn Store,
-        max: usize,
-        show: impl FnOnce(&Arc<Manifest>),
-    ) -> Result<(), StoreError> {
-        let mut done = false;
-        for at in (0..self.merges.len()).rev() {
-            done |= self.step(store, at, max)?;
-        }
-        if done {
-            self.begin_merges(store)?;
-        }
-        show(&self.manifest);
-        let mut unused = Vec::new();
-        for run in std::mem::take(&mut self.unused) {
-            if !remove(store, &run, max.div_ceil(run.index.page_entries()))? {
-                unused.push(run);
+    /// Fails if a file that must be rewritten is damaged.
+    pub(crate) fn prune(&mut self, first: Height) -> Result<(), StoreError> {
+        self.first_kept = first;
+        self.plan()
+    }
+
+    /// Makes the indexes of `level` that have no run yet begin at the height `first`.
+    pub(crate) fn begin_at(&mut self, first: Height, level: IndexLevel) {
+        for index in Index::ALL {
+            if index.is_kept(level) && self.runs.manifest.last(index) == Height::ZERO {
+                self.retire_up_to(index, first.previous());
             }
         }
-        self.unused = unused;
+    }
+
+    fn removable(&self) -> impl Iterator<Item = Run> {
+        let is_needed = |run| self.durable.has(run) && !StoreBug::RunRemovedBeforeCheckpoint.is_injected();
+        let unneeded =
+            self.retired.iter().filter(move |(run, file)| file.strong_count() == 0 && !is_needed(run));
+        unneeded.map(|(run, _)| *run)
+    }
+
+    fn remove_unneeded(&mut self) -> Result<(), StoreError> {
+        for run in self.removable().collect::<Vec<_>>() {
+            self.directory.remove(&run)?;
+            self.retired.remove(&run);
+        }
         Ok(())
     }
 
-    /// The manifest is noted durably: what only the one before named may go.
-    pub(crate) fn noted(&mut self) {
-        self.noted = Arc::clone(&self.manifest);
-        self.unused.append(&mut self.replaced);
+    /// Checks whether [`Self::work`] has anything to do.
+    pub(crate) fn is_busy(&self) -> bool {
+        !self.merges.is_empty() || self.removable().next().is_some()
     }
-}
 
-/// Removes pages of a run, at most `max`; whether that was all of them.
-fn remove(store: &dyn Store, run: &Run, max: usize) -> Result<bool, StoreError> {
-    let found = pages(store, run, max)?;
-    found.iter().try_for_each(|(key, _)| store.set(Table::Runs, key, None))?;
-    Ok(found.len() < max)
-}
+    /// Checks whether a checkpoint would free enough disk space to be worth taking early.
+    pub(crate) fn is_checkpoint_due(&self) -> bool {
+        self.retired.keys().map(Run::live_bytes).sum::<u64>() >= RECLAIM_BYTES
+    }
 
-/// Pages that are removed at once.
-const REMOVED_PAGES: usize = 64;
-
-/// Removes the pages of all runs that a manifest does not name.
-fn remove_others(store: &dyn Store, manifest: &Manifest) -> Result<(), StoreError> {
-    let mut from = Vec::new();
-    let end = [u8::MAX; 80];
-    while let Some((key, _)) = store.range(Table::Runs, &from, &end, 1)?.pop() {
-        match Run::named(&key) {
-            Some((run, _)) => {
-                while !manifest.has(&run) && !remove(store, &run, REMOVED_PAGES)? {}
-                from = run.end();
-            }
-            None => {
-                store.set(Table::Runs, &key, None)?;
-                from = key;
-            }
+    /// Advances every merge by at most `max` entries, passes the current runs to `publish`, and removes the files that are
+    /// no longer needed. Merges keep pace if `max` is the number of entries that batches add in the same time.
+    ///
+    /// # Errors
+    /// Fails if a file is damaged or cannot be written.
+    pub(crate) fn work(&mut self, max: usize, publish: impl FnOnce(&Arc<RunSet>)) -> Result<(), StoreError> {
+        let mut is_any_done = false;
+        for at in (0..self.merges.len()).rev() {
+            is_any_done |= self.step(at, max)?;
         }
+        if is_any_done {
+            self.plan()?;
+        }
+        publish(&self.runs);
+        self.remove_unneeded()
     }
-    Ok(())
+
+    /// Syncs the new files, takes a checkpoint of the store that lists the current runs, and removes the replaced files.
+    ///
+    /// # Errors
+    /// Fails if anything cannot be synced.
+    pub(crate) fn checkpoint(&mut self, store: &dyn Store, applied: Applied) -> Result<(), StoreError> {
+        let new: Vec<_> = self.runs.files.values().filter(|file| !self.durable.has(&file.run)).collect();
+        if !new.is_empty() {
+            if !StoreBug::RunNotSynced.is_injected() {
+                new.iter().try_for_each(|file| file.sync())?;
+            }
+            self.directory.sync()?;
+        }
+        store.checkpoint(applied, &self.runs.manifest)?;
+        self.durable.clone_from(&self.runs.manifest);
+        self.remove_unneeded()
+    }
+}
+
+/// Returns the inputs and the output of the merge that is due among the runs of one level. A single run is rewritten if
+/// enough of its heights lie below `first_kept`.
+fn due_merge(level: &[Run], first_kept: Height) -> Option<(&[Run], Run)> {
+    let oldest = level.first()?;
+    let first = oldest.first.max(first_kept);
+    if let Some(inputs) = level.get(..MERGED_RUNS) {
+        let last = inputs.last()?.last;
+        return Some((inputs, Run { first, last, level: oldest.level + 1, ..*oldest }));
+    }
+    let pruned_heights = first.0 - oldest.first.0;
+    (pruned_heights.saturating_mul(PRUNED_SHARE) > oldest.last.0 - oldest.first.0)
+        .then(|| (&level[..1], Run { first, ..*oldest }))
 }

@@ -24,12 +24,14 @@ mod pruned_blocks;
 mod snapshot_entries;
 mod state_at;
 mod state_proofs;
+mod store_usage;
 mod stream;
 
 pub use blocks::{CommittedBlock, TransactionRecord};
 pub use consumers::Consumers;
 pub use state_at::{AccountRecord, StateAt, StateProof};
 pub use state_proofs::Recorded;
+pub use store_usage::StoreUsage;
 pub use stream::BlockWithChanges;
 
 use crate::error::LedgerError;
@@ -302,8 +304,7 @@ impl Reader {
                 places.extend(newest.filter_map(history_place));
             }
         }
-        let stored =
-            self.shared.read_runs(|runs| runs.latest(self.shared.store.as_ref(), &first, &last, limit))?;
+        let stored = self.shared.read_runs(|runs| runs.latest(&first, &last, limit))?;
         places.extend(stored.iter().filter_map(|key| history_place(key)));
         Ok(places
             .into_iter()

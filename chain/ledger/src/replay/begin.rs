@@ -89,10 +89,10 @@ fn at_base(
         set_epoch(store, last.header.epoch.next(), last.header.height, &set)?;
     }
     let tree = load(truth.shelf, base, store, watch)?;
-    let mut runs = Writer::default();
+    let mut runs = Writer::new(store, Manifest::default(), level)?;
     runs.begin_at(truth.shelf.first(), level);
     let Some(applied) = index(truth, base, store, (&mut runs, level), watch)? else { return Ok(None) };
-    store.checkpoint(applied, runs.manifest())?;
+    runs.checkpoint(store, applied)?;
     store.save_tree(&TreeFile { applied, tree })?;
     Ok(Some(applied))
 }

@@ -2,18 +2,16 @@
 //! file rots and says nothing.
 //!
 //! An entry of the state is compared with the tree. A block or epoch up to the tip must be there, and an account says
-//! how much it holds. Of the other indexes every page is named by the one before it or by the manifest (`index_runs/`).
+//! how much it holds. The other indexes are files that the manifest lists, with checksummed pages (`index_runs/`).
 
 use super::Shared;
 use crate::error::{LedgerError, StoreError};
+use crate::index_runs::RunSet;
 use crate::options::IndexLevel;
 use crate::state_and_index_updates::{BlockPlace, EpochStart, IndexKey, RunKey, TransactionPlace, decoded};
-use crate::store::{Index, Manifest, Table};
+use crate::store::{Index, Table};
 use quorate_types::ids::{BlockHash, Epoch, Height, TransactionId};
 use std::sync::Arc;
-
-/// How often runs are read again because others took their place meanwhile.
-pub(crate) const RUN_READS_MAX: usize = 64;
 
 impl Shared {
     /// What an index has at a key.
@@ -44,37 +42,24 @@ impl Shared {
         decoded(bytes, index, key).map_err(|error| self.unreadable(error))
     }
 
-    /// The runs that are in the store now. Who looks into the tail as well does that first.
-    fn manifest(&self) -> Arc<Manifest> {
-        Arc::clone(&self.manifest.read())
+    /// Returns the current runs. A caller that also searches the tail must do that first.
+    pub(crate) fn runs(&self) -> Arc<RunSet> {
+        Arc::clone(&self.runs.read())
     }
 
-    /// Shows readers which runs there are now.
-    pub(crate) fn show_runs(&self, runs: &Arc<Manifest>) {
-        if !Arc::ptr_eq(&self.manifest(), runs) {
-            *self.manifest.write() = Arc::clone(runs);
+    /// Publishes the current runs to readers.
+    pub(crate) fn show_runs(&self, runs: &Arc<RunSet>) {
+        if !Arc::ptr_eq(&self.runs(), runs) {
+            *self.runs.write() = Arc::clone(runs);
         }
     }
 
-    /// Reads by the runs of now; again if what is missing was merged and removed meanwhile.
+    /// Searches the current runs, whose files stay until `read` returns. An error stops the ledger.
     pub(crate) fn read_runs<T>(
         &self,
-        read: impl Fn(&Manifest) -> Result<T, StoreError>,
+        read: impl FnOnce(&RunSet) -> Result<T, StoreError>,
     ) -> Result<T, LedgerError> {
-        let mut manifest = self.manifest();
-        for _ in 0..RUN_READS_MAX {
-            let error = match read(&manifest) {
-                Ok(found) => return Ok(found),
-                Err(error) => error,
-            };
-            let now = self.manifest();
-            if Arc::ptr_eq(&manifest, &now) {
-                return Err(self.unreadable(error));
-            }
-            manifest = now;
-        }
-        Err(StoreError::Failed("cannot read an index, because it was compacted during every attempt".into())
-            .into())
+        read(&self.runs()).map_err(|error| self.unreadable(error))
     }
 
     /// What an index whose entries are set once has at a key.
@@ -86,7 +71,7 @@ impl Shared {
         let unwritten = self.inner().unwritten_entry(&RunKey::new(index, key)).map(|value| value.to_vec());
         let bytes = match unwritten {
             Some(value) => Some(value),
-            None => self.read_runs(|runs| runs.get(self.store.as_ref(), index, key))?,
+            None => self.read_runs(|runs| runs.get(index, key))?,
         };
         self.decoded(bytes, index.name(), key)
     }

@@ -34,11 +34,12 @@ pub use version_reader::VersionReader;
 
 use crate::consumers::Registry;
 use crate::error::{LedgerError, StoreError};
+use crate::index_runs::RunSet;
 use crate::locks::{Guard, Mutex, Rank, RwLock};
 use crate::options::LedgerOptions;
 use crate::snapshot::Shelf;
 use crate::state_and_index_updates::{Commit, IndexKey, RunKey, RunValue, state_value, state_value_hash};
-use crate::store::{Applied, Manifest, Store};
+use crate::store::{Applied, Store};
 use crate::tail::{Batch, weight};
 use crate::tip::Tip;
 use cache::Cache;
@@ -69,7 +70,7 @@ pub(super) struct Shared {
     /// Leaves by their digests.
     leaves: Mutex<Cache<(Digest, Arc<[Pair]>)>>,
     /// The runs that are in the store.
-    manifest: RwLock<Arc<Manifest>>,
+    runs: RwLock<Arc<RunSet>>,
     failure: OnceLock<String>,
 }
 
@@ -103,7 +104,7 @@ impl Shared {
     pub(super) fn new(
         (shelf, consumers): (Shelf, Registry),
         store: Box<dyn Store>,
-        manifest: Arc<Manifest>,
+        runs: Arc<RunSet>,
         journal: journal::Reader,
         tip: Tip,
         tree: Tree,
@@ -131,7 +132,7 @@ impl Shared {
             work: Condvar::new(),
             tip: RwLock::new(Rank::Tip, tip),
             leaves: Mutex::new(Rank::Leaves, Cache::new(leaf_bytes)),
-            manifest: RwLock::new(Rank::Runs, manifest),
+            runs: RwLock::new(Rank::Runs, runs),
             failure: OnceLock::new(),
         }
     }

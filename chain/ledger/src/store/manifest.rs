@@ -30,7 +30,16 @@ impl Index {
         }
     }
 
-    /// The first byte of its pages' keys.
+    /// Returns the size of each key and of each value, in bytes.
+    pub(crate) const fn widths(self) -> (usize, usize) {
+        match self {
+            Self::Hashes => (32, 8),
+            Self::Transactions => (32, 12),
+            Self::History => (44, 0),
+        }
+    }
+
+    /// The first byte of its runs' names.
     const fn tag(self) -> u8 {
         match self {
             Self::Hashes => 0,
@@ -67,11 +76,11 @@ pub struct Run {
 
 /// The level of the run that stands for the heights that are pruned. It has no entries, and is never merged.
 const PRUNED: u8 = u8::MAX;
-/// Bytes before the first key in the key of a page.
+/// Size of a run's name.
 const NAME_BYTES: usize = 17;
 
 impl Run {
-    /// What the keys of its pages begin with; the first key of the page follows, but for the first page.
+    /// Returns the index and the heights as bytes, which the checksums of the run's pages cover.
     pub(crate) fn name(&self) -> [u8; NAME_BYTES] {
         let mut name = [self.index.tag(); NAME_BYTES];
         name[1..9].copy_from_slice(&self.first.0.to_be_bytes());
@@ -79,31 +88,10 @@ impl Run {
         name
     }
 
-    /// The run and the first key of a stored page; `None` if this is no page's key. Level and entries are not known.
-    pub(crate) fn named(key: &[u8]) -> Option<(Self, &[u8])> {
-        let (name, first_key) = key.split_first_chunk::<NAME_BYTES>()?;
-        let index = Index::ALL.into_iter().find(|index| index.tag() == name[0])?;
-        let height = |at: usize| Some(Height(u64::from_be_bytes(name.get(at..at + 8)?.try_into().ok()?)));
-        Some((Self { index, first: height(1)?, last: height(9)?, level: 0, entries: 0 }, first_key))
-    }
-
-    /// The key of the page with a first key.
-    pub(crate) fn page(&self, first_key: &[u8]) -> Vec<u8> {
-        [&self.name(), first_key].concat()
-    }
-
-    /// Above the keys of all its pages.
-    pub(crate) fn end(&self) -> Vec<u8> {
-        [&self.name()[..], &[u8::MAX; 64]].concat()
-    }
-
-    fn is_same(&self, other: &Self) -> bool {
-        (self.index, self.first, self.last) == (other.index, other.first, other.last)
-    }
-
-    /// A page of it that should be there is not.
-    pub(crate) fn lost(&self, key: &[u8]) -> StoreError {
-        StoreError::Failed(format!("a page of {self} is missing (first key: {})", hex::encode(key)))
+    /// Returns the size of the keys and values without compression.
+    pub(crate) const fn live_bytes(&self) -> u64 {
+        let (key, value) = self.index.widths();
+        self.entries.saturating_mul((key + value) as u64)
     }
 }
 
@@ -135,9 +123,18 @@ impl Manifest {
         self.of(index).next_back().map_or(Height::ZERO, |run| run.last)
     }
 
-    /// Whether a run with this index and these heights is in it.
+    /// Returns the runs of an index without the one that stands for the pruned heights, oldest first.
+    pub(crate) fn retained(&self, index: Index) -> impl Iterator<Item = &Run> {
+        self.of(index).filter(|run| run.level != PRUNED)
+    }
+
+    /// Returns the runs that have entries, and therefore a file.
+    pub(crate) fn stored(&self) -> impl Iterator<Item = &Run> {
+        self.0.iter().filter(|run| run.entries > 0)
+    }
+
     pub(crate) fn has(&self, run: &Run) -> bool {
-        self.0.iter().any(|one| one.is_same(run) && one.level != PRUNED)
+        self.0.contains(run)
     }
 
     /// Adds the run of the next heights.
@@ -146,10 +143,8 @@ impl Manifest {
         self.0.sort_unstable();
     }
 
-    /// Puts one run in the place of those that it was merged of.
-    pub(crate) fn merged(&mut self, inputs: &[Run], run: Run) {
-        self.0.retain(|one| !inputs.contains(one));
-        self.add(run);
+    pub(crate) fn remove(&mut self, runs: &[Run]) {
+        self.0.retain(|run| !runs.contains(run));
     }
 
     /// Takes out everything that is not kept at a level.
@@ -164,12 +159,6 @@ impl Manifest {
             self.add(Run { index, first: Height(1), last, level: PRUNED, entries: 0 });
         }
         gone.into_iter().filter(|run| run.level != PRUNED).collect()
-    }
-
-    /// The oldest runs of a level that are to be merged, if so many are there.
-    pub(crate) fn due(&self, index: Index, level: u8, count: usize) -> Option<Vec<Run>> {
-        let runs: Vec<Run> = self.of(index).filter(|run| run.level == level).take(count).copied().collect();
-        (runs.len() == count).then_some(runs)
     }
 
     /// Whether it holds the indexes of a level up to a height, no more and no less.

@@ -1,7 +1,9 @@
 //! A store in memory that can lose what was not checkpointed.
 
-use super::{Applied, Manifest, Pair, Store, StoreError, Table, TreeFile, open, seal};
+use super::run_directory::RUNS;
+use super::{Applied, Manifest, Pair, RunDirectory, Store, StoreError, Table, TreeFile, open, seal};
 use crate::locks::{Guard, Mutex, Rank};
+use quorate_journal::{MemDisk, PowerLoss};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, MutexGuard};
 
@@ -27,21 +29,26 @@ struct State {
 
 /// Clones share one store, so that it outlives a simulated crash of its ledger.
 #[derive(Clone, Debug)]
-pub struct MemoryStore(Arc<Mutex<State>>);
+pub struct MemoryStore {
+    state: Arc<Mutex<State>>,
+    /// Holds the files of the index runs.
+    pub(crate) disk: MemDisk,
+}
 
 impl Default for MemoryStore {
     fn default() -> Self {
-        Self(Arc::new(Mutex::new(Rank::Store, State::default())))
+        Self { state: Arc::new(Mutex::new(Rank::Store, State::default())), disk: MemDisk::new(0) }
     }
 }
 
 impl MemoryStore {
     fn state(&self) -> Guard<MutexGuard<'_, State>> {
-        self.0.lock()
+        self.state.lock()
     }
 
     /// Loses everything since the last checkpoint.
     pub fn lose_power(&self) {
+        self.disk.power_loss(PowerLoss::Drop);
         let mut state = self.state();
         state.now.tables = state.durable.clone();
     }
@@ -49,6 +56,7 @@ impl MemoryStore {
     /// Loses some of what was set since the last checkpoint: for each key its last value is there or the one of
     /// the checkpoint, as the seed wants.
     pub fn tear(&self, seed: u64) {
+        self.disk.power_loss(PowerLoss::Tear { seed });
         let mut state = self.state();
         let mut random = seed;
         let State { now, durable, .. } = &mut *state;
@@ -99,6 +107,10 @@ impl MemoryStore {
 }
 
 impl Store for MemoryStore {
+    fn run_directory(&self) -> Option<RunDirectory> {
+        Some(RunDirectory::new(Arc::new(self.disk.clone()), RUNS.into()))
+    }
+
     fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
         let state = self.state();
         let sealed = state.now.tables.get(&table).and_then(|entries| entries.get(key));

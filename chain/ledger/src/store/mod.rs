@@ -3,17 +3,29 @@
 //! Two stores: sled in a folder, and memory for the simulator. Every value carries a checksum over its table,
 //! key and bytes, checked when it is read.
 
+mod beside_journal;
 mod entries;
+mod injected_bugs;
 mod manifest;
 mod memory;
+mod refusal;
+mod run_directory;
 mod sled_store;
 mod tree_file;
 
+pub(super) use beside_journal::with_run_directory;
 pub(super) use entries::{Entries, PAGE, behind};
+#[cfg(feature = "mistakes")]
+pub use injected_bugs::StoreBug;
+#[cfg(not(feature = "mistakes"))]
+pub(super) use injected_bugs::StoreBug;
 pub use manifest::{Index, Manifest, Run};
 pub use memory::MemoryStore;
+pub use run_directory::RunDirectory;
 pub use sled_store::SledStore;
 pub(super) use sled_store::Unopened;
+#[cfg(feature = "mistakes")]
+pub(super) use sled_store::decode_sled_files;
 pub use tree_file::TreeFile;
 
 use crate::error::{LedgerError, StoreError};
@@ -34,7 +46,7 @@ pub enum Table {
     Blocks,
     /// Epoch (big endian) → its first height and its validators.
     Epochs,
-    /// Index, heights, first key → a page of a run.
+    /// The pages of the index runs in a store from before release 0.5. Opening the ledger moves them to files.
     Runs,
 }
 
@@ -140,6 +152,17 @@ pub trait Store: Send + Sync {
     /// anew.
     fn refused(&self) -> Option<LedgerError> {
         None
+    }
+
+    /// Returns the directory for the files of the index runs. With `None`, the ledger keeps them in the directory `runs`
+    /// inside the journal's directory.
+    fn run_directory(&self) -> Option<RunDirectory> {
+        None
+    }
+
+    /// Returns the approximate size of the tables on disk, without blocking. The default is 0.
+    fn database_bytes(&self) -> u64 {
+        0
     }
 }
 

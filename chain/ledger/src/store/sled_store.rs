@@ -8,6 +8,7 @@
 //!   written.
 //! - It does not sync the name of the snapshot that it writes at opening, and a loss of power can leave holes in its log
 //!   (`floor.rs`).
+//! - It leaks the files in which it keeps large records (`blobs.rs`), and never shrinks by much (`rewrite.rs`).
 //! - A left-over `snap.*.generating` makes every later `open` fail, so it is removed.
 //! - It writes at nearly every opening, so a full disk keeps it from opening. What the system refuses is told apart from
 //!   damage everywhere (`refused`); only what is damaged is moved aside by the caller and made again from the journal.
@@ -15,21 +16,29 @@
 //! - Some damage makes a call compute for ever (`stuck_calls.rs`).
 //! - Its cache evicts late, which matters for large values (`touch.rs`).
 
+mod blobs;
+#[cfg(test)]
+mod blobs_tests;
 mod files;
 mod floor;
 #[cfg(test)]
 mod floor_tests;
+mod log_format;
+mod rewrite;
 mod state;
 mod stuck_calls;
 mod touch;
 mod waker;
 
-use super::{Applied, Manifest, Pair, Store, StoreError, Table, TreeFile, guarded, open, seal};
+use super::run_directory::RUNS;
+use super::{Applied, Manifest, Pair, RunDirectory, Store, StoreError, Table, TreeFile, guarded, open, seal};
 use crate::error::LedgerError;
 use crate::locks::{Mutex, Rank, RwLock};
 use files::{APPLIED, Note, found, replace};
 use floor::Floor;
-use quorate_journal::Lack;
+#[cfg(feature = "mistakes")]
+pub(crate) use log_format::decode_sled_files;
+use quorate_journal::{FsDisk, Lack};
 use sled::IVec;
 use state::{Hand, Layer, Layers};
 use std::collections::BTreeMap;
@@ -37,10 +46,12 @@ use std::fs::{self, File};
 use std::io::{self, BufReader, BufWriter, Read};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 use stuck_calls::{WHEN_STUCK, Watch, lookout};
 use waker::Waker;
 
+/// The directory with sled's own files.
+const SLED: &str = "sled";
 /// While it is there the store is open, or was not closed.
 const OPEN: &str = "open";
 /// What was found damaged.
@@ -68,8 +79,8 @@ pub struct SledStore {
     floor: Floor,
     /// What the last checkpoint noted.
     noted: Mutex<Note>,
-    /// What the system refused first.
-    refused: OnceLock<io::Error>,
+    /// The directory of the index runs. It also remembers what the system refused the store first.
+    runs: RunDirectory,
     watch: Arc<Watch>,
     waker: Waker,
 }
@@ -140,46 +151,49 @@ impl SledStore {
 
     /// The same as [`Self::open`], telling damage from everything else.
     pub(crate) fn try_open(folder: &Path, cache_bytes: u64) -> Result<Self, Unopened> {
-        let path = folder.join("sled");
-        fs::create_dir_all(&path)?;
+        let path = folder.join(SLED);
         files::check_unlocked(&path)?;
+        let note = files::read_note(folder)?;
+        rewrite::settle(folder, &note)?;
+        fs::create_dir_all(&path)?;
         if Self::was_left_open(folder) {
             // Opening writes over what a killed process had replaced: that must be durable.
             files::sync_folder(&path)?;
         }
         fs::write(folder.join(OPEN), b"")?;
         files::remove_unfinished_snapshots(&path)?;
-        let noted = Mutex::new(Rank::Store, files::read_note(folder)?);
+        let noted = Mutex::new(Rank::Store, note);
         // Whether there is a note on damage must not depend on it either.
         found(File::open(folder.join(DAMAGED)))?;
         floor::cut_back(folder)?;
         let (database, tables) = open_sled(&path, cache_bytes)?;
-        // The names of its new snapshot and, if the store is new, of the store itself.
-        for names in [&path, &folder.join("..")] {
-            File::open(names)?.sync_all()?;
-        }
-        let (floor, watch) = (Floor::new(folder, written(&database))?, Arc::new(Watch::new()));
+        // The name of a new store.
+        File::open(folder.join(".."))?.sync_all()?;
+        let (floor, watch) = (Floor::new(folder, &database)?, Arc::new(Watch::new()));
         let waker = Waker::start(&database, lookout(Arc::clone(&watch), folder.to_path_buf()))?;
-        let (folder, refused) = (folder.to_path_buf(), OnceLock::new());
+        let runs = RunDirectory::new(Arc::new(FsDisk), folder.join(RUNS));
         // The other half is for pages, indexes, and what sled keeps of a node's past.
         let (hand, pages) =
             (Mutex::new(Rank::Hand, Hand::new(cache_bytes / 2)), RwLock::new(Rank::Pages, ()));
         let store = Self {
-            folder,
+            folder: folder.to_path_buf(),
             database: Some(database),
             tables,
             hand,
             pages,
             floor,
             noted,
-            refused,
+            runs,
             watch,
             waker,
         };
-        match guarded(|| store.settle_pages()) {
-            Ok(()) => Ok(store),
-            Err(error) => Err(store.refusal().map_or(Unopened::Damaged(error), Unopened::Refused)),
-        }
+        guarded(|| store.settle_pages()).map_err(|error| store.unopened(error))?;
+        Ok(store)
+    }
+
+    /// Tells a refusal by the operating system from damage.
+    fn unopened(&self, error: StoreError) -> Unopened {
+        self.refusal().map_or(Unopened::Damaged(error), Unopened::Refused)
     }
 
     /// Pages that a checkpoint does not name were left by an older program, which has made the store again without them.
@@ -244,20 +258,22 @@ impl SledStore {
     /// Sets or removes a value as it is stored; whether there was one.
     fn write(&self, table: &str, key: &[u8], sealed: Option<Vec<u8>>) -> Result<bool, StoreError> {
         let tree = self.table(table)?;
+        let new_bytes = sealed.as_ref().map_or(0, Vec::len);
         let old = sealed.map_or_else(|| tree.remove(key), |sealed| tree.insert(key, sealed));
-        Ok(old.map_err(|error| self.failed(error))?.is_some())
+        let old = old.map_err(|error| self.failed(error))?;
+        self.floor.count_change(new_bytes + old.as_ref().map_or(0, |old| old.len()));
+        Ok(old.is_some())
     }
 
     /// Makes everything so far durable.
     fn sync(&self) -> Result<(), StoreError> {
         let database = self.database()?;
         guarded(|| database.flush().map_err(|error| self.failed(error)))?;
-        files::sync_folder(&self.folder.join("sled")).map_err(|error| self.denied(error))
+        self.raise_floor()
     }
 
     /// Changes the note, durably.
-    fn note(&self, checkpoint: Option<(Applied, Manifest)>, is_paged: bool) -> Result<(), StoreError> {
-        let note = Note { checkpoint, is_paged };
+    fn note(&self, note: Note) -> Result<(), StoreError> {
         files::write_note(&self.folder, &note).map_err(|error| self.denied(error))?;
         *self.noted.lock() = note;
         self.raise_floor()
@@ -265,12 +281,7 @@ impl SledStore {
 
     /// What the system refused, us or a thread of sled's.
     fn refusal(&self) -> Option<io::Error> {
-        let first = self.refused.get().map(|error| {
-            error
-                .raw_os_error()
-                .map_or_else(|| io::Error::new(error.kind(), error.to_string()), io::Error::from_raw_os_error)
-        });
-        first.or_else(|| match self.database.as_ref()?.context.global_error() {
+        self.runs.refused.get().or_else(|| match self.database.as_ref()?.context.global_error() {
             Err(sled::Error::Io(error)) => Some(original(error)).filter(|error| Lack::of(error).is_some()),
             _ => None,
         })
@@ -280,9 +291,7 @@ impl SledStore {
     fn denied(&self, error: io::Error) -> StoreError {
         let error = original(error);
         let told = failed(&error);
-        if Lack::of(&error).is_some() {
-            let _ = self.refused.set(error);
-        }
+        self.runs.refused.remember(error);
         told
     }
 
@@ -298,17 +307,12 @@ impl SledStore {
     }
 
     fn keep_floor(&self) -> Result<(), StoreError> {
-        self.floor.keep(written(self.database()?)).map_err(|error| self.denied(error))
+        self.floor.keep(self.database()?).map_err(|error| self.failed(error))
     }
 
     fn raise_floor(&self) -> Result<(), StoreError> {
-        self.floor.raise(written(self.database()?)).map_err(|error| self.denied(error))
+        self.floor.raise(self.database()?).map_err(|error| self.denied(error))
     }
-}
-
-/// The place behind what sled has handed to the system.
-fn written(database: &sled::Db) -> u64 {
-    floor::behind(database.context.pagecache.log.stable_offset())
 }
 
 fn open_sled(path: &Path, cache_bytes: u64) -> Result<(sled::Db, Tables), Unopened> {
@@ -359,8 +363,8 @@ impl Layers for SledStore {
 
     fn put(&self, layer: Layer, key: &[u8], value: Option<Vec<u8>>) -> Result<bool, StoreError> {
         if layer == Layer::Pages && !self.noted.lock().is_paged {
-            let checkpoint = self.noted.lock().checkpoint.clone();
-            self.note(checkpoint, true)?;
+            let note = Note { is_paged: true, ..self.noted.lock().clone() };
+            self.note(note)?;
         }
         let unread = (layer == Layer::Pages).then(|| self.pages.write());
         let bytes = value.as_ref().map_or(0, Vec::len);
@@ -419,7 +423,7 @@ impl Store for SledStore {
         let _no_first_page = self.hand.lock();
         let is_paged = self.noted.lock().is_paged;
         self.sync()?;
-        self.note(Some((applied, manifest.clone())), is_paged)
+        self.note(Note { checkpoint: Some((applied, manifest.clone())), is_paged, has_run_files: true })
     }
 
     fn applied(&self) -> Option<Applied> {
@@ -474,6 +478,14 @@ impl Store for SledStore {
 
     fn refused(&self) -> Option<LedgerError> {
         Some(LedgerError::Io { path: self.folder.clone(), source: self.refusal()? })
+    }
+
+    fn run_directory(&self) -> Option<RunDirectory> {
+        Some(self.runs.clone())
+    }
+
+    fn database_bytes(&self) -> u64 {
+        self.floor.disk_bytes()
     }
 }
 

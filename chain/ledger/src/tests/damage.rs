@@ -122,18 +122,11 @@ fn a_scrub_comes_to_its_end_beside_commits_and_says_how_far_it_is() {
 #[test]
 fn a_scrub_finds_damage_wherever_it_is() {
     type Harm = fn(&MemDisk, &MemoryStore);
-    let harms: [(Harm, bool); 7] = [
+    let harms: [(Harm, bool); 6] = [
         (|_, store| assert!(store.damage(Table::State, &StateKey::Parameters.hash().0, |b| b[3] ^= 1)), true),
         (|_, store| store.set(Table::State, &StateKey::Account(id(9)).hash().0, None).unwrap(), true),
         (|_, store| assert!(store.damage(Table::Blocks, &7u64.to_be_bytes(), |b| b[3] ^= 1)), true),
-        (
-            |_, store| {
-                let page = page_of(store, Index::Transactions, &transfer(2, 3, 7).id().0);
-                store.set(Table::Runs, &page, None).unwrap();
-            },
-            true,
-        ),
-        (|_, store| assert!(store.damage(Table::Runs, &pages(store, Index::Hashes)[0], |b| b[3] ^= 1)), true),
+        (|_, store| damage_run(store, Index::Transactions), true),
         (|_, store| store.set(Table::Blocks, &3u64.to_be_bytes(), None).unwrap(), true),
         (
             |disk, _| {
@@ -147,7 +140,8 @@ fn a_scrub_finds_damage_wherever_it_is() {
     for (number, (harm, mended)) in harms.into_iter().enumerate() {
         let (disk, store) = (MemDisk::new(63), MemoryStore::default());
         let mut opened = memory(&disk, &store).unwrap();
-        committed_to(&mut opened.ledger, 10);
+        // The transaction index needs more than its root page, which is never read again.
+        committed_to(&mut opened.ledger, 100);
         opened.ledger.checkpoint().unwrap();
         scrubbed(&opened.ledger).unwrap();
         let whole = summary(&opened);
@@ -257,28 +251,15 @@ fn rot_in_the_files_of_sled_is_found_by_opening_or_scrub_and_mended() {
 #[test]
 fn what_a_store_lost_is_never_not_found() {
     type Read = fn(&Opened) -> Result<(), LedgerError>;
-    let at =
-        |height: u64, opened: &Opened| opened.reader.block(Height(height)).unwrap().unwrap().block.hash();
     let (disk, store) = (MemDisk::new(64), MemoryStore::default());
     let mut opened = memory(&disk, &store).unwrap();
     committed_to(&mut opened.ledger, 80);
     opened.ledger.checkpoint().unwrap();
-    let hash = at(5, &opened);
     drop(opened);
-    let page = |index, key: &[u8]| page_of(&store, index, key);
-    let hash = page(Index::Hashes, &hash.0);
-    let transaction = page(Index::Transactions, &transfer(2, 4, 8).id().0);
-    let history = page(Index::History, &state_and_index_updates::history_key(id(1), Height(80), 0));
-    let losses: [(Table, &[u8], Read); 6] = [
+    let losses: [(Table, &[u8], Read); 3] = [
         (Table::State, &StateKey::Account(id(9)).hash().0, |o| o.reader.account(id(9)).map(drop)),
         (Table::Blocks, &5u64.to_be_bytes(), |o| o.reader.block(Height(5)).map(drop)),
         (Table::Epochs, &0u64.to_be_bytes(), |o| o.reader.validators_at(Height(1)).map(drop)),
-        (Table::Runs, &hash, |o| {
-            let hash = o.reader.block(Height(5))?.map(|block| block.block.hash());
-            hash.map_or(Ok(()), |hash| o.reader.block_by_hash(hash).map(drop))
-        }),
-        (Table::Runs, &transaction, |o| o.reader.transaction(transfer(2, 4, 8).id()).map(drop)),
-        (Table::Runs, &history, |o| o.reader.history(id(1), None, 3).map(drop)),
     ];
     for (table, key, read) in losses {
         read(&memory(&disk, &store).unwrap()).unwrap();
@@ -299,6 +280,39 @@ fn what_a_store_lost_is_never_not_found() {
         read(&opened).unwrap();
         assert!(store.get(table, key).unwrap().is_some(), "{table:?}");
     }
+}
+
+#[test]
+fn a_lost_or_damaged_index_file_leads_to_a_rebuild() {
+    let (disk, store) = (MemDisk::new(69), MemoryStore::default());
+    let mut opened = memory(&disk, &store).unwrap();
+    committed_to(&mut opened.ledger, 8);
+    opened.ledger.checkpoint().unwrap();
+    drop(opened);
+    for (index, is_lost) in Index::ALL.into_iter().flat_map(|index| [(index, true), (index, false)]) {
+        if is_lost {
+            store.disk.remove(&run_files(&store, index)[0]).unwrap();
+        } else {
+            damage_run(&store, index);
+        }
+        let opened = memory(&disk, &store).unwrap();
+        assert!(opened.report.rebuilt.as_ref().unwrap().contains(index.name()));
+        scrubbed(&opened.ledger).unwrap();
+    }
+}
+
+#[test]
+fn a_full_disk_under_the_index_files_is_no_damage() {
+    let (disk, store) = (MemDisk::new(70), MemoryStore::default());
+    let mut opened = memory(&disk, &store).unwrap();
+    committed_to(&mut opened.ledger, 8);
+    store.disk.fail_writes_after(Some(0));
+    opened.ledger.checkpoint().unwrap_err();
+    drop(opened);
+    assert_eq!(memory(&disk, &store).unwrap_err().lack(), Some(Lack::Space));
+    store.disk.fail_writes_after(None);
+    let opened = memory(&disk, &store).unwrap();
+    assert_eq!((opened.report.rebuilt, opened.report.replayed), (None, 8));
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! The memory that the ledger reports, and the limits that can change while it is open.
 
+use super::storage::committed_to;
 use super::*;
 
 #[test]

@@ -1,7 +1,7 @@
 //! Writing behind, past states, opening by the kept tree, damage while running, index levels.
 
 use super::*;
-use crate::shared::{history, index_lookup, leaves};
+use crate::shared::{history, leaves};
 use quorate_types::ids::TransactionId;
 use quorate_types::state::Changes;
 use quorate_types::state::StateReader;
@@ -238,7 +238,7 @@ fn the_level_decides_what_is_indexed_and_can_be_changed() {
     let indexes = |level| {
         let opened = open(level);
         while opened.ledger.write_behind(100).unwrap() {}
-        Index::ALL.map(|index| !pages(&store, index).is_empty())
+        Index::ALL.map(|index| !run_files(&store, index).is_empty())
     };
     assert_eq!(indexes(IndexLevel::Tx), [true, true, false]);
     assert_eq!(indexes(IndexLevel::None), [true, false, false]);
@@ -278,41 +278,18 @@ fn who_reads_while_runs_are_merged_finds_everything() {
     (1..8).for_each(|height| written(&mut opened, height));
     opened.ledger.checkpoint().unwrap();
     let shared = Arc::clone(&opened.ledger.shared);
-    let (key, mut reads) = (transfer(1, 3, 2).id().0, 0);
-    let old = pages(&store, Index::Transactions);
-    let opened = std::cell::RefCell::new(opened);
-    let reads = std::cell::RefCell::new(&mut reads);
+    let old = run_files(&store, Index::Transactions);
     let found = shared.read_runs(|runs| {
-        **reads.borrow_mut() += 1;
-        let mut opened = opened.borrow_mut();
-        if opened.ledger.tip().height < Height(9) {
-            (8..10).for_each(|height| written(&mut opened, height));
-            opened.ledger.checkpoint().unwrap();
-            while opened.ledger.write_behind(100).unwrap() {}
-            let new = pages(&store, Index::Transactions);
-            assert!(old.iter().all(|page| !new.contains(page)), "all of it was merged and removed");
-        }
-        runs.get(&store, Index::Transactions, &key)
+        (8..10).for_each(|height| written(&mut opened, height));
+        opened.ledger.checkpoint().unwrap();
+        runs.get(Index::Transactions, &transfer(1, 3, 2).id().0)
     });
     assert!(found.unwrap().is_some());
-    assert_eq!(**reads.borrow(), 2);
-    assert_eq!(shared.failure(), None);
-}
-
-#[test]
-fn runs_are_read_again_a_bounded_number_of_times() {
-    let opened = memory(&MemDisk::new(68), &MemoryStore::default()).unwrap();
-    let (shared, reads) = (&opened.ledger.shared, std::cell::Cell::new(0));
-    let gone = |_: &Manifest| {
-        reads.set(reads.get() + 1);
-        shared.show_runs(&Arc::new(Manifest::default()));
-        Err::<(), _>(StoreError::Failed("gone".into()))
-    };
-    let error = shared.read_runs(gone).unwrap_err();
-    assert!(error.to_string().contains("compacted during every attempt"), "{error}");
-    assert_eq!((reads.get(), shared.failure()), (index_lookup::RUN_READS_MAX, None));
-    let lost = |_: &Manifest| Err::<(), _>(StoreError::Failed("lost".into()));
-    assert!(shared.read_runs(lost).is_err() && shared.failure().is_some());
+    let remaining =
+        || run_files(&store, Index::Transactions).iter().filter(|file| old.contains(file)).count();
+    assert_eq!(remaining(), old.len());
+    written(&mut opened, 10);
+    assert_eq!((remaining(), shared.failure()), (0, None));
 }
 
 /// The real threads over a real folder: readers at the tip and below see one height each, whatever the writer

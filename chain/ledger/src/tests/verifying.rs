@@ -279,7 +279,7 @@ fn what_certificates_and_roots_do_not_prove_is_found() {
 #[test]
 fn whatever_is_wrong_in_the_store_is_found() {
     type Change = fn(&MemoryStore);
-    let changes: [(&str, Change); 10] = [
+    let changes: [(&str, Change); 9] = [
         ("state", |store| {
             let keys = store.keys(Table::State);
             for key in [&keys[0], &keys[7], &keys[keys.len() - 1]] {
@@ -306,23 +306,19 @@ fn whatever_is_wrong_in_the_store_is_found() {
             store.set(Table::Blocks, &3u64.to_be_bytes(), None).unwrap();
         }),
         ("hashes index for heights 1 to 8 has missing or wrong entries", |store| {
-            let page = &pages(store, Index::Hashes)[0];
-            let mut bytes = store.get(Table::Runs, page).unwrap().unwrap();
+            // A wrong entry with a valid checksum.
+            index_runs::legacy::move_runs_to_table(store).unwrap();
+            let row = &store.keys(Table::Runs)[0];
+            let mut bytes = store.get(Table::Runs, row).unwrap().unwrap();
             *bytes.last_mut().unwrap() = 1;
-            store.set(Table::Runs, page, Some(&bytes)).unwrap();
+            store.set(Table::Runs, row, Some(&bytes)).unwrap();
+            index_runs::legacy::migrate(store).unwrap();
         }),
-        ("damaged value in the table runs", |store| {
-            let page = &pages(store, Index::Transactions)[0];
-            assert!(store.damage(Table::Runs, page, |bytes| bytes[40] ^= 1));
-        }),
-        ("transactions index for heights 1 to 8 has 23 entries instead of 22", |store| {
-            let page = &pages(store, Index::Transactions)[0];
-            let mut bytes = store.get(Table::Runs, page).unwrap().unwrap();
-            bytes.extend([0xff; 44]);
-            store.set(Table::Runs, page, Some(&bytes)).unwrap();
+        ("transactions index for heights 1 to 8 has a wrong checksum", |store| {
+            damage_run(store, Index::Transactions);
         }),
         ("history index for heights 1 to 8 is missing", |store| {
-            store.set(Table::Runs, &pages(store, Index::History)[0], None).unwrap();
+            store.disk.remove(&run_files(store, Index::History)[0]).unwrap();
         }),
         ("missing from the holdings index", |store| {
             let key = StateKey::Balance(id(2), AssetId([5; 32]));

@@ -4,10 +4,11 @@ use super::error::ToolError;
 use super::pages::Pages;
 use super::{Progress, Stage, store_folder, survey, tell};
 use crate::error::LedgerError;
+use crate::index_runs::legacy::walk;
 use crate::journal_records::{self, CommitRecord, read_body};
 use crate::snapshot::Shelf;
 use crate::state_and_index_updates::next_epoch;
-use crate::store::{SledStore, Store, Table};
+use crate::store::{SledStore, Store, Table, guarded};
 use quorate_journal::{Found, Survey};
 use quorate_types::codec::decode;
 use quorate_types::genesis::GenesisState;
@@ -65,6 +66,12 @@ pub struct Stats {
 }
 
 impl Stats {
+    /// Returns the bytes of all keys and values in the state and the indexes, to compare with [`Self::store_bytes`].
+    #[must_use]
+    pub fn store_live_bytes(&self) -> u64 {
+        self.state.values().chain(self.indexes.values()).map(|kind| kind.bytes).sum()
+    }
+
     /// Bytes in all files for each committed transaction; `None` without one.
     #[must_use]
     pub const fn bytes_per_transaction(&self) -> Option<u64> {
@@ -90,7 +97,7 @@ pub fn stats(data: &Path, genesis: &GenesisState, progress: &mut dyn Progress) -
     journal(&mut stats, &mut survey, progress)?;
     let folder = store_folder(data);
     stats.store_bytes = folder_bytes(&folder)?;
-    match folder.join("sled").is_dir().then(|| SledStore::open(&folder, super::CACHE_BYTES)) {
+    match SledStore::exists_in(&folder).then(|| SledStore::open(&folder, super::CACHE_BYTES)) {
         Some(Ok(store)) => tables(&mut stats, &store, progress)?,
         Some(Err(_)) => stats.damaged += 1,
         None => {}
@@ -144,9 +151,8 @@ fn count(stats: &mut Stats, commit: &CommitRecord) {
 
 fn tables(stats: &mut Stats, store: &dyn Store, progress: &mut dyn Progress) -> Result<(), ToolError> {
     stats.checkpoint = store.applied().map(|applied| applied.height);
-    let manifest = store.manifest();
     let mut done = 0;
-    for table in Table::ALL {
+    for table in Table::ALL.into_iter().filter(|table| *table != Table::Runs) {
         for pair in Pages::new(store, table) {
             done += 1;
             if done % PROGRESS_ENTRIES == 0 {
@@ -156,25 +162,30 @@ fn tables(stats: &mut Stats, store: &dyn Store, progress: &mut dyn Progress) -> 
                 stats.damaged += 1;
                 continue;
             };
-            let found = match table {
-                Table::State => decode::<(StateKey, StateValue)>(&value).ok().map(|(key, _)| (kind(&key), 1)),
-                Table::Runs => match manifest.entries_of(&key, &value) {
-                    // Merged meanwhile, or not complete.
-                    Ok(None) => continue,
-                    Ok(Some((index, entries))) => Some((index.name().to_owned(), entries)),
-                    Err(_) => None,
-                },
-                _ => Some((table.name().to_owned(), 1)),
+            let kind = match table {
+                Table::State => decode::<(StateKey, StateValue)>(&value).ok().map(|(key, _)| kind(&key)),
+                _ => Some(table.name().to_owned()),
             };
-            let Some((kind, entries)) = found else {
+            let Some(kind) = kind else {
                 stats.damaged += 1;
                 continue;
             };
             let by_kind = if table == Table::State { &mut stats.state } else { &mut stats.indexes };
             let sum = by_kind.entry(kind).or_default();
-            sum.entries += entries;
+            sum.entries += 1;
             sum.bytes += (key.len() + value.len()) as u64;
         }
+    }
+    for run in store.manifest().stored() {
+        tell(progress, Stage::Store, done, 0)?;
+        if guarded(|| walk(store, run, &mut |_, _| Ok(()))).is_err() {
+            stats.damaged += 1;
+            continue;
+        }
+        let sum = stats.indexes.entry(run.index.name().to_owned()).or_default();
+        sum.entries += run.entries;
+        sum.bytes += run.live_bytes();
+        done += run.entries;
     }
     tell(progress, Stage::Store, done, done)
 }

@@ -7,6 +7,7 @@ use crate::consumers::{self, CloseOnDrop, Registry};
 use crate::data_directory::{self, journal_folder};
 use crate::error::{LedgerError, StoreError};
 use crate::executor::{BlockExecutor, NativeExecutor, WithExecutor};
+use crate::index_runs::legacy;
 use crate::journal_records::read_body;
 use crate::options::{IndexLevel, LedgerOptions};
 use crate::reader::Reader;
@@ -14,7 +15,7 @@ use crate::replay::{Replayed, Truth, Watch, catch_up, damaged, reindex};
 use crate::scrub::Scrub;
 use crate::shared::Shared;
 use crate::snapshot::Shelf;
-use crate::store::{SledStore, Store, Table, Unopened, cause, guarded};
+use crate::store::{SledStore, Store, Table, Unopened, cause, guarded, with_run_directory};
 use crate::tip::Tip;
 use crate::write_behind::WriteBehind;
 use quorate_journal::{Disk, FsDisk, Journal, Owner, TornTail};
@@ -169,7 +170,8 @@ pub(crate) fn open_watched(
     }
     let cache_bytes = options.store_cache_bytes();
     let mut rebuilt = None;
-    let store = match probed(&folder, options).and_then(|()| SledStore::try_open(&folder, cache_bytes)) {
+    let store = probed(&folder, options).and_then(|()| SledStore::try_open(&folder, cache_bytes));
+    let store = match store.and_then(|store| store.migrated(cache_bytes, legacy::copy_to_files)) {
         Ok(store) => store,
         Err(Unopened::Refused(error)) => return Err(refused(&folder, error)),
         Err(Unopened::Damaged(error)) => {
@@ -216,6 +218,7 @@ fn open_with(
     let (journal, recovered) =
         Journal::open(Arc::clone(&disk), folder, owner(genesis), setup.options.segments)?;
     let consumers = Registry::open(Arc::clone(&disk), folder.join(consumers::DIRECTORY), genesis.chain)?;
+    let store = with_run_directory(store, &disk, folder);
     let shelf = Shelf::open_with(disk, folder, genesis)?;
     shelf.settle()?;
     let remake = |store: Box<dyn Store>| {
@@ -253,9 +256,9 @@ fn start(
         done.map_err(|error| cause(store.as_ref(), error))?;
     }
     let Replayed { tip, tree, runs, bodies, .. } = replayed;
-    let (manifest, from) = (Arc::clone(runs.manifest()), journal.reader());
+    let (run_set, from) = (Arc::clone(runs.runs()), journal.reader());
     let shared =
-        Shared::new((shelf, consumers), store, manifest, from, tip.clone(), tree.clone(), options.clone());
+        Shared::new((shelf, consumers), store, run_set, from, tip.clone(), tree.clone(), options.clone());
     let shared = Arc::new(shared);
     let write_behind = Arc::new(WriteBehind::new(Arc::clone(&shared), runs));
     let scrub = Arc::new(Scrub::new(Arc::clone(&shared)));
@@ -310,6 +313,7 @@ fn bring_up(
         Some(what) => Err(StoreError::Failed(what).into()),
         None => guarded(|| {
             check_noted(store.as_ref())?;
+            legacy::migrate(store.as_ref())?;
             catch_up(truth, store.as_ref(), level, watch)
         }),
     };

@@ -50,6 +50,7 @@ fn text(stats: &Stats, first: Height, bases: &[BaseId]) -> String {
         ("  bodies", bytes(stats.body_bytes)),
         ("  commits", bytes(stats.commit_bytes)),
         ("store", bytes(stats.store_bytes)),
+        ("  live data", bytes(stats.store_live_bytes())),
         ("per transaction", format!("{} in all files", each(stats.bytes_per_transaction()))),
         ("", format!("{} in the journal's records", each(stats.journal_bytes_per_transaction()))),
     ];
@@ -75,6 +76,7 @@ fn to_json(stats: &Stats) -> Value {
         "checkpoint_height": stats.checkpoint, "journal_segments": stats.segments,
         "journal_bytes": stats.journal_bytes, "body_bytes": stats.body_bytes,
         "commit_bytes": stats.commit_bytes, "store_bytes": stats.store_bytes,
+        "store_live_bytes": stats.store_live_bytes(),
         "bytes_per_transaction": stats.bytes_per_transaction(),
         "journal_bytes_per_transaction": stats.journal_bytes_per_transaction(),
         "state": sums(&stats.state), "indexes": sums(&stats.indexes), "damaged_places": stats.damaged,

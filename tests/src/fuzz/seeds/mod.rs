@@ -41,6 +41,7 @@ pub fn seeds(target: &str) -> Vec<Vec<u8>> {
         "succession" => super::succession::seeds(),
         "contract_abi" => super::contract_abi::abi_seeds(),
         "storage_path" => super::contract_abi::path_seeds(),
+        "store_files" => super::store_files::seeds(),
         "base" => super::base::seeds(),
         "archive" => archives(),
         "ledger" => ledger(),

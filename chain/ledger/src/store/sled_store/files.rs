@@ -4,6 +4,7 @@ use super::{DAMAGED, DAMAGED_BYTES_MAX};
 use crate::store::{Applied, Manifest};
 use borsh::BorshDeserialize;
 use quorate_types::codec::encode;
+use std::ffi::OsString;
 use std::fs::{self, File, TryLockError};
 use std::io::{self, ErrorKind, Write};
 use std::path::Path;
@@ -15,12 +16,18 @@ pub(super) const APPLIED: &str = "applied";
 /// Behind the note of a store with pages. Programs that know none cannot read it then, and make the store again.
 const PAGED: &[u8] = b"paged";
 
+/// Ends the note of a store whose index runs are files. Programs before 0.5 cannot read such a note, so they rebuild the
+/// store and never search it for runs that it no longer has.
+const RUN_FILES: &[u8] = b"files";
+
 /// What a checkpoint notes.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Note {
     pub(super) checkpoint: Option<(Applied, Manifest)>,
     /// Whether the state has pages.
     pub(super) is_paged: bool,
+    /// Whether the checkpoint's runs are files, not rows of a table.
+    pub(super) has_run_files: bool,
 }
 
 /// `None` where there is nothing.
@@ -75,18 +82,10 @@ pub(super) fn sync_folder(folder: &Path) -> io::Result<()> {
     File::open(folder)?.sync_all()
 }
 
-/// Syncs the files in which sled keeps what is too large for its log, those from a place in the log on: that is their name.
-pub(super) fn sync_blobs(folder: &Path, from: u64) -> io::Result<()> {
-    let mut any = false;
-    for entry in fs::read_dir(folder)? {
-        let entry = entry?;
-        let place = entry.file_name().to_str().and_then(|name| name.parse::<u64>().ok());
-        if place.is_some_and(|place| place >= from) {
-            found(File::open(entry.path()))?.map(|file| file.sync_data()).transpose()?;
-            any = true;
-        }
-    }
-    if any { File::open(folder)?.sync_all() } else { Ok(()) }
+/// Returns the name of the snapshot that sled loads when it opens.
+pub(super) fn snapshot_name(sled: &Path) -> io::Result<Option<OsString>> {
+    let names = fs::read_dir(sled)?.map(|entry| Ok(entry?.file_name())).collect::<io::Result<Vec<_>>>()?;
+    Ok(names.into_iter().filter(|name| name.as_encoded_bytes().starts_with(b"snap.")).max())
 }
 
 /// Notes, durably, that the store must be made again.
@@ -98,7 +97,9 @@ pub(super) fn write_damaged(folder: &Path, what: &str) -> io::Result<()> {
 /// Without a checkpoint there is no file.
 pub(super) fn write_note(folder: &Path, note: &Note) -> io::Result<()> {
     let Some(checkpoint) = &note.checkpoint else { return Ok(()) };
-    let body = [&encode(checkpoint)[..], if note.is_paged { PAGED } else { &[] }].concat();
+    let paged = if note.is_paged { PAGED } else { &[] };
+    let run_files = if note.has_run_files { RUN_FILES } else { &[] };
+    let body = [&encode(checkpoint)[..], paged, run_files].concat();
     let bytes = [&body[..], blake3::hash(&body).as_bytes()].concat();
     replace(folder, APPLIED, |mut file| file.write_all(&bytes))
 }
@@ -114,7 +115,13 @@ pub(super) fn read_note(folder: &Path) -> io::Result<Note> {
             return None;
         }
         let checkpoint = Some(BorshDeserialize::deserialize(&mut body).ok()?);
-        (body.is_empty() || body == PAGED).then_some(Note { checkpoint, is_paged: body == PAGED })
+        let has_run_files = body.ends_with(RUN_FILES);
+        let body = body.strip_suffix(RUN_FILES).unwrap_or(body);
+        (body.is_empty() || body == PAGED).then_some(Note {
+            checkpoint,
+            is_paged: body == PAGED,
+            has_run_files,
+        })
     };
     Ok(found(fs::read(folder.join(APPLIED)))?.and_then(read).unwrap_or_default())
 }

@@ -5,17 +5,21 @@
 //! Hence the log and its blobs are synced each time that a segment is full, which is before sled frees what that segment
 //! replaces, and then the place is noted. What lies above it the journal has, too.
 
+use super::blobs::Blobs;
 use super::files::{self, APPLIED, found};
+use super::log_format::SEGMENT_BYTES;
 use crate::locks::{Mutex, Rank};
 use std::fs::{self, File};
 use std::io;
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicU64, Ordering};
 
 /// The note of the floor. It is written in place, and fits into a sector.
 const FLOOR: &str = "floor";
-/// Bytes of a segment of sled's log, as it makes them if nothing else is said.
-const SEGMENT_BYTES: u64 = 512 * 1024;
+/// Bytes of written and replaced values after which the floor rises although no segment is full. Large values take almost
+/// no room in the log, so their dead blobs would otherwise pile up.
+const RAISE_BYTES: u64 = 8 * 1024 * 1024;
 
 /// Raises the floor of an open store. A place counts the bytes that the log has ever had (sled's LSN).
 #[derive(Debug)]
@@ -23,49 +27,78 @@ pub(super) struct Floor {
     folder: PathBuf,
     log: File,
     note: File,
-    /// The first place that is not known to be durable.
-    at: Mutex<u64>,
+    /// The first place that is not known to be durable, and the blobs that the log needs up to there.
+    at: Mutex<(u64, Blobs)>,
+    /// Bytes of values that were written or replaced since the floor last rose.
+    changed_bytes: AtomicU64,
+    /// Size of the log and the live blobs when the floor last rose.
+    disk_bytes: AtomicU64,
 }
 
 impl Floor {
-    /// Lays it under all that sled has written.
-    pub(super) fn new(folder: &Path, written: u64) -> io::Result<Self> {
-        let log = File::open(folder.join("sled/db"))?;
-        let note = File::options().write(true).create(true).truncate(false).open(folder.join(FLOOR))?;
-        let floor = Self { folder: folder.to_path_buf(), log, note, at: Mutex::new(Rank::Floor, 0) };
-        floor.raise(written)?;
+    /// Syncs all of sled's files, and lays the floor under everything that it has written.
+    pub(super) fn new(folder: &Path, database: &sled::Db) -> io::Result<Self> {
+        let sled = folder.join("sled");
+        let blobs = Blobs::new(&sled, written(database))?;
+        files::sync_folder(&sled)?;
+        let floor = Self {
+            folder: folder.to_path_buf(),
+            log: File::open(sled.join("db"))?,
+            note: File::options().write(true).create(true).truncate(false).open(folder.join(FLOOR))?,
+            at: Mutex::new(Rank::Floor, (0, blobs)),
+            changed_bytes: AtomicU64::new(0),
+            disk_bytes: AtomicU64::new(0),
+        };
+        floor.raise(database)?;
         File::open(folder)?.sync_all()?;
         Ok(floor)
     }
 
-    /// Raises it if a segment has been filled.
-    pub(super) fn keep(&self, written: u64) -> io::Result<()> {
-        let is_due = written / SEGMENT_BYTES > *self.at.lock() / SEGMENT_BYTES;
-        if is_due { self.raise(written) } else { Ok(()) }
+    pub(super) fn disk_bytes(&self) -> u64 {
+        self.disk_bytes.load(Ordering::Relaxed)
     }
 
-    /// Raises it. This must follow each change of the checkpoint's note, too.
-    pub(super) fn raise(&self, written: u64) -> io::Result<()> {
-        let mut at = self.at.lock();
-        let written = written.max(*at);
-        files::sync_blobs(&self.folder.join("sled/blobs"), *at)?;
+    /// Records that values of this size were written or replaced.
+    pub(super) fn count_change(&self, bytes: usize) {
+        self.changed_bytes.fetch_add(bytes as u64, Ordering::Relaxed);
+    }
+
+    /// Raises the floor if a segment has been filled or many bytes have changed.
+    pub(super) fn keep(&self, database: &sled::Db) -> sled::Result<()> {
+        if self.changed_bytes.load(Ordering::Relaxed) >= RAISE_BYTES {
+            database.flush()?;
+        } else if written(database) / SEGMENT_BYTES <= self.at.lock().0 / SEGMENT_BYTES {
+            return Ok(());
+        }
+        Ok(self.raise(database)?)
+    }
+
+    /// Makes everything that sled has written durable, and removes the blobs that are dead by then. This must also follow
+    /// each change of the checkpoint's note.
+    pub(super) fn raise(&self, database: &sled::Db) -> io::Result<()> {
+        let mut guard = self.at.lock();
+        let (at, blobs) = &mut *guard;
+        let written = written(database).max(*at);
+        blobs.sync_new(database, &self.log, written)?;
         self.log.sync_data()?;
         self.note.write_all_at(&note_of(&self.folder, written)?, 0)?;
         self.note.sync_data()?;
         *at = written;
-        Ok(())
+        self.changed_bytes.store(0, Ordering::Relaxed);
+        self.disk_bytes.store(self.log.metadata()?.len() + blobs.live_bytes(), Ordering::Relaxed);
+        blobs.remove_dead()
     }
+}
+
+/// Returns the place behind what sled has handed to the system.
+fn written(database: &sled::Db) -> u64 {
+    behind(database.context.pagecache.log.stable_offset())
 }
 
 /// A place and a checksum. That covers the checkpoint and the name of sled's snapshot, so the note is void once a program that
 /// knows no floor has built either of them on what lies above it.
 fn note_of(folder: &Path, place: u64) -> io::Result<Vec<u8>> {
-    let mut snapshots = Vec::new();
-    for entry in fs::read_dir(folder.join("sled"))? {
-        let name = entry?.file_name().into_encoded_bytes();
-        snapshots.extend(name.starts_with(b"snap.").then_some(name));
-    }
-    let snapshot = snapshots.into_iter().max().unwrap_or_default();
+    let snapshot = files::snapshot_name(&folder.join("sled"))?.unwrap_or_default().into_encoded_bytes();
     let checkpoint = found(fs::read(folder.join(APPLIED)))?.unwrap_or_default();
     let sum = blake3::hash(&[&place.to_le_bytes()[..], &snapshot, &checkpoint].concat());
     Ok([&place.to_le_bytes()[..], sum.as_bytes()].concat())
@@ -96,7 +129,7 @@ fn segments(log: &File) -> io::Result<Vec<Segment>> {
 }
 
 /// sled tells the last place that is written, or −1.
-pub(super) fn behind(last: i64) -> u64 {
+fn behind(last: i64) -> u64 {
     u64::try_from(last).map_or(0, |last| last + 1)
 }
 

@@ -73,7 +73,7 @@ fn what_a_program_without_a_floor_has_built_on_stays() {
         write(&older(), 0..10);
         if by_a_checkpoint {
             let checkpoint = Some((applied(2), Manifest::default()));
-            write_note(folder.path(), &Note { checkpoint, is_paged: false }).unwrap();
+            write_note(folder.path(), &Note { checkpoint, ..Note::default() }).unwrap();
         } else {
             drop(older());
         }

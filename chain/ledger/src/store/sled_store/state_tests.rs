@@ -199,10 +199,11 @@ fn older_program_reads(folder: &std::path::Path) -> bool {
 fn an_older_program_makes_a_store_with_pages_again_and_they_do_not_come_back() {
     let folder = tempfile::tempdir().unwrap();
     let open = || SledStore::open(folder.path(), CACHE_BYTES).unwrap();
+    let body = encode(&(applied(), Manifest::default()));
+    let its_note = [&body[..], blake3::hash(&body).as_bytes()].concat();
+    std::fs::write(folder.path().join("applied"), &its_note).unwrap();
+    assert!(older_program_reads(folder.path()));
     let store = open();
-    store.checkpoint(applied(), &Manifest::default()).unwrap();
-    assert!(older_program_reads(folder.path()), "without pages the store is as it was");
-    let its_note = std::fs::read(folder.path().join("applied")).unwrap();
     store.fill(accounts(2_000)).unwrap();
     assert!(!older_program_reads(folder.path()), "before the next checkpoint");
     drop(store);

@@ -2,9 +2,9 @@
 
 use super::findings::{Findings, Part};
 use crate::error::StoreError;
-use crate::index_runs::Cursor;
+use crate::index_runs::legacy::walk;
 use crate::state_and_index_updates::{RunKey, RunValue};
-use crate::store::{Applied, Index, Manifest, Run, Store, guarded};
+use crate::store::{Applied, Index, Manifest, Store, guarded};
 use quorate_types::ids::Height;
 use std::collections::BTreeMap;
 
@@ -69,51 +69,27 @@ impl RunCheck {
         mut step: impl FnMut() -> Result<(), E>,
     ) -> Result<(), E> {
         for run in self.manifest.runs() {
-            let found = match Walk::new(store, run) {
-                Ok(mut walk) => loop {
-                    step()?;
-                    match walk.next() {
-                        Ok(true) => {}
-                        Ok(false) => break Ok(walk.sum),
-                        Err(error) => break Err(error),
-                    }
-                },
-                Err(error) => Err(error),
+            let mut sum = Sum::default();
+            let mut stopped = None;
+            let mut visit = |key: &[u8], value: &[u8]| {
+                sum.add(key, value);
+                stopped = step().err();
+                stopped.as_ref().map_or(Ok(()), |_| Err(StoreError::Failed("interrupted".into())))
             };
+            let walked = if run.entries > 0 { guarded(|| walk(store, run, &mut visit)) } else { Ok(()) };
+            stopped.map_or(Ok(()), Err)?;
             let entered = self.entered.get(&(run.index, run.first)).copied().unwrap_or_default();
             // Of what the journal has lost nobody knows what it entered.
             let is_known = entered.heights == (run.last.0 - run.first.0).saturating_add(1);
-            let what = match found {
+            let what = match walked {
                 Err(error) => error.to_string(),
-                Ok(sum) if is_known && sum != entered.sum => {
+                Ok(()) if is_known && sum != entered.sum => {
                     format!("{run} has missing or wrong entries")
                 }
-                Ok(_) => continue,
+                Ok(()) => continue,
             };
             findings.add(Part::Store, Some(run.first), what);
         }
         Ok(())
-    }
-}
-
-/// A walk over a run in a store that may panic.
-struct Walk<'a> {
-    store: &'a dyn Store,
-    cursor: Cursor,
-    sum: Sum,
-}
-
-impl<'a> Walk<'a> {
-    fn new(store: &'a dyn Store, run: &Run) -> Result<Self, StoreError> {
-        let cursor = guarded(|| Cursor::new(store, *run))?;
-        Ok(Self { store, cursor, sum: Sum::default() })
-    }
-
-    /// The next entry; `false` behind the last one.
-    fn next(&mut self) -> Result<bool, StoreError> {
-        let Some((key, value)) = self.cursor.peek() else { return Ok(false) };
-        self.sum.add(key, value);
-        guarded(|| self.cursor.advance(self.store))?;
-        Ok(true)
     }
 }

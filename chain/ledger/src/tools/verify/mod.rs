@@ -28,7 +28,7 @@ use super::{Progress, Stage, pages, store_folder, survey, survey_on, tell};
 use crate::error::StoreError;
 use crate::executor::{BlockExecutor, NativeExecutor, WithExecutor};
 use crate::snapshot::Shelf;
-use crate::store::{SledStore, Store};
+use crate::store::{SledStore, Store, with_run_directory};
 use blocks::Blocks;
 use quorate_journal::{Disk, Found, Survey, TornTail};
 use quorate_types::genesis::GenesisState;
@@ -127,7 +127,7 @@ impl WithExecutor<VerifyOptions> {
     ) -> Result<Verified, ToolError> {
         let survey = survey(data, genesis)?;
         let folder = store_folder(data);
-        let store = if folder.join("sled").is_dir() {
+        let store = if SledStore::exists_in(&folder) {
             SledStore::open(&folder, super::CACHE_BYTES).map(|store| Box::new(store) as Box<dyn Store>)
         } else {
             Err(StoreError::Failed(format!("there is no state store in {}", folder.display())))
@@ -158,6 +158,7 @@ impl WithExecutor<VerifyOptions> {
         progress: &mut dyn Progress,
     ) -> Result<Verified, ToolError> {
         let survey = survey_on(Arc::clone(&disk), folder, genesis.chain)?;
+        let store = with_run_directory(store, &disk, folder);
         walk((survey, Shelf::open_with(disk, folder, genesis)?), Ok(store), genesis, self, progress)
     }
 }

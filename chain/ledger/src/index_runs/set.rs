@@ -1,0 +1,63 @@
+//! The runs that exist at one moment, with their open files.
+
+use super::file::RunFile;
+use super::page::PAGE_BYTES;
+use crate::error::StoreError;
+use crate::store::{Index, Manifest, Run};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// The runs of all indexes. No file is removed while a set refers to it.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct RunSet {
+    pub(super) manifest: Manifest,
+    /// A run without entries has no file.
+    pub(super) files: BTreeMap<Run, Arc<RunFile>>,
+}
+
+impl RunSet {
+    fn newest_first(&self, index: Index) -> impl Iterator<Item = &Arc<RunFile>> {
+        self.files.values().rev().filter(move |file| file.run.index == index)
+    }
+
+    /// Returns the value that an index has at a key.
+    ///
+    /// # Errors
+    /// Fails if a page cannot be read or is damaged.
+    pub(crate) fn get(&self, index: Index, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
+        self.newest_first(index).find_map(|file| file.get(key).transpose()).transpose()
+    }
+
+    /// Returns at most `max` keys of one account in [`Index::History`], from `last` down to `first`, both included.
+    ///
+    /// # Errors
+    /// Fails if a page cannot be read or is damaged.
+    pub(crate) fn latest(&self, first: &[u8], last: &[u8], max: usize) -> Result<Vec<Vec<u8>>, StoreError> {
+        let mut keys = Vec::new();
+        // An account's keys ascend by height, as the runs do.
+        for file in self.newest_first(Index::History) {
+            file.latest((first, last), max, &mut keys)?;
+        }
+        Ok(keys)
+    }
+
+    /// Returns the number of open files.
+    pub(crate) fn file_count(&self) -> usize {
+        self.files.len()
+    }
+
+    /// Returns the memory that the open files take, which is one root page each.
+    pub(crate) fn memory_bytes(&self) -> u64 {
+        (self.files.len() * (PAGE_BYTES + size_of::<RunFile>())) as u64
+    }
+
+    /// Returns the size of the files.
+    pub(crate) fn disk_bytes(&self) -> u64 {
+        self.files.values().map(|file| file.disk_bytes()).sum()
+    }
+
+    /// Returns the size of all keys and values without compression.
+    pub(crate) fn live_bytes(&self) -> u64 {
+        self.files.keys().map(Run::live_bytes).sum()
+    }
+}

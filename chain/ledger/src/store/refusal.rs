@@ -1,0 +1,25 @@
+//! The first error in which the operating system refused a resource, such as disk space. It is no sign of damage.
+
+use quorate_journal::Lack;
+use std::io;
+use std::sync::{Arc, OnceLock};
+
+/// The first refusal that a store has met. Clones share it.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Refusal(Arc<OnceLock<io::Error>>);
+
+impl Refusal {
+    /// Keeps `error` if it is the first refusal.
+    pub(super) fn remember(&self, error: io::Error) {
+        if Lack::of(&error).is_some() {
+            let _ = self.0.set(error);
+        }
+    }
+
+    /// Returns a copy of the first refusal.
+    pub(super) fn get(&self) -> Option<io::Error> {
+        let error = self.0.get()?;
+        let copy = || io::Error::new(error.kind(), error.to_string());
+        Some(error.raw_os_error().map_or_else(copy, io::Error::from_raw_os_error))
+    }
+}

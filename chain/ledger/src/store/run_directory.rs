@@ -1,0 +1,109 @@
+//! The directory in which a store keeps the files of its index runs.
+
+use super::refusal::Refusal;
+use super::{Manifest, Run, Store};
+use crate::error::{LedgerError, StoreError};
+use quorate_journal::{Disk, DiskFile};
+use std::collections::BTreeSet;
+use std::fmt::Display;
+use std::io::{self, ErrorKind};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+/// The name of the directory inside a store's directory, or inside the journal's for a store that has none.
+pub(super) const RUNS: &str = "runs";
+/// The extension of a run file.
+const EXTENSION: &str = ".run";
+
+/// The directory with the files of a store's index runs. The ledger creates it and manages its content.
+#[derive(Clone, Debug)]
+pub struct RunDirectory {
+    disk: Arc<dyn Disk>,
+    path: PathBuf,
+    pub(super) refused: Refusal,
+}
+
+fn file_name(run: &Run) -> String {
+    format!("{}-{}-{}-{}{EXTENSION}", run.index.name(), run.first.0, run.last.0, run.level)
+}
+
+impl RunDirectory {
+    /// Names a directory on a disk. It need not exist yet.
+    #[must_use]
+    pub fn new(disk: Arc<dyn Disk>, path: PathBuf) -> Self {
+        Self { disk, path, refused: Refusal::default() }
+    }
+
+    /// Returns the disk that holds the directory.
+    #[must_use]
+    pub fn disk(&self) -> &dyn Disk {
+        self.disk.as_ref()
+    }
+
+    /// Returns the path of a run's file. A run without entries has no file.
+    #[must_use]
+    pub fn path_of(&self, run: &Run) -> PathBuf {
+        self.path.join(file_name(run))
+    }
+
+    /// Returns the path of the directory.
+    #[must_use]
+    pub fn path(&self) -> &Path {
+        &self.path
+    }
+
+    pub(crate) fn of(store: &dyn Store) -> Result<Self, StoreError> {
+        store
+            .run_directory()
+            .ok_or_else(|| StoreError::Failed("the store has no directory for its indexes".into()))
+    }
+
+    /// Returns the first error in which the operating system refused a resource.
+    pub(crate) fn refusal(&self) -> Option<LedgerError> {
+        Some(LedgerError::Io { path: self.path.clone(), source: self.refused.get()? })
+    }
+
+    /// Converts an error that concerns `subject`, and remembers it if it is a refusal.
+    pub(crate) fn failed(&self, subject: &dyn Display, error: io::Error) -> StoreError {
+        let message = match error.kind() {
+            ErrorKind::NotFound => format!("the file of {subject} is missing"),
+            _ => format!("cannot access {subject}: {error}"),
+        };
+        self.refused.remember(error);
+        StoreError::Failed(message)
+    }
+
+    pub(crate) fn create(&self, run: &Run) -> Result<Arc<dyn DiskFile>, StoreError> {
+        self.disk.create(&self.path_of(run), 0).map_err(|error| self.failed(run, error))
+    }
+
+    pub(crate) fn open(&self, run: &Run) -> Result<Arc<dyn DiskFile>, StoreError> {
+        self.disk.open(&self.path_of(run)).map_err(|error| self.failed(run, error))
+    }
+
+    /// Removes the file of a run, if it has one.
+    pub(crate) fn remove(&self, run: &Run) -> Result<(), StoreError> {
+        match self.disk.remove(&self.path_of(run)) {
+            Err(error) if error.kind() != ErrorKind::NotFound => Err(self.failed(run, error)),
+            _ => Ok(()),
+        }
+    }
+
+    /// Makes the names of the files durable.
+    pub(crate) fn sync(&self) -> Result<(), StoreError> {
+        self.disk.sync_dir(&self.path).map_err(|error| self.failed(&self.path.display(), error))
+    }
+
+    /// Creates the directory if necessary, and removes the run files that `manifest` does not list.
+    pub(crate) fn keep_only(&self, manifest: &Manifest) -> Result<(), StoreError> {
+        let listed: BTreeSet<_> = manifest.stored().map(file_name).collect();
+        let remove_orphans = || {
+            self.disk.create_dir_all(&self.path)?;
+            let names = self.disk.list(&self.path)?;
+            let mut orphans =
+                names.iter().filter(|name| name.ends_with(EXTENSION) && !listed.contains(*name));
+            orphans.try_for_each(|name| self.disk.remove(&self.path.join(name)))
+        };
+        remove_orphans().map_err(|error| self.failed(&self.path.display(), error))
+    }
+}

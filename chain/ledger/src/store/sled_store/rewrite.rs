@@ -1,0 +1,114 @@
+//! The last step of the migration to run files, which replaces sled's directory by a copy without the table of runs.
+//!
+//! sled does not shrink when rows are removed, so the remaining tables are copied to `sled.new`. R66: the old directory
+//! stays valid until that copy and the run files are durable. Replacing the file `applied` then commits the migration.
+//! An opening removes the copy if it finds the old `applied`, and puts the copy in place if it finds the new one.
+
+use super::files::{self, Note, found};
+use super::{PAGES, SLED, SledStore, Unopened};
+use crate::error::StoreError;
+use crate::store::{Store, Table, guarded};
+use std::fs::{self, File};
+use std::io;
+use std::path::Path;
+
+/// The temporary store that receives the copy.
+const SCRATCH: &str = "migration";
+/// The complete copy of sled's directory.
+const COPY: &str = "sled.new";
+/// Cache size of the temporary store. Keys arrive in order, so it needs few pages.
+const SCRATCH_CACHE_BYTES: u64 = 8 * 1024 * 1024;
+/// Number of copied rows between two progress messages.
+const PROGRESS_ROWS: u64 = 250_000;
+
+/// Finishes a migration that was committed, or removes the remains of one that was not.
+pub(super) fn settle(folder: &Path, note: &Note) -> io::Result<()> {
+    found(fs::remove_dir_all(folder.join(SCRATCH)))?;
+    let copy = folder.join(COPY);
+    if !copy.try_exists()? {
+        return Ok(());
+    }
+    let sync = || File::open(folder)?.sync_all();
+    // A process that was killed may have replaced `applied` without making that durable.
+    sync()?;
+    if note.has_run_files {
+        found(fs::remove_dir_all(folder.join(SLED)))?;
+        sync()?;
+        fs::rename(copy, folder.join(SLED))?;
+    } else {
+        fs::remove_dir_all(copy)?;
+    }
+    sync()
+}
+
+impl SledStore {
+    /// Checks whether `folder` holds a database, including one whose migration was interrupted.
+    pub(crate) fn exists_in(folder: &Path) -> bool {
+        [SLED, COPY].iter().any(|name| folder.join(name).is_dir())
+    }
+
+    /// Migrates the store if its last checkpoint has runs in sled. `copy_runs` must write their files durably.
+    pub(crate) fn migrated(
+        self,
+        cache_bytes: u64,
+        copy_runs: impl FnOnce(&dyn Store) -> Result<(), StoreError>,
+    ) -> Result<Self, Unopened> {
+        let old = self.noted.lock().clone();
+        if old.has_run_files || old.checkpoint.is_none() || self.damaged().is_some() {
+            return Ok(self);
+        }
+        let copied = guarded(|| copy_runs(&self)).map_err(|error| self.unopened(error));
+        let copied = copied.and_then(|()| self.copy_database());
+        let (folder, runs) = (self.folder.clone(), self.runs.path().to_path_buf());
+        drop(self);
+        if let Err(Unopened::Refused(error)) = &copied {
+            tracing::error!(
+                %error,
+                "cannot migrate the state store, so it is left unchanged. The migration needs free disk space \
+                 for one compact copy of the store, and starts again at the next start"
+            );
+            // The disk may be full, so give the space back. Whatever stays is removed by the next attempt.
+            let _ = (settle(&folder, &old), fs::remove_dir_all(runs));
+        }
+        copied?;
+        files::check_unlocked(&folder.join(SLED))?;
+        files::write_note(&folder, &Note { has_run_files: true, ..old })?;
+        let store = Self::try_open(&folder, cache_bytes)?;
+        tracing::info!("migrated the state store");
+        Ok(store)
+    }
+
+    /// Writes a durable copy of all tables but that of the runs.
+    fn copy_database(&self) -> Result<(), Unopened> {
+        let scratch = self.folder.join(SCRATCH);
+        let target = Self::try_open(&scratch, SCRATCH_CACHE_BYTES)?;
+        let tables = Table::ALL.into_iter().filter(|table| *table != Table::Runs).map(Table::name);
+        let copied = tables.chain([PAGES]).try_for_each(|table| self.copy_table(table, &target));
+        copied
+            .and_then(|()| target.sync())
+            .map_err(|error| target.refusal().map_or_else(|| self.unopened(error), Unopened::Refused))?;
+        drop(target);
+        files::check_unlocked(&scratch.join(SLED))?;
+        files::sync_folder(&scratch.join(SLED))?;
+        fs::rename(scratch.join(SLED), self.folder.join(COPY))?;
+        File::open(&scratch)?.sync_all()?;
+        Ok(File::open(&self.folder)?.sync_all()?)
+    }
+
+    /// Copies the rows as they are stored, so that their checksums still reveal any damage.
+    fn copy_table(&self, table: &str, target: &Self) -> Result<(), StoreError> {
+        let mut source = self.table(table)?.iter();
+        let mut rows = 0u64;
+        while let Some((key, value)) =
+            self.call(|| source.next().transpose().map_err(|error| self.failed(error)))?
+        {
+            if rows.is_multiple_of(PROGRESS_ROWS) {
+                tracing::info!(table, rows, "migrating the state store: copying a table");
+            }
+            target
+                .call(|| target.write(table, &key, Some(value.to_vec())).and_then(|_| target.keep_floor()))?;
+            rows += 1;
+        }
+        Ok(())
+    }
+}
