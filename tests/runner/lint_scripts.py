@@ -20,8 +20,8 @@ HERE = Path(__file__).resolve().parent
 VENV = TARGET / "tools" / "linters"
 #: `tests/sdk/check.sh` checks the Python files in these directories, because it has the packages that they import.
 CHECKED_WITH_THE_SDKS = ("docs/examples/private/", "rpc/sdk/python/", "tests/sdk/")
-#: Benchmarks and test clients are linted, but need no type annotations.
-UNTYPED = (Path("tests/speed"), Path("tests/ethereum/clients"))
+#: These benchmarks and test clients are linted, but need no type annotations.
+UNTYPED = ("tests/speed/packets.py", "tests/speed/wan.py", "tests/ethereum/clients/")
 
 
 def succeeds(*command: str | Path) -> bool:
@@ -50,8 +50,9 @@ def check_python(files: list[Path]) -> bool:
     results = [succeeds(VENV / "bin/ruff", "check", "--no-cache", "--target-version", "py39", *files)]
     mypy = ["--strict", "--allow-untyped-calls", "--follow-imports=silent", "--scripts-are-modules"]
     # Scripts import their neighbours by name, and two directories may use the same name.
-    for directory in sorted({file.parent for file in files}.difference(UNTYPED)):
-        neighbours = [file for file in files if file.parent == directory]
+    typed = [file for file in files if not str(file).startswith(UNTYPED)]
+    for directory in sorted({file.parent for file in typed}):
+        neighbours = [file for file in typed if file.parent == directory]
         results.append(succeeds(VENV / "bin/mypy", *mypy, "--cache-dir", VENV / "cache" / directory, *neighbours))
     return all(results)
 

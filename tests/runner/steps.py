@@ -78,6 +78,7 @@ STEPS = {
     ),
     "runner": Step("quick", "tests of this runner", "python3 -B -m unittest discover -s tests/runner", "tests"),
     "transcript": Step("quick", "the parser of examples", "python3 -B -m unittest discover -s tests/manual", "tests"),
+    "speed": Step("quick", "the logic of the speed measurements", "python3 -B -m unittest discover -s tests/speed", "tests"),
     "sim": Step("full", "200 simulated seeds", "{sim} --seeds 200 --from 1", "tests", needs_build=True, nice=10),
     "test": Step("quick", "the tier's Rust tests, or those of both tiers when it is named", needs_build=True),
     "tools": Step("full", "installs age, bubblewrap, curl, sqlite3, ShellCheck and the Wasm target", "tests/runner/install-tools.sh"),

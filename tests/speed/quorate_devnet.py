@@ -1,0 +1,147 @@
+"""A Quorate devnet with chosen settings, and `quorate bench` as its client."""
+
+from __future__ import annotations
+
+import json
+import math
+import signal
+import time
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+from urllib.parse import urlsplit
+
+import method
+from method import Figures
+from processes import Failed, Http, Sandbox, output_of, require_free_ports, stop, until
+
+#: The time that a short benchmark may take to fund its accounts and sign its transactions.
+PREPARATION_SECONDS = 600
+
+
+def supported(program: Path, settings: Mapping[str, object]) -> dict[str, object]:
+    """Returns the settings that a program has, because an older release rejects the others."""
+    options = output_of(program, "node", "--help").split()
+    return {key: value for key, value in settings.items() if "--" + key.replace("_", "-") in options}
+
+
+def with_settings(config: str, settings: Mapping[str, object]) -> str:
+    """Returns a config.toml with the settings. A memory budget replaces the devnet's cache size."""
+    replaced = {*settings, *(["cache_bytes"] if "memory_bytes" in settings else [])}
+    kept = [line for line in config.splitlines() if line.split("=")[0].strip() not in replaced]
+    return "\n".join([*(f"{key} = {json.dumps(value)}" for key, value in settings.items()), *kept, ""])
+
+
+class Devnet:
+    """A running devnet on a new chain. `client` is the program that generates the load."""
+
+    def __init__(self, sandbox: Sandbox, program: Path, client: Path, port: int, validators: int, settings: Mapping[str, object]) -> None:
+        self.sandbox, self.program, self.client = sandbox, program, client
+        self.directory = sandbox.directory / "devnet"
+        self.key = self.directory / "accounts/demo-1.json"
+        self.settings = supported(program, settings)
+        self.command = [program, "devnet", "--dir", self.directory, "--base-port", port, "--validators", validators]
+        require_free_ports(range(port, port + 2 * validators))
+        # The devnet writes the configuration at its first start, and keeps it afterwards.
+        self.start()
+        self.stop()
+        for home in self.homes:
+            config = home / "config.toml"
+            config.write_text(with_settings(config.read_text(), self.settings))
+        self.start()
+
+    def start(self) -> None:
+        """Starts the validators, and waits until they are ready."""
+        self.process = self.sandbox.spawn("devnet", self.command)
+        self.sandbox.wait_for_text(self.process, "devnet.out", "\nready")
+        validators = json.loads((self.directory / "devnet.json").read_text())["validators"]
+        self.pids: list[int] = [validator["pid"] for validator in validators]
+        self.urls: list[str] = [validator["rpc"] for validator in validators]
+        self.homes = [Path(validator["home"]) for validator in validators]
+
+    def stop(self) -> None:
+        """Stops the validators cleanly."""
+        stop(self.process)
+
+    def metric(self, name: str) -> float:
+        """Returns a metric without labels of the first validator."""
+        lines = Http(urlsplit(self.urls[0]).port or 0).send("GET", "/metrics")[1].decode().splitlines()
+        return next((float(line.split()[1]) for line in lines if line.startswith(f"quorate_{name} ")), 0)
+
+    def committed(self) -> int:
+        """Returns the number of transactions that the first validator has committed since its start."""
+        return int(self.metric("committed_transactions_total"))
+
+
+class Bench:
+    """A running `quorate bench`, which first funds its accounts and signs its transactions."""
+
+    def __init__(self, devnet: Devnet, rate: int, seconds: float, *options: object, first_only: bool = False) -> None:
+        self.devnet = devnet
+        target = ["--rpc", devnet.urls[0], "--key", devnet.key] if first_only else ["--network", devnet.directory]
+        command = [devnet.client, "bench", "--json", *target, "--rate", rate, "--duration", math.ceil(seconds)]
+        self.process = devnet.sandbox.spawn("bench", [*command, "--settle", method.STALL_SECONDS, *options])
+
+    def is_running(self) -> bool:
+        """Checks whether the benchmark is still running."""
+        return self.process.poll() is None
+
+    def run(self, seconds: float) -> None:
+        """Waits while the benchmark sends."""
+        time.sleep(seconds)
+        if not self.is_running():
+            self.result()
+            raise Failed("quorate bench has run out of signed transactions. Raise --ceiling")
+
+    def committed(self) -> int:
+        """Returns the number of committed transactions."""
+        return self.devnet.committed()
+
+    def finish(self) -> None:
+        """Ends the load, and checks that no transaction has failed."""
+        self.process.send_signal(signal.SIGINT)
+        # After SIGINT the benchmark waits only two seconds for a commit, so a slow block may look lost.
+        self.result(("failed", "rejected"))
+
+    def result(self, must_be_zero: tuple[str, ...] = ("failed", "rejected", "lost", "unsent")) -> Any:
+        """Waits for the end of the benchmark, and returns its JSON output."""
+        self.process.wait()
+        output = self.devnet.sandbox.read("bench.out")
+        if self.process.returncode:
+            raise Failed(f"quorate bench has failed: {output[-500:]}")
+        result = json.loads(output)
+        if wrong := {name: result[name] for name in must_be_zero if result[name]}:
+            raise Failed(f"not all transactions were committed: {wrong}, {result['rejected_by_reason']}")
+        return result
+
+
+def saturate(devnet: Devnet, ceiling: int, seconds: float, in_flight: int, *options: object) -> Bench:
+    """Starts a closed loop that lasts at least for a warm-up and `seconds`, at no more than `ceiling` transactions a second."""
+    duration = method.WARM_UP_SECONDS + seconds + 2
+    # The preparation commits fewer transactions than this, so a higher count shows that the load has begun.
+    prepared = devnet.committed() + 2 * method.KEYS
+    bench = Bench(devnet, ceiling, duration, "--in-flight", in_flight, "--accounts", method.KEYS, "--clients", 4, *options)
+
+    def has_begun() -> bool:
+        bench.run(0.1)
+        return devnet.committed() > prepared
+
+    until("the load has begun", has_begun, PREPARATION_SECONDS)
+    return bench
+
+
+def peak(devnet: Devnet, ceiling: int, seconds: float, in_flight: int) -> Figures:
+    """Measures the peak rate of transfers."""
+    bench = saturate(devnet, ceiling, seconds, in_flight)
+    figures = method.peak(bench, seconds, devnet.pids, [bench.process.pid])
+    if figures["peak_per_s"] > 0.9 * ceiling:
+        raise Failed(f"the client's limit of {ceiling} transfers a second was nearly reached. Raise --ceiling")
+    return figures
+
+
+def latency(devnet: Devnet, count: int) -> Figures:
+    """Measures single transfers that are sent to the primary."""
+    for singles in (method.WARM_UP_SINGLES, count):
+        rate = method.SINGLES_PER_SECOND
+        result = Bench(devnet, rate, singles / rate, "--accounts", 10, "--clients", 1, first_only=True).result()
+    return {name: result[name] for name in ("p50_ms", "p99_ms")}

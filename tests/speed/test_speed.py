@@ -1,0 +1,149 @@
+"""Tests of the logic of compare.py and targets.py. They need none of the programs that those scripts measure."""
+
+from __future__ import annotations
+
+import base64
+import io
+import json
+import os
+import socket
+import sys
+import tempfile
+import unittest
+from contextlib import redirect_stderr
+from pathlib import Path
+from unittest.mock import patch
+from xml.etree import ElementTree
+
+import chart
+import cometbft_cluster
+import compare
+import cpu_scenarios
+import etcd_cluster
+import growth
+import method
+import quorate_devnet
+import targets
+from method import Figures
+from processes import MIB, Failed
+
+
+class Blocks:
+    """A system with a simulated clock, which commits 9,000 transactions every three seconds."""
+
+    def __init__(self) -> None:
+        self.now, self.is_finished = 0.0, False
+
+    def run(self, seconds: float) -> None:
+        self.now += seconds
+
+    def committed(self) -> int:
+        return 9000 * int(self.now / 3)
+
+    def finish(self) -> None:
+        self.is_finished = True
+
+
+class Method(unittest.TestCase):
+    def test_the_peak_does_not_depend_on_where_the_interval_cuts_a_block(self) -> None:
+        load = Blocks()
+        with patch("time.monotonic", lambda: load.now):
+            self.assertAlmostEqual(method.peak(load, 4, [os.getpid()])["peak_per_s"], 3000, delta=10)
+        self.assertTrue(load.is_finished)
+
+    def test_a_system_that_commits_nothing_fails(self) -> None:
+        load = Blocks()
+        with patch("time.monotonic", lambda: load.now), patch.object(load, "committed", lambda: 0), self.assertRaises(Failed):
+            method.next_commit(load)
+
+    def test_percentiles_use_the_nearest_rank(self) -> None:
+        values = list(range(200, 0, -1))
+        self.assertEqual([method.percentile(values, percent) for percent in (50, 99, 100)], [100, 198, 200])
+
+
+class Peers(unittest.TestCase):
+    def test_cometbft_settings_change_only_their_section_and_must_exist(self) -> None:
+        config = 'laddr = "top"\n[rpc]\n# laddr = "comment"\nladdr = "a"\n[p2p]\nladdr = "b"\npex = true\n'
+        changed = cometbft_cluster.with_settings(config, {"rpc.laddr": "c", "p2p.pex": False})
+        self.assertEqual(changed, config.replace('"a"', '"c"').replace("true", "false"))
+        with self.assertRaisesRegex(Failed, "rpc.pex"):
+            cometbft_cluster.with_settings(config, {"rpc.pex": False})
+
+    def test_cometbft_gets_distinct_transactions_of_the_size_of_a_transfer(self) -> None:
+        calls = cometbft_cluster.requests(b"broadcast_tx_async", 50)
+        transactions = {base64.b64decode(json.loads(call)["params"]["tx"]) for call in calls}
+        self.assertEqual([len(one) for one in transactions], [method.TRANSACTION_BYTES] * 50)
+
+    def test_a_rejected_put_is_not_counted_however_the_frames_are_split(self) -> None:
+        trailers = etcd_cluster.END_STREAM | etcd_cluster.END_HEADERS
+        frames = [(etcd_cluster.DATA, 0, 1), (etcd_cluster.HEADERS, trailers, 1), (etcd_cluster.HEADERS, trailers, 3)]
+        client, server = socket.socketpair()
+        with client, server:
+            connection = etcd_cluster.Connection(client)
+            connection.send(2)
+            for byte in b"".join(etcd_cluster.frame(*header, b"payload") for header in frames):
+                server.send(bytes([byte]))
+                connection.receive()
+        self.assertEqual((connection.succeeded, connection.pending), (1, 0))
+
+
+class Comparison(unittest.TestCase):
+    def test_tuning_keeps_improvements_and_skips_failures(self) -> None:
+        def measure(settings: compare.Settings, _: int) -> Figures:
+            if settings["b"] == 9:
+                raise Failed("unsupported")
+            return {"score": settings["a"] + settings["b"]}
+
+        measurement = compare.Measurement(measure, {"a": 1, "b": 1}, {"a": [3, 2], "b": [9, 0, 2]})
+        with redirect_stderr(io.StringIO()):
+            measurement.tune(1, lambda figures: figures["score"])
+        self.assertEqual(measurement.settings, {"a": 3, "b": 2})
+        self.assertIn({"change": {"b": 9}, "outcome": "unsupported"}, measurement.trials)
+
+    def test_the_table_and_the_chart_show_the_medians_also_if_a_peer_is_better(self) -> None:
+        def system(name: str, peaks: list[float], p50_ms: float) -> dict[str, object]:
+            others = dict.fromkeys(["p99_ms", "replica_cpu_us", "client_cpu_us", "client_cores"], 1.0)
+            peak = compare.Measurement(lambda *_: {}, runs=[{"peak_per_s": one, **others} for one in peaks])
+            return compare.System(name, "", "", peak, compare.Measurement(lambda *_: {}, runs=[{"p50_ms": p50_ms}])).results()
+
+        results = {"runs": 3, "machine": "a <machine>", "systems": [system("A", [900, 1000, 9000], 2), system("B", [4000], 6)]}
+        self.assertIn("| A | 1,000 (900 to 9,000) | 2 |", compare.report(results))
+        self.assertIn("A against B: peak 0.25, median latency 3.00", compare.report(results))
+        bars = [bar for bar in ElementTree.fromstring(chart.draw(results)) if bar.get("class") in ("own", "peer")]
+        self.assertEqual([round(float(bar.attrib["width"]) / chart.BAR_WIDTH, 2) for bar in bars], [0.25, 0.33, 1, 1])
+
+
+class Targets(unittest.TestCase):
+    def test_a_sawtooth_is_flat_and_a_slow_leak_is_not(self) -> None:
+        self.assertEqual(growth.growth([(work, 100 + work % 20) for work in range(401)]), 1)
+        self.assertGreater(growth.growth([(work, 100 + work % 20 + work / 10) for work in range(401)]) or 0, growth.FLAT_GROWTH)
+        self.assertIsNone(growth.growth([(0, 5), (100, 5)]))
+
+    def test_preallocated_zeros_do_not_count_as_journal(self) -> None:
+        with tempfile.TemporaryDirectory() as directory:
+            segment = Path(directory, "segment")
+            segment.write_bytes(b"a\0b" + bytes(2 * MIB))
+            self.assertEqual(growth.written_bytes(segment), 3)
+
+    def test_threads_with_the_same_name_are_told_apart(self) -> None:
+        shares = cpu_scenarios.shares({("api", "1"): 3, ("api", "2"): 2, ("verify-0", "3"): 4}, 10)
+        self.assertEqual(shares, {"share of api": 0.5, "busiest_share": 0.4, "share of verify": 0.4, "share of api, busiest of 2": 0.3})
+
+    def test_a_budget_replaces_the_devnets_cache_size(self) -> None:
+        config = quorate_devnet.with_settings('cache_bytes = 1\nhistory = true\nname = "a"\n', {"history": False, "memory_bytes": 2})
+        self.assertEqual(config, 'history = false\nmemory_bytes = 2\nname = "a"\n')
+
+    def test_only_missing_runs_are_taken_and_other_options_start_again(self) -> None:
+        taken: list[Path] = []
+
+        def scenario(program: Path, _: object) -> Figures:
+            taken.append(program)
+            return {"run": len(taken)}
+
+        with tempfile.TemporaryDirectory() as directory, redirect_stderr(io.StringIO()):
+            words = [sys.executable, "years", "--old", "/bin/sh", "--results", f"{directory}/results.jsonl", "--runs"]
+            targets.measure(scenario, targets.arguments([*words, "1"]))
+            runs = targets.measure(scenario, targets.arguments([*words, "2"]))
+            self.assertEqual(runs, {"new": [{"run": 1}, {"run": 4}], "old": [{"run": 2}, {"run": 3}]})
+            targets.measure(scenario, targets.arguments([*words, "1", "--history"]))
+            self.assertEqual(len(taken), 6)
