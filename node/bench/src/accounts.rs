@@ -15,8 +15,12 @@ use std::time::{Duration, Instant};
 
 /// The most that an account is given, in units of the native asset. Each pays one unit a transfer and gets as much.
 const FUNDS: u128 = 1_000;
-/// An account with less is funded.
+/// The balance below which an account is funded, unless there are very many accounts.
 const FUNDS_LOW: u128 = 20;
+/// The sum of the lowest balances of very many accounts. It is several times the capacity of a mempool.
+const FUNDS_LOW_TOTAL: u128 = 400_000;
+/// The number of funding transactions that are pending at a time, because a mempool limits those of one account.
+const FUNDING_BATCH: usize = 128;
 /// How long funding may stand still.
 const PATIENCE: Duration = Duration::from_secs(20);
 /// Accounts between two looks at the stop signal.
@@ -60,10 +64,11 @@ impl Accounts {
         }
         output.progress(&format!("fetching the balances and nonces of {count} sending accounts"));
         let balances = accounts.ask(network, stop)?;
-        let poor: Vec<_> = accounts.0.iter().zip(&balances).filter(|(_, held)| **held < FUNDS_LOW).collect();
+        let low = lowest_balance(count);
+        let poor: Vec<_> = accounts.0.iter().zip(&balances).filter(|(_, held)| **held < low).collect();
         let poor: Vec<AccountId> = poor.into_iter().map(|(account, _)| account.address).collect();
         if !poor.is_empty() {
-            fund(network, &poor, output, stop)?;
+            fund(network, &poor, low, output, stop)?;
             accounts.ask(network, stop)?;
         }
         Ok(accounts)
@@ -119,21 +124,33 @@ fn derive(funder: &SecretKey, number: usize) -> Account {
     Account { address: key.public().into(), key, wallet: None, nonce: Nonce::ZERO }
 }
 
+/// Returns the balance that each of `count` accounts needs. An account pays in advance only for its own pending
+/// transactions, and the more accounts there are, the fewer of them each one has.
+fn lowest_balance(count: usize) -> u128 {
+    (FUNDS_LOW_TOTAL / count.max(1) as u128).clamp(2, FUNDS_LOW)
+}
+
 /// What each may be given, so that half of the funds stay.
-fn share(held: u128, count: usize) -> Result<u128, BenchError> {
+fn share(held: u128, count: usize, low: u128) -> Result<u128, BenchError> {
     let each = (held / 2 / count as u128).min(FUNDS);
-    if each >= FUNDS_LOW {
+    if each >= low {
         return Ok(each);
     }
     Err(BenchError::Invalid(format!(
         "the funding account holds {held} units, but {count} sending accounts need {}, and the benchmark \
          spends at most half of the balance. Use fewer --accounts, or another funding account",
-        count as u128 * FUNDS_LOW
+        count as u128 * low
     )))
 }
 
 /// Transfers to all of these, as many in a transaction as it takes, and waits for the commits.
-fn fund(network: &Network, poor: &[AccountId], output: Output, stop: &AtomicBool) -> Result<(), BenchError> {
+fn fund(
+    network: &Network,
+    poor: &[AccountId],
+    low: u128,
+    output: Output,
+    stop: &AtomicBool,
+) -> Result<(), BenchError> {
     let Some(node) = network.nodes.first() else { return Ok(()) };
     let funder = network.funder_address();
     let found = node.client.account(funder).map_err(|error| match error.reason() {
@@ -144,7 +161,7 @@ fn fund(network: &Network, poor: &[AccountId], output: Output, stop: &AtomicBool
         _ => error.into(),
     })?;
     let held = found.balances.iter().find(|balance| balance.asset == AssetId::NATIVE);
-    let amount = Amount(share(held.map_or(0, |balance| balance.amount.0), poor.len())?);
+    let amount = Amount(share(held.map_or(0, |balance| balance.amount.0), poor.len(), low)?);
     let (mut nonce, mut transactions) = (found.nonce, Vec::new());
     for part in poor.chunks(INSTRUCTIONS_MAX) {
         let transfer = |to: &AccountId| {
@@ -164,7 +181,7 @@ fn fund(network: &Network, poor: &[AccountId], output: Output, stop: &AtomicBool
     }
     let all = poor.len();
     output.progress(&format!("funding {all} sending accounts with {amount} units each"));
-    commit(network, &transactions, stop)
+    transactions.chunks(FUNDING_BATCH).try_for_each(|batch| commit(network, batch, stop))
 }
 
 /// Sends transactions that prepare the run, and waits until every node has committed them successfully.
@@ -295,6 +312,8 @@ mod tests {
 
     #[test]
     fn half_of_the_funds_stay() {
+        let share = |held, count| share(held, count, lowest_balance(count));
+        assert_eq!(share(1_000_000, 200_000).unwrap(), 2, "a devnet can fund that many accounts");
         assert_eq!(share(1_000_000, 1_000).unwrap(), 500);
         assert_eq!(share(u128::MAX, 3).unwrap(), FUNDS);
         assert_eq!(share(2 * 1_000 * FUNDS_LOW, 1_000).unwrap(), FUNDS_LOW);

@@ -4,8 +4,8 @@ use crate::latency::Timeline;
 use crate::schedule::Schedule;
 use crate::target_network::Node;
 use crate::tracker::Tally;
+use crate::workload::Numbers;
 use quorate_types::{Height, TransactionId};
-use std::collections::HashMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -22,7 +22,7 @@ pub(crate) struct Follower<'a> {
     /// The first height that may hold a transaction of the run.
     pub(crate) from: Height,
     /// Which transaction an id is.
-    pub(crate) numbers: &'a HashMap<TransactionId, u32>,
+    pub(crate) numbers: &'a Numbers,
     /// When they were due.
     pub(crate) schedule: Schedule,
     /// When the run started.
@@ -64,7 +64,7 @@ impl Follower<'_> {
         let mut timeline = self.timeline.lock().unwrap_or_else(PoisonError::into_inner);
         let mut any = false;
         for (id, succeeded) in transactions {
-            let Some(number) = self.numbers.get(id).map(|number| *number as usize) else { continue };
+            let Some(number) = self.numbers.get(id) else { continue };
             any = true;
             if self.tally.commit(number, *succeeded) {
                 timeline.record(self.schedule.due(number), seen);

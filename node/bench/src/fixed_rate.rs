@@ -10,7 +10,7 @@ use crate::options::Options;
 use crate::resource_usage::{Processes, Usage};
 use crate::results::Figures;
 use crate::schedule::Schedule;
-use crate::sender::Lane;
+use crate::sender::{Lane, Window};
 use crate::signature_bound;
 use crate::target_network::Network;
 use crate::tracker::Tally;
@@ -29,6 +29,8 @@ const LOOK_EVERY: Duration = Duration::from_millis(20);
 const SETTLE_STOPPED: Duration = Duration::from_secs(2);
 /// How long after the last instant a single run may still send what was due.
 const OVERTIME: Duration = Duration::from_secs(120);
+/// The overtime of a run with `--in-flight`, which is meant to fall behind its schedule.
+const OVERTIME_WITH_WINDOW: Duration = Duration::from_secs(86_400);
 
 /// What all runs have in common.
 pub(crate) struct Bench<'a> {
@@ -58,7 +60,8 @@ struct Run<'a> {
 impl Bench<'_> {
     /// The run that the options ask for: all that becomes due is sent, however late.
     pub(crate) fn run_alone(&mut self) -> Result<Figures, BenchError> {
-        self.run(self.options.rate, OVERTIME)
+        let overtime = if self.options.in_flight.is_some() { OVERTIME_WITH_WINDOW } else { OVERTIME };
+        self.run(self.options.rate, overtime)
     }
 
     /// A run at this rate; what is not sent so long after the last instant stays unsent.
@@ -135,6 +138,7 @@ impl Run<'_> {
                 submitted,
                 hostilities,
                 usages,
+                transaction_bytes: self.work.mean_bytes(),
                 signatures_per_s: None,
             })
         })
@@ -154,6 +158,8 @@ impl Run<'_> {
     }
 
     fn lane(&self, number: usize, end: Instant) -> Option<Lane<'_>> {
+        let Bench { options, lanes, .. } = self.bench;
+        let window = |all: u32| Window { size: (all as usize / lanes).max(1), patience: options.settle };
         Some(Lane {
             number,
             work: self.work.lanes.get(number)?,
@@ -162,6 +168,7 @@ impl Run<'_> {
             tally: &self.tally,
             start: self.start,
             end,
+            window: options.in_flight.map(window),
             stop: self.bench.stop,
         })
     }

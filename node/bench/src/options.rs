@@ -26,6 +26,8 @@ pub struct Options {
     pub mix: Vec<Kind>,
     /// The number of connections. The default is two per node.
     pub clients: Option<u32>,
+    /// The maximum number of transactions that are submitted and not yet committed. The default is no limit.
+    pub in_flight: Option<u32>,
     /// The number of hostile connections.
     pub hostile: u32,
     /// The time without any commit after which the remaining transactions count as lost.

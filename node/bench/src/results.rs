@@ -1,7 +1,7 @@
 //! The results of a run, as text and as JSON.
 
 use crate::hostile_clients::Hostilities;
-use crate::latency::Timeline;
+use crate::latency::{Second, Timeline};
 use crate::resource_usage::Usage;
 use crate::tracker::Account;
 use quorate_platform::output::table;
@@ -31,6 +31,8 @@ pub(crate) struct Figures {
     pub(crate) hostilities: Hostilities,
     /// What the processes used.
     pub(crate) usages: Vec<(String, Usage)>,
+    /// The mean size of a transaction, in bytes.
+    pub(crate) transaction_bytes: f64,
     /// What signatures alone would have allowed, if all nodes run here: transactions a second.
     pub(crate) signatures_per_s: Option<f64>,
 }
@@ -187,6 +189,7 @@ impl Figures {
                 "p99_ms": step.p99_ms, "sustained": step.sustained,
             })
         };
+        let second = |second: &Second| json!({ "committed": second.committed, "p50_ms": second.p50_ms, "p99_ms": second.p99_ms });
         let mut json = json!({
             "rate": self.rate,
             "duration_s": self.duration.as_secs_f64(),
@@ -213,6 +216,8 @@ impl Figures {
             "blocks": self.blocks,
             "generator_cpu_us": round(self.own_cpu_us()),
             "processes": self.usages.iter().map(process).collect::<Vec<_>>(),
+            "transaction_bytes": round(self.transaction_bytes),
+            "seconds": self.timeline.seconds.iter().map(second).collect::<Vec<_>>(),
         });
         let Hostilities { sent, taken, refused, turned_away } = self.hostilities;
         if sent > 0 {
@@ -278,6 +283,7 @@ pub(crate) mod tests {
             submitted: vec![2, 2],
             hostilities: Hostilities::default(),
             usages: vec![("validator-<0>".to_owned(), usage.clone()), ("bench".to_owned(), usage)],
+            transaction_bytes: 176.0,
             signatures_per_s: Some(4.0),
         }
     }
@@ -311,6 +317,8 @@ pub(crate) mod tests {
         assert_eq!((&json["rejected_by_reason"]["expired"], &json["sustained"]), (&json!(1), &json!(false)));
         assert!(json["p50_ms"].as_f64() < json["p99_ms"].as_f64());
         assert_eq!((&json["steps"][0]["rate"], &json["pause_ms"]), (&json!(2), &json!(1_000.0)));
+        let p99_ms = |second: usize| json["seconds"][second]["p99_ms"].as_f64().unwrap().round();
+        assert_eq!((p99_ms(0), p99_ms(1)), (5.0, 1_000.0));
         let sum =
             ["committed", "rejected", "lost"].map(|name| json[name].as_u64().unwrap()).iter().sum::<u64>();
         assert_eq!(json["submitted"], sum);

@@ -2,6 +2,8 @@
 //!
 //! Only one request is in flight at a time. Transactions that become due meanwhile wait for the next request, and that wait
 //! counts as latency. If a node does not respond, the lane sends its open transactions to the next node.
+//!
+//! With `--in-flight`, each lane has a sliding window that starts at its oldest open transaction.
 
 use crate::rejections::Verdict;
 use crate::schedule::Schedule;
@@ -20,6 +22,17 @@ const REQUEST_BYTES_MAX: usize = 900 * 1024;
 const SLEEP_MAX: Duration = Duration::from_millis(50);
 /// After a node did not answer.
 const PAUSE: Duration = Duration::from_millis(200);
+/// The time between two checks of a full window.
+const WINDOW_PAUSE: Duration = Duration::from_millis(2);
+
+/// A limit on the open transactions of one lane.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Window {
+    /// The maximum number of transactions from the oldest open one to the newest submitted one.
+    pub(crate) size: usize,
+    /// The time after which a lane ends if its window is full and does not move.
+    pub(crate) patience: Duration,
+}
 
 /// What a lane works with.
 pub(crate) struct Lane<'a> {
@@ -37,6 +50,8 @@ pub(crate) struct Lane<'a> {
     pub(crate) start: Instant,
     /// When the lane ends though it has not sent everything.
     pub(crate) end: Instant,
+    /// The limit on open transactions, if there is one.
+    pub(crate) window: Option<Window>,
     /// Ends it at once.
     pub(crate) stop: &'a AtomicBool,
 }
@@ -46,6 +61,10 @@ pub(crate) struct Lane<'a> {
 struct Progress {
     /// The place of the next one that was not handed over.
     next: usize,
+    /// The place of the oldest open transaction, which is tracked only with a window.
+    oldest: usize,
+    /// The time since which the window has been full.
+    full_since: Option<Instant>,
     /// Places to be handed over once more, and when.
     again: BTreeSet<(Instant, usize)>,
     /// Why the last refusal of each was, by transaction number.
@@ -61,7 +80,8 @@ impl Lane<'_> {
         let all = self.schedule.of_lane(self.number);
         while progress.next < all || !progress.again.is_empty() {
             let now = Instant::now();
-            if self.stop.load(Ordering::Relaxed) || now >= self.end {
+            self.slide_window(&mut progress, now);
+            if self.stop.load(Ordering::Relaxed) || now >= self.end || self.is_stuck(&progress, now) {
                 break;
             }
             let places = self.due(&mut progress, now);
@@ -78,6 +98,25 @@ impl Lane<'_> {
         progress.reasons
     }
 
+    /// Moves the window past the transactions that are committed or rejected.
+    fn slide_window(&self, progress: &mut Progress, now: Instant) {
+        if self.window.is_none() {
+            return;
+        }
+        let is_open = |place: &usize| self.tally.is_open(self.schedule.number(self.number, *place));
+        progress.oldest = (progress.oldest..progress.next).find(is_open).unwrap_or(progress.next);
+        progress.full_since = self.is_full(progress).then(|| progress.full_since.unwrap_or(now));
+    }
+
+    fn is_full(&self, progress: &Progress) -> bool {
+        self.window.is_some_and(|window| progress.next - progress.oldest >= window.size)
+    }
+
+    fn is_stuck(&self, progress: &Progress, now: Instant) -> bool {
+        let full = self.window.zip(progress.full_since);
+        full.is_some_and(|(window, since)| now.saturating_duration_since(since) >= window.patience)
+    }
+
     fn node(&self, progress: &Progress) -> Option<&Node> {
         self.nodes.get((self.number + progress.turns) % self.nodes.len().max(1))
     }
@@ -88,6 +127,9 @@ impl Lane<'_> {
 
     /// Returns the time to sleep before checking for due transactions and the stop signal again.
     fn idle_time(&self, progress: &Progress, now: Instant) -> Duration {
+        if self.is_full(progress) {
+            return WINDOW_PAUSE;
+        }
         let all = self.schedule.of_lane(self.number);
         let fresh = (progress.next < all).then(|| self.due_at(progress.next));
         let again = progress.again.first().map(|(when, _)| *when);
@@ -101,7 +143,7 @@ impl Lane<'_> {
         let all = self.schedule.of_lane(self.number);
         loop {
             let again = progress.again.first().copied().filter(|(when, _)| *when <= now);
-            let fresh = progress.next < all && self.due_at(progress.next) <= now;
+            let fresh = progress.next < all && !self.is_full(progress) && self.due_at(progress.next) <= now;
             let place = match again {
                 Some((_, place)) => place,
                 None if fresh => progress.next,
@@ -193,7 +235,30 @@ mod tests {
             tally: &Tally::new(COUNT as usize),
             start,
             end: start + Duration::from_secs(2),
+            window: None,
             stop: &AtomicBool::new(false),
+        });
+    }
+
+    #[test]
+    fn a_window_moves_with_its_oldest_transaction_and_ends_a_lane_that_is_stuck() {
+        with_lane(|lane| {
+            let patience = Duration::from_secs(5);
+            let lane = Lane { window: Some(Window { size: 3, patience }), ..*lane };
+            let mut progress = Progress::default();
+            let mut step = |now| {
+                lane.slide_window(&mut progress, now);
+                let places = lane.due(&mut progress, now);
+                places.iter().for_each(|place| lane.tally.send(*place));
+                (places, lane.is_stuck(&progress, now))
+            };
+            assert_eq!(step(lane.end), (vec![0, 1, 2], false));
+            lane.tally.commit(1, true);
+            assert_eq!(step(lane.end), (vec![], false));
+            lane.tally.refuse(0);
+            assert_eq!(step(lane.end + patience), (vec![3, 4], false));
+            assert_eq!(step(lane.end + patience), (vec![], false));
+            assert_eq!(step(lane.end + 2 * patience), (vec![], true));
         });
     }
 

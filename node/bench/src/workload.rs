@@ -16,8 +16,10 @@ use quorate_types::{Height, transaction::ChainTag};
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// Most transactions that are signed ahead; each takes about 350 bytes of memory and its payload.
-pub(crate) const SIGNED_AHEAD_MAX: usize = 5_000_000;
+/// The maximum number of transactions in a run. Each takes about 230 bytes of memory, plus its payload.
+pub(crate) const SIGNED_AHEAD_MAX: usize = 25_000_000;
+/// The bytes of the length prefix before each transaction.
+const LENGTH_BYTES: usize = size_of::<u32>();
 /// Data entries of an account: the state does not grow with the run.
 const DATA_KEYS: u64 = 16;
 /// Transactions between two looks at the stop signal.
@@ -49,13 +51,40 @@ impl LaneWork {
     }
 }
 
+/// The first 96 bits of a transaction's id, which are enough to tell the transactions of a run apart.
+type ShortId = [u8; 12];
+
+fn short(id: &TransactionId) -> ShortId {
+    std::array::from_fn(|index| id.0[index])
+}
+
+/// The number of each transaction of a run, by its id.
+#[derive(Debug)]
+pub(crate) struct Numbers(HashMap<ShortId, u32>);
+
+impl Numbers {
+    /// Returns the number of a transaction, or `None` if it does not belong to the run.
+    pub(crate) fn get(&self, id: &TransactionId) -> Option<usize> {
+        self.0.get(&short(id)).map(|number| *number as usize)
+    }
+}
+
 /// All that a run sends.
 #[derive(Debug)]
 pub(crate) struct Work {
     /// By lane.
     pub(crate) lanes: Vec<LaneWork>,
     /// Which transaction an id is.
-    pub(crate) numbers: HashMap<TransactionId, u32>,
+    pub(crate) numbers: Numbers,
+}
+
+impl Work {
+    /// Returns the mean size of a transaction in bytes.
+    pub(crate) fn mean_bytes(&self) -> f64 {
+        let count: usize = self.lanes.iter().map(|lane| lane.ends.len()).sum();
+        let bytes: usize = self.lanes.iter().map(|lane| lane.bytes.len()).sum();
+        (bytes - count * LENGTH_BYTES) as f64 / count.max(1) as f64
+    }
 }
 
 /// What all transactions of a run have in common.
@@ -96,19 +125,19 @@ pub(crate) fn sign(
         let working: Vec<_> = (0..workers).map(|worker| scope.spawn(move || share(worker))).collect();
         working.into_iter().filter_map(|worker| worker.join().ok()).flatten().collect()
     });
+    if stop.load(Ordering::Relaxed) {
+        return Err(BenchError::Invalid("the benchmark was stopped before it sent any load".to_owned()));
+    }
     signed.sort_unstable_by_key(|(lane, _)| *lane);
-    let mut work = Work { lanes: Vec::with_capacity(lanes), numbers: HashMap::with_capacity(count) };
+    let mut work = Work { lanes: Vec::with_capacity(lanes), numbers: Numbers(HashMap::with_capacity(count)) };
     for (lane, done) in signed {
         let (transactions, ids) = done.map_err(|error| {
             BenchError::Invalid(format!("cannot build the benchmark's transactions: {}", error.0))
         })?;
         let numbered = ids.into_iter().enumerate();
         // Bounded by the most that are signed.
-        work.numbers.extend(numbered.map(|(place, id)| (id, schedule.number(lane, place) as u32)));
+        work.numbers.0.extend(numbered.map(|(place, id)| (id, schedule.number(lane, place) as u32)));
         work.lanes.push(transactions);
-    }
-    if stop.load(Ordering::Relaxed) {
-        return Err(BenchError::Invalid("the benchmark was stopped before it sent any load".to_owned()));
     }
     Ok(work)
 }
@@ -119,18 +148,39 @@ fn sign_lane(
     schedule: Schedule,
     lane: usize,
     stop: &AtomicBool,
-) -> Result<(LaneWork, Vec<TransactionId>), DecodeError> {
+) -> Result<(LaneWork, Vec<ShortId>), DecodeError> {
+    let count = schedule.of_lane(lane);
     let (mut work, mut ids) = (LaneWork::default(), Vec::new());
-    for place in 0..schedule.of_lane(lane) {
+    for place in 0..count {
         if place % LOOK_EVERY == 0 && stop.load(Ordering::Relaxed) {
             break;
         }
+        if place == LOOK_EVERY {
+            // A buffer of gigabytes that grows by doubling would need twice its size while it is copied.
+            let expected = (work.bytes.len() / place + 1) * (count - place);
+            work.bytes.try_reserve_exact(expected).map_err(|_| too_large(expected * schedule.lanes()))?;
+            work.ends.reserve_exact(count - place);
+            ids.reserve_exact(count - place);
+        }
         let number = schedule.number(lane, place);
         let transaction = make(recipe, accounts, schedule.lanes(), number)?;
-        ids.push(transaction.id());
+        ids.push(short(&transaction.id()));
         work.push(transaction.bytes());
     }
     Ok((work, ids))
+}
+
+fn too_large(bytes: usize) -> DecodeError {
+    let mib = bytes >> 20;
+    DecodeError(format!("they need {mib} MiB of memory. Lower --rate, --duration or --payload"))
+}
+
+/// Returns a value that differs for each account and nonce and cannot be compressed, so that a node which compresses or
+/// deduplicates its data gains nothing that real data would not give it.
+fn random_value(account: AccountId, nonce: Nonce, bytes: usize) -> Vec<u8> {
+    let mut value = vec![0; bytes];
+    blake3::Hasher::new().update(&account.0).update(&nonce.0.to_le_bytes()).finalize_xof().fill(&mut value);
+    value
 }
 
 /// Transaction `number`. Its receiver is the next account of the same lane, so that what an account receives comes
@@ -156,7 +206,8 @@ fn make(
         }
         Kind::Data => {
             let key = Bytes::new(format!("bench-{}", nonce.0 % DATA_KEYS).into_bytes())?;
-            let put = Instruction::PutData { namespace: own.address, key, value: Bytes::new(text)? };
+            let value = Bytes::new(random_value(own.address, nonce, recipe.payload))?;
+            let put = Instruction::PutData { namespace: own.address, key, value };
             (vec![put.into()], vec![&own.key])
         }
         Kind::Atomic => {
@@ -209,7 +260,7 @@ mod tests {
         let accounts = accounts(6);
         for mix in [&[Kind::Transfer][..], &[Kind::Transfer, Kind::Data, Kind::Atomic]] {
             let (schedule, work) = work(20, 3, &accounts, mix);
-            assert_eq!(work.numbers.len(), 20);
+            assert_eq!(work.numbers.0.len(), 20);
             let mut next: BTreeMap<AccountId, (usize, Nonce)> = BTreeMap::new();
             for (lane, transactions) in work.lanes.iter().enumerate() {
                 let count = schedule.of_lane(lane);
@@ -217,7 +268,7 @@ mod tests {
                 for (place, transaction) in decode::<Many>(&list).unwrap().iter().enumerate() {
                     assert!(transaction.verify_signatures(CHAIN));
                     let number = schedule.number(lane, place);
-                    assert_eq!(work.numbers[&transaction.id()] as usize, number);
+                    assert_eq!(work.numbers.get(&transaction.id()), Some(number));
                     let body = transaction.body();
                     let (of, nonce) = next.entry(body.account).or_insert((lane, Nonce(5)));
                     assert_eq!((*of, *nonce), (lane, body.nonce), "one lane, in order");
@@ -232,9 +283,24 @@ mod tests {
     fn any_stretch_is_the_inside_of_a_request() {
         let (_, work) = work(10, 1, &accounts(2), &[Kind::Transfer]);
         let list = [&3_u32.to_le_bytes(), work.lanes[0].stretch(4..7)].concat();
-        let numbers: Vec<_> = decode::<Many>(&list).unwrap().iter().map(|t| work.numbers[&t.id()]).collect();
+        let numbers: Vec<_> =
+            decode::<Many>(&list).unwrap().iter().map(|t| work.numbers.get(&t.id()).unwrap()).collect();
         assert_eq!(numbers, [4, 5, 6]);
         assert!(work.lanes[0].stretch(4..4).is_empty());
+    }
+
+    #[test]
+    fn the_mean_size_excludes_the_length_prefixes() {
+        let (_, work) = work(2 * LOOK_EVERY as u32, 1, &accounts(2), &[Kind::Transfer]);
+        let first = make(Recipe { chain: CHAIN, mix: &[], payload: 9, token: None }, &accounts(2).0, 1, 0);
+        assert!((work.mean_bytes() - first.unwrap().bytes().len() as f64).abs() < 1e-9);
+    }
+
+    #[test]
+    fn data_values_are_distinct_and_use_all_bytes() {
+        let value = |account, nonce| random_value(AccountId([account; 32]), Nonce(nonce), 16_384);
+        assert!(value(1, 0) != value(1, 1) && value(1, 0) != value(2, 0));
+        assert_eq!(value(1, 0).into_iter().collect::<std::collections::BTreeSet<_>>().len(), 256);
     }
 
     #[test]

@@ -45,6 +45,11 @@ pub(crate) struct BenchArgs {
     /// [default: 2 per node].
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_024))]
     clients: Option<u32>,
+    /// Keep at most this many transactions submitted and not yet committed. With a high --rate, this keeps
+    /// the network busy without overloading it. The run then lasts until all scheduled transactions are
+    /// committed, and the latencies include the time for which they were held back [default: no limit].
+    #[arg(long, value_name = "N", conflicts_with = "find_peak", value_parser = clap::value_parser!(u32).range(1..))]
+    in_flight: Option<u32>,
     /// The number of additional connections that send invalid transactions as fast as the nodes respond:
     /// wrong signatures, nonce gaps and duplicates. These transactions are reported separately.
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = clap::value_parser!(u32).range(0..=i64::from(HOSTILE_MAX)))]
@@ -81,6 +86,7 @@ pub(crate) fn run(args: BenchArgs, output: Output) -> Result<(), CliError> {
     options.payload = args.payload;
     options.mix = args.mix;
     options.clients = args.clients;
+    options.in_flight = args.in_flight;
     options.hostile = args.hostile;
     options.settle = seconds(args.settle);
     options.find_peak = args.find_peak;
