@@ -42,6 +42,16 @@ pub trait Disk: Send + Sync + fmt::Debug {
     /// `NotFound`; others of the file system.
     fn remove(&self, path: &Path) -> io::Result<()>;
 
+    /// Atomically gives a file another name in the same directory, replacing any file of that name. Open handles of both
+    /// files stay usable.
+    ///
+    /// # Errors
+    /// Fails with the file system's errors. The default implementation returns `Unsupported`, so that segments on such a
+    /// disk are never compressed.
+    fn rename(&self, _from: &Path, _to: &Path) -> io::Result<()> {
+        Err(io::ErrorKind::Unsupported.into())
+    }
+
     /// Makes the names in a directory durable.
     ///
     /// # Errors

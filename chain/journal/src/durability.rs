@@ -1,9 +1,9 @@
 //! Syncing a journal, from the writer's thread or from another one.
 
+use super::catalog::Shared;
 use super::disk::DiskFile;
 use super::error::Error;
 use super::format::segment_path;
-use super::reader::Shared;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 

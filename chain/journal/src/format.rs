@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::error::{Corruption, Error};
-use super::layout::{ALIGNMENT, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES, VERSION};
+use super::layout::{ALIGNMENT, COMPRESSED_VERSION, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES, VERSION};
 use super::owner::{OWNER_BYTES, Owner};
 
 const SEGMENT_MAGIC: &[u8; 8] = b"QUORJRNL";
@@ -12,7 +12,7 @@ const SEGMENT_ENCODED_BYTES: usize = SEGMENT_CHECKED_BYTES + CHECKSUM_BYTES;
 const RECORD_MARKER: [u8; 4] = *b"QREC";
 const RECORD_CHECKED_BYTES: usize = 28;
 const RECORD_HASHED_BYTES: usize = 32;
-const CHECKSUM_BYTES: usize = 16;
+pub(super) const CHECKSUM_BYTES: usize = 16;
 const KEY_CONTEXT: &str = "quorate journal segment key 2";
 
 const _: () = assert!(SEGMENT_ENCODED_BYTES as u64 <= SEGMENT_HEADER_BYTES);
@@ -53,6 +53,10 @@ impl SegmentHeader {
             return Err(damaged());
         }
         let version = u16::from_le_bytes([sector[8], sector[9]]);
+        // An intact compressed segment presents the header of its original.
+        if version == COMPRESSED_VERSION {
+            return Err(damaged());
+        }
         if version != VERSION {
             return Err(Error::Version { path: path.to_path_buf(), found: version });
         }
@@ -169,11 +173,14 @@ pub(super) fn is_zero(bytes: &[u8]) -> bool {
     bytes.chunks(ZERO_CHUNK_BYTES).all(|chunk| chunk.iter().fold(0, |all, byte| all | byte) == 0)
 }
 
-fn u64_at(bytes: &[u8], at: usize) -> u64 {
+pub(super) fn u64_at(bytes: &[u8], at: usize) -> u64 {
     let mut out = [0; 8];
     out.copy_from_slice(&bytes[at..at + 8]);
     u64::from_le_bytes(out)
 }
+
+/// The name of a compressed copy until it replaces its segment.
+pub(super) const TEMPORARY_NAME: &str = "compressing.tmp";
 
 /// File of a segment.
 pub(super) fn segment_path(dir: &Path, number: u64) -> PathBuf {

@@ -5,14 +5,16 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use super::catalog::{Catalog, Segment, Shared};
+use super::compressed::SegmentFile;
 use super::disk::{Disk, DiskFile, DiskLock, read_exact_at};
 use super::error::{Corruption, Error};
 use super::format::{RecordHeader, SegmentHeader, is_zero, segment_number, segment_path};
 use super::layout::{ALIGNMENT, Position, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES};
 use super::owner::Owner;
-use super::reader::{Catalog, Entry, Reader, SCAN_WINDOW_BYTES, Segment, Shared, Slot, Window, slot};
+use super::reader::{Entry, Reader, SCAN_WINDOW_BYTES, Slot, Window, slot};
 use super::recovery::{Tail, TornTail};
-use super::segments::{is_unfinished, segment_header};
+use super::segments::{is_unfinished, missing_successor, segment_header};
 
 /// Something that a [`Survey`] comes across.
 #[derive(Debug)]
@@ -127,7 +129,7 @@ impl Survey {
         self.segments
     }
 
-    /// Bytes of all segments, preallocated ones included.
+    /// Returns the uncompressed size of all segments, including preallocated bytes. [`Reader::size`] has the size on disk.
     #[must_use]
     pub const fn bytes(&self) -> u64 {
         self.bytes
@@ -285,7 +287,8 @@ fn parts(disk: &dyn Disk, dir: &Path, owner: Owner) -> Result<VecDeque<Part>, Er
             damage.push(Error::corrupt(&path, 0, Corruption::MissingSegment));
         }
         last = Some(*number);
-        let file = disk.open(&path).map_err(Error::io("open", &path))?;
+        let opened = SegmentFile::open(disk, &path, &Arc::default()).map_err(Error::io("open", &path))?;
+        let file = &opened.file;
         if is_last && is_unfinished(file.as_ref(), &path)? {
             break;
         }
@@ -302,11 +305,15 @@ fn parts(disk: &dyn Disk, dir: &Path, owner: Owner) -> Result<VecDeque<Part>, Er
                 Part { number: *number, path, segment, first_sequence: None, damage, tail: None }
             }
         };
-        if is_last && part.first_sequence.is_some() {
+        part.segment = part.segment.stored_in(&opened);
+        if is_last && part.first_sequence.is_some() && !part.segment.is_compressed() {
             let tail = Tail { path: part.path.clone(), file: file.as_ref(), segment: part.segment };
             part.tail = Some(tail.examine().map(|examined| examined.offset));
         }
         parts.push_back(part);
+    }
+    if let Some(last) = parts.back_mut().filter(|last| last.segment.is_compressed()) {
+        last.damage.push(missing_successor(dir, last.number));
     }
     Ok(parts)
 }

@@ -6,6 +6,8 @@ use borsh::{BorshDeserialize, BorshSerialize};
 
 /// Format version this program writes and reads.
 pub const VERSION: u16 = 2;
+/// The version in the header of a compressed segment, after the data format that introduced it. Its content is a segment of [`VERSION`].
+pub(super) const COMPRESSED_VERSION: u16 = 9;
 /// What storage writes whole or not at all.
 pub(super) const SECTOR_BYTES: u64 = 512;
 /// A segment's header has a sector of its own, so that no later write touches it.
@@ -25,7 +27,7 @@ const _: () =
 pub struct Position {
     /// Number of the segment, from 1.
     pub segment: u64,
-    /// Byte offset in the segment's file.
+    /// Byte offset in the segment's uncompressed file.
     pub offset: u64,
 }
 

@@ -142,7 +142,7 @@ impl MemDisk {
         if self.lock_state().operate()? { Ok(()) } else { Err(power_is_off()) }
     }
 
-    /// Changing operations (create, remove, write, sync) so far.
+    /// Changing operations (create, remove, rename, write, sync) so far.
     #[must_use]
     pub fn operations(&self) -> u64 {
         self.lock_state().operations
@@ -172,6 +172,11 @@ impl MemDisk {
         file.write(offset, bytes);
         (file.unsynced, file.given_up) = pending;
         Ok(())
+    }
+
+    fn handle(&self, state: &State, number: u64) -> MemFile {
+        let _keeps_file = state.files.get(&number).map(|file| Arc::clone(&file.handles));
+        MemFile { disk: self.clone(), number, cycle: state.cycle, _keeps_file }
     }
 
     fn lock_state(&self) -> MutexGuard<'_, State> {
@@ -237,7 +242,7 @@ impl Disk for MemDisk {
         let fits = state.used_bytes().saturating_add(bytes) <= state.capacity_bytes;
         let length = if fits { bytes } else { 0 };
         state.files.insert(number, FileState { bytes: length, ..FileState::default() });
-        let file = MemFile { disk: self.clone(), number, cycle: state.cycle };
+        let file = self.handle(&state, number);
         match (stays_on, fits) {
             (false, _) => Err(power_is_off()),
             (true, false) => Err(io::ErrorKind::StorageFull.into()),
@@ -248,13 +253,21 @@ impl Disk for MemDisk {
     fn open(&self, path: &Path) -> io::Result<Arc<dyn DiskFile>> {
         let state = self.lock_state();
         let number = *state.names.get(path).ok_or(io::ErrorKind::NotFound)?;
-        Ok(Arc::new(MemFile { disk: self.clone(), number, cycle: state.cycle }))
+        Ok(Arc::new(self.handle(&state, number)))
     }
 
     fn remove(&self, path: &Path) -> io::Result<()> {
         let mut state = self.lock_state();
         let stays_on = state.operate()?;
         state.names.remove(path).ok_or(io::ErrorKind::NotFound)?;
+        if stays_on { Ok(()) } else { Err(power_is_off()) }
+    }
+
+    fn rename(&self, from: &Path, to: &Path) -> io::Result<()> {
+        let mut state = self.lock_state();
+        let stays_on = state.operate()?;
+        let number = state.names.remove(from).ok_or(io::ErrorKind::NotFound)?;
+        state.names.insert(to.to_path_buf(), number);
         if stays_on { Ok(()) } else { Err(power_is_off()) }
     }
 
@@ -268,9 +281,9 @@ impl Disk for MemDisk {
         let current: Vec<_> = current.into_iter().map(|(path, file)| (path.clone(), *file)).collect();
         state.durable_names.retain(|path, _| path.parent() != Some(dir));
         state.durable_names.extend(current);
-        // What no name leads to, now or after a power loss, is gone.
+        // A file is gone once it is closed and has no name, now or after a power loss.
         let named: Vec<u64> = state.names.values().chain(state.durable_names.values()).copied().collect();
-        state.files.retain(|number, _| named.contains(number));
+        state.files.retain(|number, file| named.contains(number) || Arc::strong_count(&file.handles) > 1);
         Ok(())
     }
 
@@ -297,6 +310,7 @@ struct MemFile {
     disk: MemDisk,
     number: u64,
     cycle: u64,
+    _keeps_file: Option<Arc<()>>,
 }
 
 impl MemFile {

@@ -4,10 +4,10 @@ use std::io::ErrorKind;
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, PoisonError};
 
+use super::catalog::{Segment, Shared};
 use super::error::Error;
 use super::format::segment_path;
 use super::layout::Position;
-use super::reader::{Segment, Shared};
 
 /// Deletes a journal's oldest segments. One thread at a time may do so.
 #[derive(Debug)]
@@ -21,6 +21,7 @@ impl Pruner {
     pub fn prune_before(&mut self, position: Position) -> Result<u64, Error> {
         let shared = &self.0;
         shared.check_poison()?;
+        let _names = shared.names.lock().unwrap_or_else(PoisonError::into_inner);
         let doomed: Vec<(u64, Segment)> = {
             let catalog = shared.catalog.read().unwrap_or_else(PoisonError::into_inner);
             let last = position.segment.min(catalog.end.segment);
@@ -44,7 +45,7 @@ impl Pruner {
                 shared.poisoned.store(true, Ordering::Release);
                 return Err(Error::io("sync", &shared.dir)(source));
             }
-            freed += segment.bytes;
+            freed += segment.disk_bytes();
         }
         Ok(freed)
     }

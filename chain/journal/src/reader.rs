@@ -1,125 +1,19 @@
 //! Reading records: by position, and in order.
 
-use std::collections::BTreeMap;
 use std::io;
-use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, PoisonError, RwLock};
+use std::path::PathBuf;
+use std::sync::{Arc, PoisonError};
 
-use super::disk::{Disk, DiskFile, read_exact_at};
+use super::catalog::{Segment, Shared, Size};
+use super::disk::{DiskFile, read_exact_at};
 use super::error::{Corruption, Error};
-use super::format::{RecordHeader, SegmentHeader, is_zero, segment_path};
+use super::format::{RecordHeader, is_zero, segment_path};
 use super::layout::{ALIGNMENT, Position, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES};
 
-/// Files of older segments that readers keep open, at most.
-pub const SEGMENTS_OPEN_MAX: usize = 32;
 /// Bytes a [`Scan`] reads at once.
 pub const SCAN_WINDOW_BYTES: usize = 256 * 1024;
 /// Bytes a read of one record fetches at first; a longer record takes a second read.
 const READ_WINDOW_BYTES: usize = 4 * 1024;
-
-/// What writer and readers share.
-#[derive(Debug)]
-pub(super) struct Shared {
-    pub(super) disk: Arc<dyn Disk>,
-    pub(super) dir: PathBuf,
-    pub(super) poisoned: AtomicBool,
-    pub(super) catalog: RwLock<Catalog>,
-    /// Least recently used first.
-    open_files: Mutex<Vec<(u64, Arc<dyn DiskFile>)>>,
-}
-
-/// Which segments there are, and where the last record ends.
-#[derive(Debug, Clone)]
-pub(super) struct Catalog {
-    pub(super) segments: BTreeMap<u64, Segment>,
-    pub(super) end: Position,
-}
-
-/// A segment as readers see it.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct Segment {
-    pub(super) bytes: u64,
-    pub(super) first_sequence: u64,
-    pub(super) key: [u8; 32],
-}
-
-impl Segment {
-    pub(super) fn of(header: &SegmentHeader) -> Self {
-        Self { bytes: header.bytes, first_sequence: header.first_sequence, key: header.key() }
-    }
-}
-
-impl Shared {
-    pub(super) fn new(disk: Arc<dyn Disk>, dir: &Path, catalog: Catalog) -> Self {
-        Self {
-            disk,
-            dir: dir.to_path_buf(),
-            poisoned: AtomicBool::new(false),
-            catalog: RwLock::new(catalog),
-            open_files: Mutex::new(Vec::new()),
-        }
-    }
-
-    pub(super) fn check_poison(&self) -> Result<(), Error> {
-        if self.poisoned.load(Ordering::Acquire) { Err(Error::Poisoned) } else { Ok(()) }
-    }
-
-    pub(super) fn end(&self) -> Position {
-        self.catalog.read().unwrap_or_else(PoisonError::into_inner).end
-    }
-
-    pub(super) fn first(&self) -> Position {
-        let catalog = self.catalog.read().unwrap_or_else(PoisonError::into_inner);
-        // There is always a last segment.
-        catalog.segments.keys().next().map_or(catalog.end, |number| Position::start_of(*number))
-    }
-
-    /// The segment of a position, and the one after it.
-    fn segment(&self, position: Position) -> Result<(Segment, Option<Segment>), Error> {
-        let catalog = self.catalog.read().unwrap_or_else(PoisonError::into_inner);
-        let mut from = catalog.segments.range(position.segment..);
-        match from.next() {
-            Some((number, segment)) if *number == position.segment => {
-                Ok((*segment, from.next().map(|(_, next)| *next)))
-            }
-            Some((number, _)) => Err(Error::Pruned { position, first: Position::start_of(*number) }),
-            None => Err(Error::OutOfRange { position, end: catalog.end }),
-        }
-    }
-
-    pub(super) fn file(&self, number: u64) -> Result<Arc<dyn DiskFile>, Error> {
-        let mut files = self.open_files.lock().unwrap_or_else(PoisonError::into_inner);
-        let found = match files.iter().position(|(open, _)| *open == number) {
-            Some(index) => files.remove(index).1,
-            None => {
-                let path = segment_path(&self.dir, number);
-                match self.disk.open(&path) {
-                    Ok(file) => file,
-                    Err(error) => {
-                        // Pruned since the caller looked?
-                        self.segment(Position::start_of(number))?;
-                        return Err(Error::io("open", &path)(error));
-                    }
-                }
-            }
-        };
-        if files.len() >= SEGMENTS_OPEN_MAX {
-            files.remove(0);
-        }
-        files.push((number, Arc::clone(&found)));
-        Ok(found)
-    }
-
-    /// Takes segments below `number` out of reach of readers.
-    pub(super) fn forget_below(&self, number: u64) {
-        let mut catalog = self.catalog.write().unwrap_or_else(PoisonError::into_inner);
-        catalog.segments = catalog.segments.split_off(&number);
-        drop(catalog);
-        let mut files = self.open_files.lock().unwrap_or_else(PoisonError::into_inner);
-        files.retain(|(open, _)| *open >= number);
-    }
-}
 
 /// Part of a file in memory.
 #[derive(Debug, Default)]
@@ -268,6 +162,28 @@ impl Reader {
     #[must_use]
     pub fn end(&self) -> Position {
         self.shared.end()
+    }
+
+    /// Returns the size of the journal's files. This call does no I/O.
+    #[must_use]
+    pub fn size(&self) -> Size {
+        let catalog = self.shared.catalog.read().unwrap_or_else(PoisonError::into_inner);
+        let mut size = Size::default();
+        for segment in catalog.segments.values() {
+            size.disk_bytes += segment.disk_bytes();
+            size.uncompressed_bytes += segment.bytes;
+            if segment.is_compressed() {
+                size.compressed_segments += 1;
+                size.compressed_bytes += segment.disk_bytes();
+            }
+        }
+        size
+    }
+
+    /// Returns whether the record at a position lies in a compressed segment.
+    #[must_use]
+    pub fn is_compressed(&self, position: Position) -> bool {
+        self.shared.segment(position).is_ok_and(|(segment, _)| segment.is_compressed())
     }
 }
 

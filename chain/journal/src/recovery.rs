@@ -1,16 +1,18 @@
 //! Opening: what a crash may leave, what it can't, and how the tail is made clean.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use super::catalog::{Catalog, Segment, Shared};
+use super::compressed::SegmentFile;
 use super::disk::{Disk, DiskFile, DiskLock, read_exact_at, write_all_at};
 use super::error::{Corruption, Error};
-use super::format::{RecordHeader, SegmentHeader, is_zero, segment_number, segment_path};
+use super::format::{RecordHeader, SegmentHeader, TEMPORARY_NAME, is_zero, segment_number, segment_path};
 use super::layout::{ALIGNMENT, Position, RECORD_HEADER_BYTES, SECTOR_BYTES, SEGMENT_HEADER_BYTES};
 use super::owner::Owner;
-use super::reader::{Catalog, SCAN_WINDOW_BYTES, Segment, Shared, Slot, Window, slot};
-use super::segments::{is_unfinished, make_segment, segment_header};
+use super::reader::{SCAN_WINDOW_BYTES, Slot, Window, slot};
+use super::segments::{is_unfinished, make_segment, missing_successor, segment_header};
 
 /// What opening found.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -56,9 +58,9 @@ pub(super) fn open(
         std::io::ErrorKind::WouldBlock => Error::Locked { path: dir.to_path_buf() },
         _ => Error::io("lock", dir)(source),
     })?;
-    let headers = segment_headers(disk.as_ref(), dir, owner)?;
-    let header = match headers.last() {
-        Some(header) => header.clone(),
+    let mut segments = BTreeMap::new();
+    let header = match load_segments(disk.as_ref(), dir, owner, &mut segments)? {
+        Some(header) => header,
         None => first_segment(disk.as_ref(), dir, owner, segment_bytes)?,
     };
     let path = segment_path(dir, header.number);
@@ -70,8 +72,6 @@ pub(super) fn open(
 
     let end = Position { segment: header.number, offset: tail.offset };
     let torn_tail = (tail.discarded > 0).then_some(TornTail { position: end, bytes: tail.discarded });
-    let mut segments: std::collections::BTreeMap<_, _> =
-        headers.iter().map(|header| (header.number, Segment::of(header))).collect();
     segments.insert(header.number, segment);
     let first = segments.keys().next().map_or(end, |number| Position::start_of(*number));
     let shared = Arc::new(Shared::new(disk, dir, Catalog { segments, end }));
@@ -87,30 +87,44 @@ fn first_segment(disk: &dyn Disk, dir: &Path, owner: Owner, bytes: u64) -> Resul
     Ok(header)
 }
 
-/// Headers of all segments in order, after removing one whose creation a crash cut short.
-fn segment_headers(disk: &dyn Disk, dir: &Path, owner: Owner) -> Result<Vec<SegmentHeader>, Error> {
+/// Adds all segments to `segments`, and returns the last one's header. Files that a crash left unfinished are removed.
+fn load_segments(
+    disk: &dyn Disk,
+    dir: &Path,
+    owner: Owner,
+    segments: &mut BTreeMap<u64, Segment>,
+) -> Result<Option<SegmentHeader>, Error> {
     let names = disk.list(dir).map_err(Error::io("list", dir))?;
+    if names.iter().any(|name| name == TEMPORARY_NAME) {
+        let path = dir.join(TEMPORARY_NAME);
+        disk.remove(&path).map_err(Error::io("remove", &path))?;
+    }
     let mut numbers: Vec<u64> = names.iter().filter_map(|name| segment_number(name)).collect();
     numbers.sort_unstable();
-    let mut headers: Vec<SegmentHeader> = Vec::with_capacity(numbers.len());
+    let mut last: Option<SegmentHeader> = None;
     for (index, number) in numbers.iter().enumerate() {
         let path = segment_path(dir, *number);
-        if let Some(before) = headers.last()
+        if let Some(before) = &last
             && before.number + 1 != *number
         {
             let missing = segment_path(dir, before.number + 1);
             return Err(Error::corrupt(&missing, 0, Corruption::MissingSegment));
         }
-        let file = disk.open(&path).map_err(Error::io("open", &path))?;
+        let opened = SegmentFile::open(disk, &path, &Arc::default()).map_err(Error::io("open", &path))?;
         let is_last = index + 1 == numbers.len();
-        if is_last && is_unfinished(file.as_ref(), &path)? {
+        if is_last && is_unfinished(opened.file.as_ref(), &path)? {
             disk.remove(&path).map_err(Error::io("remove", &path))?;
             disk.sync_dir(dir).map_err(Error::io("sync", dir))?;
             break;
         }
-        headers.push(segment_header(file.as_ref(), &path, (owner, *number), headers.last())?);
+        let header = segment_header(opened.file.as_ref(), &path, (owner, *number), last.as_ref())?;
+        segments.insert(*number, Segment::of(&header).stored_in(&opened));
+        last = Some(header);
     }
-    Ok(headers)
+    match segments.last_key_value() {
+        Some((number, segment)) if segment.is_compressed() => Err(missing_successor(dir, *number)),
+        _ => Ok(last),
+    }
 }
 
 /// The last segment while it is recovered, or looked at.

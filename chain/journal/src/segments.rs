@@ -77,6 +77,12 @@ pub(super) fn segment_header(
     Ok(header)
 }
 
+/// Returns the error for a journal that ends with a compressed segment. A segment is compressed only after its successor
+/// is durable, so the successor has been lost.
+pub(super) fn missing_successor(dir: &Path, number: u64) -> Error {
+    Error::corrupt(&segment_path(dir, number.saturating_add(1)), 0, Corruption::MissingSegment)
+}
+
 /// Whether the power went while this last segment was made. Its header is durable before its first record is
 /// written, so then there are none, and header or length is missing.
 pub(super) fn is_unfinished(file: &dyn DiskFile, path: &Path) -> Result<bool, Error> {

@@ -4,6 +4,7 @@ use std::path::Path;
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, PoisonError};
 
+use super::catalog::{Segment, Shared};
 use super::disk::{Disk, DiskFile, DiskLock, write_all_at};
 use super::durability::{Durability, PendingSync};
 use super::error::Error;
@@ -11,7 +12,7 @@ use super::format::{RecordHeader, SegmentHeader, record_bytes, segment_path};
 use super::layout::{ALIGNMENT, Position, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES};
 use super::owner::Owner;
 use super::pruner::Pruner;
-use super::reader::{Reader, Scan, Segment, Shared};
+use super::reader::{Reader, Scan};
 use super::recovery::{self, Recovered};
 use super::segments::{MakeSegment, make_segment};
 
@@ -224,8 +225,7 @@ impl Journal {
     /// Bytes of all segments' files.
     #[must_use]
     pub fn disk_bytes(&self) -> u64 {
-        let catalog = self.shared().catalog.read().unwrap_or_else(PoisonError::into_inner);
-        catalog.segments.values().map(|segment| segment.bytes).sum()
+        self.reader.size().disk_bytes
     }
 
     /// Deletes the segments that lie before `position` as a whole; never the last one. Returns the bytes freed.

@@ -15,8 +15,11 @@ pub(super) const FORMAT_WITH_CHANGES: u32 = 6;
 pub(super) const FORMAT_PRUNED: u32 = 7;
 /// The version once a block needs protocol version 3 or activates it, which programs before 0.5.0 cannot read.
 pub(super) const FORMAT_WITH_CONTRACTS: u32 = 8;
+/// The version once the journal has a compressed segment or a commit with references, which programs before 0.5.0
+/// cannot read.
+pub(super) const FORMAT_COMPACT: u32 = 9;
 /// The highest version that this build opens.
-const FORMAT_LATEST: u32 = if cfg!(feature = "v0_5") { FORMAT_WITH_CONTRACTS } else { FORMAT_PRUNED };
+const FORMAT_LATEST: u32 = if cfg!(feature = "v0_5") { FORMAT_COMPACT } else { FORMAT_PRUNED };
 /// Transactions that programs before 0.3.0 can read; see [`quorate_types::Transaction::readable_since`].
 pub(super) const READABLE_BEFORE: u16 = 2;
 /// Bytes of the file that are looked at: more than it ever has.

@@ -5,7 +5,13 @@
 //! body … changes, changes, …, long commit  it does not: the last record makes the block final
 //! ```
 //!
+//! A compact commit takes the place of either kind of commit, and refers to long values in the body (`references.rs`).
+//!
 //! Changes that no long commit names are what a crash left of one that never was.
+
+mod references;
+
+pub(super) use references::find_references;
 
 use crate::error::LedgerError;
 use borsh::io::{ErrorKind, Result as IoResult, Write};
@@ -16,7 +22,8 @@ use quorate_types::certificate::{CommitCertificate, PATH_HEADERS_MAX};
 use quorate_types::codec::{DecodeError, List, decode, encode, encode_into};
 use quorate_types::ids::{BlockHash, Height};
 use quorate_types::receipt::Receipt;
-use quorate_types::state::{Changes, Entry, StateKey};
+use quorate_types::state::{Changes, Entry, StateKey, StateValue};
+use references::Reference;
 
 /// Kind of a record that holds a [`Block`].
 pub(super) const BODY: u8 = 1;
@@ -26,9 +33,14 @@ pub(super) const COMMIT: u8 = 2;
 pub(super) const CHANGES: u8 = 3;
 /// Kind of a record that holds a [`LongCommit`].
 pub(super) const LONG_COMMIT: u8 = 4;
+/// Kind of a record that holds a [`LongCommit`] with references to its body. It needs data format 9.
+pub(super) const COMPACT_COMMIT: u8 = 5;
 
 /// Changes of a long commit that are written, and read again, together: bytes.
 const CHANGES_BYTES_MAX: u64 = 4 * 1024 * 1024;
+
+/// A borrowed entry of [`Changes`]. A list of them has the same encoding.
+type Change<'a> = (&'a StateKey, &'a Option<StateValue>);
 
 /// A block became final.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
@@ -41,7 +53,7 @@ pub(super) struct CommitRecord {
     pub(super) path: List<Header, 0, PATH_HEADERS_MAX>,
     pub(super) result: BlockResult,
     pub(super) receipts: Vec<Receipt>,
-    /// Every entry that it changed, by absolute value; of a [`LongCommit`] only the first ones.
+    /// Every entry that it changed, by absolute value; of a [`LongCommit`] only some.
     pub(super) changes: Changes,
 }
 
@@ -58,13 +70,15 @@ pub(super) struct CommitRef<'a> {
     pub(super) changes: &'a Changes,
 }
 
-/// A commit whose changes are too long for one record. Those of parameters and validators, which the next block
-/// follows from, are in the commit itself.
-#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+/// A commit whose changes may be stored partly in other records. Those of parameters and validators, which the next
+/// block follows from, are in the commit itself.
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct LongCommit {
     pub(super) commit: CommitRecord,
     /// Where the records with the others are, ascending by key. None of a commit that fits into one record.
     pub(super) others: Vec<Position>,
+    /// The changes whose values are in the body, ascending by key.
+    pub(super) references: Vec<Reference>,
 }
 
 impl CommitRecord {
@@ -76,55 +90,83 @@ impl CommitRecord {
 }
 
 impl LongCommit {
-    /// The changes that are in other records, one record after the other.
+    /// Reads the changes that are in other records, including the body, one record at a time. Keys ascend only within each.
     pub(super) fn others<'a>(
         &'a self,
         journal: &'a journal::Reader,
     ) -> impl Iterator<Item = Result<Changes, LedgerError>> + 'a {
-        self.others.iter().map(|position| read(journal, *position, CHANGES, "changes"))
+        let referenced =
+            (!self.references.is_empty()).then_some(self.commit.body).into_iter().map(|position| {
+                let (kind, body) = journal.read(position)?;
+                let changes = (kind == BODY).then(|| references::resolve(&self.references, &body)).flatten();
+                changes.ok_or_else(|| missing(position, "block"))
+            });
+        self.others.iter().map(|position| read(journal, *position, CHANGES, "changes")).chain(referenced)
     }
 }
 
 /// Whether a record of this kind makes a block final.
 pub(super) const fn is_commit(kind: u8) -> bool {
-    matches!(kind, COMMIT | LONG_COMMIT)
+    matches!(kind, COMMIT | LONG_COMMIT | COMPACT_COMMIT)
 }
 
 /// What a record that [`is_commit`] holds.
 pub(super) fn decode_commit(kind: u8, payload: &[u8]) -> Result<LongCommit, DecodeError> {
-    if kind == LONG_COMMIT {
-        return decode(payload);
-    }
-    Ok(LongCommit { commit: decode(payload)?, others: Vec::new() })
+    let ((commit, others), references) = match kind {
+        COMPACT_COMMIT => decode(payload)?,
+        LONG_COMMIT => (decode(payload)?, Vec::new()),
+        _ => ((decode(payload)?, Vec::new()), Vec::new()),
+    };
+    Ok(LongCommit { commit, others, references })
 }
 
-/// Appends a commit: in one record if that may be so long, else in several. Gives the place of the one that makes the
-/// block final, and the bytes of all.
+/// Appends a commit, in several records if one cannot hold it. The changes in `references` are not written again.
+///
+/// Returns the position of the record that makes the block final, and the bytes of all records and referenced values.
 ///
 /// # Errors
 /// The journal's. What was appended by then means nothing.
 pub(super) fn append_commit(
     journal: &mut Journal,
     commit: &CommitRef<'_>,
+    references: &[Reference],
 ) -> Result<(Position, u64), journal::Error> {
     let bytes_max = journal.record_bytes_max();
-    if let Some(bytes) = encode_within(commit, bytes_max) {
+    if references.is_empty()
+        && let Some(bytes) = encode_within(commit, bytes_max)
+    {
         return Ok((journal.append(COMMIT, &bytes)?, bytes.len() as u64));
     }
-    let first = commit.changes.partition_point(|entry| entry.key <= StateKey::Validators);
-    let (own, mut rest) = commit.changes.split_at(first);
-    let (mut others, mut written) = (Vec::new(), 0);
-    while !rest.is_empty() {
-        let (next, behind) = rest.split_at(fitting(rest, bytes_max.min(CHANGES_BYTES_MAX)));
-        let bytes = encode_changes(next);
-        others.push(journal.append(CHANGES, &bytes)?);
-        written += bytes.len() as u64;
-        rest = behind;
+    let none = Changes::default();
+    let front = length(&CommitRef { changes: &none, ..*commit }) + length(&references);
+    // References cannot move to other records, so they must never make the last record too long.
+    if !references.is_empty() && front > bytes_max / 2 {
+        return append_commit(journal, commit, &[]);
     }
-    let own = own.iter().cloned().map(|Entry { key, value }| (key, value)).collect();
-    // As a `LongCommit` is encoded.
-    let bytes = encode(&(CommitRef { changes: &own, ..*commit }, others));
-    Ok((journal.append(LONG_COMMIT, &bytes)?, written + bytes.len() as u64))
+    let is_referenced = |entry: &Entry| references.binary_search_by(|one| one.key.cmp(&entry.key)).is_ok();
+    let entries = commit.changes.iter().filter(|entry| !is_referenced(entry));
+    let mut own: Vec<Change<'_>> = entries.map(|entry| (&entry.key, &entry.value)).collect();
+    let mut others = Vec::new();
+    let mut written: u64 = references.iter().map(|reference| u64::from(reference.bytes)).sum();
+    // The count of the empty changes in `front` stands for the count of the empty `others`.
+    if references.is_empty() || front + length(&own) > bytes_max {
+        let moved = own.split_off(own.partition_point(|(key, _)| **key <= StateKey::Validators));
+        let mut rest = &moved[..];
+        while !rest.is_empty() {
+            let (next, behind) = rest.split_at(fitting(rest, bytes_max.min(CHANGES_BYTES_MAX)));
+            let bytes = encode(next);
+            others.push(journal.append(CHANGES, &bytes)?);
+            written += bytes.len() as u64;
+            rest = behind;
+        }
+    }
+    let CommitRef { height, block, body, certificate, path, result, receipts, .. } = commit;
+    let mut bytes = encode(&(height, block, body, certificate, path, result, receipts, own, others));
+    if !references.is_empty() {
+        encode_into(references, &mut bytes);
+    }
+    let kind = if references.is_empty() { LONG_COMMIT } else { COMPACT_COMMIT };
+    Ok((journal.append(kind, &bytes)?, written + bytes.len() as u64))
 }
 
 /// Bytes of an encoding.
@@ -133,20 +175,13 @@ pub(super) fn length(value: &impl BorshSerialize) -> u64 {
 }
 
 /// How many of the first entries fit into so many bytes; at least one.
-fn fitting(entries: &[Entry], bytes_max: u64) -> usize {
+fn fitting(entries: &[Change<'_>], bytes_max: u64) -> usize {
     let mut bytes = size_of::<u32>();
-    let fits = |entry: &&Entry| {
-        bytes += borsh::object_length(&(&entry.key, &entry.value)).unwrap_or(usize::MAX / 2);
+    let fits = |entry: &&Change<'_>| {
+        bytes += borsh::object_length(entry).unwrap_or(usize::MAX / 2);
         bytes as u64 <= bytes_max
     };
     entries.iter().take_while(fits).count().max(1)
-}
-
-/// As [`Changes`] of these are encoded.
-fn encode_changes(entries: &[Entry]) -> Vec<u8> {
-    let mut bytes = encode(&(entries.len() as u32));
-    entries.iter().for_each(|entry| encode_into(&(&entry.key, &entry.value), &mut bytes));
-    bytes
 }
 
 /// The encoding of a value, unless it is longer than this. No more memory is taken than for that.
@@ -258,28 +293,29 @@ mod tests {
     /// What is stored keeps its meaning for ever.
     #[test]
     fn golden_bytes_of_a_long_commit() {
-        assert_eq!((BODY, COMMIT, CHANGES, LONG_COMMIT), (1, 2, 3, 4));
+        assert_eq!((BODY, COMMIT, CHANGES, LONG_COMMIT, COMPACT_COMMIT), (1, 2, 3, 4, 5));
         let places = [Position { segment: 3, offset: 8 }, Position { segment: 4, offset: 512 }];
-        let long = LongCommit { commit: commit(), others: places.to_vec() };
+        let long = LongCommit { commit: commit(), others: places.to_vec(), references: Vec::new() };
         let behind = "02000000 0300000000000000 0800000000000000 0400000000000000 0002000000000000";
         let behind = hex::decode(behind.replace(' ', "")).unwrap();
-        let bytes = encode(&long);
-        assert_eq!(bytes, [encode(&commit()), behind].concat());
+        let bytes = [encode(&commit()), behind].concat();
+        assert_eq!(decode_commit(COMPACT_COMMIT, &[&bytes[..], &[0; 4]].concat()).as_ref(), Ok(&long));
         assert_eq!(bytes, encode(&(commit().as_ref(), &long.others)));
         assert_eq!(decode_commit(LONG_COMMIT, &bytes), Ok(long));
-        let short = LongCommit { commit: commit(), others: Vec::new() };
+        let short = LongCommit { commit: commit(), others: Vec::new(), references: Vec::new() };
         assert_eq!(decode_commit(COMMIT, &encode(&commit())), Ok(short));
     }
 
     #[test]
     fn changes_are_cut_where_a_record_is_full() {
         let all = changes(0..10);
+        let all: Vec<_> = all.iter().map(|entry| (&entry.key, &entry.value)).collect();
         let each = encode(&changes(0..1)).len() - 4;
         for (bytes_max, fits) in [(0, 1), (4 + each, 1), (3 + 3 * each, 2), (4 + 3 * each, 3), (1 << 20, 10)]
         {
             assert_eq!(fitting(&all, bytes_max as u64), fits);
         }
-        assert_eq!(encode_changes(&all[2..5]), encode(&changes(2..5)));
+        assert_eq!(encode(&all[2..5]), encode(&changes(2..5)));
     }
 
     #[test]

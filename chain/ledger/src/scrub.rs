@@ -234,7 +234,7 @@ impl Scrub {
 }
 
 /// Waits; `false` when the ledger closes, which drops the sender.
-fn pause(closes: &Receiver<()>, pause: Duration) -> bool {
+pub(super) fn pause(closes: &Receiver<()>, pause: Duration) -> bool {
     closes.recv_timeout(pause) == Err(RecvTimeoutError::Timeout)
 }
 

@@ -2,6 +2,8 @@
 
 mod archives;
 mod commit;
+#[cfg(feature = "v0_5")]
+mod compaction;
 mod consumers;
 mod damage;
 mod epochs;

@@ -3,11 +3,14 @@
 use super::super::layout::SECTOR_BYTES;
 use super::{Content, SECTOR, Sector};
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 #[derive(Debug, Default, Clone)]
 pub(super) struct FileState {
     pub(super) bytes: u64,
     pub(super) durable_bytes: u64,
+    /// Shared with each open handle, to count them.
+    pub(super) handles: Arc<()>,
     pub(super) sectors: BTreeMap<u64, Box<Sector>>,
     /// For each sector written since the last sync: what it held then, and after each write but the last.
     pub(super) unsynced: BTreeMap<u64, Vec<Content>>,

@@ -1,3 +1,4 @@
+mod compression;
 mod damage;
 mod faults;
 mod files;

@@ -21,7 +21,14 @@ impl Reader {
         self.shelf().first()
     }
 
-    /// About how many bytes the journal has got since a block; `None` if that is not kept.
+    /// Returns the size of the journal's files. This call does no I/O.
+    #[must_use]
+    pub fn journal_size(&self) -> quorate_journal::Size {
+        self.shared.journal.size()
+    }
+
+    /// Returns roughly how many bytes have been appended to the journal since a block, or `None` if that block is not
+    /// kept. The bytes are counted before compression, so they are an upper bound for the space on disk.
     #[must_use]
     pub fn bytes_since(&self, height: Height) -> Option<u64> {
         let (from, end) = (self.shared.block_place(height).ok()??.commit, self.shared.journal.end());

@@ -3,7 +3,7 @@
 use super::*;
 
 /// Checks that applying the streamed changes to the genesis state gives the ledger's state root at every height.
-fn assert_changes_lead_to_each_state_root(reader: &Reader) {
+pub(super) fn assert_changes_lead_to_each_state_root(reader: &Reader) {
     let mut state = genesis();
     for height in (1..=reader.tip().height.0).map(Height) {
         let block = reader.block_with_changes(height).unwrap().unwrap();

@@ -33,7 +33,7 @@ pub use error::ToolError;
 pub use final_blocks::{End, end};
 pub use history::{History, HistoryError, LastBlock, PastBlock, write_history};
 pub use repair::{Repaired, repair_index};
-pub use stats::{KindStats, Stats, stats};
+pub use stats::{JournalStats, KindStats, Stats, stats, stats_with_journal};
 pub use verify::{
     DAMAGE_LISTED_MAX, Damage, Findings, Part, Remedy, StateVerdict, Verified, VerifyOptions, verify,
     verify_with,

@@ -5,11 +5,12 @@ use super::pages::Pages;
 use super::{Progress, Stage, store_folder, survey, tell};
 use crate::error::LedgerError;
 use crate::index_runs::legacy::walk;
-use crate::journal_records::{self, CommitRecord, read_body};
+use crate::journal_records::{self, CommitRecord, front, length, read_body};
 use crate::snapshot::Shelf;
 use crate::state_and_index_updates::next_epoch;
 use crate::store::{SledStore, Store, Table, guarded};
-use quorate_journal::{Found, Survey};
+use quorate_journal::{Entry, Found, Size, Survey};
+use quorate_types::block::Header;
 use quorate_types::codec::decode;
 use quorate_types::genesis::GenesisState;
 use quorate_types::ids::{Epoch, Height, TimestampMs};
@@ -49,7 +50,7 @@ pub struct Stats {
     pub checkpoint: Option<Height>,
     /// Journal files.
     pub segments: usize,
-    /// Their bytes, preallocated ones included.
+    /// Size of the journal files on disk in bytes, after compression and including preallocated space.
     pub journal_bytes: u64,
     /// Bytes of bodies in them, of blocks that were never committed too.
     pub body_bytes: u64,
@@ -63,6 +64,18 @@ pub struct Stats {
     pub indexes: BTreeMap<String, KindStats>,
     /// Places that could not be read; `verify` says which.
     pub damaged: u64,
+}
+
+/// The journal's size in relation to the transactions that it stores.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct JournalStats {
+    /// The size of the journal's files.
+    pub size: Size,
+    /// Total size of the committed signed transactions in the journal, in bytes.
+    pub transaction_bytes: u64,
+    /// The part of `transaction_bytes` that lies in compressed segments.
+    pub compressed_transaction_bytes: u64,
 }
 
 impl Stats {
@@ -90,11 +103,24 @@ impl Stats {
 /// # Errors
 /// When it can't be looked at.
 pub fn stats(data: &Path, genesis: &GenesisState, progress: &mut dyn Progress) -> Result<Stats, ToolError> {
+    stats_with_journal(data, genesis, progress).map(|(stats, _)| stats)
+}
+
+/// Counts as [`stats`] does, and also returns details of the journal's size.
+///
+/// # Errors
+/// Fails if the ledger cannot be opened for reading.
+pub fn stats_with_journal(
+    data: &Path,
+    genesis: &GenesisState,
+    progress: &mut dyn Progress,
+) -> Result<(Stats, JournalStats), ToolError> {
     let mut survey = survey(data, genesis)?;
-    let mut stats = Stats { segments: survey.segments(), journal_bytes: survey.bytes(), ..Stats::default() };
+    let journal_bytes = survey.reader().size().disk_bytes;
+    let mut stats = Stats { segments: survey.segments(), journal_bytes, ..Stats::default() };
     let shelf = Shelf::open(data, genesis)?;
     (stats.height, stats.epoch) = (shelf.first().previous(), shelf.validators_at(shelf.first())?.0);
-    journal(&mut stats, &mut survey, progress)?;
+    let details = journal(&mut stats, &mut survey, progress)?;
     let folder = store_folder(data);
     stats.store_bytes = folder_bytes(&folder)?;
     match SledStore::exists_in(&folder).then(|| SledStore::open(&folder, super::CACHE_BYTES)) {
@@ -102,10 +128,18 @@ pub fn stats(data: &Path, genesis: &GenesisState, progress: &mut dyn Progress) -
         Some(Err(_)) => stats.damaged += 1,
         None => {}
     }
-    Ok(stats)
+    Ok((stats, details))
 }
 
-fn journal(stats: &mut Stats, survey: &mut Survey, progress: &mut dyn Progress) -> Result<(), ToolError> {
+fn journal(
+    stats: &mut Stats,
+    survey: &mut Survey,
+    progress: &mut dyn Progress,
+) -> Result<JournalStats, ToolError> {
+    let reader = survey.reader();
+    let mut details = JournalStats { size: reader.size(), ..JournalStats::default() };
+    // The transaction bytes of each body that no commit has named yet.
+    let mut uncommitted = BTreeMap::new();
     let mut places = None;
     while let Some(found) = survey.next() {
         tell(progress, Stage::Journal, survey.done(), survey.bytes())?;
@@ -119,7 +153,10 @@ fn journal(stats: &mut Stats, survey: &mut Survey, progress: &mut dyn Progress) 
         };
         let bytes = entry.payload.len() as u64;
         match entry.kind {
-            journal_records::BODY => stats.body_bytes += bytes,
+            journal_records::BODY => {
+                stats.body_bytes += bytes;
+                uncommitted.insert(entry.position, transaction_bytes(&entry));
+            }
             journal_records::CHANGES => stats.commit_bytes += bytes,
             kind => match journal_records::decode_commit(kind, &entry.payload) {
                 // Pruned, in a segment that stays.
@@ -129,16 +166,27 @@ fn journal(stats: &mut Stats, survey: &mut Survey, progress: &mut dyn Progress) 
                     let body = found.commit.body;
                     places = Some((places.map_or(body, |(first, _)| first), body));
                     count(stats, &found.commit);
+                    let signed = uncommitted.remove(&body).flatten().unwrap_or(0);
+                    details.transaction_bytes += signed;
+                    details.compressed_transaction_bytes +=
+                        if reader.is_compressed(body) { signed } else { 0 };
                 }
                 _ => stats.damaged += 1,
             },
         }
     }
     if let Some((first, last)) = places {
-        let time = |place| read_body(&survey.reader(), place).ok().map(|block| block.header.timestamp_ms);
+        let time = |place| read_body(&reader, place).ok().map(|block| block.header.timestamp_ms);
         (stats.first_ms, stats.last_ms) = (time(first), time(last));
     }
-    Ok(())
+    Ok(details)
+}
+
+/// Returns the size of a body without its header and its length prefixes.
+fn transaction_bytes(body: &Entry) -> Option<u64> {
+    let header: Header = front(&body.payload, body.position).ok()?;
+    let prefixes = (1 + u64::from(header.transaction_count)) * size_of::<u32>() as u64;
+    (body.payload.len() as u64).checked_sub(length(&header) + prefixes)
 }
 
 fn count(stats: &mut Stats, commit: &CommitRecord) {

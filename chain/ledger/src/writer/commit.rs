@@ -3,7 +3,7 @@
 use super::Ledger;
 use super::speculative_execution::Overlay;
 use crate::error::LedgerError;
-use crate::journal_records::{CommitRef, append_commit, length};
+use crate::journal_records::{CommitRef, length};
 use crate::reader::CommittedBlock;
 use crate::shared::Publication;
 use crate::state_and_index_updates::Commit;
@@ -87,7 +87,7 @@ impl Ledger {
         let write = |ledger: &mut Self| {
             let body = ledger.write_body(hash, &overlay.block)?;
             let record = record(hash, body, &overlay, (&path, &certificate));
-            Ok::<_, LedgerError>((body, append_commit(&mut ledger.journal, &record)?))
+            Ok::<_, LedgerError>((body, ledger.append_commit(&record, &overlay.block)?))
         };
         let (body, (position, bytes)) = match write(self) {
             Ok(written) => written,

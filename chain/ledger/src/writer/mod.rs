@@ -6,11 +6,13 @@
 //! | `block_state.rs` | the state after a block, for other threads |
 //! | `journal_sync.rs` | making bodies and commits durable |
 //! | `commit.rs` | what makes an executed block final |
+//! | `compaction.rs` | values stored once, and the compression of closed segments |
 //! | `threads.rs` | the ledger's own threads, for what is written behind and for the scrub |
 //! | `open.rs` | opening: journal and store |
 
 mod block_state;
 mod commit;
+mod compaction;
 mod journal_sync;
 #[cfg(feature = "mistakes")]
 mod mistakes;
@@ -56,6 +58,8 @@ const _: () = assert!(BODIES_MAX >= 4 * WINDOW_MAX as usize, "several windows, a
 pub struct Ledger {
     /// First, so that they have ended when the journal's lock is let go.
     _threads: Threads,
+    /// Declared before the journal for the same reason.
+    compaction: compaction::Compaction,
     /// Declared before the journal, so that the positions are saved while its lock is still held.
     _consumers: CloseOnDrop,
     pub(super) chain: ChainId,

@@ -286,6 +286,7 @@ fn start(
         skips_bucket: false,
         bodies,
         _threads: Threads::start(options, &write_behind, &scrub)?,
+        compaction: super::compaction::Compaction::default(),
         _consumers: CloseOnDrop(Arc::clone(&shared.consumers)),
         shared,
         write_behind,

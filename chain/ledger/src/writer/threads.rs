@@ -40,13 +40,15 @@ impl Threads {
     }
 
     fn spawn(&mut self, name: &str, run: impl FnOnce() + Send + 'static) -> Result<(), LedgerError> {
-        let spawned = std::thread::Builder::new().name(name.into()).spawn(run);
-        self.running
-            .push(spawned.map_err(|error| {
-                LedgerError::Failed(format!("cannot start a background thread: {error}"))
-            })?);
+        self.running.push(spawn(name, run)?);
         Ok(())
     }
+}
+
+/// Starts a named background thread.
+pub(super) fn spawn(name: &str, run: impl FnOnce() + Send + 'static) -> Result<JoinHandle<()>, LedgerError> {
+    let spawned = std::thread::Builder::new().name(name.into()).spawn(run);
+    spawned.map_err(|error| LedgerError::Failed(format!("cannot start a background thread: {error}")))
 }
 
 impl Drop for Threads {

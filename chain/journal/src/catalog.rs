@@ -1,0 +1,186 @@
+//! The state that a journal's writer, readers, pruner and compressor share: its segments and their open files.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, PoisonError, RwLock};
+
+use super::compressed::{FrameCache, SegmentFile};
+use super::disk::{Disk, DiskFile};
+use super::error::Error;
+use super::format::{SegmentHeader, segment_path};
+use super::layout::Position;
+
+/// Files of older segments that readers keep open, at most.
+pub const SEGMENTS_OPEN_MAX: usize = 32;
+
+/// What writer and readers share.
+#[derive(Debug)]
+pub(super) struct Shared {
+    pub(super) disk: Arc<dyn Disk>,
+    pub(super) dir: PathBuf,
+    pub(super) poisoned: AtomicBool,
+    pub(super) catalog: RwLock<Catalog>,
+    /// Held while a segment is compressed, because there is only one temporary file.
+    pub(super) compressing: Mutex<()>,
+    /// Held while a segment is removed or replaced, so that a compressed copy never brings back a pruned segment.
+    pub(super) names: Mutex<()>,
+    frames: Arc<FrameCache>,
+    /// Least recently used first.
+    open_files: Mutex<Vec<(u64, Arc<dyn DiskFile>)>>,
+}
+
+/// Which segments there are, and where the last record ends.
+#[derive(Debug, Clone)]
+pub(super) struct Catalog {
+    pub(super) segments: BTreeMap<u64, Segment>,
+    pub(super) end: Position,
+}
+
+/// A segment as readers see it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Segment {
+    /// The uncompressed length.
+    pub(super) bytes: u64,
+    pub(super) form: Form,
+    pub(super) first_sequence: u64,
+    pub(super) key: [u8; 32],
+}
+
+/// How a segment is stored.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Form {
+    Plain,
+    /// Uncompressed, because its compressed copy had a damaged record.
+    Unverified,
+    /// Compressed into a file of this length.
+    Compressed {
+        bytes: u64,
+    },
+}
+
+/// The size of a journal's files.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Size {
+    /// Total length of all segments on disk, including the preallocated part of the last one, in bytes.
+    pub disk_bytes: u64,
+    /// Total length that all segments had before compression, in bytes.
+    pub uncompressed_bytes: u64,
+    /// Number of compressed segments.
+    pub compressed_segments: u64,
+    /// Total length of the compressed segments on disk, in bytes.
+    pub compressed_bytes: u64,
+}
+
+impl Segment {
+    pub(super) fn of(header: &SegmentHeader) -> Self {
+        let form = Form::Plain;
+        Self { bytes: header.bytes, form, first_sequence: header.first_sequence, key: header.key() }
+    }
+
+    /// Returns this segment in the form that its file has.
+    pub(super) fn stored_in(self, file: &SegmentFile) -> Self {
+        Self { form: file.compressed_bytes.map_or(Form::Plain, |bytes| Form::Compressed { bytes }), ..self }
+    }
+
+    pub(super) const fn is_compressed(&self) -> bool {
+        matches!(self.form, Form::Compressed { .. })
+    }
+
+    pub(super) const fn disk_bytes(&self) -> u64 {
+        match self.form {
+            Form::Compressed { bytes } => bytes,
+            Form::Plain | Form::Unverified => self.bytes,
+        }
+    }
+}
+
+impl Shared {
+    pub(super) fn new(disk: Arc<dyn Disk>, dir: &Path, catalog: Catalog) -> Self {
+        Self {
+            disk,
+            dir: dir.to_path_buf(),
+            poisoned: AtomicBool::new(false),
+            catalog: RwLock::new(catalog),
+            compressing: Mutex::new(()),
+            names: Mutex::new(()),
+            frames: Arc::default(),
+            open_files: Mutex::new(Vec::new()),
+        }
+    }
+
+    pub(super) fn check_poison(&self) -> Result<(), Error> {
+        if self.poisoned.load(Ordering::Acquire) { Err(Error::Poisoned) } else { Ok(()) }
+    }
+
+    pub(super) fn end(&self) -> Position {
+        self.catalog.read().unwrap_or_else(PoisonError::into_inner).end
+    }
+
+    pub(super) fn first(&self) -> Position {
+        let catalog = self.catalog.read().unwrap_or_else(PoisonError::into_inner);
+        // There is always a last segment.
+        catalog.segments.keys().next().map_or(catalog.end, |number| Position::start_of(*number))
+    }
+
+    /// The segment of a position, and the one after it.
+    pub(super) fn segment(&self, position: Position) -> Result<(Segment, Option<Segment>), Error> {
+        let catalog = self.catalog.read().unwrap_or_else(PoisonError::into_inner);
+        let mut from = catalog.segments.range(position.segment..);
+        match from.next() {
+            Some((number, segment)) if *number == position.segment => {
+                Ok((*segment, from.next().map(|(_, next)| *next)))
+            }
+            Some((number, _)) => Err(Error::Pruned { position, first: Position::start_of(*number) }),
+            None => Err(Error::OutOfRange { position, end: catalog.end }),
+        }
+    }
+
+    pub(super) fn file(&self, number: u64) -> Result<Arc<dyn DiskFile>, Error> {
+        let mut files = self.open_files.lock().unwrap_or_else(PoisonError::into_inner);
+        let found = match files.iter().position(|(open, _)| *open == number) {
+            Some(index) => files.remove(index).1,
+            None => {
+                let path = segment_path(&self.dir, number);
+                match SegmentFile::open(self.disk.as_ref(), &path, &self.frames) {
+                    Ok(opened) => opened.file,
+                    Err(error) => {
+                        // Pruned since the caller looked?
+                        self.segment(Position::start_of(number))?;
+                        return Err(Error::io("open", &path)(error));
+                    }
+                }
+            }
+        };
+        if files.len() >= SEGMENTS_OPEN_MAX {
+            files.remove(0);
+        }
+        files.push((number, Arc::clone(&found)));
+        Ok(found)
+    }
+
+    /// Records how a segment is stored, unless it has been pruned.
+    pub(super) fn set_form(&self, number: u64, form: Form) {
+        let mut catalog = self.catalog.write().unwrap_or_else(PoisonError::into_inner);
+        catalog.segments.entry(number).and_modify(|segment| segment.form = form);
+    }
+
+    /// Makes later reads open a segment's file again.
+    pub(super) fn close(&self, number: u64) {
+        let mut files = self.open_files.lock().unwrap_or_else(PoisonError::into_inner);
+        let closed = files.iter().position(|(open, _)| *open == number).map(|index| files.remove(index));
+        // Closing a replaced file frees its space, and readers must not wait for that.
+        drop(files);
+        drop(closed);
+    }
+
+    /// Takes segments below `number` out of reach of readers.
+    pub(super) fn forget_below(&self, number: u64) {
+        let mut catalog = self.catalog.write().unwrap_or_else(PoisonError::into_inner);
+        catalog.segments = catalog.segments.split_off(&number);
+        drop(catalog);
+        let mut files = self.open_files.lock().unwrap_or_else(PoisonError::into_inner);
+        files.retain(|(open, _)| *open >= number);
+    }
+}

@@ -1,0 +1,172 @@
+//! Keeps the journal small, using data format 9: commits refer to values in their bodies, and closed segments are
+//! compressed in the background.
+
+use super::Ledger;
+use crate::data_directory::FORMAT_COMPACT;
+use crate::error::LedgerError;
+use crate::journal_records::{self, BODY, CommitRef, find_references};
+use crate::scrub::pause;
+use crate::shared::Shared;
+use crate::snapshot::Pace;
+use quorate_journal::{Compressor, Position};
+use quorate_types::block::Block;
+use std::ops::ControlFlow;
+use std::sync::Arc;
+use std::sync::mpsc::{Receiver, Sender, channel};
+use std::thread::JoinHandle;
+use std::time::{Duration, Instant};
+
+/// Time between two checks for a newly closed segment.
+const IDLE_PAUSE: Duration = Duration::from_secs(1);
+/// Time to wait after a failure, for example on a full disk.
+const RETRY_PAUSE: Duration = Duration::from_mins(1);
+/// Rest time per unit of work for segments that were already closed when compression started. It limits the conversion
+/// of an existing journal to a tenth of one core. New segments get half a core, so that compression keeps up.
+const BACKLOG_REST_FACTOR: u32 = 9;
+
+/// The state of journal compaction. Dropping it stops the thread after its current frame.
+#[derive(Default)]
+pub(super) struct Compaction {
+    /// `None` while compaction is off.
+    worker: Option<Worker>,
+    /// The thread stops when the sender is dropped.
+    thread: Option<(Sender<()>, JoinHandle<()>)>,
+    /// An injected bug: the format is raised only after data that needs it has been written (R69).
+    #[cfg(any(test, feature = "mistakes"))]
+    raises_format_late: bool,
+}
+
+impl Drop for Compaction {
+    fn drop(&mut self) {
+        if let Some((stop, thread)) = self.thread.take() {
+            drop(stop);
+            // A panic has been logged, and has left the journal intact.
+            let _ = thread.join();
+        }
+    }
+}
+
+#[derive(Clone)]
+struct Worker {
+    shared: Arc<Shared>,
+    compressor: Compressor,
+}
+
+impl Worker {
+    fn compress(&self, segment: u64, pace: Pace<'_>) -> Result<(), LedgerError> {
+        // R69: older releases must refuse the directory before it contains a file that they cannot read.
+        self.shared.shelf.format.raise(FORMAT_COMPACT)?;
+        if self.compressor.compress(segment, pace)? {
+            tracing::debug!(segment, "compressed a journal segment");
+        }
+        Ok(())
+    }
+
+    /// Compresses segments until the sender is dropped. The newest go first, because they are still in the page cache,
+    /// and pruning may soon delete the oldest.
+    fn run(&self, first_new_segment: u64, stop: &Receiver<()>) {
+        let mut wait = IDLE_PAUSE;
+        while pause(stop, wait) {
+            let Some(segment) = self.compressor.next_segment() else {
+                wait = IDLE_PAUSE;
+                continue;
+            };
+            let factor = if segment < first_new_segment { BACKLOG_REST_FACTOR } else { 1 };
+            let mut since = Instant::now();
+            let result = self.compress(segment, &mut || {
+                let goes_on = pause(stop, (since.elapsed() * factor).min(IDLE_PAUSE));
+                since = Instant::now();
+                if goes_on { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+            });
+            wait = result.map_or_else(|error| log_failure(segment, &error), |()| Duration::ZERO);
+        }
+    }
+}
+
+/// Logs why a segment was not compressed, and returns how long to wait before the next attempt.
+fn log_failure(segment: u64, error: &LedgerError) -> Duration {
+    if matches!(error, LedgerError::Journal(error) if error.is_corruption()) {
+        tracing::warn!(
+            segment,
+            %error,
+            "the compressed copy of a journal segment failed verification, so the original is kept. Stop the node \
+             and run `quorate ledger verify` to check the original"
+        );
+        return IDLE_PAUSE;
+    }
+    tracing::warn!(segment, %error, "cannot compress a journal segment. No data is lost, and it is retried in a minute");
+    RETRY_PAUSE
+}
+
+impl Ledger {
+    /// Turns journal compaction on or off. It is off after opening, and the choice is not stored.
+    ///
+    /// While it is on, commits refer to long values in their block's body instead of repeating them, and closed segments
+    /// are compressed. The first such write raises the data directory to format 9, which releases before 0.5.0 refuse to
+    /// open. Turning it off again does not lower the format. Without the feature `v0_5`, this call has no effect.
+    ///
+    /// # Errors
+    /// Fails if the background thread cannot be started.
+    pub fn set_compact_journal(&mut self, is_on: bool) -> Result<(), LedgerError> {
+        self.compaction = Compaction::default();
+        if !is_on || !cfg!(feature = "v0_5") {
+            return Ok(());
+        }
+        let worker = Worker { shared: Arc::clone(&self.shared), compressor: self.journal.compressor(BODY) };
+        if self.shared.options.background {
+            let (stop, stopped) = channel();
+            let (worker, first_new_segment) = (worker.clone(), self.journal.end().segment);
+            let thread = super::threads::spawn("compress", move || worker.run(first_new_segment, &stopped))?;
+            self.compaction.thread = Some((stop, thread));
+        }
+        self.compaction.worker = Some(worker);
+        Ok(())
+    }
+
+    /// Compresses the newest uncompressed closed segment, and returns whether there was one. A ledger with background
+    /// threads does this by itself. Nothing happens unless [`Self::set_compact_journal`] has turned compaction on.
+    ///
+    /// # Errors
+    /// Returns the errors of [`Compressor::compress`], none of which harms the ledger.
+    pub fn compress_journal(&self, pace: Pace<'_>) -> Result<bool, LedgerError> {
+        let Some(worker) = &self.compaction.worker else { return Ok(false) };
+        let Some(segment) = worker.compressor.next_segment() else { return Ok(false) };
+        worker.compress(segment, pace).map(|()| true)
+    }
+
+    /// Appends the commit of `block`. Returns its position, and its size in bytes including referenced values.
+    pub(super) fn append_commit(
+        &mut self,
+        commit: &CommitRef<'_>,
+        block: &Block,
+    ) -> Result<(Position, u64), LedgerError> {
+        let references = match self.compaction.worker {
+            Some(_) => find_references(block, commit.receipts, commit.changes),
+            None => Vec::new(),
+        };
+        #[cfg(any(test, feature = "mistakes"))]
+        if self.compaction.raises_format_late && !references.is_empty() {
+            let appended = journal_records::append_commit(&mut self.journal, commit, &references)?;
+            return self.shared.shelf.format.raise(FORMAT_COMPACT).map(|()| appended);
+        }
+        if !references.is_empty() {
+            // R69: older releases would take the new kind of record for corruption.
+            self.shared.shelf.format.raise(FORMAT_COMPACT)?;
+        }
+        Ok(journal_records::append_commit(&mut self.journal, commit, &references)?)
+    }
+
+    /// Injects a bug: the data format is raised only after a commit that needs it has been appended (R69).
+    #[cfg(any(test, feature = "mistakes"))]
+    pub const fn raise_format_late(&mut self) {
+        self.compaction.raises_format_late = true;
+    }
+
+    /// Injects a bug into [`Self::compress_journal`]. Compaction must be on.
+    #[cfg(feature = "mistakes")]
+    pub fn inject_compression_bug(&mut self, bug: quorate_journal::CompressionBug) {
+        if let Some(worker) = &mut self.compaction.worker {
+            worker.compressor = worker.compressor.clone().with_bug(Some(bug));
+        }
+    }
+}
