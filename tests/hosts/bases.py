@@ -12,6 +12,7 @@ cargo build --release --workspace --bins --examples
 It fails if a payment fails or is lost, or nodes contradict each other; times are only printed."""
 import argparse
 import json
+import os
 import shutil
 import signal
 import subprocess
@@ -162,6 +163,8 @@ def large():
 
 
 def upgraded():
+    # The new program must not write format 9, because a member goes back to the old one.
+    os.environ["QUORATE_COMPACT_JOURNAL"] = "false"
     begin(options.old)
     often, back, old = ["--base-distance-bytes", 50_000], seated[2], seated.pop()
 

@@ -2,6 +2,7 @@
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
 
+use quorate_journal::CompressionBug;
 use quorate_ledger::StoreBug;
 use quorate_tests::damage::{Images, Tally};
 
@@ -23,6 +24,15 @@ fn crash_images_open_as_what_was_acknowledged_or_later() {
         all.in_recovery > 0 && all.torn_tails > 0 && all.replays > 0 && all.kept_trees > 0 && all.ahead > 0,
         "{all:?}"
     );
+    assert!(all.compressed > 0, "{all:?}");
+}
+
+#[test]
+fn r67_a_segment_that_is_replaced_before_its_copy_is_durable_is_found() {
+    let images = Images::new().unwrap().with_bug(CompressionBug::NoSync);
+    let found = (0..IMAGES).map(|place| place * STRIDE).find_map(|number| images.run(number, false).err());
+    let found = found.unwrap_or_else(|| panic!("{IMAGES} images did not show it"));
+    assert!(found.contains(".journal is corrupt"), "{found}");
 }
 
 /// The checks find what they are for.

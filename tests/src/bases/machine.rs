@@ -7,7 +7,8 @@ use crate::damage::FragileStore;
 use quorate_journal::{Disk, MemDisk, Options, PowerLoss};
 use quorate_ledger::tools::{VerifyOptions, verify_with};
 use quorate_ledger::{
-    IndexLevel, LedgerError, LedgerOptions, Opened, Pace, Reader, Shelf, Store, Table, Upkeep, UpkeepOptions,
+    IndexLevel, Lack, LedgerError, LedgerOptions, Opened, Pace, Reader, Shelf, Store, Table, Upkeep,
+    UpkeepOptions,
 };
 use quorate_types::state::StateKey;
 use quorate_types::{AccountId, Epoch, Height};
@@ -58,7 +59,8 @@ impl<'a> Machine<'a> {
             return Ok(());
         }
         let (disk, store) = (Arc::new(self.disk.clone()), Box::new(self.store.clone()));
-        let opened = self.ledger.open_with(disk, Path::new(JOURNAL), store, &self.chain.genesis)?;
+        let mut opened = self.ledger.open_with(disk, Path::new(JOURNAL), store, &self.chain.genesis)?;
+        opened.ledger.set_compact_journal(true)?;
         let tip = opened.ledger.tip().height;
         assert!(tip.0 >= self.acknowledged, "a durable block is lost");
         assert_eq!(
@@ -152,12 +154,16 @@ impl<'a> Machine<'a> {
         Ok(())
     }
 
-    /// Makes all bases that are due, and prunes: by R56, and no more than it is told.
+    /// Compresses one closed segment, makes all snapshots that are due, and prunes: by R56, and no more than it is told.
     ///
     /// # Errors
     /// Those of the upkeep.
     pub fn keep_up(&mut self, pace: Pace<'_>) -> Result<(), LedgerError> {
-        let (Opened { reader, .. }, upkeep) = self.running.as_mut().unwrap();
+        let (Opened { ledger, reader, .. }, upkeep) = self.running.as_mut().unwrap();
+        match ledger.compress_journal(&mut go_on) {
+            Err(error) if error.lack() != Some(Lack::Space) => return Err(error),
+            _ => {}
+        }
         loop {
             let (before, bases) = (reader.first_block(), reader.shelf().status().bases);
             let (stepped, first, tip) = (upkeep.step(pace), reader.first_block(), reader.tip().height);

@@ -3,7 +3,7 @@
 use super::store::FragileStore;
 use super::story::{Failure, Plan, Step, Story};
 use crate::sim::Random;
-use quorate_journal::{Disk, MemDisk, Options, PowerLoss};
+use quorate_journal::{CompressionBug, Disk, MemDisk, Options, PowerLoss};
 use quorate_ledger::{LedgerError, LedgerOptions, Opened};
 use quorate_types::{BlockHash, Height};
 use std::collections::{BTreeMap, BTreeSet};
@@ -28,6 +28,9 @@ pub struct Images {
 struct Told {
     story: Story,
     options: LedgerOptions,
+    /// Whether values are stored once and closed segments are compressed.
+    is_compact: bool,
+    bug: Option<CompressionBug>,
     /// Changing operations of disk and store in the whole story.
     points: u64,
     /// Every body that is ever appended, committed or not.
@@ -51,6 +54,8 @@ pub struct Tally {
     pub kept_trees: u64,
     /// Openings that found more committed than was acknowledged.
     pub ahead: u64,
+    /// Openings that found a compressed segment.
+    pub compressed: u64,
 }
 
 impl Tally {
@@ -65,6 +70,7 @@ impl Tally {
             replays: self.replays + other.replays,
             kept_trees: self.kept_trees + other.kept_trees,
             ahead: self.ahead + other.ahead,
+            compressed: self.compressed + other.compressed,
         }
     }
 }
@@ -76,6 +82,13 @@ impl Images {
     /// When a story can't be written.
     pub fn new() -> Result<Self, Failure> {
         Ok(Self { told: (0..STORIES).map(Told::new).collect::<Result<_, _>>()? })
+    }
+
+    /// Injects a bug into the compression of every story.
+    #[must_use]
+    pub fn with_bug(mut self, bug: CompressionBug) -> Self {
+        self.told.iter_mut().for_each(|told| told.bug = Some(bug));
+        self
     }
 
     /// Write points of all stories: so many images in a row meet each once.
@@ -129,7 +142,7 @@ impl Told {
             checkpoint_percent: [20, 0, 45, 10][(number % 4) as usize],
             epoch_heights: [7, 1_000, 5][(number % 3) as usize],
         };
-        let segment_bytes = [64, 96, 64, 1_024][(number % 4) as usize] * 1_024;
+        let segment_bytes = [64, 96, 24, 1_024][(number % 4) as usize] * 1_024;
         let options = LedgerOptions {
             // Few: a commit waits for the store.
             lag_heights: [512, 4, 10, 6][(number % 4) as usize],
@@ -144,7 +157,7 @@ impl Told {
             _ => None,
         });
         let bodies = bodies.collect();
-        let mut told = Self { story, options, points: 0, bodies };
+        let mut told = Self { story, options, is_compact: number < 6, bug: None, points: 0, bodies };
         let disk = MemDisk::new(0);
         let mut opened = told.open(&disk, &FragileStore::beside(&disk))?;
         told.story.tell_rest(&mut opened.ledger)?;
@@ -154,7 +167,13 @@ impl Told {
 
     fn open(&self, disk: &MemDisk, store: &FragileStore) -> Result<Opened, LedgerError> {
         let disk: Arc<dyn Disk> = Arc::new(disk.clone());
-        self.options.open_with(disk, Path::new("/chain"), Box::new(store.clone()), &self.story.genesis)
+        let store = Box::new(store.clone());
+        let mut opened = self.options.open_with(disk, Path::new("/chain"), store, &self.story.genesis)?;
+        opened.ledger.set_compact_journal(self.is_compact)?;
+        if let Some(bug) = self.bug {
+            opened.ledger.inject_compression_bug(bug);
+        }
+        Ok(opened)
     }
 }
 
@@ -172,7 +191,11 @@ impl Acknowledged {
             Step::Body(block) => {
                 self.appended.insert(block.hash(), block.header.height);
             }
-            Step::Execute(_) | Step::Write(..) | Step::Scrub(..) | Step::Checkpoint(_) => {}
+            Step::Execute(_)
+            | Step::Write(..)
+            | Step::Scrub(..)
+            | Step::Checkpoint(_)
+            | Step::Compress(_) => {}
             Step::Sync(_) => self.synced.append(&mut self.appended),
             Step::Commit(height) => {
                 self.height = *height;
@@ -258,6 +281,7 @@ impl Run<'_> {
         self.tally.replays += u64::from(opened.report.replayed > 0);
         self.tally.kept_trees += u64::from(opened.report.from_kept_tree);
         self.tally.ahead += u64::from(opened.ledger.tip().height > self.acknowledged.height);
+        self.tally.compressed += u64::from(opened.reader.journal_size().compressed_segments > 0);
         if let Some(why) = &opened.report.rebuilt {
             return Err(format!("the store was made again after a mere loss of power: {why}"));
         }

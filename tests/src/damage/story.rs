@@ -4,6 +4,7 @@ use super::truth::Truth;
 use quorate_journal::Options;
 use quorate_ledger::{GenesisState, Ledger, LedgerError, LedgerOptions};
 use quorate_types::{Block, Height};
+use std::ops::ControlFlow;
 
 /// Why a story could not be written.
 pub type Failure = Box<dyn std::error::Error + Send + Sync>;
@@ -38,6 +39,8 @@ pub enum Step {
     Scrub(Height, usize),
     /// A checkpoint at a height.
     Checkpoint(Height),
+    /// A closed segment is compressed, if there is one and the ledger has compaction turned on.
+    Compress(Height),
 }
 
 impl Step {
@@ -47,7 +50,7 @@ impl Step {
         match self {
             Self::Body(block) | Self::Execute(block) => block.header.height,
             Self::Sync(height) | Self::Commit(height) | Self::Checkpoint(height) => *height,
-            Self::Write(height, _) | Self::Scrub(height, _) => *height,
+            Self::Write(height, _) | Self::Scrub(height, _) | Self::Compress(height) => *height,
         }
     }
 }
@@ -98,6 +101,7 @@ impl Story {
             Step::Write(_, entries) => ledger.write_behind(*entries).map(|_| ()),
             Step::Scrub(_, steps) => (0..*steps).try_for_each(|_| ledger.scrub().map(|_| ())),
             Step::Checkpoint(_) => ledger.checkpoint(),
+            Step::Compress(_) => ledger.compress_journal(&mut || ControlFlow::Continue(())).map(drop),
         }
     }
 

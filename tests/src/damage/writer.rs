@@ -119,6 +119,9 @@ impl Writer {
         if self.random.chance(plan.checkpoint_percent) {
             self.step(Step::Checkpoint(height))?;
         }
+        if height.0.is_multiple_of(3) {
+            self.step(Step::Compress(height))?;
+        }
         Ok(())
     }
 

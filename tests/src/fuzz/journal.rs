@@ -11,6 +11,7 @@ use quorate_types::TimestampMs;
 use quorate_types::parameters::Parameters;
 use quorate_types::validator::fixture::validator_set;
 use std::collections::BTreeMap;
+use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, LazyLock};
 
@@ -92,7 +93,7 @@ fn forge_record(script: &mut Script<'_>, key: &[u8; 32], sequence: &mut u64, out
     *sequence += 1;
 }
 
-/// Segments of any bytes; or forged with true checksums; or written by a journal and then damaged. The journal
+/// Segments of any bytes; or forged with true checksums; or written by a journal, perhaps compressed, and then damaged. The journal
 /// that opens is whole: everything in it reads, one more record fits, and all of it is there the next time.
 pub fn journal(data: &[u8]) {
     let mut script = Script::new(data);
@@ -148,13 +149,31 @@ fn written_and_damaged(disk: &MemDisk, script: &mut Script<'_>) {
             journal.sync().expect("a disk without limits");
         }
     }
+    let compressor = journal.compressor(1);
+    for number in (1..=SEGMENTS_MAX).filter(|_| script.byte() & 1 == 1) {
+        compressor.compress(number, &mut || ControlFlow::Continue(())).expect("an intact journal");
+    }
     drop(journal);
     while !script.is_empty() {
-        let number = 1 + script.below(SEGMENTS_MAX as usize) as u64;
-        let offset = script.below(SEGMENT_BYTES as usize) as u64;
-        let bytes = script.take(3);
-        let _ = disk.damage(&segment(number), offset.min(SEGMENT_BYTES - 3), bytes);
+        let path = segment(1 + script.below(SEGMENTS_MAX as usize) as u64);
+        let Ok(file) = disk.contents(&path) else { continue };
+        let offset = script.below(file.len() - 2) as u64;
+        disk.damage(&path, offset, script.take(3)).expect("the file exists");
+        if file.len() as u64 != SEGMENT_BYTES && script.byte() & 1 == 1 {
+            repair_checksums(disk, &path);
+        }
     }
+}
+
+/// Makes the checksums of a compressed segment's table and header match their damaged content.
+fn repair_checksums(disk: &MemDisk, path: &Path) {
+    let mut file = disk.contents(path).expect("the file exists");
+    let table_offset = u64::from_le_bytes(file[136..144].try_into().expect("eight bytes"));
+    let table = blake3::hash(file.get(table_offset as usize..).unwrap_or_default());
+    file[144..160].copy_from_slice(&table.as_bytes()[..16]);
+    let header = blake3::hash(&file[..160]);
+    file[160..176].copy_from_slice(&header.as_bytes()[..16]);
+    disk.damage(path, 0, &file[..176]).expect("the file exists");
 }
 
 pub(super) static GENESIS: LazyLock<GenesisState> = LazyLock::new(|| {
@@ -169,7 +188,7 @@ pub fn ledger(data: &[u8]) {
     let disk = MemDisk::new(1);
     let (mut journal, _) = open(&disk).expect("an empty disk");
     for _ in 0..4 {
-        let kind = script.byte() % 4;
+        let kind = script.byte() % 6;
         let length = script.below(1025);
         let payload = script.take(length);
         journal.append(kind, payload).expect("a disk without limits");

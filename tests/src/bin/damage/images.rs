@@ -55,13 +55,15 @@ pub(crate) fn run(arguments: &Arguments) -> Result<bool, Failure> {
         );
     }
     let failed = failures.len();
-    let Tally { images: good, losses, in_recovery, torn_tails, replays, kept_trees, ahead } = tally;
+    let Tally { images: good, losses, in_recovery, torn_tails, replays, kept_trees, ahead, compressed } =
+        tally;
     let points = images.points();
     if arguments.json {
         let numbers = json!({
             "images": count, "from": from, "points": points, "failed": failed, "good": good, "losses": losses,
             "in_recovery": in_recovery, "torn_tails": torn_tails, "replays": replays, "kept_trees": kept_trees,
             "ahead": ahead,
+            "compressed": compressed,
             "seconds": seconds,
         });
         println!("{numbers}");
@@ -70,7 +72,7 @@ pub(crate) fn run(arguments: &Arguments) -> Result<bool, Failure> {
         println!("{losses} losses of power, {in_recovery} of them during an opening");
         println!(
             "openings: {torn_tails} with a torn tail, {replays} with a replay, {kept_trees} with the kept tree, \
-             {ahead} ahead of what was told"
+             {ahead} ahead of what was told, {compressed} with a compressed segment"
         );
         println!("{seconds:.1} s, {:.0} images/s", count as f64 / seconds);
     }

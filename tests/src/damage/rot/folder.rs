@@ -46,11 +46,16 @@ impl Folder {
             small,
         )?);
         let mut opened = options().open(dir, &story.genesis)?;
+        // The other folder is left as an older release writes it, and is compressed only after it has been damaged.
+        opened.ledger.set_compact_journal(!killed)?;
         for step in story.steps.iter().filter(|step| step.height() <= height) {
             story.tell(&mut opened.ledger, step)?;
         }
         if killed {
             return Self::load(dir);
+        }
+        if opened.reader.journal_size().compressed_segments == 0 {
+            return Err("the story is too short to compress a segment".into());
         }
         opened.ledger.checkpoint()?;
         drop(opened);

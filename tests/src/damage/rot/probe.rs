@@ -178,6 +178,7 @@ impl Probe {
 
     fn open_and_read(&self, copy: &Path, whole: bool) -> Result<Outcome, Trouble> {
         let mut opened = options().open(copy, &self.story.genesis)?;
+        opened.ledger.set_compact_journal(true)?;
         let height = opened.ledger.tip().height;
         let shortened = whole && height < HEIGHT;
         if shortened && opened.report.torn_tail.is_none() {
