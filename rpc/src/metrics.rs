@@ -9,7 +9,7 @@ use axum::extract::State;
 use axum::http::header::CONTENT_TYPE;
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
-use quorate_ledger::Tip;
+use quorate_ledger::{Tip, journal};
 use quorate_rpc_types::links::LinkView;
 use quorate_rpc_types::recovery::RecoveryView;
 use quorate_rpc_types::sync::SyncView;
@@ -28,6 +28,7 @@ async fn metrics(State(api): State<Api>) -> Response {
     let mut text = Text::default();
     of_node(&mut text, &node, &tip);
     of_bases(&mut text, &api.sync());
+    of_journal(&mut text, &api.view.reader.journal_size());
     of_validators(&mut text, &node, &tip, &api.recent.blocks(tip.epoch, SIGNED_MAX));
     let diagnosis = api.diagnosis();
     of_diagnosis(&mut text, &diagnosis, &tip);
@@ -124,6 +125,13 @@ fn of_node(text: &mut Text, node: &NodeStatus, tip: &Tip) {
         "Number of validators that must vote to commit a block.",
         tip.validators.quorum().q() as u64,
     );
+}
+
+fn of_journal(text: &mut Text, size: &journal::Size) {
+    let help = "Size of the journal on disk, including the preallocated part of its last segment.";
+    text.gauge("journal_bytes", help, size.disk_bytes);
+    let help = "Size that the journal would have without compression.";
+    text.gauge("journal_uncompressed_bytes", help, size.uncompressed_bytes);
 }
 
 fn of_bases(text: &mut Text, sync: &SyncView) {

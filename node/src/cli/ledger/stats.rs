@@ -4,7 +4,7 @@ use super::arguments::HomeArgs;
 use super::progress::Meter;
 use super::reporting::{bytes, explain};
 use crate::error::CliError;
-use quorate_ledger::tools::{KindStats, Stats, stats};
+use quorate_ledger::tools::{JournalStats, KindStats, Stats, stats_with_journal};
 use quorate_ledger::{BaseId, Shelf};
 use quorate_platform::output::Output;
 use quorate_platform::output::table;
@@ -15,15 +15,15 @@ use std::collections::BTreeMap;
 pub(super) fn run(args: &HomeArgs, output: Output) -> Result<(), CliError> {
     let genesis = args.genesis()?;
     let mut meter = Meter::new(output)?;
-    let counted = stats(&args.data(), &genesis, &mut meter);
+    let counted = stats_with_journal(&args.data(), &genesis, &mut meter);
     meter.clear();
-    let counted = counted.map_err(explain)?;
+    let (counted, journal) = counted.map_err(explain)?;
     let shelf = Shelf::open(&args.data(), &genesis)?;
     let bases: Vec<_> = shelf.status().bases.into_iter().map(|(id, _)| id).collect();
-    let mut json = to_json(&counted);
+    let mut json = to_json(&counted, &journal);
     json["first_block"] = json!(shelf.first());
     json["bases"] = bases.iter().map(|id| json!({ "height": id.height, "bytes": id.bytes })).collect();
-    output.answer(&text(&counted, shelf.first(), &bases), &json)?;
+    output.answer(&text(&counted, &journal, shelf.first(), &bases), &json)?;
     if counted.damaged > 0 {
         return Err(CliError::LedgerDamaged(format!(
             "{} damaged records could not be read and are not counted. Run `quorate ledger verify` to list \
@@ -34,7 +34,7 @@ pub(super) fn run(args: &HomeArgs, output: Output) -> Result<(), CliError> {
     Ok(())
 }
 
-fn text(stats: &Stats, first: Height, bases: &[BaseId]) -> String {
+fn text(stats: &Stats, journal: &JournalStats, first: Height, bases: &[BaseId]) -> String {
     let time = |time: Option<_>| time.map_or_else(|| "none".to_owned(), |time| format!("{time} ms"));
     let each = |bytes: Option<u64>| bytes.map_or_else(|| "none".to_owned(), |bytes| format!("{bytes} bytes"));
     let checkpoint = stats.checkpoint.map_or_else(|| "none".to_owned(), |height| height.to_string());
@@ -47,6 +47,8 @@ fn text(stats: &Stats, first: Height, bases: &[BaseId]) -> String {
         ("last block", time(stats.last_ms)),
         ("store synced to", checkpoint),
         ("journal", format!("{} in {} segments", bytes(stats.journal_bytes), stats.segments)),
+        ("  compressed", compression(journal)),
+        ("  transactions", bytes(journal.transaction_bytes)),
         ("  bodies", bytes(stats.body_bytes)),
         ("  commits", bytes(stats.commit_bytes)),
         ("store", bytes(stats.store_bytes)),
@@ -65,7 +67,20 @@ fn text(stats: &Stats, first: Height, bases: &[BaseId]) -> String {
     table(&rows.into_iter().chain(bases).chain(kinds).collect::<Vec<_>>())
 }
 
-fn to_json(stats: &Stats) -> Value {
+/// Describes the compressed segments, and their size in relation to the transactions in them.
+fn compression(journal: &JournalStats) -> String {
+    let size = &journal.size;
+    let segments = format!("{} in {} segments", bytes(size.compressed_bytes), size.compressed_segments);
+    match journal.compressed_transaction_bytes {
+        0 => segments,
+        signed => format!(
+            "{segments}, {:.2} times their transactions",
+            size.compressed_bytes as f64 / signed as f64
+        ),
+    }
+}
+
+fn to_json(stats: &Stats, journal: &JournalStats) -> Value {
     let sums = |kinds: &BTreeMap<String, KindStats>| {
         let sum = |sum: &KindStats| json!({ "entries": sum.entries, "bytes": sum.bytes });
         kinds.iter().map(|(kind, of)| (kind.clone(), sum(of))).collect::<serde_json::Map<_, _>>()
@@ -75,6 +90,10 @@ fn to_json(stats: &Stats) -> Value {
         "failed_transactions": stats.failed, "first_block_ms": stats.first_ms, "last_block_ms": stats.last_ms,
         "checkpoint_height": stats.checkpoint, "journal_segments": stats.segments,
         "journal_bytes": stats.journal_bytes, "body_bytes": stats.body_bytes,
+        "journal_uncompressed_bytes": journal.size.uncompressed_bytes,
+        "compressed_segments": journal.size.compressed_segments, "compressed_bytes": journal.size.compressed_bytes,
+        "transaction_bytes": journal.transaction_bytes,
+        "compressed_transaction_bytes": journal.compressed_transaction_bytes,
         "commit_bytes": stats.commit_bytes, "store_bytes": stats.store_bytes,
         "store_live_bytes": stats.store_live_bytes(),
         "bytes_per_transaction": stats.bytes_per_transaction(),
