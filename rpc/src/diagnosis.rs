@@ -28,6 +28,8 @@ pub struct Diagnosis {
     pub unreached_trust: Option<Epoch>,
     /// The configured peers whose key or address is out of date, with the reason.
     pub stale_peers: BTreeMap<PublicKey, String>,
+    /// The warnings about the memory budget, each as complete sentences.
+    pub memory: Vec<String>,
     /// The measurements of the connections to peers, the validators first.
     pub links: Vec<LinkView>,
 }

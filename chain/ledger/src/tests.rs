@@ -16,6 +16,7 @@ mod retention;
 mod sent;
 mod storage;
 mod stream;
+mod threads;
 mod verifying;
 
 use super::journal::{Disk, Journal, MemDisk, Options, Owner, PowerLoss};

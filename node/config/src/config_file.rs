@@ -109,7 +109,8 @@ pub struct ConfigFile {
     /// Default: none.
     pub signer_ca: Option<PathBuf>,
     /// The number of recent heights whose state can be queried, from 2 to 4096. The node keeps fewer if they
-    /// take more than 64 MiB. After a start, only the latest height is available.
+    /// take more than 64 MiB or a sixteenth of `memory_bytes`. After a start, only the latest height is
+    /// available.
     ///
     /// Default: 32, or 1024 with `ethereum_listen`.
     pub retain_states: Option<u32>,
@@ -149,11 +150,22 @@ pub struct ConfigFile {
     ///
     /// Default: 67108864.
     pub base_distance_bytes: Option<u64>,
-    /// The memory for the ledger's caches, in bytes. Half is for the state store's pages, an eighth for
-    /// decoded values and the rest for Merkle tree leaves. A devnet sets it to 134217728.
+    /// The memory budget of the node, in bytes. The limits of the caches, the mempool and the indexes follow
+    /// from it. It must be at least 268435456, and a devnet sets it to 536870912. See
+    /// `docs/operating/memory.md`.
     ///
-    /// Default: 536870912.
+    /// Default: 1610612736 (1.5 GiB), or more if `cache_bytes` needs it.
+    pub memory_bytes: Option<u64>,
+    /// The size of the ledger's caches, in bytes. Half is for the state store's pages, and half for decoded
+    /// values and Merkle tree leaves. Prefer `memory_bytes`, which limits the whole node.
+    ///
+    /// Default: derived from `memory_bytes`.
     pub cache_bytes: Option<u64>,
+    /// The number of threads that verify signatures, and of those that hash large blocks, from 1 to 256. Results are the
+    /// same for any number.
+    ///
+    /// Default: the number of cores that the process may use, but at most 16.
+    pub workers: Option<u16>,
     /// The transaction indexes to maintain: `full` (by id and by account), `tx` (by id) or `none`. After a
     /// change, the next start builds missing indexes from the journal, logging its progress, or drops
     /// unneeded ones.
@@ -164,6 +176,12 @@ pub struct ConfigFile {
     ///
     /// Default: 86400.
     pub scrub_interval_s: Option<u64>,
+    /// Whether the journal stores long values only once, and its full segments are compressed in the background. This
+    /// raises the data directory to format 9, which releases before 0.5.0 cannot open. Turn it off for as long as you
+    /// may want to downgrade.
+    ///
+    /// Default: true.
+    pub compact_journal: Option<bool>,
     /// The free disk space in bytes below which the node pauses. Set it to 0 to disable the check.
     ///
     /// Default: 536870912.
@@ -238,9 +256,12 @@ impl ConfigFile {
             verify_all: over.verify_all.or(self.verify_all),
             transfer_bytes_per_second: over.transfer_bytes_per_second.or(self.transfer_bytes_per_second),
             base_distance_bytes: over.base_distance_bytes.or(self.base_distance_bytes),
+            workers: over.workers.or(self.workers),
+            memory_bytes: over.memory_bytes.or(self.memory_bytes),
             cache_bytes: over.cache_bytes.or(self.cache_bytes),
             index: over.index.or(self.index),
             scrub_interval_s: over.scrub_interval_s.or(self.scrub_interval_s),
+            compact_journal: over.compact_journal.or(self.compact_journal),
             disk_reserve_bytes: over.disk_reserve_bytes.or(self.disk_reserve_bytes),
             keep_pool: over.keep_pool.or(self.keep_pool),
             log: over.log.or(self.log),

@@ -4,12 +4,14 @@ use crate::api_tokens;
 use crate::config_file::ConfigFile;
 use crate::error::ConfigError;
 use crate::home::load_genesis;
+use crate::memory::MemoryBudget;
 use crate::peers::{PeerConfig, configured};
 use crate::reload::{PeerWatcher, TokenWatcher, VaultWatcher, WebhookWatcher};
 use crate::retention::{DISK_RESERVE_BYTES, Retention};
 use crate::supervisor_notice::Notice;
 use crate::vault::VaultConfig;
 use crate::webhooks;
+use crate::workers::workers;
 use quorate_genesis::{Genesis, OwnKeys, member};
 use quorate_ledger::{GenesisState, LedgerOptions};
 use quorate_rpc::{ServerConfig, Token, Tokens};
@@ -52,6 +54,8 @@ pub struct NodeConfig {
     pub probe_listen: Option<SocketAddr>,
     /// The address on which peers connect.
     pub p2p_listen: SocketAddr,
+    /// The memory budget and the limits of its parts.
+    pub memory: MemoryBudget,
     /// The options for opening the ledger.
     pub ledger: LedgerOptions,
     /// The settings for state snapshots, pruning and state transfer.
@@ -62,6 +66,8 @@ pub struct NodeConfig {
     pub keep_pool: bool,
     /// Whether the node indexes historical state and transactions.
     pub history: bool,
+    /// The number of threads in each worker pool, at least 1.
+    pub workers: usize,
     /// The configured peers. Their addresses take precedence over those in validator descriptors.
     pub configured: Vec<PeerConfig>,
     /// Reloads the configured peers while the node runs. It is `None` if they do not come from `config.toml`.
@@ -134,10 +140,12 @@ impl NodeConfig {
             home: home.to_owned(),
             clean: clean.map(Path::to_owned),
             name: settings.name.clone().or(card_name).unwrap_or_else(|| "observer".to_owned()),
+            memory: settings.memory()?,
             ledger: settings.ledger()?,
             retention: settings.keeping()?,
             disk_reserve_bytes: settings.disk_reserve_bytes.unwrap_or(DISK_RESERVE_BYTES),
-            history: settings.history.unwrap_or(settings.ethereum_listen.is_some()),
+            history: settings.has_history(),
+            workers: workers(settings.workers)?,
             keep_pool: settings.keep_pool.unwrap_or(true),
             configured: configured(settings)?,
             peer_watcher: PeerWatcher::new(clean.unwrap_or(home), settings),

@@ -28,6 +28,8 @@ pub struct Retention {
     pub verify_all: bool,
     /// The maximum snapshot upload rate per peer, in bytes per second.
     pub transfer_bytes_per_second: u32,
+    /// Whether the journal stores long values once and compresses its closed segments, which needs data format 9.
+    pub compact_journal: bool,
 }
 
 /// The default of `retain_states` on a node with the Ethereum API. Ethereum tools read the state at a block number that
@@ -35,11 +37,11 @@ pub struct Retention {
 const ETHEREUM_STATES: u32 = 1_024;
 
 impl ConfigFile {
-    /// How the ledger keeps what it keeps.
+    /// Returns the options for opening the ledger.
     ///
     /// # Errors
-    /// When a value is not one that can be.
-    pub(crate) fn ledger(&self) -> Result<LedgerOptions, ConfigError> {
+    /// Fails if a value is invalid, or if two settings contradict each other.
+    pub fn ledger(&self) -> Result<LedgerOptions, ConfigError> {
         let mut options = LedgerOptions::default();
         if let Some(states) = self.retain_states.or(self.ethereum_listen.map(|_| ETHEREUM_STATES)) {
             if !(2..=RETAIN_STATES_MAX).contains(&states) {
@@ -54,7 +56,10 @@ impl ConfigFile {
         if let Some(index) = &self.index {
             options.index = index.parse().map_err(ConfigError::Invalid)?;
         }
-        options.cache_bytes = self.cache_bytes.unwrap_or(options.cache_bytes);
+        let memory = self.memory()?;
+        // The ledger gives half of this value to the store.
+        options.cache_bytes = self.cache_bytes.unwrap_or(2 * memory.store_cache_bytes);
+        options.lag_bytes = memory.tail_bytes;
         options.scrub_interval = self.scrub_interval_s.map_or(options.scrub_interval, Duration::from_secs);
         Ok(options)
     }
@@ -81,6 +86,7 @@ impl ConfigFile {
             humantime::parse_duration(text).map_err(wrong)
         };
         let mut upkeep = UpkeepOptions::default();
+        upkeep.sort_bytes = self.memory()?.snapshot_sort_bytes as usize;
         upkeep.retain_blocks = self.retain_blocks;
         upkeep.retain_time = self.retain_time.as_deref().map(time).transpose()?;
         upkeep.reserve_bytes = self.disk_reserve_bytes.unwrap_or(DISK_RESERVE_BYTES);
@@ -107,7 +113,14 @@ impl ConfigFile {
             ));
         }
         let may_discard_retained = self.state_transfer == Some(true);
-        Ok(Retention { upkeep, state_transfer, may_discard_retained, verify_all, transfer_bytes_per_second })
+        Ok(Retention {
+            upkeep,
+            state_transfer,
+            may_discard_retained,
+            verify_all,
+            transfer_bytes_per_second,
+            compact_journal: self.compact_journal.unwrap_or(true),
+        })
     }
 }
 
@@ -117,6 +130,12 @@ mod tests {
 
     fn keeping(text: &str) -> Result<Retention, String> {
         toml::from_str::<ConfigFile>(text).unwrap().keeping().map_err(|error| error.to_string())
+    }
+
+    #[test]
+    fn the_journal_is_compact_unless_the_operator_turns_that_off() {
+        assert!(keeping("").unwrap().compact_journal);
+        assert!(!keeping("compact_journal = false").unwrap().compact_journal);
     }
 
     #[test]

@@ -24,8 +24,8 @@ const ROLES: [Roles; 2] = [Roles::ALL, Roles::MEMBER];
 /// What each of them starts with, in units of the native asset.
 pub(crate) const BALANCE: Amount = Amount(1_000_000);
 
-/// Of each validator's ledger, a quarter of a node's default: they share a machine.
-const CACHE_BYTES: u64 = 128 * 1024 * 1024;
+/// The memory budget of each validator. It is a third of the default, because the validators share a machine.
+const MEMORY_BYTES: u64 = 512 * 1024 * 1024;
 
 /// Makes everything that a start needs; the marker comes last.
 pub(crate) fn generate(folder: &Folder, plan: Plan, settings: ChainSettings) -> Result<(), DevnetError> {
@@ -71,7 +71,7 @@ pub(crate) fn furnish(dir: &Path, plan: Plan, index: u16) -> Result<(), DevnetEr
     std::fs::create_dir_all(&home).map_err(DevnetError::file("create the directory", &home))?;
     let demo_accounts = ACCOUNTS.map(|name| account_path(Path::new(".."), name));
     let config = format!(
-        "rpc_listen = \"{}\"\np2p_listen = \"{}\"\ncache_bytes = {CACHE_BYTES}\nhistory = true\n# Anyone who can open the \
+        "rpc_listen = \"{}\"\np2p_listen = \"{}\"\nmemory_bytes = {MEMORY_BYTES}\nhistory = true\n# Anyone who can open the \
          explorer can send transactions from these accounts.\ndemo_accounts = {demo_accounts:?}\n{}",
         plan.rpc(index),
         plan.p2p(index),
@@ -122,7 +122,7 @@ mod tests {
             let home = dir.path().join(Plan::name(index));
             let config = NodeConfig::load(&home, None, &ConfigFile::load(&home).unwrap()).unwrap();
             assert_eq!((config.rpc.listen, config.p2p_listen), (plan.rpc(index), plan.p2p(index)));
-            assert_eq!(config.ledger.cache_bytes, CACHE_BYTES);
+            assert_eq!(config.memory.total_bytes, MEMORY_BYTES);
             assert_eq!(
                 config.rpc.demo_accounts.iter().map(|one| &one.name).collect::<Vec<_>>(),
                 ACCOUNTS.each_ref()

@@ -14,10 +14,8 @@ use tokio::process::{Child, ChildStdin, Command};
 /// How much of the log's end is shown when a validator does not start, bytes.
 const LOG_TAIL_BYTES: u64 = 1500;
 /// The environment that validators share with the devnet; the rest of `QUORATE_…` is for single nodes.
-const SHARED_ENVIRONMENT: [&str; 3] = ["QUORATE_HISTORY", "QUORATE_LOG", "QUORATE_LOG_JSON"];
-
-/// Whether the allocator may use large pages.
-const LARGE_PAGES: &str = "MIMALLOC_ALLOW_THP";
+const SHARED_ENVIRONMENT: [&str; 5] =
+    ["QUORATE_COMPACT_JOURNAL", "QUORATE_HISTORY", "QUORATE_LOG", "QUORATE_LOG_JSON", "QUORATE_WORKERS"];
 
 /// A validator: its folder, and its process while it runs.
 #[derive(Debug)]
@@ -62,10 +60,6 @@ impl Validator {
         command.arg("node").arg("--home").arg(&self.home).arg("--stop-on-stdin-eof").args(options);
         if let Some(address) = self.ethereum {
             command.arg("--ethereum-listen").arg(address.to_string());
-        }
-        // Several share this machine. Large pages would take half as much memory again, and pay only with large caches.
-        if std::env::var_os(LARGE_PAGES).is_none() {
-            command.env(LARGE_PAGES, "0");
         }
         command.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(log).kill_on_drop(true);
         // Ctrl-C goes to the terminal's whole group; the devnet alone decides when its validators stop.

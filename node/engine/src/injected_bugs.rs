@@ -15,9 +15,9 @@ pub(crate) enum Mistake {
     VotesNotDurable,
     /// `vote_log_writer.rs`: a failed disk is passed over.
     FailedDiskIgnored,
-    /// `mempool_jobs.rs`: ingest's place in the executor's queue is not given back.
+    /// `service/jobs.rs`: ingest's place in the mempool's queue is not given back.
     PlaceNotGivenBack,
-    /// `mempool_jobs.rs`: some transactions that a client was told are taken are forgotten.
+    /// `service/jobs.rs`: some transactions that a client was told are taken are forgotten.
     PoolForgets,
     /// `request_server.rs`: an answer's place is not given back.
     AnswerKeepsPlace,
@@ -39,6 +39,14 @@ pub(crate) enum Mistake {
     ConnectedCountsAsVoting,
     /// `retention_guard.rs`: state transfer ignores the retention settings.
     TransferIgnoresRetention,
+    /// `memory/governor.rs`: the caches keep their size when the node is above its memory budget.
+    CachesNeverShrink,
+    /// `journal_syncer.rs`: a body is reported as stored before it is synced (R61).
+    StoredBeforeSync,
+    /// `service/commits.rs`: the mempool does not wait for a commit that clients can already see (R62).
+    MempoolLags,
+    /// `worker_pool.rs`: verified transactions enter the mempool as their workers finish (R63).
+    ResultsOutOfOrder,
 }
 
 /// Whether this process makes the mistake.

@@ -46,6 +46,7 @@ mod inbound;
 #[cfg(test)]
 mod injected_bugs;
 mod lifecycle;
+mod memory;
 mod mempool;
 mod messages;
 mod network;

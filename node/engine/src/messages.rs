@@ -7,6 +7,7 @@ mod validator_keys;
 pub(crate) use validator_keys::Seats;
 
 use quorate_consensus::{CommittedTip, InFlight, Message, SealedBlock, Verified};
+use quorate_ledger::{BlockState, CommittedBlock};
 use quorate_p2p::NetworkKey;
 use quorate_rpc::Rejection;
 use quorate_types::{
@@ -35,27 +36,50 @@ pub(crate) enum Job {
     CommitFetched(SealedBlock, CommitCertificate, Vec<Header>),
     /// Select the transactions for a proposal.
     Batch(BatchRequest),
-    /// Take authentic transactions into the pool; an answer for each. What this node's clients brought goes on to the others
-    /// once it is in the pool: whoever hears that a transaction is refused may pay by another one.
-    Insert(Vec<Insertion>, Arc<dyn Forward>),
-    /// The oldest transactions that have waited for so long, as many as a batch takes: for the other validators
-    /// (R33), and to be gossiped again; this one before them, if it waits.
-    Waiting(Option<TransactionId>, Duration, oneshot::Sender<Vec<Transaction>>),
-    /// The transactions with these ids that are in the mempool.
-    Pooled(Vec<TransactionId>, oneshot::Sender<Vec<Transaction>>),
-    /// So many transactions that wait, after so many that have waited longer.
-    Page(usize, usize, oneshot::Sender<Vec<Transaction>>),
-    /// Transactions of this node's clients that were sent so long ago, as many as these batches take: some may not
-    /// have heard of them.
-    SentBefore(Duration, usize, oneshot::Sender<Vec<Vec<Transaction>>>),
     /// The body of a block, committed or not.
     Body(BlockHash, oneshot::Sender<Option<Block>>),
-    /// Respond to a question of the API. The permit limits how many of these jobs are queued.
-    Query(MempoolQuery, tokio::sync::OwnedSemaphorePermit),
-    /// No primary is suspected for this transaction any more (R40).
-    Excuse(TransactionId),
     /// Stop: everything durable, then end; with what waits in this file, if that is to be kept.
     Stop(Option<PathBuf>),
+}
+
+/// A job for the mempool's thread. Each sender bounds the number of its jobs.
+pub(crate) enum MempoolJob {
+    /// Process the commits that the executor has queued. This job does nothing else.
+    CatchUp,
+    /// Select the transactions for a proposal. The parent is `None` if the ledger no longer has it.
+    Batch(BatchRequest, Option<Box<BatchParent>>),
+    /// Insert transactions whose signatures are valid. Those from this node's clients are forwarded only if the mempool accepts
+    /// them, because a client whose transaction is rejected may pay with another one.
+    Insert(Vec<Insertion>, Arc<dyn Forward>),
+    /// Return one batch of the oldest transactions that have waited this long, starting with the given one (R33).
+    Waiting(Option<TransactionId>, Duration, oneshot::Sender<Vec<Transaction>>),
+    /// Return the transactions with these ids that are in the mempool.
+    Pooled(Vec<TransactionId>, oneshot::Sender<Vec<Transaction>>),
+    /// Return the transactions at this offset and with this count, the oldest first.
+    Page(usize, usize, oneshot::Sender<Vec<Transaction>>),
+    /// Return up to this many batches of local clients' transactions that were last forwarded this long ago.
+    SentBefore(Duration, usize, oneshot::Sender<Vec<Vec<Transaction>>>),
+    /// Respond to a question of the API. The permit limits how many of these jobs are queued.
+    Query(MempoolQuery, tokio::sync::OwnedSemaphorePermit),
+    /// Stop suspecting primaries for omitting this transaction (R40).
+    Excuse(TransactionId),
+    /// End the thread, after saving the mempool in this file.
+    Stop(Option<PathBuf>),
+}
+
+/// The block on which a proposal builds.
+pub(crate) struct BatchParent {
+    pub(crate) state: BlockState,
+    /// Whether it holds a governance proposal.
+    pub(crate) has_decision: bool,
+}
+
+/// The executor's report of a commit to the mempool.
+pub(crate) struct Committed {
+    pub(crate) block: Arc<CommittedBlock>,
+    pub(crate) state: BlockState,
+    /// The approximate number of bytes that the block made this node write.
+    pub(crate) written: u64,
 }
 
 /// A question of the API about the mempool. [`quorate_rpc::MempoolAccess`] describes the responses.
@@ -77,7 +101,7 @@ pub(crate) struct BatchRequest {
     pub(crate) bytes: usize,
 }
 
-/// The executor's news of a transaction by which the consensus core may time the primary (R60).
+/// The mempool's news of a transaction by which the consensus core may time the primary (R60).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Probe {
     /// It has just arrived, and the next block could hold it after these earlier transactions of its account.
@@ -93,7 +117,7 @@ pub(crate) struct Insertion {
     pub(crate) client: Option<oneshot::Sender<Result<(), Rejection>>>,
 }
 
-/// What others see of the executor.
+/// What others see of the mempool.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Progress {
     /// The committed height.

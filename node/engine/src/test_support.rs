@@ -1,13 +1,10 @@
 //! Fixtures for the engine's tests: a chain without consensus, transactions, and connected networks.
 
-use crate::execution::executor::Links;
-use crate::mempool::transaction_cache::VerifiedTransactions;
 use crate::messages::CoreStatus;
 use crate::network::peer_status::Neighbours;
 use crate::network::transaction_broadcast::{Outlet, Readers};
 use crate::network::wire_format::{Request, Said};
-use crate::telemetry::metrics::Metrics;
-use quorate_consensus::{EpochContext, Input, Message, SealedBlock, Unsigned};
+use quorate_consensus::{EpochContext, Message, SealedBlock, Unsigned};
 use quorate_ledger::fixture::{block_by, commit, next_block};
 use quorate_ledger::{GenesisState, Ledger, Reader};
 use quorate_p2p::{Event, Network, NetworkKey, PeerAddress, start};
@@ -87,6 +84,17 @@ pub(crate) fn context() -> EpochContext {
     }
 }
 
+/// Returns a genesis state with four validators and the only client.
+pub(crate) fn genesis() -> GenesisState {
+    let validators = validator_set(4);
+    let entries = BTreeMap::from([
+        (StateKey::Parameters, StateValue::Parameters(Parameters::default())),
+        (StateKey::Validators, StateValue::Validators(Epoch(0), validators.clone())),
+        (StateKey::Account(key().public().into()), StateValue::Account(Account::default())),
+    ]);
+    GenesisState { chain: CHAIN, timestamp_ms: TimestampMs(1), validators, entries }
+}
+
 /// A ledger in a folder of its own.
 pub(crate) struct Chain {
     pub(crate) ledger: Ledger,
@@ -96,15 +104,8 @@ pub(crate) struct Chain {
 
 impl Chain {
     pub(crate) fn open() -> Self {
-        let validators = validator_set(4);
-        let entries = BTreeMap::from([
-            (StateKey::Parameters, StateValue::Parameters(Parameters::default())),
-            (StateKey::Validators, StateValue::Validators(Epoch(0), validators.clone())),
-            (StateKey::Account(key().public().into()), StateValue::Account(Account::default())),
-        ]);
-        let genesis = GenesisState { chain: CHAIN, timestamp_ms: TimestampMs(1), validators, entries };
         let folder = tempfile::tempdir().unwrap();
-        let opened = Ledger::open(folder.path(), &genesis).unwrap();
+        let opened = Ledger::open(folder.path(), &genesis()).unwrap();
         Self { ledger: opened.ledger, reader: opened.reader, _folder: folder }
     }
 
@@ -147,13 +148,8 @@ pub(crate) fn proposal_at(height: Height, transactions: Vec<Transaction>) -> (Me
 }
 
 /// Peers of which nobody has said anything.
-fn readers() -> Readers {
+pub(crate) fn readers() -> Readers {
     Readers::new(watch::channel(Neighbours::new()).1)
-}
-
-/// The links of an executor that only the core listens to.
-pub(crate) fn links(core: mpsc::UnboundedSender<Input>) -> Links {
-    Links::new(core, Height::ZERO, VerifiedTransactions::default(), readers(), Metrics::new()).0
 }
 
 /// Through which transactions leave a node.

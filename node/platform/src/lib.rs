@@ -7,6 +7,7 @@ pub mod clock;
 mod error;
 pub mod files;
 pub mod interruption;
+pub mod memory;
 pub mod output;
 pub mod signals;
 

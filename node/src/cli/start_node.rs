@@ -105,6 +105,9 @@ pub(crate) struct NodeArgs {
     /// [default: false, or true with ethereum_listen].
     #[arg(long, env = "QUORATE_HISTORY", value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
     history: Option<bool>,
+    /// The number of threads that verify signatures and hash blocks [default: the number of cores, at most 16].
+    #[arg(long, env = "QUORATE_WORKERS", value_name = "THREADS")]
+    workers: Option<u16>,
     /// Prune old blocks, but keep at least this many [default: no pruning].
     #[arg(long, env = "QUORATE_RETAIN_BLOCKS", value_name = "BLOCKS")]
     retain_blocks: Option<u64>,
@@ -129,7 +132,10 @@ pub(crate) struct NodeArgs {
     /// [default: 67108864].
     #[arg(long, env = "QUORATE_BASE_DISTANCE_BYTES", value_name = "BYTES")]
     base_distance_bytes: Option<u64>,
-    /// The memory for the ledger's caches, in bytes [default: 536870912].
+    /// The memory budget of the node, in bytes. It must be at least 268435456 [default: 1610612736].
+    #[arg(long, env = "QUORATE_MEMORY_BYTES", value_name = "BYTES")]
+    memory_bytes: Option<u64>,
+    /// The size of the ledger's caches, in bytes [default: derived from the memory budget].
     #[arg(long, env = "QUORATE_CACHE_BYTES", value_name = "BYTES")]
     cache_bytes: Option<u64>,
     /// The transaction indexes to maintain: `full` (by id and by account), `tx` (by id) or `none` [default:
@@ -140,6 +146,10 @@ pub(crate) struct NodeArgs {
     /// 86400].
     #[arg(long, env = "QUORATE_SCRUB_INTERVAL_S", value_name = "SECONDS")]
     scrub_interval_s: Option<u64>,
+    /// Store long values only once in the journal, and compress its full segments. Releases before 0.5.0 cannot open
+    /// the data directory afterwards [default: true].
+    #[arg(long, env = "QUORATE_COMPACT_JOURNAL", value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
+    compact_journal: Option<bool>,
     /// The free disk space in bytes below which the node pauses. 0 disables the check [default: 536870912].
     #[arg(long, env = "QUORATE_DISK_RESERVE_BYTES", value_name = "BYTES")]
     disk_reserve_bytes: Option<u64>,
@@ -225,15 +235,18 @@ pub(super) fn flags(args: NodeArgs) -> ConfigFile {
     settings.signer_ca = args.signer_ca;
     settings.retain_states = args.retain_states;
     settings.history = args.history;
+    settings.workers = args.workers;
     settings.retain_blocks = args.retain_blocks;
     settings.retain_time = args.retain_time;
     settings.state_transfer = args.state_transfer;
     settings.verify_all = args.verify_all;
     settings.transfer_bytes_per_second = args.transfer_bytes_per_second;
     settings.base_distance_bytes = args.base_distance_bytes;
+    settings.memory_bytes = args.memory_bytes;
     settings.cache_bytes = args.cache_bytes;
     settings.index = args.index;
     settings.scrub_interval_s = args.scrub_interval_s;
+    settings.compact_journal = args.compact_journal;
     settings.disk_reserve_bytes = args.disk_reserve_bytes;
     settings.keep_pool = args.keep_pool;
     settings.log = args.log;
@@ -250,6 +263,9 @@ pub(crate) fn run(args: NodeArgs) -> Result<(), CliError> {
     let settings = ConfigFile::load(&configured_in)?.overridden_by(flags(args));
     let (log, _written) = Log::start(&settings)?;
     let mut config = NodeConfig::load(&home, clean.as_deref(), &settings)?;
+    if !config.memory.huge_pages {
+        quorate_platform::memory::avoid_huge_pages();
+    }
     // Opening the ledger can take long, so a missing key is reported first. A supervised node runs without its vault.
     if let Some(vault) = config.vault.as_ref().filter(|_| clean.is_none()) {
         vault.load_key()?;

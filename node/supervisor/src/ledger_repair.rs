@@ -112,7 +112,7 @@ fn open(data: &Path, genesis: &GenesisState, clean: &Path) -> Result<(), Supervi
     // With another level it would make indexes, or drop them.
     options.index = quorate_ledger::SledStore::noted_in(&data.join("state"))
         .map_or(options.index, |applied| applied.index);
-    options.cache_bytes = ConfigFile::load(clean)?.cache_bytes.unwrap_or(options.cache_bytes);
+    options.cache_bytes = ConfigFile::load(clean)?.ledger()?.cache_bytes;
     let opened = options.open(data, genesis)?;
     check_trust(Notice::read(clean)?.trust, &opened.reader)?;
     opened.reader.audit_changes(genesis, &mut || ControlFlow::Continue(()))?;

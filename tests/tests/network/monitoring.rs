@@ -1,6 +1,8 @@
 //! What alerts and dashboards ask for is what a node tells.
 
 use crate::devnet::Devnet;
+#[cfg(target_os = "linux")]
+use crate::program::wait_until;
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
@@ -35,4 +37,21 @@ fn every_metric_of_alerts_and_dashboards_is_there() {
     let always = metrics(document.split("| `quorate_stage").next().unwrap());
     let missing: Vec<_> = always.difference(&metrics(&told)).copied().collect();
     assert!(always.len() > 10 && missing.is_empty(), "{missing:?}");
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn a_validator_reports_its_memory_budget_and_measures_its_process() {
+    let devnet = Devnet::start(1);
+    let url = format!("http://127.0.0.1:{}/metrics", devnet.base_port);
+    let value = |name: &str| -> u64 {
+        let text = ureq::get(&url).call().unwrap().into_body().read_to_string().unwrap();
+        text.lines().find_map(|line| line.strip_prefix(name)).map_or(0, |value| value.trim().parse().unwrap())
+    };
+    wait_until("the program's pages are measured", || {
+        value("quorate_memory_used_bytes{part=\"Program\"}") > 0
+    });
+    assert_eq!(value("quorate_memory_budget_bytes"), 512 << 20);
+    assert_eq!(value("quorate_memory_limit_bytes{part=\"StoreCache\"}"), 64 << 20);
+    assert_eq!(value("quorate_mempool_capacity_transactions"), 100_000);
 }

@@ -1,25 +1,26 @@
-//! Passes the API's questions about single transactions and accounts to the executor, which owns the mempool.
+//! Passes the API's questions about single transactions and accounts to the mempool, which owns the mempool.
 
-use crate::messages::{DiskLow, Job, MempoolQuery};
+use crate::messages::{DiskLow, MempoolJob, MempoolQuery};
+use crate::runtime::mailbox::Mailbox;
 use quorate_rpc::{AccountQueue, MempoolAccess, MempoolAnswer, Rejection};
 use quorate_types::{AccountId, Transaction, TransactionId};
 use std::sync::Arc;
 use tokio::sync::{Semaphore, oneshot, watch};
 
-/// The maximum number of queries in the executor's queue, so that clients cannot delay its work on blocks.
+/// The maximum number of queries in the mempool's queue, so that clients cannot delay its work on blocks.
 const QUEUED_QUERIES_MAX: usize = 16;
 
 /// The node's implementation of [`MempoolAccess`].
 #[derive(Clone, Debug)]
 pub(crate) struct MempoolQueries {
-    executor: std::sync::mpsc::Sender<Job>,
+    mempool: Mailbox<MempoolJob>,
     disk_low: watch::Receiver<DiskLow>,
     places: Arc<Semaphore>,
 }
 
 impl MempoolQueries {
-    pub(crate) fn new(executor: std::sync::mpsc::Sender<Job>, disk_low: watch::Receiver<DiskLow>) -> Self {
-        Self { executor, disk_low, places: Arc::new(Semaphore::new(QUEUED_QUERIES_MAX)) }
+    pub(crate) fn new(mempool: Mailbox<MempoolJob>, disk_low: watch::Receiver<DiskLow>) -> Self {
+        Self { mempool, disk_low, places: Arc::new(Semaphore::new(QUEUED_QUERIES_MAX)) }
     }
 
     fn ask<T: Send + 'static>(
@@ -27,10 +28,10 @@ impl MempoolQueries {
         query: impl FnOnce(oneshot::Sender<T>) -> MempoolQuery,
     ) -> MempoolAnswer<T> {
         let (answer, answered) = oneshot::channel();
-        let (query, executor, places) = (query(answer), self.executor.clone(), Arc::clone(&self.places));
+        let (query, mempool, places) = (query(answer), self.mempool.clone(), Arc::clone(&self.places));
         Box::pin(async move {
             // The job holds the place, so a client that disconnects does not free it early.
-            executor.send(Job::Query(query, places.acquire_owned().await.ok()?)).ok()?;
+            mempool.send(MempoolJob::Query(query, places.acquire_owned().await.ok()?)).ok()?;
             answered.await.ok()
         })
     }
@@ -60,8 +61,8 @@ mod tests {
 
     #[tokio::test]
     async fn abandoned_queries_keep_their_places_until_the_executor_has_taken_them() {
-        let (executor, jobs) = std::sync::mpsc::channel();
-        let queries = MempoolQueries::new(executor, watch::channel(None).1);
+        let (mempool, jobs) = Mailbox::channel();
+        let queries = MempoolQueries::new(mempool, watch::channel(None).1);
         let start_and_abandon = || {
             let mut query = queries.find(TransactionId([1; 32]));
             assert!(query.as_mut().poll(&mut Context::from_waker(Waker::noop())).is_pending());

@@ -1,9 +1,10 @@
 //! Serves pages of the mempool to API clients.
 //!
-//! The executor builds the pages between blocks. Requests are therefore batched a few times per second, so that hundreds of
+//! The mempool builds the pages between blocks. Requests are therefore batched a few times per second, so that hundreds of
 //! clients cost no more than one.
 
-use crate::messages::Job;
+use crate::messages::MempoolJob;
+use crate::runtime::mailbox::Mailbox;
 use quorate_types::Transaction;
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -14,7 +15,7 @@ use tokio::time::{Instant, timeout_at};
 const EVERY: Duration = Duration::from_millis(100);
 /// Readers that are answered together.
 pub(crate) const READERS_MAX: usize = 1_024;
-/// Transactions that the executor gives at a time, and as many as a page has: its other jobs come between.
+/// Transactions that the mempool gives at a time, and as many as a page has: its other jobs come between.
 const TOGETHER: usize = 1_000;
 
 /// So many transactions, after so many that have waited longer.
@@ -25,8 +26,8 @@ pub(crate) struct Page {
     pub(crate) answer: oneshot::Sender<Vec<Transaction>>,
 }
 
-/// Works until nobody can ask any more, or the executor is gone.
-pub(crate) async fn run(mut asked: mpsc::Receiver<Page>, executor: std::sync::mpsc::Sender<Job>) {
+/// Works until nobody can ask any more, or the mempool is gone.
+pub(crate) async fn run(mut asked: mpsc::Receiver<Page>, mempool: Mailbox<MempoolJob>) {
     let mut next = Instant::now();
     loop {
         let mut pages = Vec::new();
@@ -40,7 +41,7 @@ pub(crate) async fn run(mut asked: mpsc::Receiver<Page>, executor: std::sync::mp
                 break;
             }
         }
-        if answer(pages, &executor).await.is_none() {
+        if answer(pages, &mempool).await.is_none() {
             return;
         }
         next = Instant::now() + EVERY;
@@ -48,7 +49,7 @@ pub(crate) async fn run(mut asked: mpsc::Receiver<Page>, executor: std::sync::mp
 }
 
 /// Gives everybody their page; those that begin near each other are of one look at the pool.
-async fn answer(pages: Vec<Page>, executor: &std::sync::mpsc::Sender<Job>) -> Option<()> {
+async fn answer(pages: Vec<Page>, mempool: &Mailbox<MempoolJob>) -> Option<()> {
     let mut near = BTreeMap::<usize, Vec<Page>>::new();
     for page in pages {
         near.entry(page.skip / TOGETHER).or_default().push(page);
@@ -57,7 +58,7 @@ async fn answer(pages: Vec<Page>, executor: &std::sync::mpsc::Sender<Job>) -> Op
         let first = pages.iter().map(|page| page.skip).min()?;
         let end = pages.iter().map(|page| page.skip.saturating_add(page.take)).max()?;
         let (answer, some) = oneshot::channel();
-        executor.send(Job::Page(first, end - first, answer)).ok()?;
+        mempool.send(MempoolJob::Page(first, end - first, answer)).ok()?;
         let some = some.await.ok()?;
         for Page { skip, take, answer } in pages {
             let page = some.iter().skip(skip - first).take(take);
@@ -76,7 +77,7 @@ mod tests {
     #[tokio::test]
     async fn many_readers_cost_the_executor_one_look_a_thousand() {
         let all = transactions(0..40, 200);
-        let (executor, jobs) = std::sync::mpsc::channel();
+        let (mempool, jobs) = Mailbox::channel();
         let (ask, asked) = mpsc::channel(READERS_MAX);
         let mut readers = Vec::new();
         for skip in (0..READERS_MAX - 1).map(|at| at % 40).chain([70_000]) {
@@ -85,16 +86,16 @@ mod tests {
             readers.push((skip, page));
         }
         let waiting = all.clone();
-        // What the executor is asked for.
+        // What the mempool is asked for.
         let looks = std::thread::spawn(move || {
             let look = |job| {
-                let Job::Page(skip, take, answer) = job else { panic!("another job") };
+                let MempoolJob::Page(skip, take, answer) = job else { panic!("another job") };
                 answer.send(waiting.iter().skip(skip).take(take).cloned().collect()).unwrap();
                 (skip, take)
             };
             jobs.iter().map(look).collect::<Vec<_>>()
         });
-        let answering = tokio::spawn(run(asked, executor));
+        let answering = tokio::spawn(run(asked, mempool));
         for (skip, page) in readers {
             assert_eq!(page.await.unwrap(), all[skip.min(40)..(skip + 7).min(40)]);
         }

@@ -4,10 +4,11 @@ use super::mempool_pages;
 use super::mempool_pages::{Page, READERS_MAX};
 use crate::consensus::evidence_store;
 use crate::consensus::vote_log_writer::Votes;
-use crate::messages::Job;
+use crate::messages::MempoolJob;
 use crate::messages::{CoreStatus, Look};
 use crate::options::SetLog;
 use crate::runtime::failure::Fatal;
+use crate::runtime::mailbox::Mailbox;
 use quorate_consensus::message::EpochContext;
 use quorate_consensus::{CommittedTip, Evidence, InFlight};
 use quorate_ledger::Reader;
@@ -28,7 +29,7 @@ pub(crate) struct Questions {
     /// Signs attestations.
     pub(crate) votes: Votes,
     pub(crate) status: watch::Receiver<CoreStatus>,
-    pub(crate) executor: std::sync::mpsc::Sender<Job>,
+    pub(crate) mempool: Mailbox<MempoolJob>,
     pub(crate) looks: mpsc::Sender<Look>,
     /// Where evidence is kept.
     pub(crate) evidence: PathBuf,
@@ -40,7 +41,7 @@ impl Questions {
     pub(crate) fn start(self, fatal: &Fatal) -> mpsc::Sender<Question> {
         let (ask, asked) = mpsc::channel(WAITING_MAX);
         let (pages, readers) = mpsc::channel(READERS_MAX);
-        tokio::spawn(mempool_pages::run(readers, self.executor.clone()));
+        tokio::spawn(mempool_pages::run(readers, self.mempool.clone()));
         tokio::spawn(fatal.task("questions", self.run(asked, pages)));
         ask
     }
@@ -174,7 +175,7 @@ mod tests {
             reader: chain.reader.clone(),
             votes: Votes::start(thread, CHAIN, None, &fatal).unwrap(),
             status: watch::channel(primary(NetworkKey([1; 32]))).1,
-            executor: std::sync::mpsc::channel().0,
+            mempool: Mailbox::channel().0,
             looks: mpsc::channel(1).0,
             evidence: PathBuf::new(),
             set_log: Arc::new(|_| Ok(())),

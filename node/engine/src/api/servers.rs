@@ -6,7 +6,7 @@ use crate::runtime::failure::Fatal;
 use quorate_config::NodeConfig;
 use quorate_ethereum_api::{EthereumApi, Metrics as EthereumMetrics, Tracer};
 use quorate_governance::disaster_recovery::last_block;
-use quorate_history::{Follower, Options};
+use quorate_history::{Follower, History, Options};
 use quorate_ledger::Reader;
 use quorate_platform::ErrorContext;
 use quorate_rpc::{Diagnosis, MoreMetrics, NodeView, Recoveries, Server as RpcServer};
@@ -28,6 +28,11 @@ pub(crate) struct Servers {
 }
 
 impl Servers {
+    /// Returns a handle to the index for lists and history.
+    pub(crate) fn history(&self) -> History {
+        self.index.history()
+    }
+
     /// Stops the servers, waits for their open requests, and then stops the vault. Returns the task that saves the index.
     pub(crate) async fn stop(self) -> tokio::task::JoinHandle<()> {
         drop(self.stop);
@@ -47,6 +52,7 @@ fn start_index(config: &Arc<NodeConfig>, reader: Reader) -> Result<Follower, Eng
     let genesis = move || shared.genesis_state().map_err(|error| error.to_string());
     let mut options = Options::new(config.home.join("data/history"), genesis);
     options.history = config.history;
+    options.memory_bytes = usize::try_from(config.memory.history_index_bytes).unwrap_or(usize::MAX);
     options.reserve_bytes = config.disk_reserve_bytes;
     Follower::start(reader, options)
         .map_err(|error| EngineError::Stopped(format!("cannot start the thread of the index: {error}")))

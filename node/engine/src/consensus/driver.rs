@@ -18,17 +18,18 @@ use super::vote_tracker::VoteTracker;
 use crate::mempool::transaction_cache::VerifiedTransactions;
 use crate::messages::BatchRequest;
 use crate::messages::DiskLow;
-use crate::messages::Job;
 use crate::messages::PeerNews;
 use crate::messages::Probe;
 use crate::messages::Seats;
 use crate::messages::SyncJob;
 use crate::messages::{CoreStatus, Look};
+use crate::messages::{Job, MempoolJob};
 use crate::network::transaction_broadcast::Outlet;
 use crate::network::wire_format::Frame;
 use crate::runtime::clock;
 use crate::runtime::contract_time::ContractTime;
 use crate::runtime::failure::Fatal;
+use crate::runtime::mailbox::Mailbox;
 use crate::telemetry::commit_latency::Tempo;
 use crate::telemetry::transaction_trace;
 use bytes::Bytes;
@@ -127,6 +128,7 @@ pub(crate) struct Core {
     pub(crate) known: VerifiedTransactions,
     pub(crate) votes: Votes,
     pub(crate) executor: std::sync::mpsc::Sender<Job>,
+    pub(crate) mempool: Mailbox<MempoolJob>,
     pub(crate) sync: mpsc::Sender<SyncJob>,
     pub(crate) status: watch::Sender<CoreStatus>,
     /// Who wants to see what the replica does.
@@ -137,7 +139,7 @@ pub(crate) struct Core {
     /// Own messages, signed, on their way back in.
     pub(crate) own: VecDeque<Input>,
     pub(crate) fetched: fetched_blocks::Fetched,
-    /// The requests for batches that the executor has not answered yet, the oldest first.
+    /// The requests for batches that the mempool has not answered yet, the oldest first.
     pub(crate) batches: VecDeque<BatchRequest>,
     pub(crate) gate: StartGate,
     pub(crate) tracker: VoteTracker,
@@ -335,7 +337,7 @@ impl Core {
                 Effect::Discard(block) => drop(self.executor.send(Job::Discard(block))),
                 Effect::ShowEpochEnd { peer: Peer(number), epoch } => self.show_epoch_end(number, epoch),
                 Effect::RelayTransactions { first } => self.relay_transactions(first),
-                Effect::Excuse(id) => drop(self.executor.send(Job::Excuse(id))),
+                Effect::Excuse(id) => drop(self.mempool.send(MempoolJob::Excuse(id))),
                 Effect::ReleaseOldEpoch(_) => self.erase_old_keys().await,
                 Effect::Evidence(evidence) => {
                     tracing::warn!(
@@ -410,7 +412,7 @@ impl Core {
 
     fn relay_transactions(&self, first: Option<TransactionId>) {
         let (answer, oldest) = oneshot::channel();
-        if self.executor.send(Job::Waiting(first, Duration::ZERO, answer)).is_err() {
+        if self.mempool.send(MempoolJob::Waiting(first, Duration::ZERO, answer)).is_err() {
             return;
         }
         let (outlet, seats) = (self.outlet.clone(), self.seats.clone());

@@ -1,199 +1,119 @@
-//! The thread that owns the ledger and the mempool. It stores, validates, executes and commits blocks, and selects the
-//! transactions for proposals.
+//! The thread that owns the ledger. It stores, validates, executes and commits blocks.
 
 mod block_jobs;
-mod block_selection;
-mod block_space;
-mod governance_queue;
-mod links;
-mod mempool_jobs;
-mod mempool_queries;
-mod probes;
-mod write_throttle;
 
-use super::probe_offers::Probes;
+use super::journal_syncer::{JournalSyncer, SyncRequest};
 use crate::error::EngineError;
-use crate::mempool::limits::pool_limits;
-use crate::messages::Job;
-use crate::runtime::clock::now;
+use crate::mempool::transaction_cache::VerifiedTransactions;
+use crate::messages::{BatchParent, BatchRequest, Committed, Job, MempoolJob};
+use crate::runtime::contract_time::ContractTime;
 use crate::runtime::failure::Fatal;
-use crate::telemetry::metrics::Stage;
+use crate::runtime::mailbox::Mailbox;
+use crate::telemetry::metrics::{Metrics, Stage};
 use crate::telemetry::transaction_trace;
-use governance_queue::GovernanceQueue;
 use quorate_consensus::Input;
-use quorate_ledger::{Ledger, LedgerError};
-use quorate_mempool::Mempool;
-use quorate_types::execution::Admission;
-use quorate_types::state::StateReader;
-use quorate_types::{AccountId, BlockHash, Height, Nonce, TimestampMs, Transaction};
-use std::sync::mpsc::RecvTimeoutError;
+use quorate_ledger::{Ledger, LedgerError, Workers};
+use quorate_types::{BlockHash, Height};
+use std::path::PathBuf;
+use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, SyncSender, channel};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
-use write_throttle::{LOOK_AGAIN, Pace};
-
-#[cfg(test)]
-pub(crate) use links::INSERTS_WAITING_MAX;
-pub(crate) use links::{Ends, Links};
+use tokio::sync::{mpsc, watch};
 
 impl Job {
-    const fn stage(&self) -> Option<Stage> {
+    /// Returns the stage under which the job is measured, and the height of its block.
+    fn stage(&self) -> Option<(Stage, Height)> {
         match self {
-            Self::Store(_) => Some(Stage::Store),
-            Self::Validate(_) => Some(Stage::Validate),
-            Self::Execute(_) => Some(Stage::Execute),
-            Self::Commit(..) | Self::CommitFetched(..) => Some(Stage::Commit),
-            Self::Batch(..) => Some(Stage::Batch),
-            Self::Insert(..) => Some(Stage::Insert),
-            Self::Discard(_)
-            | Self::Waiting(..)
-            | Self::Page(..)
-            | Self::Pooled(..)
-            | Self::Query(..)
-            | Self::SentBefore(..)
-            | Self::Body(..)
-            | Self::Excuse(_)
-            | Self::Stop(_) => None,
-        }
-    }
-
-    /// Returns the height of the block that the job concerns.
-    fn height(&self) -> Option<Height> {
-        match self {
-            Self::Store(block)
-            | Self::Validate(block)
-            | Self::Execute(block)
-            | Self::Commit(block, ..)
-            | Self::CommitFetched(block, ..) => Some(block.height()),
-            Self::Batch(request) => Some(request.height),
-            _ => None,
+            Self::Store(block) => Some((Stage::Store, block.height())),
+            Self::Validate(block) => Some((Stage::Validate, block.height())),
+            Self::Execute(block) => Some((Stage::Execute, block.height())),
+            Self::Commit(block, ..) | Self::CommitFetched(block, ..) => Some((Stage::Commit, block.height())),
+            Self::Discard(_) | Self::Batch(_) | Self::Body(..) | Self::Stop(_) => None,
         }
     }
 }
 
-/// A commit is synced with the next block's body, when nothing else has been asked for so long, or after [`IDLE`].
+/// A commit is synced with the next block's body, or when no job has arrived for this long.
 const SYNC_AFTER: Duration = Duration::from_millis(10);
-/// No commit for so long makes a checkpoint cheap.
+/// After this long without a commit, a checkpoint is cheap.
 const IDLE: Duration = Duration::from_secs(2);
 
-pub(crate) struct Executor {
-    ledger: Ledger,
-    pool: Mempool,
-    /// The governance proposals in the mempool.
-    decisions: GovernanceQueue,
-    /// The last executed block that holds a governance proposal.
-    decision_block: Option<BlockHash>,
-    /// When the mempool was last examined, if a transaction in it was about to become due.
-    early_since: Option<Instant>,
-    pace: Pace,
-    gas_excuse: block_space::GasExcuse,
-    /// Whether gas limits filled much of the last committed block, and the core has not been told of waiting transactions since.
-    was_limited_by_gas: bool,
-    probes: Probes,
-    links: Links,
-    /// What the core was told last.
-    pending: bool,
-    uncheckpointed: bool,
-    last_commit: Instant,
-    checked_proposal: Option<CheckedProposal>,
+/// The executor's channels to other tasks, and the handles that it shares with them.
+pub(crate) struct Links {
+    pub(crate) core: mpsc::UnboundedSender<Input>,
+    pub(crate) committed: watch::Sender<Height>,
+    pub(crate) mempool: Mailbox<MempoolJob>,
+    /// The mempool's queue of commits.
+    pub(crate) commits: SyncSender<Committed>,
+    /// For syncs on the executor's own thread.
+    pub(crate) syncer: JournalSyncer,
+    /// For syncs on the journal's thread.
+    pub(crate) syncs: SyncSender<SyncRequest>,
+    /// Nothing in it is verified again.
+    pub(crate) known: VerifiedTransactions,
+    pub(crate) workers: Workers,
+    pub(crate) contract_time: ContractTime,
+    pub(crate) metrics: Metrics,
 }
 
-/// The last check of a pending governance proposal. It is kept because verifying the approvals takes milliseconds.
-struct CheckedProposal {
-    at: (quorate_types::TransactionId, Height),
-    obstacle: Option<quorate_types::execution::InvalidTransaction>,
+pub(crate) struct Executor {
+    pub(crate) ledger: Ledger,
+    links: Links,
+    /// The last executed block that holds a governance proposal.
+    decision_block: Option<BlockHash>,
+    /// When the last block was committed, unless a checkpoint has followed.
+    last_commit: Option<Instant>,
 }
 
 impl Executor {
-    pub(crate) fn new(ledger: Ledger, links: Links) -> Self {
-        Self {
-            ledger,
-            pool: Mempool::new(pool_limits()),
-            decisions: GovernanceQueue::default(),
-            decision_block: None,
-            early_since: None,
-            pace: Pace::new(),
-            gas_excuse: block_space::GasExcuse::default(),
-            was_limited_by_gas: false,
-            probes: Probes::default(),
-            pending: false,
-            uncheckpointed: false,
-            last_commit: Instant::now(),
-            checked_proposal: None,
-            links,
-        }
+    pub(crate) fn new(mut ledger: Ledger, links: Links) -> Self {
+        ledger.set_workers(links.workers.clone());
+        Self { ledger, links, decision_block: None, last_commit: None }
     }
 
-    /// Starts its thread; gives where its jobs go.
+    /// Starts the thread. When it ends, it also ends the mempool's and the journal's threads, and waits for them.
     pub(crate) fn start(
         self,
+        others: [JoinHandle<()>; 2],
         fatal: &Fatal,
-    ) -> Result<(std::sync::mpsc::Sender<Job>, JoinHandle<()>), EngineError> {
-        let ((jobs, queue), failed) = (std::sync::mpsc::channel(), fatal.clone());
-        Ok((jobs, fatal.thread("executor", move || self.run(&queue, &failed))?))
+    ) -> Result<(Sender<Job>, JoinHandle<()>), EngineError> {
+        let ((jobs, queue), failed) = (channel(), fatal.clone());
+        let run = move || {
+            let mut this = self;
+            let keep = this.run(&queue).unwrap_or_else(|error| {
+                failed.failed("the ledger", &this.ledger.cause(error));
+                None
+            });
+            let _ = this.links.mempool.send(MempoolJob::Stop(keep));
+            drop((queue, this.links));
+            others.into_iter().for_each(|thread| drop(thread.join()));
+        };
+        Ok((jobs, fatal.thread("executor", run)?))
     }
 
-    /// Works until it is told to stop.
-    pub(crate) fn run(mut self, jobs: &std::sync::mpsc::Receiver<Job>, fatal: &Fatal) {
-        let mut last_work = Instant::now();
+    /// Works until it is told to stop, and returns the file in which the mempool is to be saved.
+    fn run(&mut self, jobs: &Receiver<Job>) -> Result<Option<PathBuf>, LedgerError> {
         loop {
-            let durable = self.ledger.reader().durable_height();
-            self.links.durable.send_if_modified(|known| std::mem::replace(known, durable) != durable);
-            let (stop, done) = match jobs.recv_timeout(self.patience()) {
-                // Clients that poll must not postpone the sync of the last commit.
-                Ok(job @ (Job::Query(..) | Job::Pooled(..))) => {
-                    let is_due = last_work.elapsed() >= SYNC_AFTER;
-                    (false, self.work(job).and_then(|()| if is_due { self.sync() } else { Ok(()) }))
-                }
-                Ok(job) => {
-                    let result = (matches!(job, Job::Stop(_)), self.work(job));
-                    last_work = Instant::now();
-                    result
-                }
-                Err(RecvTimeoutError::Timeout) => (false, self.sync()),
-                Err(RecvTimeoutError::Disconnected) => return,
-            };
-            if let Err(error) = done.and_then(|()| self.tidy()) {
-                return fatal.failed("the ledger", &self.ledger.cause(error));
+            self.links.syncer.announce_durable(self.ledger.reader().durable_height());
+            let patience = if self.ledger.is_unsynced() { SYNC_AFTER } else { IDLE };
+            match jobs.recv_timeout(patience) {
+                Ok(Job::Stop(keep)) => return self.checkpoint().map(|()| keep),
+                Ok(job) => self.work(job)?,
+                Err(RecvTimeoutError::Timeout) if self.ledger.is_unsynced() => self.sync(None)?,
+                Err(RecvTimeoutError::Timeout) => {}
+                Err(RecvTimeoutError::Disconnected) => return Ok(None),
             }
-            if stop {
-                return;
+            if self.last_commit.is_some_and(|at| at.elapsed() >= IDLE) {
+                self.checkpoint()?;
             }
         }
-    }
-
-    /// After how long without a job there is something to do.
-    fn patience(&self) -> Duration {
-        if self.ledger.is_unsynced() {
-            SYNC_AFTER
-        } else if self.pace.is_short() || self.early_since.is_some() {
-            LOOK_AGAIN
-        } else {
-            IDLE
-        }
-    }
-
-    fn sync(&mut self) -> Result<(), LedgerError> {
-        if self.ledger.is_unsynced() { self.ledger.sync() } else { Ok(()) }
-    }
-
-    /// What is left to do some time after the last commit, whatever else is asked for meanwhile.
-    fn tidy(&mut self) -> Result<(), LedgerError> {
-        if self.pace.is_time_to_look() || self.early_since.is_some_and(|since| since.elapsed() >= LOOK_AGAIN)
-        {
-            self.show();
-        }
-        if self.last_commit.elapsed() < IDLE {
-            return Ok(());
-        }
-        self.sync()?;
-        if self.uncheckpointed { self.checkpoint() } else { Ok(()) }
     }
 
     fn work(&mut self, job: Job) -> Result<(), LedgerError> {
         let (stage, began) = (job.stage(), Instant::now());
-        let _span = stage.map(|stage| transaction_trace::span(stage, job.height()).entered());
+        let _span = stage.map(|(stage, height)| transaction_trace::span(stage, Some(height)).entered());
         let done = self.work_on(job);
-        if let Some(stage) = stage {
+        if let Some((stage, _)) = stage {
             self.links.metrics.stage(stage, began);
         }
         done
@@ -201,14 +121,11 @@ impl Executor {
 
     fn work_on(&mut self, job: Job) -> Result<(), LedgerError> {
         match job {
-            Job::Store(block) => {
-                self.store(&block)?;
-                self.answer(Input::BodyStored(block.hash()));
-            }
+            Job::Store(block) => self.store(&block, Some(block.hash()))?,
             Job::Validate(block) => {
-                // Ahead of being asked: the core does as soon as it hears of the verdict.
+                // The core asks for the body to be stored as soon as it receives the verdict.
                 if self.validate(&block)
-                    && let Err(error) = self.store(&block)
+                    && let Err(error) = self.store(&block, None)
                     && error.is_fatal()
                 {
                     return Err(error);
@@ -217,47 +134,40 @@ impl Executor {
             Job::Execute(block) => self.execute(&block)?,
             Job::Discard(block) => self.ledger.discard(block),
             Job::Commit(block, certificate, path) => {
-                self.commit(&block, certificate, path, Ledger::settle)?
+                self.commit(&block, certificate, path, Ledger::settle)?;
+                // The next commit must wait for this one to be durable (R47b), and may come before another body does.
+                if self.ledger.has_executed_blocks() {
+                    self.sync_later(None);
+                }
             }
             Job::CommitFetched(block, certificate, path) => {
                 self.commit(&block, certificate, path, Ledger::settle_fetched)?
             }
-            Job::Batch(request) => self.batch(request),
-            Job::Insert(transactions, forwarder) => forwarder.forward(self.insert(transactions)),
-            Job::Waiting(first, age, answer) => {
-                self.expire();
-                let _ = answer.send(self.oldest(first, age));
-            }
-            Job::Pooled(ids, answer) => {
-                let _ = answer.send(ids.into_iter().filter_map(|id| self.pool.get(id)).cloned().collect());
-            }
-            Job::Page(skip, take, answer) => {
-                let _ = answer.send(self.pool.page(skip, take).cloned().collect());
-            }
-            Job::Query(query, _place) => self.respond(query),
-            Job::Excuse(id) => {
-                tracing::warn!(
-                    transaction = %id,
-                    "several successive primaries have left this transaction out of their blocks, so its \
-                     delay no longer triggers a view change"
-                );
-                self.pool.excuse(id);
-                self.show();
-            }
-            Job::SentBefore(age, batches, answer) => {
-                let _ = answer.send(self.sent_before(age, batches));
+            Job::Batch(request) => {
+                self.links.mempool.send_or_do(MempoolJob::Batch(request, self.parent_of(request)));
             }
             Job::Body(hash, answer) => {
                 let _ = answer.send(self.ledger.body(hash)?);
             }
-            Job::Stop(keep) => {
-                self.checkpoint()?;
-                if let Some(path) = keep {
-                    self.keep(&path);
-                }
-            }
+            Job::Stop(_) => {}
         }
         Ok(())
+    }
+
+    pub(crate) fn parent_of(&self, request: BatchRequest) -> Option<Box<BatchParent>> {
+        let has_decision = self.decision_block == Some(request.parent);
+        self.ledger.state_after(request.parent).map(|state| Box::new(BatchParent { state, has_decision }))
+    }
+
+    /// Syncs the journal, and then tells the core that the body of `stored` is durable.
+    fn sync(&self, stored: Option<BlockHash>) -> Result<(), LedgerError> {
+        self.links.syncer.sync(&[(self.ledger.prepare_sync(), stored)])
+    }
+
+    /// Has the journal's thread do the same.
+    fn sync_later(&self, stored: Option<BlockHash>) {
+        // If that thread has failed, the node is stopping.
+        let _ = self.links.syncs.send((self.ledger.prepare_sync(), stored));
     }
 
     fn answer(&self, input: Input) {
@@ -266,38 +176,15 @@ impl Executor {
     }
 
     fn checkpoint(&mut self) -> Result<(), LedgerError> {
-        self.uncheckpointed = false;
-        self.ledger.checkpoint()
-    }
-
-    /// Whether a quorum of the validators can read it, this one among them, which leads.
-    fn is_readable(&self, transaction: &Transaction) -> bool {
-        let since = transaction.readable_since();
-        since <= 1 || self.links.readers.make_quorum(&self.ledger.tip().validators, since)
-    }
-
-    fn admission<'a, R: StateReader>(&'a self, state: &'a R) -> Admission<'a, R> {
-        let at = self.quota_time(self.ledger.tip().block);
-        Admission::new(state, self.ledger.parameters(), at).on(self.ledger.reader().chain())
-    }
-
-    /// Returns the time as of which waiting transactions count as includable in a child of `parent`. It is a second in the
-    /// past, so that a primary whose clock is slightly behind is not suspected of omitting them.
-    fn quota_time(&self, parent: BlockHash) -> TimestampMs {
-        let after = self.ledger.timestamp_at(parent).unwrap_or_default().next();
-        TimestampMs(now().0.saturating_sub(crate::mempool::limits::QUOTA_MARGIN_MS)).max(after)
+        self.last_commit = None;
+        self.ledger.checkpoint()?;
+        self.links.syncer.announce_durable(self.ledger.tip().height);
+        Ok(())
     }
 }
 
-/// What the state after a block lays down for its children, for the core.
+/// Returns the core's input with the parameters for the children of a block.
 pub(crate) fn parameters_after(ledger: &Ledger, block: BlockHash) -> Input {
     let parameters = ledger.parameters_at(block).unwrap_or_else(|| ledger.parameters()).clone();
     Input::Parameters { block, parameters: Box::new(parameters), rules: ledger.version_at(block) }
 }
-
-fn next_nonce(state: &impl StateReader, account: AccountId) -> Option<Nonce> {
-    state.account_entry(account).ok().flatten().map(|account| account.nonce)
-}
-
-#[cfg(test)]
-mod tests;

@@ -1,6 +1,6 @@
-//! Executes and commits blocks on the ledger, on the same thread that owns the mempool.
+//! Stores, executes and commits blocks on the ledger.
 //!
 //! The rules of execution are in `quorate-types`, and storage is in `quorate-ledger`.
 
 pub(crate) mod executor;
-mod probe_offers;
+pub(crate) mod journal_syncer;

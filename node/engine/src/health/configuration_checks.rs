@@ -23,6 +23,8 @@ const STALE_AFTER_MS: u64 = 660_000;
 pub(crate) struct Findings {
     pub(crate) certificates: BTreeMap<String, TimestampMs>,
     pub(crate) stale_peers: BTreeMap<PublicKey, String>,
+    /// The warnings about the memory budget, which the memory keeper writes.
+    pub(crate) memory: Vec<String>,
 }
 
 pub(crate) struct ConfigurationChecks {
@@ -76,7 +78,7 @@ impl ConfigurationChecks {
                     .for_each(|(setting, expires)| warn_if_near(setting, *expires, now()));
                 warn_at = Instant::now() + WARN_EVERY;
             }
-            findings.send_replace(found);
+            findings.send_modify(|all| *all = Findings { memory: std::mem::take(&mut all.memory), ..found });
             if tokio::time::timeout(CHECK_EVERY, findings.closed()).await.is_ok() {
                 return;
             }
@@ -87,7 +89,7 @@ impl ConfigurationChecks {
         let mut certificates = expiries(&self.reloaded);
         certificates.extend(self.fixed.clone());
         let stale_peers = self.stale_peers();
-        (self, Findings { certificates, stale_peers })
+        (self, Findings { certificates, stale_peers, memory: Vec::new() })
     }
 
     /// Finds the admitted peers that are not validators, are not connected, and evidently have another key by now.

@@ -308,8 +308,11 @@ impl StatusTask {
         let is_any_later = snapshot.validator_reports().any(|report| report.epoch > status.epoch);
         diagnosis.unreached_trust =
             self.trusted.filter(|epoch| *epoch > status.epoch && is_level && !is_any_later);
-        Findings { certificates: diagnosis.certificates, stale_peers: diagnosis.stale_peers } =
-            self.findings.borrow().clone();
+        Findings {
+            certificates: diagnosis.certificates,
+            stale_peers: diagnosis.stale_peers,
+            memory: diagnosis.memory,
+        } = self.findings.borrow().clone();
         diagnosis.links = self
             .network
             .links()

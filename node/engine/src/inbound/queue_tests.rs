@@ -12,6 +12,7 @@ use crate::messages::Incoming;
 use crate::messages::PeerNews;
 use crate::network::wire_format::{Batch, Frame};
 use crate::runtime::failure::Fatal;
+use crate::runtime::mailbox::Mailbox;
 use crate::telemetry::metrics::Metrics;
 use crate::test_support::{CHAIN, Chain, PATIENCE, Wire, context, lone, proposal, transactions, until};
 use bytes::Bytes;
@@ -64,8 +65,12 @@ impl Between {
         let (events, incoming) = mpsc::channel(1);
         let (to_ingest, ingest) = mpsc::channel(WAITING_MAX);
         let chain = Chain::open();
-        let server =
-            Server::new(chain.reader.clone(), std::sync::mpsc::channel().0, VerifiedTransactions::default());
+        let server = Server::new(
+            chain.reader.clone(),
+            std::sync::mpsc::channel().0,
+            Mailbox::channel().0,
+            VerifiedTransactions::default(),
+        );
         let context = watch::channel(Arc::new(context())).1;
         let (core, messages) = mpsc::channel(MESSAGES_WAITING_MAX);
         let (known, wire) = (VerifiedTransactions::default(), lone().await);
@@ -74,9 +79,8 @@ impl Between {
         let sources = Sources { chain: CHAIN, known: known.clone(), network, metrics: metrics.clone() };
         let filler = Filler::new(sources, Default::default(), core.clone(), Default::default());
         let inlet = Inlet { known: known.clone(), ingest: to_ingest.clone(), metrics: metrics.clone() };
-        let (network, executor, reader) =
-            (wire.0.clone(), std::sync::mpsc::channel().0, chain.reader.clone());
-        let puller = Puller::new(announcements::Sources { network, inlet, executor, reader });
+        let (network, mempool, reader) = (wire.0.clone(), Mailbox::channel().0, chain.reader.clone());
+        let puller = Puller::new(announcements::Sources { network, inlet, mempool, reader });
         let to_core = core.clone();
         let judge = Judge { context, metrics: metrics.clone() };
         let verifier = Verifier { judge, core, ingest: to_ingest, filler, puller };

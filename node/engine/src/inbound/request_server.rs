@@ -8,11 +8,12 @@ use crate::health::proactive_recovery;
 #[cfg(test)]
 use crate::injected_bugs::{Mistake, makes};
 use crate::mempool::transaction_cache::VerifiedTransactions;
-use crate::messages::Job;
+use crate::messages::{Job, MempoolJob};
 use crate::network::peer_reports::OwnReport;
 use crate::network::wire_format::{
     ANSWER_BLOCKS_MAX, ANSWER_BYTES_MAX, BATCH_BYTES_MAX, Batch, Body, Found, Ids, Places, Request,
 };
+use crate::runtime::mailbox::Mailbox;
 use bytes::Bytes;
 use quorate_config::TRANSFER_BYTES_PER_SECOND;
 use quorate_ledger::Reader;
@@ -63,6 +64,7 @@ const NAMED_EVERY: Duration = Duration::from_secs(600);
 pub(crate) struct Server {
     reader: Reader,
     executor: std::sync::mpsc::Sender<Job>,
+    mempool: Mailbox<MempoolJob>,
     known: VerifiedTransactions,
     urgent: Turns,
     past: Turns,
@@ -78,6 +80,7 @@ impl Server {
     pub(crate) fn new(
         reader: Reader,
         executor: std::sync::mpsc::Sender<Job>,
+        mempool: Mailbox<MempoolJob>,
         known: VerifiedTransactions,
     ) -> Self {
         let [urgent, past, bases] = [URGENT, PAST, BASES].map(Turns::new);
@@ -85,6 +88,7 @@ impl Server {
         Self {
             reader,
             executor,
+            mempool,
             known,
             urgent,
             past,
@@ -224,7 +228,7 @@ impl Server {
 
     async fn pending(&self, ids: Ids) -> Option<Bytes> {
         let (answer, pooled) = oneshot::channel();
-        self.executor.send(Job::Pooled(ids.into_inner(), answer)).ok()?;
+        self.mempool.send(MempoolJob::Pooled(ids.into_inner(), answer)).ok()?;
         let mut bytes = 0;
         let fitting = pooled.await.ok()?.into_iter().take_while(|transaction| {
             bytes += transaction.bytes().len() + 4;
@@ -303,7 +307,8 @@ mod tests {
     async fn so_many_requests_are_answered_at_once_and_no_peer_has_all_places() {
         let chain = Chain::open();
         let (jobs, queue) = std::sync::mpsc::channel();
-        let server = Server::new(chain.reader.clone(), jobs, VerifiedTransactions::default());
+        let server =
+            Server::new(chain.reader.clone(), jobs, Mailbox::channel().0, VerifiedTransactions::default());
         let ((asked, mut events), others) = star(3).await;
         let ask = |peer: usize, number: u8| {
             let (asker, to) = (others[peer].0.clone(), asked.local_key());
@@ -350,7 +355,8 @@ mod tests {
     async fn of_one_peer_so_many_ranges_wait_and_the_next_is_refused() {
         let chain = Chain::open();
         let (jobs, queue) = std::sync::mpsc::channel();
-        let server = Server::new(chain.reader.clone(), jobs, VerifiedTransactions::default());
+        let server =
+            Server::new(chain.reader.clone(), jobs, Mailbox::channel().0, VerifiedTransactions::default());
         let [(asker, _events), (asked, mut events)] = pair().await;
         let _busy: Vec<_> = (1..RANGES_OF_PEER_MAX).map(|_| server.past.enter(asker.local_key())).collect();
         let ask = |request: Request| {

@@ -7,6 +7,7 @@ use super::startup::{self, Stored};
 use super::wiring::Tasks;
 use crate::api::servers::{self, Servers};
 use crate::error::EngineError;
+use crate::memory::MemoryKeeper;
 use crate::network::allowlist::Admission;
 use crate::options::Options;
 use crate::runtime::clock::now;
@@ -60,6 +61,8 @@ impl Run {
         let rebuilt_at = stored.opened.report.rebuilt.is_some().then(Instant::now);
         // Tasks that end because the start has failed must not report a failure of their own.
         let (tasks, view, servers) = self.start(stored).await.inspect_err(|_| self.fatal.stopping())?;
+        let sources = tasks.memory_sources(servers.history());
+        let memory = MemoryKeeper::new(self.config.memory, sources, self.host.dedicated);
         self.running.send_replace(Some(Running {
             view: view.clone(),
             durable: tasks.durable.clone(),
@@ -75,6 +78,7 @@ impl Run {
                 error => EngineError::Stopped(error.to_string()),
             }),
             never = self.host.report_health(&view, &tasks.diagnosis) => match never {},
+            never = memory.run() => match never {},
         };
         self.fatal.stopping();
         self.running.send_replace(None);

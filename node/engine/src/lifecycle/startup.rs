@@ -114,7 +114,7 @@ pub(crate) fn open(config: &NodeConfig, options: &Options, host: &Host) -> Resul
         LocalSigner::new(&config.home, genesis.chain).take_seat(config.genesis.validator_set(), new)?;
     }
     let ledger = host.ledger_options(&config.ledger).with_executor(Arc::clone(&options.executor));
-    let opened = ledger.open(&data, &genesis)?;
+    let mut opened = ledger.open(&data, &genesis)?;
     // A chain that goes on by rules of a later program is for that one.
     opened.ledger.rules().map_err(LedgerError::from)?;
     let tip = opened.ledger.tip();
@@ -134,6 +134,8 @@ pub(crate) fn open(config: &NodeConfig, options: &Options, host: &Host) -> Resul
              reaches the block that adds the key, which `quorate validator join` or `renew` creates"
         );
     }
+    // This comes last, so that a start that is refused leaves the data format as it was.
+    opened.ledger.set_compact_journal(config.retention.compact_journal)?;
     Ok(Stored {
         opened,
         genesis: Arc::new(genesis),

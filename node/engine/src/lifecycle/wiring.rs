@@ -13,28 +13,33 @@ use crate::consensus::network_key_rotation::KeyChanger;
 use crate::consensus::vote_log_writer::{VoteThread, Votes};
 use crate::consensus::vote_tracker::VoteTracker;
 use crate::error::EngineError;
-use crate::execution::executor::{Ends, Executor, Links};
+use crate::execution::executor::{self, Executor};
+use crate::execution::journal_syncer::JournalSyncer;
 use crate::health::configuration_checks::{ConfigurationChecks, Findings};
 use crate::health::disk_space::watch_disk;
 use crate::health::node_status::StatusTask;
 use crate::health::proactive_recovery::Recovery;
 use crate::inbound::dispatcher::Dispatcher;
 use crate::inbound::request_server::Server;
+use crate::memory;
 use crate::mempool::announcements::{self, Puller};
 use crate::mempool::forwarding::Courier;
 use crate::mempool::intake::{Ingest, Inlet};
+use crate::mempool::limits::budgeted_limits;
+use crate::mempool::service::{self, Ends, MempoolService};
 use crate::mempool::transaction_cache::VerifiedTransactions;
 use crate::mempool::{intake, mempool_store, regossip};
 use crate::messages::CoreStatus;
-use crate::messages::Job;
 use crate::messages::PeerNews;
 use crate::messages::Seats;
+use crate::messages::{Job, MempoolJob};
 use crate::network::address_probe::{self, DialFailures};
 use crate::network::allowlist::Admission;
 use crate::network::peer_status;
 use crate::network::transaction_broadcast::{Outlet, Readers};
 use crate::options::Options;
 use crate::runtime::failure::Fatal;
+use crate::runtime::mailbox::Mailbox;
 use crate::runtime::shortage::FolderDisk;
 use crate::sync::block_sync::Fetcher;
 use crate::sync::snapshot_thread::{Bases, RunningBases};
@@ -42,7 +47,8 @@ use crate::sync::startup_check::StartupCheck;
 use crate::telemetry::commit_latency::Tempo;
 use crate::telemetry::metrics::Metrics;
 use quorate_config::NodeConfig;
-use quorate_ledger::{Reader, Upkeep};
+use quorate_history::History;
+use quorate_ledger::{Reader, Upkeep, Workers};
 use quorate_p2p::{Event, Network, NetworkKey};
 use quorate_rpc::{Diagnosis, MoreMetrics, NodeStatus, NodeView, Submission};
 use quorate_signer::HeldKeys;
@@ -69,12 +75,14 @@ pub(crate) struct Tasks {
     checks: (watch::Sender<DialFailures>, watch::Sender<Findings>),
     submit: mpsc::Sender<Submission>,
     pub(super) mempool: MempoolQueries,
+    mempool_jobs: Mailbox<MempoolJob>,
     pub(super) core: RunningCore,
     pub(super) executor: std::sync::mpsc::Sender<Job>,
     /// Those that hold the ledger: the bases', and the executor's.
     pub(super) threads: (RunningBases, JoinHandle<()>),
     pub(super) recovery: Recovery,
     pub(super) webhooks: WebhookThread,
+    known: VerifiedTransactions,
     metrics: Metrics,
 }
 
@@ -104,10 +112,31 @@ impl Tasks {
         let (neighbours, reports) = peer_status::start(network.clone(), fatal);
         let readers = Readers::new(neighbours.clone());
         let outlet = Outlet::new(network.clone(), readers.clone());
-        let (links, ends) = Links::new(answer.clone(), height, known.clone(), readers, metrics.clone());
-        let links = Links { contract_time: clock.contract_time.clone(), ..links };
-        let Ends { committed, durable, progress, probes, inserting } = ends;
-        let (executor, executor_thread) = Executor::new(opened.ledger, links).start(fatal)?;
+        let (links, Ends { progress, probes, inserting }) =
+            service::Links::new(answer.clone(), known.clone(), readers, metrics.clone());
+        let (mempool, commits) = MempoolService::new(&opened.ledger, links);
+        let (mempool, mempool_thread) = mempool.with_limits(budgeted_limits(&config.memory)).start(fatal)?;
+        let syncer = JournalSyncer {
+            core: answer.clone(),
+            durable: watch::Sender::default(),
+            metrics: metrics.clone(),
+        };
+        let (syncs, journal_thread) = syncer.clone().start(fatal)?;
+        let links = executor::Links {
+            core: answer.clone(),
+            committed: watch::Sender::new(height),
+            mempool: mempool.clone(),
+            commits,
+            syncer,
+            syncs,
+            known: known.clone(),
+            workers: Workers::start(config.workers)?,
+            contract_time: clock.contract_time.clone(),
+            metrics: metrics.clone(),
+        };
+        let (committed, durable) = (links.committed.subscribe(), links.syncer.durable.subscribe());
+        let (executor, executor_thread) =
+            Executor::new(opened.ledger, links).start([mempool_thread, journal_thread], fatal)?;
         let votes = VoteThread { signer, core: answer.clone(), metrics: metrics.clone() };
         let votes = Votes::start(votes, chain, voter, fatal)?;
         let disk = FolderDisk(config.home.join("data"));
@@ -121,7 +150,8 @@ impl Tasks {
             reader: reader.clone(),
             runtime: Handle::current(),
             courier: Arc::new(courier),
-            executor: executor.clone(),
+            mempool: mempool.clone(),
+            workers: config.workers,
             inserting,
             disk_low: disk_low.clone(),
             known: known.clone(),
@@ -141,7 +171,8 @@ impl Tasks {
         let webhooks = WebhookThread::start(config, reader.clone(), metrics.webhooks.clone(), fatal)?;
         let bases = Bases::new(upkeep, reader.clone(), neighbours.clone(), &fetcher).start(config, fatal)?;
         let (report, reported) = watch::channel(None);
-        let server = Server::new(reader.clone(), executor.clone(), known.clone()).reporting(reported);
+        let server =
+            Server::new(reader.clone(), executor.clone(), mempool.clone(), known.clone()).reporting(reported);
         let server =
             server.sending(config.retention.transfer_bytes_per_second).telling(recovery.heard.clone());
         let (submit, message_queue) = start_intake(server, ingest, kept, &fetcher, &outlet, events, fatal)?;
@@ -172,9 +203,10 @@ impl Tasks {
             reader: reader.clone(),
             evidence: config.home.join(EVIDENCE),
             outlet,
-            known,
+            known: known.clone(),
             votes,
             executor: executor.clone(),
+            mempool: mempool.clone(),
             sync: sync_jobs,
             status: core_status_tx,
             own: VecDeque::new(),
@@ -213,12 +245,14 @@ impl Tasks {
             diagnosis,
             checks,
             submit,
-            mempool: MempoolQueries::new(executor.clone(), disk_low),
+            mempool: MempoolQueries::new(mempool.clone(), disk_low),
+            mempool_jobs: mempool,
             core,
             executor,
             threads,
             recovery,
             webhooks,
+            known,
             metrics,
         })
     }
@@ -230,6 +264,18 @@ impl Tasks {
         let checks =
             ConfigurationChecks::new(config, self.network.clone(), self.reader.clone(), signer_expiry);
         tokio::spawn(checks.run(findings));
+    }
+
+    /// Returns the parts that the memory keeper measures and limits.
+    pub(super) fn memory_sources(&self, history: History) -> memory::Sources {
+        memory::Sources {
+            reader: self.reader.clone(),
+            history,
+            transactions: self.known.clone(),
+            status: self.status.clone(),
+            metrics: self.metrics.clone(),
+            findings: self.checks.1.clone(),
+        }
     }
 
     /// Keeps the network as the seats are: who is let in, and by which key this node is known.
@@ -263,7 +309,7 @@ impl Tasks {
             reader: self.reader.clone(),
             votes: self.core.votes.clone(),
             status: self.core.status.clone(),
-            executor: self.executor.clone(),
+            mempool: self.mempool_jobs.clone(),
             looks: self.core.looks.clone(),
             evidence: config.home.join(EVIDENCE),
             set_log: Arc::clone(&options.set_log),
@@ -305,7 +351,7 @@ fn start_intake(
 ) -> Result<(mpsc::Sender<Submission>, mpsc::Receiver<PeerNews>), EngineError> {
     let (submit, submitted) = mpsc::channel(intake::SUBMISSIONS_WAITING_MAX);
     let (core, messages) = mpsc::channel(core_queue::MESSAGES_WAITING_MAX);
-    let Ingest { reader, executor, known, tempo, metrics, .. } = &ingest;
+    let Ingest { reader, mempool, known, tempo, metrics, .. } = &ingest;
     let (known, tempo, metrics) = (known.clone(), tempo.clone(), metrics.clone());
     let sources = Sources {
         chain: reader.chain(),
@@ -314,14 +360,14 @@ fn start_intake(
         metrics: metrics.clone(),
     };
     let filler = Filler::new(sources, tempo.clone(), core.clone(), fetcher.completing.clone());
-    let (reader, executor) = (reader.clone(), executor.clone());
-    tokio::spawn(fatal.task("regossip", regossip::run(executor.clone(), outlet.clone())));
+    let (reader, mempool) = (reader.clone(), mempool.clone());
+    tokio::spawn(fatal.task("regossip", regossip::run(mempool.clone(), outlet.clone())));
     let ingest = ingest.start(submitted, fatal)?;
     tokio::spawn(mempool_store::bring(kept, ingest.clone()));
     let context = fetcher.context.clone();
     let inlet = Inlet { known: known.clone(), ingest: ingest.clone(), metrics: metrics.clone() };
     let puller =
-        Puller::new(announcements::Sources { network: outlet.network.clone(), inlet, executor, reader });
+        Puller::new(announcements::Sources { network: outlet.network.clone(), inlet, mempool, reader });
     let verifier = Verifier { judge: Judge { context, metrics }, core, ingest, filler, puller };
     Dispatcher::start(verifier, events, server, known, Box::new(fetcher.wants_gossip()), tempo, fatal)?;
     Ok((submit, messages))

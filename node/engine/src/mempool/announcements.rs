@@ -5,10 +5,11 @@
 
 use super::intake::Inlet;
 use super::transaction_cache::Delivery;
-use crate::messages::Job;
+use crate::messages::MempoolJob;
 use crate::network::link_limits::grace;
 use crate::network::wire_format::{Batch, Ids, Request};
 use crate::runtime::claims::Claims;
+use crate::runtime::mailbox::Mailbox;
 use bytes::Bytes;
 use quorate_ledger::Reader;
 use quorate_p2p::{Network, NetworkKey};
@@ -32,7 +33,7 @@ const PATIENCE: Duration = Duration::from_millis(100);
 pub(crate) struct Sources {
     pub(crate) network: Network,
     pub(crate) inlet: Inlet,
-    pub(crate) executor: std::sync::mpsc::Sender<Job>,
+    pub(crate) mempool: Mailbox<MempoolJob>,
     pub(crate) reader: Reader,
 }
 
@@ -101,7 +102,7 @@ impl Sources {
         // The cache is read first, because a transaction moves from there to the mempool and then to the ledger.
         let (verified, unverified) = self.inlet.known.lookup(&ids);
         let (answer, pooled) = oneshot::channel();
-        self.executor.send(Job::Pooled(ids.clone(), answer)).ok()?;
+        self.mempool.send(MempoolJob::Pooled(ids.clone(), answer)).ok()?;
         let mut present: HashSet<_> =
             pooled.await.ok()?.iter().map(Transaction::id).chain(unverified).collect();
         let transactions: Vec<_> =
@@ -129,9 +130,9 @@ mod tests {
 
     /// Returns a puller whose mempool holds `pooled`, with its own network and two peers.
     async fn puller(chain: &Chain, pooled: Vec<Transaction>) -> (Puller, Wire, Vec<Wire>) {
-        let ((own, peers), (executor, jobs)) = (star(2).await, std::sync::mpsc::channel());
+        let ((own, peers), (mempool, jobs)) = (star(2).await, std::sync::mpsc::channel());
         std::thread::spawn(move || {
-            while let Ok(Job::Pooled(ids, answer)) = jobs.recv() {
+            while let Ok(MempoolJob::Pooled(ids, answer)) = jobs.recv() {
                 let _ = answer.send(pooled.iter().filter(|one| ids.contains(&one.id())).cloned().collect());
             }
         });
@@ -141,7 +142,7 @@ mod tests {
             metrics: Metrics::new(),
         };
         (
-            Puller::new(Sources { network: own.0.clone(), inlet, executor, reader: chain.reader.clone() }),
+            Puller::new(Sources { network: own.0.clone(), inlet, mempool, reader: chain.reader.clone() }),
             own,
             peers,
         )

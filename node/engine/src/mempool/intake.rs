@@ -1,18 +1,22 @@
 //! Validates transactions from clients and peers before they enter the mempool.
 //!
-//! Cheap checks come first, then signatures are verified in batches. The executor inserts the valid transactions.
+//! Cheap checks come first, on one thread. A pool of workers then verifies the signatures in batches, and passes the valid
+//! transactions to the mempool in the order of their arrival.
 
 use super::forwarding::Courier;
 use super::held_submissions::Held;
-use super::limits::{check_for_mempool, pool_limits, signature_weight, with_true_retry_time};
-use super::transaction_cache::{Delivery, Verdict, VerifiedTransactions};
+use super::limits::{check_for_mempool, pool_limits, with_true_retry_time};
+use super::transaction_cache::{Delivery, VerifiedTransactions};
+use super::verification::{Together, Verification};
 use crate::error::EngineError;
 use crate::messages::DiskLow;
 use crate::messages::Incoming;
-use crate::messages::{Insertion, Job};
+use crate::messages::MempoolJob;
 use crate::network::wire_format::Batch;
 use crate::runtime::clock::now;
 use crate::runtime::failure::Fatal;
+use crate::runtime::mailbox::Mailbox;
+use crate::runtime::worker_pool::WorkerPool;
 use crate::telemetry::commit_latency::Tempo;
 use crate::telemetry::metrics::{Metrics, Outcome, Stage};
 use crate::telemetry::transaction_trace;
@@ -27,7 +31,7 @@ use quorate_types::{Nonce, Transaction};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::runtime::Handle;
-use tokio::sync::{mpsc, oneshot, watch};
+use tokio::sync::{mpsc, watch};
 
 /// Signatures after which no more transactions are checked with them: one among so many costs an eighth less than among
 /// 140, and whoever comes next waits for all of them.
@@ -40,7 +44,10 @@ pub(crate) const SUBMISSIONS_WAITING_MAX: usize = 1_024;
 /// other nodes: what they have taken, a client was told is taken, and a block of theirs waits for those who lack it.
 const CLIENTS_SHARE: usize = TOGETHER_MAX / 8;
 
-/// The interval at which the links are checked for room while submissions are held.
+/// Fewer signatures than this are verified on the intake thread, if the workers are idle. That saves waking one.
+const ON_WORKERS_FROM: usize = if cfg!(test) { 2 } else { 16 };
+
+/// The interval at which the links are checked for room while submissions are held, and the queues while the workers are busy.
 const LOOK_EVERY: Duration = Duration::from_millis(2);
 
 /// Where peers' transactions come in.
@@ -84,8 +91,10 @@ pub(crate) struct Ingest {
     pub(crate) reader: Reader,
     pub(crate) courier: Arc<Courier>,
     pub(crate) runtime: Handle,
-    pub(crate) executor: std::sync::mpsc::Sender<Job>,
-    /// Full while the executor has enough to insert.
+    pub(crate) mempool: Mailbox<MempoolJob>,
+    /// The number of threads that verify signatures.
+    pub(crate) workers: usize,
+    /// Full while the mempool has enough to insert.
     pub(crate) inserting: std::sync::mpsc::SyncSender<()>,
     /// While it says why, clients are refused.
     pub(crate) disk_low: watch::Receiver<DiskLow>,
@@ -156,79 +165,6 @@ impl Doors {
     }
 }
 
-/// A transaction and whoever waits for its verdict.
-struct Candidate {
-    transaction: Transaction,
-    client: Option<oneshot::Sender<Result<(), Rejection>>>,
-    /// The delivery that it came in.
-    delivery: Option<usize>,
-}
-
-impl Candidate {
-    fn refuse(self, why: Rejection) {
-        if let Some(client) = self.client {
-            let _ = client.send(Err(why));
-        }
-    }
-}
-
-/// What is checked together.
-#[derive(Default)]
-struct Together {
-    candidates: Vec<Candidate>,
-    /// The cost of verifying them, as a number of Ed25519 signatures.
-    signatures: usize,
-    /// What peers brought some of them in.
-    deliveries: Vec<Checked>,
-}
-
-/// A delivery whose transactions are being checked.
-struct Checked {
-    delivery: Delivery,
-    /// Whether an honest peer can have sent it, whatever this node's state says of it: it may be ahead or behind.
-    sound: bool,
-    /// Whether it has a transaction that older peers cannot decode yet, so that they would blame this node for passing it on (C1).
-    is_premature: bool,
-}
-
-impl Together {
-    fn add(
-        &mut self,
-        transaction: Transaction,
-        client: Option<oneshot::Sender<Result<(), Rejection>>>,
-        delivery: Option<usize>,
-    ) {
-        self.signatures += signature_weight(&transaction) as usize;
-        self.candidates.push(Candidate { transaction, client, delivery });
-    }
-
-    fn deliver(&mut self, mut delivery: Delivery) {
-        let place = Some(self.deliveries.len());
-        for transaction in std::mem::take(&mut delivery.transactions) {
-            self.add(transaction, None, place);
-        }
-        self.deliveries.push(Checked { delivery, sound: true, is_premature: false });
-    }
-
-    /// Marks the deliveries that must not be passed on before protocol version 3 is active.
-    fn mark_premature(&mut self) {
-        let premature =
-            self.candidates.iter().filter(|candidate| candidate.transaction.readable_since() >= 4);
-        for place in premature.filter_map(|candidate| candidate.delivery) {
-            self.deliveries[place].is_premature = true;
-        }
-    }
-
-    /// Notes what is wrong with a transaction, and with the peer that brought it.
-    fn blame(deliveries: &mut [Checked], candidate: &Candidate, error: &InvalidTransaction) {
-        if error.is_peer_fault()
-            && let Some(checked) = candidate.delivery.and_then(|place| deliveries.get_mut(place))
-        {
-            checked.sound = false;
-        }
-    }
-}
-
 impl Ingest {
     /// Starts its thread; gives where that hears of what other nodes have brought.
     pub(crate) fn start(
@@ -237,21 +173,36 @@ impl Ingest {
         fatal: &Fatal,
     ) -> Result<mpsc::Sender<Incoming>, EngineError> {
         let (incoming, queue) = mpsc::channel(WAITING_MAX);
-        fatal.thread("ingest", move || self.run(queue, clients))?;
+        let workers = WorkerPool::start("signatures", self.workers, fatal)?;
+        fatal.thread("ingest", move || self.run(workers, queue, clients))?;
         Ok(incoming)
     }
 
     /// Works until every sender is gone.
-    fn run(mut self, incoming: mpsc::Receiver<Incoming>, clients: mpsc::Receiver<Submission>) {
+    fn run(
+        self,
+        mut workers: WorkerPool,
+        incoming: mpsc::Receiver<Incoming>,
+        clients: mpsc::Receiver<Submission>,
+    ) {
         let mut doors = Doors { incoming, clients, kept: Vec::new(), held: Held::default(), room: 0 };
         let (runtime, mut last) = (self.runtime.clone(), None::<Instant>);
+        let verification = Arc::new(self.verification());
         loop {
             self.metrics.busy.inc_by(doors.hold() as u64);
             self.metrics.held.set(doors.held.len() as i64);
             doors.room = self.courier.room();
-            let nothing = self.known.unchecked().0 + doors.submissions() == 0;
+            let nothing = self.known.unchecked().0 + doors.submissions() + doors.kept.len() == 0;
             if nothing && !runtime.block_on(doors.wait()) {
                 return;
+            }
+            // Large batches are cheaper per signature, so only a full one starts beside another.
+            let was_busy = !workers.is_idle_within(Duration::ZERO);
+            if was_busy {
+                if !self.has_full_batch(&doors) && !workers.is_idle_within(LOOK_EVERY) {
+                    continue;
+                }
+                last = Some(Instant::now());
             }
             let wait = self.tempo.gather_for();
             if last.is_some_and(|last| last.elapsed() < wait) && self.is_worth_waiting(&doors) {
@@ -262,34 +213,42 @@ impl Ingest {
             if together.candidates.is_empty() {
                 continue;
             }
-            self.take(together).into_iter().for_each(|checked| self.settle(checked));
+            self.verify(self.check_all(together), &verification, &mut workers);
             last = Some(Instant::now());
         }
     }
 
-    /// Honest nodes verify before they pass anything on.
-    fn settle(&self, Checked { delivery, sound, is_premature }: Checked) {
-        match (delivery.verdict, sound) {
-            (Some(verdict), true) if !is_premature => verdict.accept(),
-            (_, true) => {}
-            (verdict, false) => {
-                self.known.forget(delivery.from);
-                match verdict {
-                    // After a few of these it is not heard in gossip for a while.
-                    Some(verdict) => verdict.reject(),
-                    None => self.courier.network().refuse(
-                        delivery.from,
-                        "it forwarded invalid transactions, which a correct node never does",
-                    ),
-                }
-            }
+    fn verification(&self) -> Verification {
+        Verification {
+            chain: self.reader.chain(),
+            courier: Arc::clone(&self.courier),
+            mempool: self.mempool.clone(),
+            inserting: self.inserting.clone(),
+            known: self.known.clone(),
+            metrics: self.metrics.clone(),
         }
+    }
+
+    /// Has a group verified and delivered. It waits while all workers are busy.
+    fn verify(&self, together: Together, verification: &Arc<Verification>, workers: &mut WorkerPool) {
+        let of_clients = together.candidates.iter().filter(|candidate| candidate.client.is_some());
+        let room =
+            self.courier.reserve(of_clients.map(|candidate| candidate.transaction.bytes().len()).sum());
+        let is_small = together.signatures < ON_WORKERS_FROM && workers.is_idle_within(Duration::ZERO);
+        let (verifier, deliverer) = (Arc::clone(verification), Arc::clone(verification));
+        let span = transaction_trace::span(Stage::Verify, None);
+        let verify = move || (span.in_scope(|| verifier.verify(&together)), together);
+        let deliver = move |(verdicts, together): (Vec<_>, _)| deliverer.deliver(together, &verdicts, room);
+        if is_small { deliver(verify()) } else { workers.run(verify, deliver) }
+    }
+
+    fn has_full_batch(&self, doors: &Doors) -> bool {
+        self.known.unchecked().1 + doors.submissions() as u64 >= TOGETHER_MAX as u64
     }
 
     /// Whether several things have come, and more would be checked with them.
     fn is_worth_waiting(&self, doors: &Doors) -> bool {
-        let ((deliveries, signatures), submissions) = (self.known.unchecked(), doors.submissions());
-        deliveries + submissions > 1 && signatures + submissions as u64 <= TOGETHER_MAX as u64
+        self.known.unchecked().0 + doors.submissions() > 1 && !self.has_full_batch(doors)
     }
 
     /// What is checked next: of the peers in turn, and of clients.
@@ -317,14 +276,14 @@ impl Ingest {
         together
     }
 
-    /// Takes in what is sound, and says of each delivery whether all of it is authentic and of this chain.
-    fn take(&mut self, mut together: Together) -> Vec<Checked> {
+    /// Rejects the transactions that fail a check against the state, and returns the others.
+    fn check_all(&self, mut together: Together) -> Together {
         let height = self.reader.tip().height.next();
         let laid_down = (self.reader.parameters(), Rules::after(&self.reader));
         if !laid_down.1.as_ref().is_ok_and(|rules| rules.version >= 3) {
             together.mark_premature();
         }
-        let Together { candidates, mut deliveries, .. } = together;
+        let Together { candidates, mut deliveries, signatures } = together;
         let _span = transaction_trace::span(Stage::Check, None).entered();
         transaction_trace::tell(candidates.iter().map(|candidate| &candidate.transaction), "received", None);
         let (count, began) = (candidates.len(), Instant::now());
@@ -348,35 +307,7 @@ impl Ingest {
         }
         self.metrics.stage(Stage::Check, began);
         self.metrics.incoming(Outcome::Refused, count - checked.len());
-        let by = |candidate: &Candidate| Some(deliveries.get(candidate.delivery?)?.delivery.from);
-        let brought: Vec<_> =
-            checked.iter().map(|candidate| (&candidate.transaction, by(candidate))).collect();
-        let verdicts = self.known.verify_brought(self.reader.chain(), &brought, &self.metrics);
-        self.known.checked(brought.into_iter().map(|(transaction, _)| transaction));
-        self.insert(checked, &verdicts, &mut deliveries);
-        deliveries
-    }
-
-    /// Passes on to the pool what is authentic.
-    fn insert(&self, checked: Vec<Candidate>, verdicts: &[Verdict], deliveries: &mut [Checked]) {
-        let forged = verdicts.iter().filter(|verdict| **verdict == Verdict::Forged).count();
-        self.metrics.incoming(Outcome::Forged, forged);
-        let mut insert: Vec<Insertion> = Vec::new();
-        for (candidate, verdict) in checked.into_iter().zip(verdicts) {
-            transaction_trace::tell_one(candidate.transaction.id(), verdict.name(), None);
-            if *verdict == Verdict::Forged {
-                Together::blame(deliveries, &candidate, &InvalidTransaction::Signature);
-                candidate.refuse(InvalidTransaction::Signature.into());
-                continue;
-            }
-            let Candidate { transaction, client, .. } = candidate;
-            insert.push(Insertion { transaction, client });
-        }
-        let of_clients =
-            insert.iter().filter(|one| one.client.is_some()).map(|one| one.transaction.bytes().len()).sum();
-        if !insert.is_empty() && self.inserting.send(()).is_ok() {
-            let _ = self.executor.send(Job::Insert(insert, Arc::new(self.courier.reserve(of_clients))));
-        }
+        Together { candidates: checked, signatures, deliveries }
     }
 
     fn check(

@@ -1,6 +1,7 @@
 //! The capacity of the node's mempool, and the way in which it applies limits on work.
 
 use crate::runtime::clock::now;
+use quorate_config::MemoryBudget;
 use quorate_mempool::Limits;
 use quorate_types::contracts::ContractRejection;
 use quorate_types::execution::{Admission, InvalidTransaction, Rules};
@@ -11,9 +12,29 @@ use quorate_types::{Nonce, TimestampMs, Transaction};
 /// The mempool judges quotas as of this many milliseconds ago, to allow for a primary whose clock is behind.
 pub(crate) const QUOTA_MARGIN_MS: u64 = 1_000;
 
-/// Returns the limits on the number, size and age of waiting transactions.
+/// The approximate memory of a waiting transaction in addition to twice its encoded size, in bytes.
+const TRANSACTION_OVERHEAD_BYTES: u64 = 1_024;
+
+/// Returns the limits on the number, size and age of waiting transactions, for a memory budget that allows the full capacity.
 pub(crate) fn pool_limits() -> Limits {
     Limits::default()
+}
+
+/// Returns the limits for a memory budget. Only the total capacity depends on it, so all nodes accept the same nonces.
+pub(crate) fn budgeted_limits(budget: &MemoryBudget) -> Limits {
+    let full = pool_limits();
+    let scaled = |limit: usize| (limit as u64 * budget.mempool_bytes / full.bytes_max as u64) as usize;
+    Limits {
+        transactions_max: scaled(full.transactions_max),
+        bytes_max: scaled(full.bytes_max),
+        gapped_max: scaled(full.gapped_max).max(full.per_account_max),
+        ..full
+    }
+}
+
+/// Estimates the memory of a mempool from the number of its transactions and their encoded size.
+pub(crate) const fn estimated_memory(transactions: u64, bytes: u64) -> u64 {
+    transactions * TRANSACTION_OVERHEAD_BYTES + 2 * bytes
 }
 
 /// The cost of verifying an Ed25519 signature, in work units.
@@ -62,4 +83,22 @@ pub(crate) fn with_true_retry_time(error: InvalidTransaction, judged_at: Timesta
     let InvalidTransaction::Quota { payer, retry_ms: Some(ms) } = error else { return error };
     let accepted_at = judged_at.0.saturating_add(ms).saturating_add(QUOTA_MARGIN_MS);
     InvalidTransaction::Quota { payer, retry_ms: Some(accepted_at.saturating_sub(now().0).max(1)) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_config::ConfigFile;
+    use quorate_types::block::BLOCK_TRANSACTIONS_MAX;
+
+    #[test]
+    fn the_mempool_follows_the_budget_and_always_holds_the_largest_block() {
+        let limits = |mib: u64| {
+            let mut settings = ConfigFile::default();
+            settings.memory_bytes = Some(mib << 20);
+            budgeted_limits(&settings.memory().unwrap())
+        };
+        assert_eq!(limits(256).transactions_max, BLOCK_TRANSACTIONS_MAX);
+        assert_eq!([limits(512), limits(100_000)], [pool_limits(); 2]);
+    }
 }

@@ -4,8 +4,9 @@
 //! the account's later transactions wait behind it. Every node repeats transactions that have waited for long, because the
 //! node that first received them may be down.
 
-use crate::messages::Job;
+use crate::messages::MempoolJob;
 use crate::network::transaction_broadcast::Outlet;
+use crate::runtime::mailbox::Mailbox;
 use std::time::Duration;
 use tokio::sync::oneshot;
 use tokio::time::{MissedTickBehavior, interval};
@@ -21,8 +22,8 @@ const EVERY: Duration = Duration::from_secs(5);
 /// How long that has waited.
 const AFTER: Duration = Duration::from_secs(5);
 
-/// Goes on until the executor is gone.
-pub(crate) async fn run(executor: std::sync::mpsc::Sender<Job>, outlet: Outlet) {
+/// Goes on until the mempool is gone.
+pub(crate) async fn run(mempool: Mailbox<MempoolJob>, outlet: Outlet) {
     let [mut own, mut all] = [OWN_EVERY, EVERY].map(|every| {
         let mut ticks = interval(every);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -32,13 +33,13 @@ pub(crate) async fn run(executor: std::sync::mpsc::Sender<Job>, outlet: Outlet) 
         let batches = tokio::select! {
             _ = own.tick() => {
                 let (answer, sent) = oneshot::channel();
-                let asked = executor.send(Job::SentBefore(OWN_AFTER, OWN_BATCHES_MAX, answer));
+                let asked = mempool.send(MempoolJob::SentBefore(OWN_AFTER, OWN_BATCHES_MAX, answer));
                 if asked.is_err() { return }
                 sent.await.unwrap_or_default()
             }
             _ = all.tick() => {
                 let (answer, waiting) = oneshot::channel();
-                if executor.send(Job::Waiting(None, AFTER, answer)).is_err() { return }
+                if mempool.send(MempoolJob::Waiting(None, AFTER, answer)).is_err() { return }
                 vec![waiting.await.unwrap_or_default()]
             }
         };

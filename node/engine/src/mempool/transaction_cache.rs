@@ -13,7 +13,9 @@ pub(crate) use unverified::Delivery;
 use crate::injected_bugs::{Mistake, makes};
 use crate::telemetry::metrics::{Metrics, Stage};
 use hashbrown::HashSet;
+use quorate_ledger::Workers;
 use quorate_p2p::NetworkKey;
+use quorate_types::parallel::Parallel;
 use quorate_types::transaction::verify_transactions;
 use quorate_types::{Block, BlockHash, ChainId, ShortId, Transaction, TransactionId};
 use std::collections::VecDeque;
@@ -25,6 +27,9 @@ use verified::Verified;
 
 /// Own proposals that others may ask about: the window, and those that a slow one is still at.
 const PROPOSED_MAX: usize = 16;
+
+/// The fewest transactions of a block that one worker verifies. Smaller batches cost more per signature.
+const SHARE_MIN: usize = 128;
 
 /// What became of a transaction's signatures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -96,7 +101,26 @@ impl VerifiedTransactions {
         self.verify_brought(chain, &brought, metrics)
     }
 
-    /// The same, with who has brought each.
+    /// Returns the ids of a block's transactions whose signatures are invalid. The workers share those that are not known yet.
+    pub(crate) fn forged(
+        &self,
+        chain: ChainId,
+        transactions: &[Transaction],
+        workers: &Workers,
+        metrics: &Metrics,
+    ) -> HashSet<TransactionId> {
+        let unknown: Vec<_> = {
+            let inner = self.inner();
+            transactions.iter().filter(|transaction| !inner.verified.has(transaction)).collect()
+        };
+        let shares: Vec<_> = unknown.chunks(unknown.len().div_ceil(workers.count()).max(SHARE_MIN)).collect();
+        // Each job claims its transactions only once it runs, so no worker waits for a job that is still queued.
+        let verdicts = workers.map(&shares, |share| self.verify(chain, share, metrics)).concat();
+        let forged = unknown.iter().zip(verdicts).filter(|(_, verdict)| *verdict == Verdict::Forged);
+        forged.map(|(transaction, _)| transaction.id()).collect()
+    }
+
+    /// The same as [`Self::verify`], with the peer that brought each transaction.
     pub(crate) fn verify_brought(
         &self,
         chain: ChainId,
@@ -139,6 +163,17 @@ impl VerifiedTransactions {
         let unknown = (0..transactions.len()).filter(|place| !inner.verified.has(transactions[*place].0));
         let unknown: Vec<_> = unknown.collect();
         unknown.into_iter().partition(|place| inner.verifying.insert(transactions[*place].0.id()))
+    }
+
+    /// Returns the estimated memory of the verified transactions, and of those that wait for verification, in bytes.
+    pub(crate) fn memory_bytes(&self) -> (u64, u64) {
+        let verified = self.inner().verified.bytes();
+        (verified as u64, self.waiting().bytes() as u64)
+    }
+
+    /// Limits the memory of each peer's transactions that wait for verification. Returns the limit that applies.
+    pub(crate) fn limit_peer_queues(&self, bytes: u64) -> u64 {
+        self.waiting().resize(bytes)
     }
 
     /// Whether there is room for what this peer sends.
@@ -363,6 +398,20 @@ mod tests {
         let twice = [signed(6, &[1], None), signed(6, &[1], None), all[0].clone(), all[0].clone()];
         let expected = [Verdict::New, Verdict::Known, Verdict::Forged, Verdict::Forged];
         assert_eq!(verify(&known, &twice), expected);
+    }
+
+    #[test]
+    fn r63_any_number_of_workers_finds_the_same_forged_transactions() {
+        let (mut block, places) =
+            (transactions(0..3 * SHARE_MIN as u64, 200), [0, SHARE_MIN + 10, 3 * SHARE_MIN - 1]);
+        places.into_iter().for_each(|place| block[place] = crate::test_support::forged(place as u64));
+        for count in [1, 2, 8] {
+            let (known, metrics) = (VerifiedTransactions::default(), Metrics::new());
+            verify(&known, &block[1..10]);
+            let forged = known.forged(CHAIN, &block, &Workers::start(count).unwrap(), &metrics);
+            assert_eq!(forged, places.iter().map(|place| block[*place].id()).collect());
+            assert_eq!(metrics.verified.get(), block.len() as u64 - 9);
+        }
     }
 
     #[test]

@@ -116,6 +116,21 @@ async fn a_consumer_resumes_after_a_restart_in_the_same_process() {
     node.stop().await.unwrap();
 }
 
+#[tokio::test]
+async fn a_node_that_cannot_keep_its_memory_budget_empties_its_caches_reports_it_and_goes_on() {
+    let home = Home::new();
+    let mut config = home.config(|_| ());
+    config.memory.total_bytes = 1;
+    let node = Node::start(config).await.unwrap();
+    commit(&node, 0).await;
+    let client = Client::new(&format!("http://{}", node.rpc_address())).unwrap();
+    let is_reported = || format!("{:?}", client.health().unwrap()).contains("Raise `memory_bytes`");
+    until("the health report mentions the budget", is_reported).await;
+    commit(&node, 1).await;
+    assert_eq!(node.ledger().with(|node| node.view.reader.memory().caches).unwrap(), 0);
+    node.stop().await.unwrap();
+}
+
 /// Commits transfers until the node has made a snapshot above its present height. The node prunes before each snapshot.
 async fn commit_until_snapshot(node: &Node) {
     let before = node.height().unwrap();

@@ -56,6 +56,16 @@ impl<T> Lanes<T> {
         self.work
     }
 
+    /// Returns the memory of everything that waits, in bytes.
+    pub(crate) fn bytes(&self) -> usize {
+        self.lanes.values().map(|lane| lane.bytes).sum()
+    }
+
+    /// Changes the size of each lane. A lane that holds more keeps its contents.
+    pub(crate) const fn resize(&mut self, bytes_max: usize) {
+        self.bytes_max = bytes_max;
+    }
+
     /// Whether this peer's lane takes so many bytes more.
     pub(crate) fn has_room(&self, peer: NetworkKey, bytes: usize) -> bool {
         self.lanes.get(&peer).map_or(0, |lane| lane.bytes) + bytes <= self.bytes_max

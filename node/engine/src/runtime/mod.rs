@@ -1,4 +1,4 @@
-//! Building blocks for threads and tasks: clocks, failure handling, CPU throttling and fair queueing.
+//! Building blocks for threads and tasks: clocks, failure handling, CPU throttling, queues and worker pools.
 
 pub(crate) mod claims;
 pub(crate) mod clock;
@@ -6,4 +6,6 @@ pub(crate) mod contract_time;
 pub(crate) mod cpu_throttle;
 pub(crate) mod failure;
 pub(crate) mod fair_queue;
+pub(crate) mod mailbox;
 pub(crate) mod shortage;
+pub(crate) mod worker_pool;

@@ -233,6 +233,7 @@ mod tests {
     use crate::inbound::request_server::Server;
     use crate::mempool::transaction_cache::VerifiedTransactions;
     use crate::network::wire_format::{Blocks, Body, Request};
+    use crate::runtime::mailbox::Mailbox;
     use crate::test_support::{Chain, PATIENCE, Wire, context, primary, request, star, transaction};
     use quorate_p2p::{Event, Responder};
     use quorate_types::codec::{decode, encode};
@@ -317,8 +318,12 @@ mod tests {
 
     /// Answers as an honest node does, until it is aborted.
     fn serve(chain: &Chain, (network, mut events): Wire) -> tokio::task::JoinHandle<()> {
-        let server =
-            Server::new(chain.reader.clone(), std::sync::mpsc::channel().0, VerifiedTransactions::default());
+        let server = Server::new(
+            chain.reader.clone(),
+            std::sync::mpsc::channel().0,
+            Mailbox::channel().0,
+            VerifiedTransactions::default(),
+        );
         tokio::spawn(async move {
             let _network = network;
             while let Some(event) = events.recv().await {
@@ -412,8 +417,12 @@ mod tests {
         let mut bench = Bench::start(1).await;
         bench.says(0, 200).await;
         let chain = chain(200);
-        let server =
-            Server::new(chain.reader.clone(), std::sync::mpsc::channel().0, VerifiedTransactions::default());
+        let server = Server::new(
+            chain.reader.clone(),
+            std::sync::mpsc::channel().0,
+            Mailbox::channel().0,
+            VerifiedTransactions::default(),
+        );
         let (mut refused, key) = (0, bench.peers[0].0.local_key());
         for from in [1, 65, 129, 193] {
             let (request, responder) = loop {

@@ -3,6 +3,8 @@
 //! `docs/reference/metrics.md` is generated from this file and from the API server's metrics.
 
 use super::contract_metrics::ContractMetrics;
+use super::memory_metrics::MemoryMetrics;
+use super::store_metrics::StoreMetrics;
 use super::webhook_metrics::WebhookMetrics;
 use prometheus_client::collector::Collector;
 use prometheus_client::encoding::{DescriptorEncoder, EncodeLabelSet, EncodeLabelValue, EncodeMetric, text};
@@ -14,7 +16,7 @@ use prometheus_client::metrics::histogram::{Histogram, exponential_buckets};
 use prometheus_client::registry::{Registry, Unit};
 use quorate_ledger::Consumer;
 use quorate_p2p::{Network, Stats};
-use quorate_types::Height;
+use quorate_types::{Height, Transaction};
 use quorate_webhooks::Monitor;
 use std::fmt;
 use std::sync::Arc;
@@ -31,8 +33,10 @@ pub(crate) enum Stage {
     Insert,
     /// Choosing a block's transactions.
     Batch,
-    /// A block's body into the journal, synced.
+    /// Appending a block's body to the journal. For a small block, this includes the sync.
     Store,
+    /// A sync of the journal.
+    Sync,
     /// R6.
     Validate,
     /// Execution, with state root.
@@ -107,6 +111,8 @@ pub(crate) struct Metrics {
     block: Histogram,
     /// Transactions in committed blocks.
     pub(crate) committed: Counter,
+    /// Total size of the signed transactions in committed blocks.
+    committed_bytes: Counter,
     /// Proposals that this node has rejected as invalid.
     pub(crate) invalid_proposals: Counter,
     /// Bytes that wait in the pool.
@@ -120,6 +126,8 @@ pub(crate) struct Metrics {
     /// Free bytes of the disk below which the node stops taking part.
     pub(crate) disk_reserve: Gauge,
     consumer_lag: Family<OfConsumer, Gauge>,
+    pub(crate) memory: MemoryMetrics,
+    pub(crate) store: StoreMetrics,
     pub(crate) contracts: ContractMetrics,
     /// The status of the webhook targets.
     pub(crate) webhooks: Monitor,
@@ -157,6 +165,7 @@ impl Metrics {
             verify_batch: counts(),
             block: counts(),
             committed: Counter::default(),
+            committed_bytes: Counter::default(),
             invalid_proposals: Counter::default(),
             pool_bytes: Gauge::default(),
             pool_gapped: Gauge::default(),
@@ -164,6 +173,8 @@ impl Metrics {
             disk_free: Gauge::default(),
             disk_reserve: Gauge::default(),
             consumer_lag: Family::default(),
+            memory: MemoryMetrics::default(),
+            store: StoreMetrics::default(),
             contracts: ContractMetrics::default(),
             webhooks: Monitor::default(),
         };
@@ -213,6 +224,8 @@ impl Metrics {
             "Transactions in the blocks that this node has committed.",
             self.committed.clone(),
         );
+        let size = "Total size of the signed transactions in the blocks that this node has committed";
+        registry.register("committed_transaction_bytes", size, self.committed_bytes.clone());
         let invalid = "Proposed blocks that this node has rejected as invalid";
         registry.register("invalid_proposals", invalid, self.invalid_proposals.clone());
         let bytes = "Total size of the transactions in the mempool";
@@ -229,6 +242,8 @@ impl Metrics {
         let lag = "Committed blocks that a registered consumer of an embedded node has not acknowledged";
         registry.register("consumer_lag_blocks", lag, self.consumer_lag.clone());
         self.register_congestion(&mut registry);
+        self.store.register(&mut registry);
+        self.memory.register(&mut registry);
         self.contracts.register(&mut registry);
         registry.register_collector(Box::new(WebhookMetrics(self.webhooks.clone())));
         registry
@@ -264,9 +279,10 @@ impl Metrics {
     }
 
     /// Notes a committed block.
-    pub(crate) fn block(&self, transactions: usize) {
-        self.block.observe(transactions as f64);
-        self.committed.inc_by(transactions as u64);
+    pub(crate) fn block(&self, transactions: &[Transaction]) {
+        self.block.observe(transactions.len() as f64);
+        self.committed.inc_by(transactions.len() as u64);
+        self.committed_bytes.inc_by(transactions.iter().map(|one| one.bytes().len() as u64).sum());
     }
 
     /// Records how far each registered consumer is behind the tip.

@@ -2,6 +2,8 @@
 
 pub(crate) mod commit_latency;
 mod contract_metrics;
+pub(crate) mod memory_metrics;
 pub(crate) mod metrics;
+mod store_metrics;
 pub(crate) mod transaction_trace;
 mod webhook_metrics;

@@ -223,6 +223,7 @@ fn faults_that_will_stop_the_chain_later_get_a_note() {
             "cannot be dialled (10.0.0.7:1: Conn",
         ),
         (Diagnosis { stale_peers: stale, ..none() }, HealthStatus::Ok, "peer 0707"),
+        (Diagnosis { memory: vec!["Raise it.".to_owned()], ..none() }, HealthStatus::Ok, "Raise it."),
     ] {
         let (status, text) = diagnosed(&hearing([true; 4]), &diagnosis);
         assert!(status == expected && text.contains(words), "{status:?}: {text}");

@@ -37,7 +37,7 @@ pub(super) fn urgent(diagnosis: &Diagnosis, tip: &Tip, now: TimestampMs) -> Vec<
     copies.chain(certificates).collect()
 }
 
-/// Returns the notes about addresses and peers, which some networks have by design.
+/// Returns the notes that leave the health unchanged, about addresses, peers and memory.
 pub(super) fn advisory(node: &NodeStatus, diagnosis: &Diagnosis, tip: &Tip) -> Vec<String> {
     let addresses = diagnosis.undialable.iter().map(|(index, failure)| {
         let whose = if node.me == Some(*index) { "this validator".to_owned() } else { named(tip, *index) };
@@ -62,7 +62,7 @@ pub(super) fn advisory(node: &NodeStatus, diagnosis: &Diagnosis, tip: &Tip) -> V
              one connection. A node that is to become a validator must be admitted by all members."
         )
     });
-    addresses.chain(peers).chain(indirect).collect()
+    addresses.chain(peers).chain(indirect).chain(diagnosis.memory.iter().cloned()).collect()
 }
 
 /// Returns the notes about saturated and stalled links to validators.

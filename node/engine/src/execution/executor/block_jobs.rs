@@ -1,8 +1,8 @@
 //! The executor's operations on blocks: storage, validation, execution and commit.
 
-use super::write_throttle::is_too_heavy;
-use super::{Executor, block_space, parameters_after};
-use crate::mempool::transaction_cache::Verdict;
+use super::{Executor, Links, parameters_after};
+use crate::mempool::service::is_too_heavy;
+use crate::messages::{Committed, MempoolJob};
 use crate::telemetry::transaction_trace;
 use quorate_consensus::message::EpochContext;
 use quorate_consensus::{Input, SealedBlock};
@@ -11,7 +11,6 @@ use quorate_types::certificate::PATH_HEADERS_MAX;
 use quorate_types::codec::List;
 use quorate_types::execution::{BlockError, Rules};
 use quorate_types::{BlockHash, CommitCertificate, Header, Transaction};
-use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -19,11 +18,22 @@ type Path = List<Header, 0, PATH_HEADERS_MAX>;
 /// One of the ledger's ways to make a block final.
 type Settle = fn(&mut Ledger, BlockHash, Path, CommitCertificate) -> Result<Arc<CommittedBlock>, LedgerError>;
 
+/// A block with fewer transactions and no contract calls executes so quickly that waking the journal's thread would gain nothing.
+const SYNC_IN_PARALLEL_FROM: usize = if cfg!(test) { 2 } else { 32 };
+
 impl Executor {
-    /// Makes a body durable.
-    pub(super) fn store(&mut self, block: &SealedBlock) -> Result<(), LedgerError> {
+    /// Appends a body and has it synced. The core is told when the body of `announce` is durable.
+    pub(super) fn store(
+        &mut self,
+        block: &SealedBlock,
+        announce: Option<BlockHash>,
+    ) -> Result<(), LedgerError> {
         self.ledger.append_body(block.block())?;
-        self.ledger.sync()
+        if block.block().transactions.len() < SYNC_IN_PARALLEL_FROM && !calls_contracts(block) {
+            return self.sync(announce);
+        }
+        self.sync_later(announce);
+        Ok(())
     }
 
     /// Validates a proposal. Its work is checked first, because that limit bounds the time for its signatures.
@@ -36,15 +46,13 @@ impl Executor {
         {
             return Err(BlockError::TooLarge("work"));
         }
-        let unsure: Vec<_> = transactions.iter().filter(|one| !self.pool.contains(one.id())).collect();
-        let verdicts = self.links.known.verify(self.ledger.reader().chain(), &unsure, &self.links.metrics);
-        let forged = unsure.iter().zip(verdicts).filter(|(_, verdict)| *verdict == Verdict::Forged);
-        let forged: HashSet<_> = forged.map(|(transaction, _)| transaction.id()).collect();
+        let Links { known, workers, metrics, .. } = &self.links;
+        let forged = known.forged(self.ledger.reader().chain(), transactions, workers, metrics);
         self.ledger.validate(block.block(), |id| !forged.contains(&id))
     }
 
     /// Whether the block may be prepared; says so to the core.
-    pub(super) fn validate(&self, block: &SealedBlock) -> bool {
+    pub(crate) fn validate(&self, block: &SealedBlock) -> bool {
         let verdict = self.check(block);
         if let Err(error) = &verdict {
             tracing::warn!(
@@ -76,13 +84,11 @@ impl Executor {
 
     /// Executes a block in the ledger. The time that a block with contract calls takes does not count against the primary.
     fn execute_timed(&mut self, block: &SealedBlock) -> Result<ExecutedBlock, LedgerError> {
-        let calls_contracts =
-            block.block().transactions.iter().any(|transaction| transaction.gas_limit() > 0);
         let mut execute = || self.ledger.execute(block.block());
-        if calls_contracts { self.links.contract_time.count(execute) } else { execute() }
+        if calls_contracts(block) { self.links.contract_time.count(execute) } else { execute() }
     }
 
-    pub(super) fn execute(&mut self, block: &SealedBlock) -> Result<(), LedgerError> {
+    pub(crate) fn execute(&mut self, block: &SealedBlock) -> Result<(), LedgerError> {
         match self.execute_timed(block) {
             Ok(executed) => {
                 transaction_trace::tell(block.block().transactions.iter(), "executed", Some(block.height()));
@@ -109,7 +115,7 @@ impl Executor {
         Ok(())
     }
 
-    pub(super) fn commit(
+    pub(crate) fn commit(
         &mut self,
         block: &SealedBlock,
         certificate: CommitCertificate,
@@ -121,17 +127,15 @@ impl Executor {
         self.execute_timed(block)?;
         // R47b: q Commits are enough to say so; the journal follows.
         let committed = settle(&mut self.ledger, block.hash(), path, certificate)?;
-        self.last_commit = Instant::now();
+        // R62: the mempool may already be waiting for this. If its thread has ended, the node is stopping.
+        let (state, written) = (self.ledger.tip_state(), self.ledger.written());
+        let _ = self.links.commits.send(Committed { block: Arc::clone(&committed), state, written });
+        self.last_commit = Some(Instant::now());
         let height = block.height();
-        self.pool.committed(height, &committed.block.transactions);
-        self.pace.find_heavy_writers(&committed.block.transactions, &committed.receipts);
-        self.pace.committed(&committed.block, self.ledger.written());
-        self.links.known.committed(&committed.block.transactions);
         transaction_trace::tell(committed.block.transactions.iter(), "committed", Some(height));
-        self.links.metrics.block(committed.block.transactions.len());
+        self.links.metrics.block(&committed.block.transactions);
         self.links.metrics.contracts.committed(&committed.receipts);
         self.links.committed.send_replace(height);
-        self.uncheckpointed = true;
         if self.ledger.tip().ends_epoch {
             self.begin_epoch();
         }
@@ -140,14 +144,7 @@ impl Executor {
             self.checkpoint()?;
             return Err(error.into());
         }
-        self.review_probes(&committed.block);
-        self.was_limited_by_gas = self.gas_excuse.holds()
-            && block_space::is_limited_by_gas(&committed.block.transactions, self.ledger.parameters());
-        let waiting = self.waiting();
-        if self.had_room(&committed.block, &waiting) {
-            self.answer(Input::Room(height));
-        }
-        self.tell(waiting);
+        self.links.mempool.send_or_do(MempoolJob::CatchUp);
         Ok(())
     }
 
@@ -162,6 +159,10 @@ impl Executor {
         // The core's task knows which key has a seat.
         self.answer(Input::EpochStarted { context, me: None });
     }
+}
+
+fn calls_contracts(block: &SealedBlock) -> bool {
+    block.block().transactions.iter().any(|transaction| transaction.gas_limit() > 0)
 }
 
 /// The epoch that begins with the child of the tip, which ended the one before.

@@ -3,12 +3,12 @@
 use super::*;
 use crate::consensus::compact_proposals::{Filler, Sources};
 use crate::consensus::core_queue::MESSAGES_WAITING_MAX;
-use crate::execution::executor::INSERTS_WAITING_MAX;
 use crate::mempool::announcements::{self, Puller};
 use crate::mempool::forwarding::Courier;
 use crate::mempool::intake::{Ingest, SUBMISSIONS_WAITING_MAX};
+use crate::mempool::service::INSERTS_WAITING_MAX;
 use crate::messages::DiskLow;
-use crate::messages::Job;
+use crate::messages::MempoolJob;
 use crate::telemetry::metrics::Metrics;
 use crate::test_support::{
     CHAIN, Chain, Wire, context, forged, outlet, primary, star, transaction, transactions, until,
@@ -20,11 +20,11 @@ use std::sync::Arc;
 use tokio::runtime::Handle;
 use tokio::sync::{oneshot, watch};
 
-/// What stands between a node's networks, clients and core, and its executor.
+/// What stands between a node's networks, clients and core, and its mempool.
 struct Node {
     network: Network,
     clients: mpsc::Sender<Submission>,
-    jobs: std::sync::mpsc::Receiver<Job>,
+    jobs: std::sync::mpsc::Receiver<MempoolJob>,
     inserted: std::sync::mpsc::Receiver<()>,
     metrics: Metrics,
     _messages: mpsc::Receiver<PeerNews>,
@@ -42,7 +42,7 @@ impl Node {
     fn wire(network: Network, events: mpsc::Receiver<Event>, wants_gossip: super::WantsGossip) -> Self {
         let (chain, known, metrics, fatal) =
             (Chain::open(), VerifiedTransactions::default(), Metrics::new(), Fatal::new().0);
-        let (executor, jobs) = std::sync::mpsc::channel();
+        let (mempool, jobs) = crate::runtime::mailbox::Mailbox::channel();
         let (inserting, inserted) = std::sync::mpsc::sync_channel(INSERTS_WAITING_MAX);
         let (low, disk_low) = watch::channel(None);
         let status = watch::channel(primary(network.local_key())).1;
@@ -51,7 +51,8 @@ impl Node {
             runtime: Handle::current(),
             courier: Courier::start(outlet(&network), status, known.clone(), Tempo::default(), &fatal).into(),
             tempo: Tempo::default(),
-            executor: executor.clone(),
+            mempool: mempool.clone(),
+            workers: 4,
             inserting,
             disk_low,
             known: known.clone(),
@@ -64,15 +65,15 @@ impl Node {
         let sources = Sources { chain: CHAIN, known: sources.0, network: sources.1, metrics: of.clone() };
         let filler = Filler::new(sources, Tempo::default(), core.clone(), Default::default());
         let inlet = Inlet { known: known.clone(), ingest: ingest.clone(), metrics: metrics.clone() };
-        let (to_executor, reader) = (executor.clone(), chain.reader.clone());
+        let (to_mempool, reader) = (mempool.clone(), chain.reader.clone());
         let puller = Puller::new(announcements::Sources {
             network: network.clone(),
             inlet,
-            executor: to_executor,
+            mempool: to_mempool,
             reader,
         });
         let judge = Judge { context: watch::channel(Arc::new(context())).1, metrics: of };
-        let server = Server::new(chain.reader.clone(), executor, known.clone());
+        let server = Server::new(chain.reader.clone(), std::sync::mpsc::channel().0, mempool, known.clone());
         Dispatcher::start(
             Verifier { judge, core, ingest, filler, puller },
             events,
@@ -90,7 +91,7 @@ impl Node {
     async fn takes(&self, mut expected: Vec<u64>) {
         until("all are in the pool", || {
             while let Ok(job) = self.jobs.try_recv() {
-                if let Job::Insert(all, _) = job {
+                if let MempoolJob::Insert(all, _) = job {
                     let _ = self.inserted.try_recv();
                     let nonces: Vec<_> = all.iter().map(|one| one.transaction.body().nonce.0).collect();
                     expected.retain(|nonce| !nonces.contains(nonce));

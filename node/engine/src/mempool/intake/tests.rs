@@ -1,17 +1,18 @@
 //! Tests of batching, back-pressure and priorities in transaction intake.
 
 use super::*;
-use crate::execution::executor::INSERTS_WAITING_MAX;
+use crate::mempool::service::INSERTS_WAITING_MAX;
 use crate::test_support::{
     Chain, PATIENCE, Wire, ethereum, forged, lone, outlet, primary, transaction, until,
 };
 use std::sync::mpsc::{Receiver, SyncSender, TrySendError};
 use std::time::Duration;
+use tokio::sync::oneshot;
 
-/// The checks, the executor's end of their queue, and the places in it.
+/// The checks, the mempool's end of their queue, and the places in it.
 struct Bench {
     ingest: Ingest,
-    jobs: Receiver<Job>,
+    jobs: Receiver<MempoolJob>,
     places: SyncSender<()>,
     taken: Receiver<()>,
     low: watch::Sender<DiskLow>,
@@ -22,7 +23,7 @@ struct Bench {
 impl Bench {
     async fn start() -> Self {
         let (chain, wire) = (Chain::open(), lone().await);
-        let (executor, jobs) = std::sync::mpsc::channel();
+        let (mempool, jobs) = Mailbox::channel();
         let (places, taken) = std::sync::mpsc::sync_channel(INSERTS_WAITING_MAX);
         let reader = chain.reader.clone();
         let (low, disk_low) = watch::channel(None);
@@ -35,7 +36,8 @@ impl Bench {
             reader,
             runtime: Handle::current(),
             courier,
-            executor,
+            mempool,
+            workers: 1,
             inserting,
             disk_low,
             known,
@@ -46,6 +48,10 @@ impl Bench {
 }
 
 const PEERS: [NetworkKey; 2] = [NetworkKey([1; 32]), NetworkKey([2; 32])];
+
+fn workers() -> WorkerPool {
+    WorkerPool::start("signatures", 1, &Fatal::new().0).unwrap()
+}
 
 fn submitted(nonce: u64) -> Submission {
     Submission { transaction: transaction(nonce, 1), answer: oneshot::channel().0 }
@@ -72,7 +78,7 @@ impl Bench {
     /// Checks what has come, until nothing is left.
     fn check(&self, others: mpsc::Receiver<Incoming>, clients: mpsc::Receiver<Submission>) {
         let ingest = self.ingest.clone();
-        let checking = std::thread::spawn(move || ingest.run(others, clients));
+        let checking = std::thread::spawn(move || ingest.run(workers(), others, clients));
         while !checking.is_finished() {
             let _ = self.taken.recv_timeout(Duration::from_millis(1));
         }
@@ -81,8 +87,8 @@ impl Bench {
 }
 
 /// The nonces of the next insertion.
-fn inserted(jobs: &Receiver<Job>) -> Vec<u64> {
-    let Ok(Job::Insert(all, _)) = jobs.recv_timeout(PATIENCE) else { panic!("no insertion") };
+fn inserted(jobs: &Receiver<MempoolJob>) -> Vec<u64> {
+    let Ok(MempoolJob::Insert(all, _)) = jobs.recv_timeout(PATIENCE) else { panic!("no insertion") };
     all.iter().map(|one| one.transaction.body().nonce.0).collect()
 }
 
@@ -149,12 +155,12 @@ async fn clients_are_refused_while_the_disk_is_nearly_full() {
     assert_eq!(inserted(&bench.jobs), [0]);
 }
 
-/// An executor that inserts nothing makes the checks wait, and nothing is lost.
+/// A mempool that inserts nothing makes the checks wait, and nothing is lost.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn so_many_insertions_wait_and_then_the_checks_do() {
     let Bench { ingest, jobs, places, taken, low: _low, wire: _wire, _chain } = Bench::start().await;
     let (clients, queue, others) = clients();
-    let checking = std::thread::spawn(move || ingest.run(others, queue));
+    let checking = std::thread::spawn(move || ingest.run(workers(), others, queue));
     for nonce in 0..INSERTS_WAITING_MAX as u64 {
         assert!(clients.try_send(submitted(nonce)).is_ok());
         assert_eq!(inserted(&jobs), [nonce]);
@@ -235,7 +241,7 @@ async fn who_brings_a_forged_transaction_is_not_heard_any_more() {
 
 #[tokio::test]
 async fn c1_a_delivery_that_needs_version_3_is_neither_blamed_nor_passed_on_before_it() {
-    let (mut bench, mut together) = (Bench::start().await, Together::default());
+    let (bench, mut together) = (Bench::start().await, Together::default());
     for (from, transaction) in PEERS.into_iter().zip([ethereum(0, 21_000), transaction(0, 1)]) {
         together.deliver(Delivery {
             from,
@@ -245,7 +251,7 @@ async fn c1_a_delivery_that_needs_version_3_is_neither_blamed_nor_passed_on_befo
         });
     }
     assert_eq!(together.signatures, 4 + 1, "a secp256k1 signature weighs four Ed25519 signatures");
-    let checked = bench.ingest.take(together);
+    let checked = bench.ingest.check_all(together).deliveries;
     let verdicts: Vec<_> = checked.iter().map(|checked| (checked.sound, checked.is_premature)).collect();
     assert_eq!(verdicts, [(true, true), (true, false)]);
 }

@@ -10,6 +10,8 @@ use quorate_types::{ShortId, Transaction};
 
 /// What a peer's transactions that wait to be checked may take in memory; more are dropped.
 pub(crate) const ARRIVED_BYTES_MAX: usize = 32 * 1024 * 1024;
+/// The room that each peer has whatever the memory budget. It holds the largest response to a request for transactions.
+const ARRIVED_BYTES_MIN: usize = 16 * 1024 * 1024;
 
 /// Transactions that a peer has sent at once.
 #[derive(Debug)]
@@ -42,6 +44,17 @@ impl Arrived {
 
     pub(super) fn has_room(&self, from: NetworkKey) -> bool {
         self.lanes.has_room(from, 1)
+    }
+
+    pub(super) fn bytes(&self) -> usize {
+        self.lanes.bytes()
+    }
+
+    /// Sets the room of each peer as close to `bytes` as the bounds allow, and returns it.
+    pub(super) fn resize(&mut self, bytes: u64) -> u64 {
+        let bytes = bytes.clamp(ARRIVED_BYTES_MIN as u64, ARRIVED_BYTES_MAX as u64);
+        self.lanes.resize(bytes as usize);
+        bytes
     }
 
     /// Deliveries that wait, and the weight of their signatures.

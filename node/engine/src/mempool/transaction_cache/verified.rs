@@ -32,6 +32,10 @@ impl Verified {
         self.all.get(&id).map(|(_, transaction)| transaction)
     }
 
+    pub(super) fn bytes(&self) -> usize {
+        self.shares.values().map(|share| share.bytes).sum()
+    }
+
     /// An id is the hash of all bytes, signatures included.
     pub(super) fn has(&self, transaction: &Transaction) -> bool {
         self.get(transaction.id().short()).is_some_and(|known| known.id() == transaction.id())

@@ -1,8 +1,8 @@
-//! The executor's mempool operations: insertion, expiry, and reports of waiting transactions to other tasks.
+//! The mempool's insertion, expiry, and reports of waiting transactions to other tasks.
 
 use super::block_space::BlockSpace;
 use super::governance_queue::{COPIES_MAX, Subject};
-use super::{Executor, next_nonce};
+use super::{MempoolService, next_nonce, quota_time};
 #[cfg(test)]
 use crate::injected_bugs::{Mistake, makes};
 use crate::mempool::limits::{QUOTA_MARGIN_MS, check_work};
@@ -36,13 +36,13 @@ fn pool_time() -> TimestampMs {
     TimestampMs(millis(BEGAN.elapsed()))
 }
 
-impl Executor {
+impl MempoolService {
     /// What of the pool the next block could hold.
     pub(super) fn waiting(&mut self) -> Upcoming {
-        let (reader, parameters) = (self.ledger.reader(), self.ledger.parameters());
-        let (height, at) = (self.ledger.tip().height.next(), self.quota_time(self.ledger.tip().block));
+        let (state, parameters) = (&self.tip, self.tip.chain_parameters());
+        let (height, at) = (self.height().next(), quota_time(&self.tip));
         // Looked up once: there may be many who wait. Without it the node is about to stop.
-        let Ok(rules) = self.ledger.rules() else { return Upcoming::default() };
+        let Ok(rules) = self.tip.rules() else { return Upcoming::default() };
         let unreadable = self.decisions.waiting(&self.pool).filter(|one| !self.is_readable(one));
         let unreadable: Vec<_> = unreadable.map(Transaction::id).collect();
         let mut is_any_early = self.decisions.waiting(&self.pool).any(|one| earliest_block_time(one) > at);
@@ -50,9 +50,8 @@ impl Executor {
         let (mut allowance, clock) = (self.pace.allowance(), now().max(at));
         let chance = |transaction: &Transaction| {
             let earliest = earliest_block_time(transaction);
-            let check_at = |time| {
-                Admission::new(&reader, parameters, time).by(rules).on(reader.chain()).check(transaction)
-            };
+            let check_at =
+                |time| Admission::new(state, parameters, time).by(rules).on(state.chain()).check(transaction);
             let is_valid_at = |time| check_at(time).is_ok();
             if earliest > clock
                 || unreadable.contains(&transaction.id())
@@ -69,7 +68,7 @@ impl Executor {
                 {
                     is_any_early |= ms <= 2 * QUOTA_MARGIN_MS;
                     let is_covered = at.0.saturating_add(ms) <= clock.0
-                        && allowance.chance(&reader, transaction) != Chance::None;
+                        && allowance.chance(state, transaction) != Chance::None;
                     return if is_covered { Chance::Excused } else { Chance::None };
                 }
                 Err(_) => return Chance::None,
@@ -84,10 +83,10 @@ impl Executor {
                 false => Chance::None,
                 // The primary's clock may be before the time of the approvals, or past their expiry.
                 true if earliest > at || expires_soon() => Chance::Excused,
-                true => allowance.chance(&reader, transaction),
+                true => allowance.chance(state, transaction),
             }
         };
-        let upcoming = self.pool.upcoming(height, |account| next_nonce(&reader, account), chance);
+        let upcoming = self.pool.upcoming(height, |account| next_nonce(state, account), chance);
         self.early_since = is_any_early.then(Instant::now);
         self.pace.looked(&allowance);
         upcoming
@@ -96,9 +95,9 @@ impl Executor {
     /// R38: whether a committed block could have held the transaction that has waited longest as well. Call it once for each block.
     pub(super) fn had_room(&mut self, block: &Block, waiting: &Upcoming) -> bool {
         self.gas_excuse.committed(waiting.oldest.as_ref().map(Transaction::id));
-        let (Some(oldest), Ok(rules)) = (&waiting.oldest, self.ledger.rules()) else { return false };
+        let (Some(oldest), Ok(rules)) = (&waiting.oldest, self.tip.rules()) else { return false };
         let counted = self.gas_excuse.counted(&block.transactions);
-        BlockSpace::of(rules, counted.chain([oldest])).fits(self.ledger.parameters())
+        BlockSpace::of(rules, counted.chain([oldest])).fits(self.tip.chain_parameters())
     }
 
     /// Tells the core and others where the pool and the chain are.
@@ -112,7 +111,7 @@ impl Executor {
         let oldest = oldest.as_ref().map(Transaction::id);
         // Told again after each commit: the core forgets it when a batch turns out empty.
         if any || self.pending {
-            let parameters = self.ledger.parameters();
+            let parameters = self.tip.chain_parameters();
             let (count, bytes) = (parameters.block_transactions_max, parameters.block_bytes_max);
             // R41 compares bytes while a full batch is pending throughout. A block that gas has filled interrupts that period.
             let full = !std::mem::take(&mut self.was_limited_by_gas)
@@ -123,7 +122,7 @@ impl Executor {
         self.pending = any;
         self.links.metrics.pool_bytes.set(self.pool.bytes() as i64);
         self.links.metrics.pool_gapped.set(self.pool.gapped() as i64);
-        let (height, waiting) = (self.ledger.tip().height, self.pool.len());
+        let (height, waiting) = (self.height(), self.pool.len());
         self.links.progress.send_replace(Progress { height, waiting, is_any_ready: any });
     }
 
@@ -175,8 +174,7 @@ impl Executor {
         }
         let (id, before) = (transaction.id(), self.pool.displaced());
         self.drop_void_decisions(transaction.body().account);
-        let subject =
-            Subject::of(&transaction, transaction.body().nonce == next, &self.ledger.tip().validators);
+        let subject = Subject::of(&transaction, transaction.body().nonce == next, self.tip.validators());
         if let Some(subject) = subject.filter(|_| !self.pool.contains(id)) {
             self.make_room_for(subject, earliest_block_time(&transaction))?;
         }
@@ -202,9 +200,9 @@ impl Executor {
     /// Removes an account's governance proposals that have become invalid, so that they do not block its nonces.
     fn drop_void_decisions(&mut self, account: AccountId) {
         let is_void = |transaction: &&Transaction| {
-            let verdict = self.admission(&self.ledger.reader()).check(transaction);
+            let verdict = self.admission().check(transaction);
             matches!(verdict, Err(InvalidTransaction::Undecided(_)))
-                || check_policy(transaction, self.ledger.parameters()).is_err()
+                || check_policy(transaction, self.tip.chain_parameters()).is_err()
         };
         let own =
             self.decisions.waiting(&self.pool).filter(|transaction| transaction.body().account == account);
@@ -220,8 +218,7 @@ impl Executor {
             return Ok(());
         }
         let is_stuck = |copy: &&Transaction| {
-            earliest_block_time(copy) > earliest.max(now())
-                || self.admission(&self.ledger.reader()).check(copy).is_err()
+            earliest_block_time(copy) > earliest.max(now()) || self.admission().check(copy).is_err()
         };
         let stuck = self.decisions.copies(subject, &self.pool).find(is_stuck).map(Transaction::id);
         self.pool.remove(stuck.ok_or(Rejection::PoolFull)?);

@@ -4,37 +4,43 @@
 //! that the block will carry, and validates the result as a backup would.
 
 use super::block_space::is_limited_by_gas;
-use super::{Executor, next_nonce};
+use super::{MempoolService, next_nonce};
 #[cfg(test)]
 use crate::injected_bugs::{Mistake, makes};
-use crate::messages::BatchRequest;
+use crate::messages::{BatchParent, BatchRequest};
 use crate::telemetry::transaction_trace;
 use quorate_consensus::Input;
+use quorate_ledger::BlockState;
 use quorate_types::block::transactions_root;
 use quorate_types::codec::List;
 use quorate_types::execution::{Admission, BlockError, check_form, check_policy, earliest_block_time};
 use quorate_types::transaction::TRANSACTION_BYTES_MAX;
 use quorate_types::{Block, Header, TimestampMs, Transaction};
 
-impl Executor {
+impl MempoolService {
     /// Responds to the consensus core's request for a batch. Every request gets exactly one response.
-    pub(super) fn batch(&mut self, request: BatchRequest) {
-        let BatchRequest { parent, height, clock, .. } = request;
-        let at = clock.max(self.ledger.timestamp_at(parent).unwrap_or_default().next());
+    pub(super) fn batch(&mut self, request: BatchRequest, parent: Option<&BatchParent>) {
+        let BatchRequest { height, clock, .. } = request;
+        let respond = |transactions| Input::Batch { parent: request.parent, transactions };
+        // A commit may have overtaken the request.
+        let Some(parent) = parent.filter(|parent| parent.state.block().height >= self.height()) else {
+            return self.answer(respond(Vec::new()));
+        };
+        let at = clock.max(parent.state.block().timestamp_ms.next());
         #[cfg(test)]
         if makes(Mistake::StaleSelection) {
-            let transactions = self.select(request, self.quota_time(parent));
-            return self.answer(Input::Batch { parent, transactions });
+            let transactions = self.select(request, parent, super::quota_time(&parent.state));
+            return self.answer(respond(transactions));
         }
-        let mut transactions = self.select(request, at);
+        let mut transactions = self.select(request, parent, at);
         let selected = transactions.len();
-        self.cut_invalid(&mut transactions, request, at);
+        self.cut_invalid(&mut transactions, request, &parent.state, at);
         let bytes: usize = transactions.iter().map(|transaction| transaction.bytes().len()).sum();
         let was_cut = transactions.len() < selected
             || bytes + TRANSACTION_BYTES_MAX > request.bytes
-            || is_limited_by_gas(&transactions, self.ledger.parameters());
+            || is_limited_by_gas(&transactions, self.tip.chain_parameters());
         transaction_trace::tell(&transactions, "proposed", Some(height));
-        self.answer(Input::Batch { parent, transactions });
+        self.answer(respond(transactions));
         if was_cut {
             // The core takes a short batch to mean that nothing else is waiting.
             self.show();
@@ -43,28 +49,26 @@ impl Executor {
 
     /// A governance proposal is alone in its block. It goes first, except directly after another one, so that neither kind of
     /// transaction can starve the other.
-    fn select(&mut self, request: BatchRequest, at: TimestampMs) -> Vec<Transaction> {
-        let Some(decision) = self.next_decision(request, at) else { return self.ordinary(request, at) };
-        let yields = self.decision_block == Some(request.parent);
-        let ordinary = if yields { self.ordinary(request, at) } else { Vec::new() };
+    fn select(&mut self, request: BatchRequest, parent: &BatchParent, at: TimestampMs) -> Vec<Transaction> {
+        let state = &parent.state;
+        let Some(decision) = self.next_decision(request, state, at) else {
+            return self.ordinary(request, state, at);
+        };
+        let ordinary = if parent.has_decision { self.ordinary(request, state, at) } else { Vec::new() };
         if ordinary.is_empty() { vec![decision] } else { ordinary }
     }
 
     /// Selects transactions other than governance proposals.
-    fn ordinary(&mut self, request: BatchRequest, at: TimestampMs) -> Vec<Transaction> {
-        let (Some(state), Some(parameters)) =
-            (self.ledger.reader_at(request.parent), self.ledger.parameters_at(request.parent))
-        else {
-            return Vec::new();
-        };
+    fn ordinary(&mut self, request: BatchRequest, state: &BlockState, at: TimestampMs) -> Vec<Transaction> {
+        let parameters = state.chain_parameters();
         // Without the chain id, admission rejects every governance proposal.
-        let mut admission = Admission::new(&state, parameters, at);
+        let mut admission = Admission::new(state, parameters, at);
         let mut allowance = self.pace.allowance();
         // A key may have lost its rights since its transaction arrived, or a quota may be spent.
         let admit = |transaction: &Transaction| {
             let Ok(work) = admission.work_of(transaction) else { return false };
             let fits = admission.work() + work <= parameters.block_work_max;
-            let after = if fits { allowance.after(&state, transaction) } else { None };
+            let after = if fits { allowance.after(state, transaction) } else { None };
             let Some(after) = after.filter(|_| admission.admit(transaction).is_ok()) else { return false };
             allowance = after;
             true
@@ -73,35 +77,43 @@ impl Executor {
             parameters.block_transactions_max as usize,
             request.bytes.min(parameters.block_bytes_max as usize),
         );
-        let batch = self.pool.batch(request.height, count, bytes, |id| next_nonce(&state, id), admit);
+        let batch = self.pool.batch(request.height, count, bytes, |id| next_nonce(state, id), admit);
         self.pace.proposed(request.height, &allowance);
         batch
     }
 
     /// Returns the oldest governance proposal that the block may hold and that a quorum of validators can decode.
-    fn next_decision(&self, request: BatchRequest, at: TimestampMs) -> Option<Transaction> {
-        let mut waiting = self.decisions.waiting(&self.pool).peekable();
-        waiting.peek()?;
-        let (state, chain) = (self.ledger.reader_at(request.parent)?, self.ledger.reader().chain());
-        let parameters = self.ledger.parameters_at(request.parent)?;
+    fn next_decision(
+        &self,
+        request: BatchRequest,
+        state: &BlockState,
+        at: TimestampMs,
+    ) -> Option<Transaction> {
+        let (chain, parameters) = (state.chain(), state.chain_parameters());
         // The checks that verify no signature come first.
         let is_ready = |transaction: &&Transaction| {
-            next_nonce(&state, transaction.body().account) == Some(transaction.body().nonce)
+            next_nonce(state, transaction.body().account) == Some(transaction.body().nonce)
                 && earliest_block_time(transaction) <= at
                 && check_form(transaction, chain, request.height).is_ok()
                 && check_policy(transaction, parameters).is_ok()
                 && self.is_readable(transaction)
-                && Admission::new(&state, parameters, at).on(chain).admit(transaction).is_ok()
+                && Admission::new(state, parameters, at).on(chain).admit(transaction).is_ok()
         };
-        waiting.find(is_ready).cloned()
+        self.decisions.waiting(&self.pool).find(is_ready).cloned()
     }
 
     /// Shortens a batch until its block is valid. A custom block executor may reject transactions that the mempool accepts.
-    fn cut_invalid(&mut self, transactions: &mut Vec<Transaction>, request: BatchRequest, at: TimestampMs) {
+    fn cut_invalid(
+        &mut self,
+        transactions: &mut Vec<Transaction>,
+        request: BatchRequest,
+        parent: &BlockState,
+        at: TimestampMs,
+    ) {
         while !transactions.is_empty() {
-            let Some(block) = self.draft(transactions, request, at) else { return transactions.clear() };
+            let Some(block) = draft(transactions, request, parent, at) else { return transactions.clear() };
             // The mempool holds only transactions with verified signatures.
-            let Err(error) = self.ledger.validate(&block, |_| true) else { return };
+            let Err(error) = parent.validate(&block, |_| true) else { return };
             tracing::warn!(
                 height = request.height.0,
                 %error,
@@ -118,22 +130,27 @@ impl Executor {
             transactions.truncate(keep);
         }
     }
+}
 
-    /// Builds the block that the consensus core will build from these transactions.
-    fn draft(&self, transactions: &[Transaction], request: BatchRequest, at: TimestampMs) -> Option<Block> {
-        let header = Header {
-            version: self.ledger.version_at(request.parent),
-            height: request.height,
-            epoch: self.ledger.tip().epoch,
-            parent: request.parent,
-            timestamp_ms: at,
-            transactions_root: transactions_root(transactions),
-            transaction_count: u32::try_from(transactions.len()).ok()?,
-            parent_result: self.ledger.executed(request.parent)?.hash(),
-            proposer: request.proposer,
-        };
-        Some(Block { header, transactions: List::new(transactions.to_vec()).ok()? })
-    }
+/// Builds the block that the consensus core will build from these transactions.
+fn draft(
+    transactions: &[Transaction],
+    request: BatchRequest,
+    parent: &BlockState,
+    at: TimestampMs,
+) -> Option<Block> {
+    let header = Header {
+        version: parent.rules().ok()?.version,
+        height: request.height,
+        epoch: parent.block().epoch,
+        parent: request.parent,
+        timestamp_ms: at,
+        transactions_root: transactions_root(transactions),
+        transaction_count: u32::try_from(transactions.len()).ok()?,
+        parent_result: parent.block().result,
+        proposer: request.proposer,
+    };
+    Some(Block { header, transactions: List::new(transactions.to_vec()).ok()? })
 }
 
 #[cfg(test)]

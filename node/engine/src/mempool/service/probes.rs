@@ -3,9 +3,9 @@
 //! A probe must be a transaction that a correct primary has no reason to delay. Otherwise a client could depose primaries.
 
 use super::block_space::BlockSpace;
-use super::{Executor, next_nonce};
-use crate::execution::probe_offers::PROBES_MAX;
+use super::{MempoolService, next_nonce, quota_time};
 use crate::mempool::limits::QUOTA_MARGIN_MS;
+use crate::mempool::probe_offers::PROBES_MAX;
 use crate::messages::Probe;
 use crate::network::link_limits::SMALL_BLOCK_BYTES;
 use crate::network::transaction_broadcast::is_common;
@@ -22,7 +22,7 @@ const OFFER_EVERY: Duration = Duration::from_millis(50);
 /// The time without offers after a block that was half full, because transactions may then wait for a place.
 const CROWDED_FOR: Duration = Duration::from_secs(1);
 
-impl Executor {
+impl MempoolService {
     /// Offers a transaction that has just entered the mempool, if it is time for a probe and the transaction is suitable.
     pub(super) fn offer_probe(&mut self, id: TransactionId) {
         // The channel always keeps room for the withdrawal of every offer.
@@ -53,7 +53,7 @@ impl Executor {
     }
 
     fn is_half_full(&self, block: &Block) -> bool {
-        let (parameters, Ok(rules)) = (self.ledger.parameters(), self.ledger.rules()) else { return true };
+        let (parameters, Ok(rules)) = (self.tip.chain_parameters(), self.tip.rules()) else { return true };
         let space = BlockSpace::of(rules, self.gas_excuse.counted(&block.transactions));
         2 * space.transactions >= parameters.block_transactions_max as usize
             || 2 * space.bytes >= SMALL_BLOCK_BYTES.min(parameters.block_bytes_max as usize)
@@ -63,12 +63,12 @@ impl Executor {
     /// Returns the transactions that must precede this one, if the next block could hold all of them and one request can
     /// fetch them.
     fn path_to_probe(&self, id: TransactionId) -> Option<Vec<TransactionId>> {
-        let (reader, body) = (self.ledger.reader(), self.pool.get(id)?.body());
-        let next = next_nonce(&reader, body.account)
+        let (state, body) = (&self.tip, self.pool.get(id)?.body());
+        let next = next_nonce(state, body.account)
             .filter(|next| body.nonce.0.checked_sub(next.0).is_some_and(|count| count <= EARLIER_MAX))?;
         // The primary's mempool must accept them too, although its clock or its tip may be behind.
-        let earlier = TimestampMs(self.quota_time(self.ledger.tip().block).0.saturating_sub(QUOTA_MARGIN_MS));
-        let mut admission = Admission::new(&reader, self.ledger.parameters(), earlier);
+        let earlier = TimestampMs(quota_time(&self.tip).0.saturating_sub(QUOTA_MARGIN_MS));
+        let mut admission = Admission::new(state, self.tip.chain_parameters(), earlier);
         let (mut allowance, mut bytes, mut ids) = (self.pace.allowance(), 0, Vec::new());
         for nonce in next.0..=body.nonce.0 {
             let transaction = self.pool.with_nonce(body.account, Nonce(nonce))?;
@@ -77,12 +77,12 @@ impl Executor {
             if !is_plain
                 || admission.admit(transaction).is_err()
                 // A block that is less than half full must have room for them.
-                || 2 * admission.work() > self.ledger.parameters().block_work_max
-                || allowance.chance(&reader, transaction) != Chance::Due
+                || 2 * admission.work() > self.tip.chain_parameters().block_work_max
+                || allowance.chance(state, transaction) != Chance::Due
             {
                 return None;
             }
-            allowance = allowance.after(&reader, transaction)?;
+            allowance = allowance.after(state, transaction)?;
             ids.push(transaction.id());
         }
         ids.pop().map(|_| ids)
@@ -92,49 +92,47 @@ impl Executor {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::test_support::{Chain, links, transaction, transactions};
+    use crate::mempool::service::test_pipeline::Pipeline;
+    use crate::test_support::{transaction, transactions};
     use quorate_ledger::fixture::next_block;
     use quorate_types::Transaction;
-    use tokio::sync::mpsc;
 
-    fn executor(pooled: &[Transaction]) -> (Executor, mpsc::Receiver<Probe>) {
-        let (mut links, (probes, heard)) =
-            (links(mpsc::unbounded_channel().0), mpsc::channel(2 * PROBES_MAX));
-        links.probes = probes;
-        let mut executor = Executor::new(Chain::open().ledger, links);
-        pooled.iter().for_each(|transaction| executor.insert_one(transaction.clone()).unwrap());
-        (executor, heard)
+    fn holding(pooled: &[Transaction]) -> Pipeline {
+        let mut node = Pipeline::open();
+        pooled.iter().for_each(|transaction| node.mempool.insert_one(transaction.clone()).unwrap());
+        node
     }
 
     #[test]
     fn a_probe_brings_its_predecessors_and_has_no_gap_before_it() {
         let all = transactions(0..EARLIER_MAX + 2, 200);
         let ids: Vec<_> = all.iter().map(Transaction::id).collect();
-        let (whole, last) = (executor(&all).0, EARLIER_MAX as usize);
+        let (whole, last) = (holding(&all).mempool, EARLIER_MAX as usize);
         assert_eq!(
             [0, last, last + 1].map(|index| whole.path_to_probe(ids[index])),
             [Some(vec![]), Some(ids[..last].to_vec()), None]
         );
-        assert_eq!(executor(&all[1..3]).0.path_to_probe(ids[2]), None);
+        assert_eq!(holding(&all[1..3]).mempool.path_to_probe(ids[2]), None);
     }
 
     #[test]
     fn offers_are_bounded_and_a_crowded_block_withdraws_them() {
         let one = transaction(0, 1);
-        let (mut executor, mut heard) = executor(std::slice::from_ref(&one));
+        let node = &mut holding(std::slice::from_ref(&one));
+        let (ledger, mempool, heard) = (&node.executor.ledger, &mut node.mempool, &mut node.probes);
         for _ in 0..2 * PROBES_MAX {
-            executor.probes.paused_until = None;
-            executor.offer_probe(one.id());
+            mempool.probes.paused_until = None;
+            mempool.offer_probe(one.id());
         }
-        executor.review_probes(&next_block(&executor.ledger, Vec::new()));
+        mempool.review_probes(&next_block(ledger, Vec::new()));
         assert_eq!((heard.len(), heard.try_recv()), (PROBES_MAX, Ok(Probe::Ready(one.id(), Vec::new()))));
-        executor.review_probes(&next_block(&executor.ledger, transactions(0..9, 16_000)));
+        mempool.review_probes(&next_block(ledger, transactions(0..9, 16_000)));
         assert_eq!(
             std::iter::from_fn(|| heard.try_recv().ok())
                 .filter(|probe| *probe == Probe::Blocked(one.id()))
                 .count(),
             PROBES_MAX
         );
-        assert!(executor.probes.paused_until > Some(Instant::now()));
+        assert!(mempool.probes.paused_until > Some(Instant::now()));
     }
 }

@@ -249,7 +249,7 @@ impl Allowance {
 
 /// Whether a fresh block has more excess than any that an honest primary makes. It must not be asked of one that is
 /// certified, or prepared in an earlier view.
-pub(super) fn is_too_heavy<R: StateReader>(parent_state: &R, block: &Block) -> bool {
+pub(crate) fn is_too_heavy<R: StateReader>(parent_state: &R, block: &Block) -> bool {
     let mut left = EXCESS_PREPARED_MAX;
     !block.transactions.iter().all(|transaction| {
         let excess = excess(parent_state, transaction, left).unwrap_or(0);

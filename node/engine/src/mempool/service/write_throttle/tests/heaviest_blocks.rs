@@ -3,6 +3,7 @@
 //! `cargo test --release -p quorate-engine heaviest -- --nocapture` prints the cost of each.
 
 use super::*;
+use quorate_ledger::fixture::commit;
 use quorate_types::codec::{List, Text, encode};
 use quorate_types::ids::OrganisationId;
 use quorate_types::receipt::ReceiptStatus;
@@ -147,11 +148,11 @@ fn the_heaviest_blocks_write_no_more_than_their_share() {
             let steps = nonce * at_once..(nonce + 1) * at_once;
             let steps = steps.map(|number| instruction(kind, number).unwrap()).collect();
             // Until its quota is spent, or the pool has enough of it.
-            if node.executor.insert_one(signed(nonce as u64, steps)).is_err() {
+            if node.mempool.insert_one(signed(nonce as u64, steps)).is_err() {
                 break;
             }
         }
-        let chosen = node.batch();
+        let chosen = node.next_batch();
         let block = next_block(&node.executor.ledger, chosen);
         assert!(!block.transactions.is_empty());
         let begun = Instant::now();

@@ -1,6 +1,6 @@
 //! Judges single transactions for the mempool, and responds to the API's questions about it.
 
-use super::{CheckedProposal, Executor};
+use super::{CheckedProposal, MempoolService, quota_time};
 use crate::mempool::limits::{check_for_mempool, check_work, with_true_retry_time};
 use crate::messages::MempoolQuery;
 use quorate_rpc::{AccountQueue, Rejection};
@@ -19,15 +19,14 @@ const fn is_lasting(error: &InvalidTransaction) -> bool {
     }
 }
 
-impl Executor {
+impl MempoolService {
     /// Runs the checks against the latest state, except that of the nonce. Returns the sender's next nonce.
     pub(super) fn check_at_tip(&self, transaction: &Transaction) -> Result<Nonce, InvalidTransaction> {
-        let (reader, tip) = (self.ledger.reader(), self.ledger.tip());
-        check_form(transaction, reader.chain(), tip.height.next())?;
-        let next = check_for_mempool(self.admission(&reader), &reader, transaction);
-        let next = next.map_err(|error| with_true_retry_time(error, self.quota_time(tip.block)))?;
-        check_policy(transaction, self.ledger.parameters())?;
-        check_work(transaction, self.ledger.rules()?, self.ledger.parameters())?;
+        check_form(transaction, self.tip.chain(), self.height().next())?;
+        let next = check_for_mempool(self.admission(), &self.tip, transaction);
+        let next = next.map_err(|error| with_true_retry_time(error, quota_time(&self.tip)))?;
+        check_policy(transaction, self.tip.chain_parameters())?;
+        check_work(transaction, self.tip.rules()?, self.tip.chain_parameters())?;
         Ok(next)
     }
 
@@ -55,7 +54,7 @@ impl Executor {
 
     /// Returns the reason why a pending transaction cannot be in the next block.
     fn obstacle(&mut self, pending: &Transaction) -> Option<InvalidTransaction> {
-        let at = (pending.id(), self.ledger.tip().height);
+        let at = (pending.id(), self.height());
         if let Some(checked) = self.checked_proposal.as_ref().filter(|checked| checked.at == at) {
             return checked.obstacle.clone();
         }
@@ -70,8 +69,8 @@ impl Executor {
     /// Returns the quota for which an Ethereum transaction waits. The mempool keeps it however long that takes (C32).
     fn awaited_quota(&self, pending: &Transaction) -> Option<InvalidTransaction> {
         pending.ethereum_raw()?;
-        let error = self.admission(&self.ledger.reader()).check(pending).err()?;
-        Some(with_true_retry_time(error, self.quota_time(self.ledger.tip().block)))
+        let error = self.admission().check(pending).err()?;
+        Some(with_true_retry_time(error, quota_time(&self.tip)))
     }
 
     fn queue_of(&mut self, account: AccountId) -> AccountQueue {

@@ -1,18 +1,14 @@
 //! Tests of what a primary proposes while governance proposals wait in its mempool.
 
-use super::super::Links;
 use super::super::governance_queue::COPIES_MAX;
+use super::super::test_pipeline::Pipeline;
 use super::*;
-use crate::mempool::transaction_cache::VerifiedTransactions;
 use crate::network::transaction_broadcast::Readers;
 use crate::runtime::clock::{SimulatedClock, now};
-use crate::telemetry::metrics::Metrics;
 use crate::test_support::CHAIN;
-use quorate_ledger::fixture::commit_vote;
 use quorate_ledger::{BlockExecutor, GenesisState, LedgerOptions, NativeExecutor, ParentState};
 use quorate_p2p::NetworkKey;
 use quorate_rpc::{PeerSaid, Rejection};
-use quorate_types::certificate::fixture::commit_certificate;
 use quorate_types::codec::Bytes;
 use quorate_types::crypto::SecretKey;
 use quorate_types::decision::{Decision, DecisionError};
@@ -25,12 +21,11 @@ use quorate_types::validator::PRESENCE_MS;
 use quorate_types::validator::fixture::{identity_key, validator_set};
 use quorate_types::{AccountId, Height, Instruction, Nonce, TransactionId, ValidatorIndex};
 use std::sync::Arc;
-use tokio::sync::{mpsc, watch};
+use tokio::sync::watch;
 
-/// An executor that plays the primary of four validators, with the accounts 1 to 20.
+/// The primary of four validators, with the accounts 1 to 20.
 struct Primary {
-    executor: Executor,
-    core: mpsc::UnboundedReceiver<Input>,
+    node: Pipeline,
     _directory: tempfile::TempDir,
 }
 
@@ -89,42 +84,24 @@ impl Primary {
         let accounts = (1..=20).map(account).collect();
         let genesis = GenesisState::new(CHAIN, TimestampMs(1), validators, Parameters::default(), accounts);
         let opened = LedgerOptions::default().with_executor(block_executor).open(directory.path(), &genesis);
-        let (inputs, core) = mpsc::unbounded_channel();
-        let links =
-            Links::new(inputs, Height::ZERO, VerifiedTransactions::default(), readers, Metrics::new()).0;
-        Self { executor: Executor::new(opened.unwrap().ledger, links), core, _directory: directory }
+        Self { node: Pipeline::new(opened.unwrap().ledger, readers), _directory: directory }
     }
 
     /// Requests a batch for a block dated `clock`, checks it as a backup would, and commits it unless it is empty.
     fn propose(&mut self, clock: TimestampMs) -> Vec<Transaction> {
-        let tip = self.executor.ledger.tip().clone();
-        let request = BatchRequest {
-            parent: tip.block,
-            height: tip.height.next(),
-            proposer: ValidatorIndex(0),
-            clock,
-            bytes: usize::MAX,
-        };
-        self.executor.batch(request);
-        let batch = std::iter::from_fn(|| self.core.try_recv().ok()).find_map(|input| match input {
-            Input::Batch { transactions, .. } => Some(transactions),
-            _ => None,
-        });
-        let batch = batch.unwrap();
+        let (request, tip) = (self.node.request(clock), self.node.executor.ledger.tip_state());
+        let batch = self.node.batch(request);
         if !batch.is_empty() {
-            let block = self.executor.draft(&batch, request, clock.max(tip.timestamp_ms.next())).unwrap();
-            let block = quorate_consensus::SealedBlock::new(block).unwrap();
-            assert!(self.executor.validate(&block), "a backup rejects the proposal");
-            self.executor.execute(&block).unwrap();
-            let result = self.executor.ledger.executed(block.hash()).unwrap().hash();
-            let certificate = commit_certificate(CHAIN, commit_vote(block.header(), result), &[0, 1, 2]);
-            self.executor.commit(&block, certificate, Vec::new(), quorate_ledger::Ledger::settle).unwrap();
+            let block = draft(&batch, request, &tip, clock.max(tip.block().timestamp_ms.next())).unwrap();
+            let sealed = quorate_consensus::SealedBlock::new(block.clone()).unwrap();
+            assert!(self.node.executor.validate(&sealed), "a backup rejects the proposal");
+            self.node.commit(block);
         }
         batch
     }
 
     fn insert(&mut self, transaction: &Transaction) -> Result<(), Rejection> {
-        self.executor.insert_one(transaction.clone())
+        self.node.mempool.insert_one(transaction.clone())
     }
 }
 
@@ -143,16 +120,11 @@ fn a_governance_proposal_that_expires_below_the_height_of_the_block_is_not_propo
     let mut primary = Primary::new();
     let body = TransactionBody { valid_until: Height(1), ..body(1, 0, name_admin(id(9), now())) };
     primary.insert(&Transaction::sign(body, CHAIN, &[&key(1)]).unwrap()).unwrap();
-    let parent = primary.executor.ledger.tip().block;
-    let at = |height| BatchRequest {
-        parent,
-        height: Height(height),
-        proposer: ValidatorIndex(0),
-        clock: now(),
-        bytes: usize::MAX,
+    let (request, mempool) = (primary.node.request(now()), &primary.node.mempool);
+    let next = |height| {
+        mempool.next_decision(BatchRequest { height: Height(height), ..request }, &mempool.tip, now())
     };
-    assert!(primary.executor.next_decision(at(1), now()).is_some());
-    assert!(primary.executor.next_decision(at(2), now()).is_none());
+    assert!(next(1).is_some() && next(2).is_none());
 }
 
 #[test]
@@ -187,7 +159,7 @@ fn approvals_that_are_dated_ahead_wait_for_their_time_and_apply_once() {
     let (mut primary, signed) = (Primary::new(), TimestampMs(now().0 + 30_000));
     let naming = name_admin(id(9), signed);
     primary.insert(&sent(1, 0, naming.clone())).unwrap();
-    assert!(!primary.executor.waiting().any && primary.executor.early_since.is_some());
+    assert!(!primary.node.mempool.waiting().any && primary.node.mempool.early_since.is_some());
     assert_eq!(primary.propose(TimestampMs(signed.0 - 1)), []);
     assert_eq!(primary.propose(signed).len(), 1);
     let again = primary.insert(&sent(1, 1, naming));
@@ -198,11 +170,11 @@ fn approvals_that_are_dated_ahead_wait_for_their_time_and_apply_once() {
 fn no_primary_is_suspected_for_a_rotation_that_is_about_to_expire() {
     let (mut primary, signed) = (Primary::new(), now());
     primary.insert(&sent(1, 0, rotation(0, signed))).unwrap();
-    assert!(primary.executor.waiting().oldest.is_some());
+    assert!(primary.node.mempool.waiting().oldest.is_some());
     SimulatedClock::current().advance(PRESENCE_MS as i64 - 9_000);
-    assert!(primary.executor.waiting().oldest.is_none());
+    assert!(primary.node.mempool.waiting().oldest.is_none());
     SimulatedClock::current().advance(9_001);
-    assert!(!primary.executor.waiting().any);
+    assert!(!primary.node.mempool.waiting().any);
 }
 
 #[test]

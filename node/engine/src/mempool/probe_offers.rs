@@ -1,4 +1,4 @@
-//! The transactions that the executor has offered to the consensus core as probes (R60).
+//! The transactions that the mempool has offered to the consensus core as probes (R60).
 
 use quorate_types::TransactionId;
 use std::time::Instant;

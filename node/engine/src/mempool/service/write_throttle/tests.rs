@@ -1,12 +1,11 @@
 //! Tests that write-heavy transactions wait without delaying others or causing a view change.
 
 use super::*;
-use crate::execution::executor::Executor;
-use crate::test_support::{CHAIN, links, transaction};
+use crate::mempool::service::test_pipeline::Pipeline as Node;
+use crate::test_support::{CHAIN, transaction};
 use quorate_consensus::{Input, Pending, SealedBlock};
-use quorate_journal::MemDisk;
-use quorate_ledger::fixture::{commit, next_block};
-use quorate_ledger::{GenesisState, Ledger, MemoryStore};
+use quorate_ledger::GenesisState;
+use quorate_ledger::fixture::next_block;
 use quorate_types::codec::Bytes;
 use quorate_types::crypto::SecretKey;
 use quorate_types::instruction::{DATA_VALUE_BYTES_MAX, INSTRUCTIONS_MAX, Instruction};
@@ -15,9 +14,6 @@ use quorate_types::state::{Account, DataEntry, StateKey, StateValue};
 use quorate_types::transaction::TransactionBody;
 use quorate_types::validator::fixture::validator_set;
 use quorate_types::{Nonce, TimestampMs};
-use std::path::Path;
-use std::sync::Arc;
-use tokio::sync::mpsc;
 
 mod heaviest_blocks;
 mod heavy_writers;
@@ -44,11 +40,6 @@ fn heaviest(nonce: u64) -> Transaction {
     signed(nonce, (first..first + INSTRUCTIONS_MAX).map(give).collect())
 }
 
-struct Node {
-    executor: Executor,
-    core: mpsc::UnboundedReceiver<Input>,
-}
-
 /// A chain whose client owns entries of 16 KiB.
 fn genesis() -> GenesisState {
     let owner = client().public().into();
@@ -66,48 +57,22 @@ fn node() -> Node {
 }
 
 impl Node {
-    fn from(genesis: &GenesisState) -> Self {
-        let (disk, store) = (Arc::new(MemDisk::new(1)), Box::new(MemoryStore::default()));
-        let ledger = Ledger::open_with(disk, Path::new("/journal"), store, genesis).unwrap().ledger;
-        let (to_core, core) = mpsc::unbounded_channel();
-        Self { executor: Executor::new(ledger, links(to_core)), core }
-    }
-
     fn insert(&mut self, transactions: &[Transaction]) {
         for transaction in transactions {
-            assert!(self.executor.insert_one(transaction.clone()).is_ok());
+            assert!(self.mempool.insert_one(transaction.clone()).is_ok());
         }
     }
 
-    /// What the executor chooses for the next block.
-    fn batch(&mut self) -> Vec<Transaction> {
-        let tip = self.executor.ledger.tip();
-        let (parent, height) = (tip.block, tip.height.next());
-        let (proposer, clock) = (quorate_types::ValidatorIndex(0), crate::runtime::clock::now());
-        self.executor.batch(crate::messages::BatchRequest {
-            parent,
-            height,
-            proposer,
-            clock,
-            bytes: usize::MAX,
-        });
-        match self.core.try_recv() {
-            Ok(Input::Batch { transactions, .. }) => transactions,
-            other => panic!("no batch: {other:?}"),
-        }
+    fn next_batch(&mut self) -> Vec<Transaction> {
+        self.batch(self.request(crate::runtime::clock::now()))
     }
 
-    /// Commits these as a node does.
-    fn commit(&mut self, transactions: Vec<Transaction>) {
-        let block = next_block(&self.executor.ledger, transactions);
-        let committed = commit(&mut self.executor.ledger, &block, &[0, 1, 2]).unwrap();
-        let block = &committed.block;
-        self.executor.pool.committed(block.header.height, &block.transactions);
-        self.executor.pace.committed(block, self.executor.ledger.written());
+    fn commit_all(&mut self, transactions: Vec<Transaction>) {
+        self.commit(next_block(&self.executor.ledger, transactions));
     }
 
     fn pending(&mut self) -> Pending {
-        self.executor.show();
+        self.mempool.show();
         match self.core.try_recv() {
             Ok(Input::Pending(pending)) => pending,
             Err(_) => Pending::Nothing,
@@ -116,12 +81,12 @@ impl Node {
     }
 
     fn left(&self) -> u64 {
-        self.executor.pace.allowance().left
+        self.mempool.pace.allowance().left
     }
 
     /// Lets time go by for the bucket.
     fn pass(&mut self, time: Duration) {
-        self.executor.pace.bucket.at -= time;
+        self.mempool.pace.bucket.at -= time;
     }
 }
 
@@ -131,16 +96,16 @@ fn two_of_the_heaviest_are_taken_at_once_and_the_next_when_there_is_enough_again
     let all: Vec<_> = (0..4).map(heaviest).collect();
     node.insert(&all);
     assert_eq!(node.pending(), Pending::Some { oldest: Some(all[0].id()), full: false });
-    assert_eq!(node.batch(), all[..2]);
+    assert_eq!(node.next_batch(), all[..2]);
     assert_eq!(node.left() / 1_000_000, 0, "what is proposed counts");
-    node.commit(all[..2].to_vec());
+    node.commit_all(all[..2].to_vec());
     assert_eq!(node.pending(), Pending::Nothing, "no timer runs for it");
-    assert!(node.executor.pace.is_short());
-    assert!(node.batch().is_empty());
+    assert!(node.mempool.pace.is_short());
+    assert!(node.next_batch().is_empty());
     node.pass(Duration::from_secs(2));
     assert_eq!(node.pending(), Pending::Some { oldest: None, full: false }, "and nobody is suspected");
-    assert_eq!(node.batch(), all[2..3]);
-    node.commit(all[2..3].to_vec());
+    assert_eq!(node.next_batch(), all[2..3]);
+    node.commit_all(all[2..3].to_vec());
     node.pass(Duration::from_secs(4));
     assert_eq!(
         node.pending(),
@@ -152,12 +117,12 @@ fn two_of_the_heaviest_are_taken_at_once_and_the_next_when_there_is_enough_again
 #[test]
 fn others_go_on_beside_them() {
     let mut node = node();
-    node.commit(vec![heaviest(0), heaviest(1)]);
+    node.commit_all(vec![heaviest(0), heaviest(1)]);
     assert!(node.left() < EXCESS_MAX / 20);
     let light = transaction(2, 100);
     node.insert(&[light.clone(), heaviest(3)]);
     assert_eq!(node.pending(), Pending::Some { oldest: Some(light.id()), full: false });
-    assert_eq!(node.batch(), [light]);
+    assert_eq!(node.next_batch(), [light]);
 }
 
 /// What no honest primary proposes gets no vote, and is committed all the same once others have certified it.
@@ -170,7 +135,7 @@ fn r06_a_fresh_block_that_is_too_heavy_is_not_prepared() {
         let sealed = SealedBlock::new(block.clone()).unwrap();
         assert_eq!(node.executor.validate(&sealed), valid);
         assert!(matches!(node.core.try_recv(), Ok(Input::Validated { valid: told, .. }) if told == valid));
-        node.commit(all);
+        node.commit_all(all);
         assert_eq!(node.executor.ledger.tip().block, block.hash());
     }
 }

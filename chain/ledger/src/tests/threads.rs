@@ -1,0 +1,76 @@
+//! What other threads do for the writer: hashing, syncing, and reading the state after a block.
+
+use super::*;
+use crate::writer::PARALLEL_FROM;
+
+/// Each account pays `each` new accounts, starting at this nonce.
+fn many_transfers(first: u64, each: u64) -> Vec<Transaction> {
+    let pay = |from: u8, nonce: u64| {
+        let to = AccountId(blake3::hash(&encode(&(from, nonce))).into());
+        let pay =
+            Instruction::Transfer { to, asset: AssetId::NATIVE, amount: Amount(1), memo: Bytes::default() };
+        let body = TransactionBody::new(CHAIN, id(from), Nonce(nonce), vec![pay]).unwrap();
+        Transaction::sign(body, CHAIN, &[&key(from)]).unwrap()
+    };
+    (1..=ACCOUNTS).flat_map(|from| (first..first + each).map(move |nonce| pay(from, nonce))).collect()
+}
+
+#[test]
+fn r63_results_are_the_same_for_any_number_of_workers() {
+    let each = PARALLEL_FROM as u64 / u64::from(ACCOUNTS) + 1;
+    let blocks = [0, each].map(|first| many_transfers(first, each));
+    for count in [1, 2, 8] {
+        let Opened { mut ledger, .. } = memory(&MemDisk::new(1), &MemoryStore::default()).unwrap();
+        ledger.set_workers(Workers::start(count).unwrap());
+        for transactions in &blocks {
+            let block = fixture::next_block(&ledger, transactions.clone());
+            let result = ledger.execute(&block).unwrap().result;
+            let overlay = &ledger.overlays[&block.hash()];
+            let changes = overlay.version.changes().as_ref().clone();
+            assert!(changes.len().min(overlay.receipts.len()) >= PARALLEL_FROM);
+            let leaves = crate::shared::leaves::Leaves { shared: &ledger.shared, height: None };
+            let serial = ledger.version.child(&leaves, changes).unwrap();
+            assert_eq!((result.state_root, overlay.version.places()), (serial.root(), serial.places()));
+            assert_eq!(result.receipts_root, quorate_types::receipt::receipts_root(&overlay.receipts));
+            fixture::commit(&mut ledger, &block, &[0, 1, 2]).unwrap();
+        }
+    }
+}
+
+#[test]
+fn r61_a_sync_covers_only_the_commits_before_it_was_prepared() {
+    let (disk, store) = (MemDisk::new(1), MemoryStore::default());
+    let Opened { mut ledger, reader, .. } = memory(&disk, &store).unwrap();
+    let syncs: Vec<_> = (1..=3)
+        .map(|height| {
+            let next = block(height, ledger.tip().block, &ledger.tip().result.clone());
+            let result = ledger.execute(&next).unwrap().result;
+            ledger.settle_fetched(next.hash(), List::default(), certify(&next, &result)).unwrap();
+            ledger.prepare_sync()
+        })
+        .collect();
+    for (index, durable) in [(1, 2), (0, 2), (2, 3)] {
+        std::thread::scope(|scope| scope.spawn(|| syncs[index].run()).join()).unwrap().unwrap();
+        assert_eq!((reader.durable_height(), ledger.is_unsynced()), (Height(durable), durable < 3));
+        assert_eq!(syncs[2].is_done(), durable == 3);
+    }
+    drop((ledger, reader, syncs));
+    disk.power_loss(PowerLoss::Drop);
+    assert_eq!(memory(&disk, &store).unwrap().ledger.tip().height, Height(3));
+}
+
+#[test]
+fn r62_the_state_after_a_block_does_not_change_with_later_commits() {
+    let Opened { mut ledger, .. } = memory(&MemDisk::new(1), &MemoryStore::default()).unwrap();
+    let first = fixture::next_block(&ledger, vec![transfer(1, 0, 2)]);
+    ledger.execute(&first).unwrap();
+    let states = [ledger.tip_state(), ledger.state_after(first.hash()).unwrap()];
+    fixture::commit(&mut ledger, &first, &[0, 1, 2]).unwrap();
+    let second = fixture::next_block(&ledger, vec![transfer(1, 1, 2), transfer(5, 0, 2)]);
+    fixture::commit(&mut ledger, &second, &[0, 1, 2]).unwrap();
+    let nonces =
+        |state: &BlockState| [1, 5].map(|from| state.account_entry(id(from)).unwrap().unwrap().nonce.0);
+    assert_eq!(states.each_ref().map(nonces), [[0, 0], [1, 0]]);
+    assert_eq!(states.each_ref().map(|state| state.validate(&second, |_| true).is_ok()), [false, true]);
+    assert!(ledger.state_after(first.hash()).is_none());
+}

@@ -1,0 +1,10 @@
+//! Keeps the node within its memory budget (ADR 39).
+//!
+//! Most parts have a fixed limit that [`MemoryBudget`](quorate_config::MemoryBudget) derives from the budget. Four times per
+//! second, `keeper.rs` measures the parts and the process, and `governor.rs` computes the size of the state caches that
+//! leaves room for everything else. Only cached copies are ever discarded.
+
+mod governor;
+mod keeper;
+
+pub(crate) use keeper::{MemoryKeeper, Sources};

@@ -1,0 +1,40 @@
+//! Keeps the mempool in step with the commits of the executor's thread (R62).
+
+use super::{MempoolService, block_space};
+#[cfg(test)]
+use crate::injected_bugs::{Mistake, makes};
+use crate::messages::Committed;
+use quorate_consensus::Input;
+
+impl MempoolService {
+    /// Processes every commit that readers of the ledger can see. A client that has seen a block therefore never gets an
+    /// answer from before it.
+    pub(super) fn catch_up(&mut self) {
+        let visible = self.reader.tip().height;
+        #[cfg(test)]
+        let visible = if makes(Mistake::MempoolLags) { self.height() } else { visible };
+        // The executor reports a commit directly after publishing it. If it fails in between, the channel closes.
+        while self.height() < visible
+            && let Ok(commit) = self.commits.recv()
+        {
+            self.committed(commit);
+        }
+    }
+
+    fn committed(&mut self, Committed { block: committed, state, written }: Committed) {
+        self.tip = state;
+        let (block, height) = (&committed.block, self.height());
+        self.pool.committed(height, &block.transactions);
+        self.pace.find_heavy_writers(&block.transactions, &committed.receipts);
+        self.pace.committed(block, written);
+        self.links.known.committed(&block.transactions);
+        self.review_probes(block);
+        self.was_limited_by_gas = self.gas_excuse.holds()
+            && block_space::is_limited_by_gas(&block.transactions, self.tip.chain_parameters());
+        let waiting = self.waiting();
+        if self.had_room(block, &waiting) {
+            self.answer(Input::Room(height));
+        }
+        self.tell(waiting);
+    }
+}

@@ -1,0 +1,151 @@
+//! Verifies the signatures of a group of incoming transactions, and passes the valid ones to the mempool.
+
+use super::forwarding::{Courier, Reservation};
+use super::limits::signature_weight;
+use super::transaction_cache::{Delivery, Verdict, VerifiedTransactions};
+use crate::messages::{Insertion, MempoolJob};
+use crate::runtime::mailbox::Mailbox;
+use crate::telemetry::metrics::{Metrics, Outcome};
+use crate::telemetry::transaction_trace;
+use quorate_rpc::Rejection;
+use quorate_types::execution::InvalidTransaction;
+use quorate_types::{ChainId, Transaction};
+use std::sync::Arc;
+use tokio::sync::oneshot;
+
+/// A transaction and whoever waits for its verdict.
+pub(super) struct Candidate {
+    pub(super) transaction: Transaction,
+    pub(super) client: Option<oneshot::Sender<Result<(), Rejection>>>,
+    /// The delivery that it came in.
+    delivery: Option<usize>,
+}
+
+impl Candidate {
+    pub(super) fn refuse(self, why: Rejection) {
+        if let Some(client) = self.client {
+            let _ = client.send(Err(why));
+        }
+    }
+}
+
+/// What is checked together.
+#[derive(Default)]
+pub(super) struct Together {
+    pub(super) candidates: Vec<Candidate>,
+    /// The cost of verifying them, as a number of Ed25519 signatures.
+    pub(super) signatures: usize,
+    /// What peers brought some of them in.
+    pub(super) deliveries: Vec<Checked>,
+}
+
+/// A delivery whose transactions are being checked.
+pub(super) struct Checked {
+    delivery: Delivery,
+    /// Whether an honest peer can have sent it, whatever this node's state says of it: it may be ahead or behind.
+    pub(super) sound: bool,
+    /// Whether it has a transaction that older peers cannot decode yet, so that they would blame this node for passing it on (C1).
+    pub(super) is_premature: bool,
+}
+
+impl Together {
+    pub(super) fn add(
+        &mut self,
+        transaction: Transaction,
+        client: Option<oneshot::Sender<Result<(), Rejection>>>,
+        delivery: Option<usize>,
+    ) {
+        self.signatures += signature_weight(&transaction) as usize;
+        self.candidates.push(Candidate { transaction, client, delivery });
+    }
+
+    pub(super) fn deliver(&mut self, mut delivery: Delivery) {
+        let place = Some(self.deliveries.len());
+        for transaction in std::mem::take(&mut delivery.transactions) {
+            self.add(transaction, None, place);
+        }
+        self.deliveries.push(Checked { delivery, sound: true, is_premature: false });
+    }
+
+    /// Marks the deliveries that must not be passed on before protocol version 3 is active.
+    pub(super) fn mark_premature(&mut self) {
+        let premature =
+            self.candidates.iter().filter(|candidate| candidate.transaction.readable_since() >= 4);
+        for place in premature.filter_map(|candidate| candidate.delivery) {
+            self.deliveries[place].is_premature = true;
+        }
+    }
+
+    /// Notes what is wrong with a transaction, and with the peer that brought it.
+    pub(super) fn blame(deliveries: &mut [Checked], candidate: &Candidate, error: &InvalidTransaction) {
+        if error.is_peer_fault()
+            && let Some(checked) = candidate.delivery.and_then(|place| deliveries.get_mut(place))
+        {
+            checked.sound = false;
+        }
+    }
+}
+
+/// The handles that a thread needs to verify a group and to deliver it.
+pub(super) struct Verification {
+    pub(super) chain: ChainId,
+    pub(super) courier: Arc<Courier>,
+    pub(super) mempool: Mailbox<MempoolJob>,
+    /// Full while the mempool has enough to insert.
+    pub(super) inserting: std::sync::mpsc::SyncSender<()>,
+    pub(super) known: VerifiedTransactions,
+    pub(super) metrics: Metrics,
+}
+
+impl Verification {
+    /// Verifies the signatures of a group. Several threads can do so at once.
+    pub(super) fn verify(&self, together: &Together) -> Vec<Verdict> {
+        let by = |candidate: &Candidate| Some(together.deliveries.get(candidate.delivery?)?.delivery.from);
+        let brought: Vec<_> =
+            together.candidates.iter().map(|candidate| (&candidate.transaction, by(candidate))).collect();
+        let verdicts = self.known.verify_brought(self.chain, &brought, &self.metrics);
+        self.known.checked(brought.into_iter().map(|(transaction, _)| transaction));
+        verdicts
+    }
+
+    /// Passes the valid transactions to the mempool, rejects the others, and judges the peers that brought them.
+    pub(super) fn deliver(&self, together: Together, verdicts: &[Verdict], room: Reservation) {
+        let Together { candidates, mut deliveries, .. } = together;
+        let forged = verdicts.iter().filter(|verdict| **verdict == Verdict::Forged).count();
+        self.metrics.incoming(Outcome::Forged, forged);
+        let mut insert: Vec<Insertion> = Vec::with_capacity(candidates.len());
+        for (candidate, verdict) in candidates.into_iter().zip(verdicts) {
+            transaction_trace::tell_one(candidate.transaction.id(), verdict.name(), None);
+            if *verdict == Verdict::Forged {
+                Together::blame(&mut deliveries, &candidate, &InvalidTransaction::Signature);
+                candidate.refuse(InvalidTransaction::Signature.into());
+                continue;
+            }
+            let Candidate { transaction, client, .. } = candidate;
+            insert.push(Insertion { transaction, client });
+        }
+        if !insert.is_empty() && self.inserting.send(()).is_ok() {
+            self.mempool.send_or_do(MempoolJob::Insert(insert, Arc::new(room)));
+        }
+        deliveries.into_iter().for_each(|checked| self.settle(checked));
+    }
+
+    /// Honest nodes verify before they pass anything on.
+    fn settle(&self, Checked { delivery, sound, is_premature }: Checked) {
+        match (delivery.verdict, sound) {
+            (Some(verdict), true) if !is_premature => verdict.accept(),
+            (_, true) => {}
+            (verdict, false) => {
+                self.known.forget(delivery.from);
+                match verdict {
+                    // After a few of these it is not heard in gossip for a while.
+                    Some(verdict) => verdict.reject(),
+                    None => self.courier.network().refuse(
+                        delivery.from,
+                        "it forwarded invalid transactions, which a correct node never does",
+                    ),
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,89 @@
+//! The Prometheus metrics of the memory budget.
+
+use prometheus_client::encoding::{EncodeLabelSet, EncodeLabelValue};
+use prometheus_client::metrics::family::Family;
+use prometheus_client::metrics::gauge::Gauge;
+use prometheus_client::registry::{Registry, Unit};
+use quorate_mempool::Limits;
+
+/// A part of the node's memory. `docs/operating/memory.md` describes each one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, EncodeLabelValue)]
+pub(crate) enum Part {
+    Program,
+    StateCaches,
+    /// sled does not report its use, so this part has only a limit.
+    StoreCache,
+    MerkleTree,
+    Tail,
+    RecentStates,
+    RecentBlocks,
+    Mempool,
+    VerifiedTransactions,
+    PeerQueues,
+    HistoryIndex,
+    /// The resident memory that no other part accounts for.
+    Other,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, EncodeLabelSet)]
+struct OfPart {
+    part: Part,
+}
+
+/// The gauges of the memory budget. A clone shares them.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct MemoryMetrics {
+    budget: Gauge,
+    resident: Gauge,
+    used: Family<OfPart, Gauge>,
+    limits: Family<OfPart, Gauge>,
+    mempool_bytes: Gauge,
+    mempool_transactions: Gauge,
+}
+
+fn set(gauge: &Gauge, value: u64) {
+    gauge.set(i64::try_from(value).unwrap_or(i64::MAX));
+}
+
+impl MemoryMetrics {
+    pub(super) fn register(&self, registry: &mut Registry) {
+        // A family without samples would be missing until the first measurement.
+        self.set_use(0, &[]);
+        self.set_limit(Part::StateCaches, 0);
+        let budget = "Resident memory that the node stays within (memory_bytes)";
+        registry.register_with_unit("memory_budget", budget, Unit::Bytes, self.budget.clone());
+        let resident = "Resident memory of the node, which is an estimate if the node is embedded or does not run on \
+             Linux";
+        registry.register_with_unit("memory_resident", resident, Unit::Bytes, self.resident.clone());
+        let used = "Estimated memory in use, by part (Other is the rest of the resident memory, including the state \
+             store's page cache)";
+        registry.register_with_unit("memory_used", used, Unit::Bytes, self.used.clone());
+        let limits = "Current memory limit of each part whose limit follows from the budget";
+        registry.register_with_unit("memory_limit", limits, Unit::Bytes, self.limits.clone());
+        let bytes = "Total size of the transactions that the mempool can hold";
+        registry.register_with_unit("mempool_capacity", bytes, Unit::Bytes, self.mempool_bytes.clone());
+        let count = "Number of transactions that the mempool can hold";
+        registry.register("mempool_capacity_transactions", count, self.mempool_transactions.clone());
+    }
+
+    /// Records the budget, and the capacity of the mempool that follows from it.
+    pub(crate) fn set_budget(&self, bytes: u64, mempool: &Limits) {
+        set(&self.budget, bytes);
+        set(&self.mempool_bytes, mempool.bytes_max as u64);
+        set(&self.mempool_transactions, mempool.transactions_max as u64);
+    }
+
+    /// Records the current limit of a part.
+    pub(crate) fn set_limit(&self, part: Part, bytes: u64) {
+        set(&self.limits.get_or_create(&OfPart { part }), bytes);
+    }
+
+    /// Records the resident memory and the use of the given parts. The rest counts as [`Part::Other`].
+    pub(crate) fn set_use(&self, resident: u64, parts: &[(Part, u64)]) {
+        let other = resident.saturating_sub(parts.iter().map(|(_, bytes)| bytes).sum());
+        set(&self.resident, resident);
+        for (part, bytes) in parts.iter().copied().chain([(Part::Other, other)]) {
+            set(&self.used.get_or_create(&OfPart { part }), bytes);
+        }
+    }
+}
