@@ -26,7 +26,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     let named = std::env::var("QUORATE_STORE_BUG").unwrap_or_default();
     StoreBug::inject(bugs.into_iter().find(|bug| format!("{bug:?}") == named));
     if let [directory] = arguments.as_slice() {
-        let (story, options) = small_ledger()?;
+        let (story, options) = small_ledger().map_err(|error| error.to_string())?;
         options.open(Path::new(directory), &story.genesis)?;
         return Ok(());
     }
