@@ -10,14 +10,14 @@ from html import escape
 from pathlib import Path
 from typing import Any
 
-WIDTH = 800
+WIDTH = 840
 ROW_HEIGHT = 44
 FIRST_ROW = 56
 BAR_WIDTH = 190
 #: The left edge, figure, title and subtitle of each panel.
 PANELS = [
-    (250, "peak_per_s", "Peak throughput", "transactions per second, higher is better"),
-    (530, "p50_ms", "Latency of one transaction", "median in milliseconds, lower is better"),
+    (290, "peak_per_s", "Peak throughput", "transactions per second, higher is better"),
+    (570, "p50_ms", "Latency of one transaction", "median in milliseconds, lower is better"),
 ]
 #: The chart has its own background, so it is readable even if the page's theme differs from the system's.
 STYLE = """

@@ -111,7 +111,8 @@ def quorate(options: argparse.Namespace) -> System:
             return quorate_devnet.latency(start(sandbox), count)
 
     version = output_of(options.quorate, "--version")
-    return System("Quorate", "BFT, verifies and executes transfers", version, Measurement(peak, FIRST_IN_FLIGHT, IN_FLIGHT), Measurement(latency))
+    summary = "BFT, verifies and executes transfers"
+    return System("Quorate", summary, version, Measurement(peak, FIRST_IN_FLIGHT, IN_FLIGHT), Measurement(latency))
 
 
 def cometbft(options: argparse.Namespace, gossip: bool) -> System:
@@ -149,7 +150,8 @@ def etcd(options: argparse.Namespace) -> System:
             return etcd_cluster.latency(etcd_cluster.Cluster(sandbox, options.etcd, options.port), count)
 
     version = output_of(options.etcd, "--version").splitlines()[0]
-    return System("etcd", "crash faults only, no signatures", version, Measurement(peak, FIRST_IN_FLIGHT, IN_FLIGHT), Measurement(latency))
+    summary = "crash faults only, no signatures"
+    return System("etcd", summary, version, Measurement(peak, FIRST_IN_FLIGHT, IN_FLIGHT), Measurement(latency))
 
 
 def report(results: Mapping[str, Any]) -> str:

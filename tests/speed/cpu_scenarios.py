@@ -77,7 +77,8 @@ def threads(program: Path, options: argparse.Namespace) -> Figures:
         if abs(size - 1) <= BLOCK_TOLERANCE:
             break
         in_flight = round(in_flight / min(max(size, 0.25), 4))
-    return min(attempts, key=lambda figures: abs(figures["block_mean"] - options.block))
+    closest = min(attempts, key=lambda figures: abs(figures["block_mean"] - options.block))
+    return {"has_wanted_block_size": abs(closest["block_mean"] / options.block - 1) <= BLOCK_TOLERANCE, **closest}
 
 
 def machine_ratio(two_cores: list[int]) -> float:
@@ -86,11 +87,11 @@ def machine_ratio(two_cores: list[int]) -> float:
     def seconds(tasks: int) -> float:
         began = time.perf_counter()
         with ThreadPoolExecutor(tasks) as pool:
-            list(pool.map(lambda _: hashlib.pbkdf2_hmac("sha512", b"", b"", 1_000_000), range(tasks)))
+            list(pool.map(lambda _: hashlib.pbkdf2_hmac("sha512", b"", b"", 500_000), range(tasks)))
         return time.perf_counter() - began
 
     with confined(two_cores):
-        return 2 * seconds(1) / seconds(2)
+        return 2 * min(map(seconds, [1] * 3)) / min(map(seconds, [2] * 3))
 
 
 def cores(program: Path, options: argparse.Namespace) -> Figures:

@@ -14,7 +14,7 @@ from processes import Failed, cpu_seconds
 Figures = dict[str, float]
 
 #: The size of a signed Quorate transfer, and so of the other systems' transactions.
-TRANSACTION_BYTES = 176
+TRANSACTION_BYTES = 212
 #: The number of accounts or keys that the transactions change.
 KEYS = 2000
 #: Single transactions are sent this many times a second.

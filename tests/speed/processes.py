@@ -34,7 +34,7 @@ class Sandbox:
         self.directory = Path(tempfile.mkdtemp(prefix="quorate-speed-"))
         self.started: list[subprocess.Popen[bytes]] = []
 
-    def __enter__(self: T) -> T:
+    def __enter__(self) -> Sandbox:  # noqa: PYI034 (typing.Self needs Python 3.11)
         return self
 
     def __exit__(self, failure: object, *_: object) -> None:

@@ -17,6 +17,8 @@ from processes import Failed, Http, Sandbox, output_of, require_free_ports, stop
 
 #: The time that a short benchmark may take to fund its accounts and sign its transactions.
 PREPARATION_SECONDS = 600
+#: Funding the accounts takes fewer transactions than this, so a higher count shows that the load has begun.
+PREPARATION_TRANSACTIONS = method.KEYS + 200
 
 
 def supported(program: Path, settings: Mapping[str, object]) -> dict[str, object]:
@@ -117,9 +119,8 @@ class Bench:
 
 def saturate(devnet: Devnet, ceiling: int, seconds: float, in_flight: int, *options: object) -> Bench:
     """Starts a closed loop that lasts at least for a warm-up and `seconds`, at no more than `ceiling` transactions a second."""
-    duration = method.WARM_UP_SECONDS + seconds + 2
-    # The preparation commits fewer transactions than this, so a higher count shows that the load has begun.
-    prepared = devnet.committed() + 2 * method.KEYS
+    duration = method.WARM_UP_SECONDS + seconds + 2 + PREPARATION_TRANSACTIONS / ceiling
+    prepared = devnet.committed() + PREPARATION_TRANSACTIONS
     bench = Bench(devnet, ceiling, duration, "--in-flight", in_flight, "--accounts", method.KEYS, "--clients", 4, *options)
 
     def has_begun() -> bool:
@@ -144,4 +145,6 @@ def latency(devnet: Devnet, count: int) -> Figures:
     for singles in (method.WARM_UP_SINGLES, count):
         rate = method.SINGLES_PER_SECOND
         result = Bench(devnet, rate, singles / rate, "--accounts", 10, "--clients", 1, first_only=True).result()
+    if result["transaction_bytes"] != method.TRANSACTION_BYTES:
+        raise Failed(f"a transfer has {result['transaction_bytes']} bytes. Update TRANSACTION_BYTES, so that the peers get the same size")
     return {name: result[name] for name in ("p50_ms", "p99_ms")}
