@@ -4,8 +4,9 @@ use super::catalog::Shared;
 use super::disk::DiskFile;
 use super::error::Error;
 use super::format::segment_path;
+use std::io;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 /// Records how much of a journal is durable.
 #[derive(Debug)]
@@ -15,11 +16,13 @@ pub(super) struct Durability {
     syncing: Mutex<()>,
     /// The sequence number of the last durable record.
     synced: AtomicU64,
+    /// The segment whose sync failed, and the error.
+    failure: OnceLock<(u64, io::Error)>,
 }
 
 impl Durability {
     pub(super) fn new(synced: u64) -> Arc<Self> {
-        Arc::new(Self { syncing: Mutex::new(()), synced: AtomicU64::new(synced) })
+        Arc::new(Self { syncing: Mutex::new(()), synced: AtomicU64::new(synced), failure: OnceLock::new() })
     }
 
     pub(super) fn synced(&self) -> u64 {
@@ -67,11 +70,24 @@ impl PendingSync {
         }
         let (number, file) = &self.segment;
         if let Err(source) = file.sync_data() {
+            let failure = self.durability.failure.get_or_init(|| (*number, source));
             self.shared.poisoned.store(true, Ordering::Release);
-            return Err(Error::io("sync", &segment_path(&self.shared.dir, *number))(source));
+            return Err(self.describe(failure));
         }
         // R61: records that were appended meanwhile may have missed this sync.
         self.durability.synced.store(self.sequence, Ordering::Release);
         Ok(())
+    }
+
+    /// Returns the error of the failed sync that has poisoned the journal, on whichever thread it ran.
+    #[must_use]
+    pub fn failure(&self) -> Option<Error> {
+        self.durability.failure.get().map(|failure| self.describe(failure))
+    }
+
+    fn describe(&self, (segment, error): &(u64, io::Error)) -> Error {
+        let copy = error.raw_os_error().map(io::Error::from_raw_os_error);
+        let copy = copy.unwrap_or_else(|| io::Error::new(error.kind(), error.to_string()));
+        Error::io("sync", &segment_path(&self.shared.dir, *segment))(copy)
     }
 }

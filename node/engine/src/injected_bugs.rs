@@ -55,3 +55,17 @@ pub(crate) fn makes(mistake: Mistake) -> bool {
     let made = MADE.get_or_init(|| std::env::var("QUORATE_MISTAKE").ok());
     made.as_ref().is_some_and(|made| *made == format!("{mistake:?}"))
 }
+
+/// Runs each rule's test in a process that has the rule's bug.
+#[test]
+fn the_bugs_of_the_threads_are_found() {
+    use Mistake::{MempoolLags, ResultsOutOfOrder, StoredBeforeSync};
+    for (mistake, test) in
+        [(StoredBeforeSync, "r61_a_body"), (MempoolLags, "r62_a_job"), (ResultsOutOfOrder, "r63_tasks")]
+    {
+        let mut command = std::process::Command::new(std::env::current_exe().unwrap());
+        let output = command.arg(test).env("QUORATE_MISTAKE", format!("{mistake:?}")).output().unwrap();
+        let printed = String::from_utf8_lossy(&output.stdout);
+        assert!(printed.contains("0 passed; 1 failed"), "{mistake:?} was not found: {printed}");
+    }
+}

@@ -20,14 +20,14 @@
 //! The engine consists of threads and tasks that own their state and exchange the messages in `messages.rs`.
 //!
 //! ```text
-//!   peers ──► inbound ──frames──► consensus ──jobs──► execution (ledger, mempool) ──► api, block streams
-//!               │                  │  ▲  ▲                 │  ▲
-//!               │                  │  │  └────results──────┘  │
-//!               │                  ▼  │                       │
-//!               │                 sync ◄──blocks── peers      │
-//!               └──transactions──► mempool intake ────────────┘
-//!                                      ▲
-//!                        clients ──► api
+//!   peers ──► inbound ──frames──► consensus ◄──► executor (ledger) ──► api, block streams
+//!               │                  ▲   ▲           │     └──► journal sync
+//!               │   peers ──► sync ┘   │ batches   ▼ commits
+//!               │                      └─────── mempool
+//!               │                                  ▲
+//!               └──transactions──► intake ──► signature workers
+//!                                    ▲
+//!                      clients ──► api
 //! ```
 //!
 //! Every channel from outside is bounded. The channels between the consensus driver, the executor and the vote log writer are

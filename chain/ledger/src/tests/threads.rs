@@ -74,3 +74,20 @@ fn r62_the_state_after_a_block_does_not_change_with_later_commits() {
     assert_eq!(states.each_ref().map(|state| state.validate(&second, |_| true).is_ok()), [false, true]);
     assert!(ledger.state_after(first.hash()).is_none());
 }
+
+/// The node pauses for a full disk, but stops for a poisoned journal.
+#[test]
+fn the_writer_reports_the_error_of_a_sync_that_failed_on_another_thread() {
+    let disk = MemDisk::new(1);
+    let Opened { mut ledger, .. } = memory(&disk, &MemoryStore::default()).unwrap();
+    let [first, second] = [2, 3].map(|to| fixture::next_block(&ledger, vec![transfer(1, 0, to)]));
+    ledger.append_body(&first).unwrap();
+    disk.fail_syncs_after(Some(0));
+    let original = ledger.prepare_sync().run().unwrap_err().to_string();
+    let later = ledger.append_body(&second).unwrap_err();
+    assert_ne!(later.to_string(), original);
+    assert_eq!(
+        [ledger.cause(later), ledger.sync().unwrap_err()].map(|error| error.to_string()),
+        [&*original; 2]
+    );
+}

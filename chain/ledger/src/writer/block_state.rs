@@ -87,6 +87,10 @@ impl BlockState {
 }
 
 impl StateReader for BlockState {
+    fn chain_id(&self) -> Option<ChainId> {
+        Some(self.chain())
+    }
+
     fn get(&self, key: &StateKey) -> Result<Option<StateValue>, StateError> {
         if let Some(change) = self.version.overlaid(key) {
             return Ok(change.value.clone());

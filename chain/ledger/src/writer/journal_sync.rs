@@ -34,7 +34,7 @@ impl JournalSync {
     /// # Errors
     /// Fails if the journal cannot be synced. The node must then stop.
     pub fn run(&self) -> Result<Height, LedgerError> {
-        self.pending.run()?;
+        self.pending.run().map_err(|error| self.pending.failure().unwrap_or(error))?;
         self.shared.synced(self.height);
         Ok(self.height)
     }

@@ -187,9 +187,12 @@ impl Ledger {
         self.version.root()
     }
 
-    /// What is behind an error that this ledger gave: what the system refused the store, if it did.
+    /// Returns the operating system's error that is behind an error of this ledger, if another thread received one.
     #[must_use]
     pub fn cause(&self, error: LedgerError) -> LedgerError {
-        cause(self.shared.store.as_ref(), error)
+        match (&error, self.journal.prepare_sync().failure()) {
+            (LedgerError::Journal(quorate_journal::Error::Poisoned), Some(failure)) => failure.into(),
+            _ => cause(self.shared.store.as_ref(), error),
+        }
     }
 }

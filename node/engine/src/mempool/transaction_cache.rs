@@ -17,7 +17,7 @@ use quorate_ledger::Workers;
 use quorate_p2p::NetworkKey;
 use quorate_types::parallel::Parallel;
 use quorate_types::transaction::verify_transactions;
-use quorate_types::{Block, BlockHash, ChainId, ShortId, Transaction, TransactionId};
+use quorate_types::{Block, BlockHash, ChainId, Height, ShortId, Transaction, TransactionId};
 use std::collections::VecDeque;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
@@ -101,18 +101,20 @@ impl VerifiedTransactions {
         self.verify_brought(chain, &brought, metrics)
     }
 
-    /// Returns the ids of a block's transactions whose signatures are invalid. The workers share those that are not known yet.
+    /// Returns the transactions that are not in the cache of verified ones.
+    pub(crate) fn unknown<'a>(&self, transactions: &'a [Transaction]) -> Vec<&'a Transaction> {
+        let inner = self.inner();
+        transactions.iter().filter(|transaction| !inner.verified.has(transaction)).collect()
+    }
+
+    /// Returns the ids of the transactions whose signatures are invalid. The workers share the verification.
     pub(crate) fn forged(
         &self,
         chain: ChainId,
-        transactions: &[Transaction],
+        unknown: &[&Transaction],
         workers: &Workers,
         metrics: &Metrics,
     ) -> HashSet<TransactionId> {
-        let unknown: Vec<_> = {
-            let inner = self.inner();
-            transactions.iter().filter(|transaction| !inner.verified.has(transaction)).collect()
-        };
         let shares: Vec<_> = unknown.chunks(unknown.len().div_ceil(workers.count()).max(SHARE_MIN)).collect();
         // Each job claims its transactions only once it runs, so no worker waits for a job that is still queued.
         let verdicts = workers.map(&shares, |share| self.verify(chain, share, metrics)).concat();
@@ -268,6 +270,24 @@ impl VerifiedTransactions {
         inner.proposed.push_back((hash, Arc::clone(block)));
     }
 
+    /// Discards the oldest own proposals up to the height `committed` that exceed `bytes_max`, and returns the memory of the
+    /// rest. A validator that still needs a discarded one fetches the committed block. Uncommitted proposals always stay.
+    pub(crate) fn trim_proposals(&self, committed: Height, bytes_max: u64) -> u64 {
+        // The copy keeps the weighing and the freeing outside the lock.
+        let proposed = self.inner().proposed.clone();
+        let (mut kept, mut discarded) = (0, Vec::new());
+        for (hash, block) in proposed.iter().rev().filter(|(_, block)| block.header.height <= committed) {
+            let bytes = block.transactions.iter().map(Transaction::footprint).sum::<usize>() as u64;
+            if kept + bytes <= bytes_max {
+                kept += bytes;
+            } else {
+                discarded.push(*hash);
+            }
+        }
+        self.inner().proposed.retain(|(hash, _)| !discarded.contains(hash));
+        kept
+    }
+
     /// Transactions of an own proposal by their places; `None` if it is another's or was long ago.
     pub(crate) fn of_proposal(&self, hash: BlockHash, places: &[u16]) -> Option<Vec<Transaction>> {
         let inner = self.inner();
@@ -408,10 +428,25 @@ mod tests {
         for count in [1, 2, 8] {
             let (known, metrics) = (VerifiedTransactions::default(), Metrics::new());
             verify(&known, &block[1..10]);
-            let forged = known.forged(CHAIN, &block, &Workers::start(count).unwrap(), &metrics);
+            let forged =
+                known.forged(CHAIN, &known.unknown(&block), &Workers::start(count).unwrap(), &metrics);
             assert_eq!(forged, places.iter().map(|place| block[*place].id()).collect());
             assert_eq!(metrics.verified.get(), block.len() as u64 - 9);
         }
+    }
+
+    #[test]
+    fn only_committed_proposals_are_discarded_for_their_size() {
+        let known = VerifiedTransactions::default();
+        let blocks = [0, 3].map(|first| proposal(transactions(first..first + 3, 200)).1);
+        for block in &blocks {
+            known.proposed(block.hash(), &Arc::new(block.clone()));
+        }
+        let kept = || blocks.each_ref().map(|block| known.of_proposal(block.hash(), &[0]).is_some());
+        let height = blocks[1].header.height;
+        assert_eq!((known.trim_proposals(Height(height.0 - 1), 0), kept()), (0, [true, true]));
+        let both = known.trim_proposals(height, u64::MAX);
+        assert_eq!((known.trim_proposals(height, both - 1), kept()), (both / 2, [false, true]));
     }
 
     #[test]

@@ -81,7 +81,12 @@ mod tests {
             pool.run(compute, move |number| deliver.send(number).unwrap());
         }
         let all_started = (0..3).all(|_| count.recv_timeout(PATIENCE).is_ok());
-        let was_idle = pool.is_idle_within(Duration::from_millis(50));
+        // A pool that does not wait for the first task is idle as soon as the last one has ended.
+        let was_idle = pool.is_idle_within(if makes(Mistake::ResultsOutOfOrder) {
+            PATIENCE
+        } else {
+            Duration::from_millis(20)
+        });
         drop(release);
         assert!(all_started && !was_idle && pool.is_idle_within(PATIENCE));
         assert_eq!(delivered.try_iter().collect::<Vec<_>>(), [0, 1, 2]);

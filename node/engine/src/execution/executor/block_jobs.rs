@@ -11,15 +11,17 @@ use quorate_types::certificate::PATH_HEADERS_MAX;
 use quorate_types::codec::List;
 use quorate_types::execution::{BlockError, Rules};
 use quorate_types::{BlockHash, CommitCertificate, Header, Transaction};
+use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Instant;
+use tokio::sync::oneshot;
 
 type Path = List<Header, 0, PATH_HEADERS_MAX>;
 /// One of the ledger's ways to make a block final.
 type Settle = fn(&mut Ledger, BlockHash, Path, CommitCertificate) -> Result<Arc<CommittedBlock>, LedgerError>;
 
-/// A block with fewer transactions and no contract calls executes so quickly that waking the journal's thread would gain nothing.
-const SYNC_IN_PARALLEL_FROM: usize = if cfg!(test) { 2 } else { 32 };
+/// For fewer transactions than this, waking another thread costs more than it saves. Tests use both paths with small blocks.
+const LARGE_FROM: usize = if cfg!(test) { 2 } else { 32 };
 
 impl Executor {
     /// Appends a body and has it synced. The core is told when the body of `announce` is durable.
@@ -29,7 +31,7 @@ impl Executor {
         announce: Option<BlockHash>,
     ) -> Result<(), LedgerError> {
         self.ledger.append_body(block.block())?;
-        if block.block().transactions.len() < SYNC_IN_PARALLEL_FROM && !calls_contracts(block) {
+        if block.block().transactions.len() < LARGE_FROM && !calls_contracts(block) {
             return self.sync(announce);
         }
         self.sync_later(announce);
@@ -47,8 +49,22 @@ impl Executor {
             return Err(BlockError::TooLarge("work"));
         }
         let Links { known, workers, metrics, .. } = &self.links;
-        let forged = known.forged(self.ledger.reader().chain(), transactions, workers, metrics);
+        let forged =
+            known.forged(self.ledger.reader().chain(), &self.unverified(transactions), workers, metrics);
         self.ledger.validate(block.block(), |id| !forged.contains(&id))
+    }
+
+    /// Returns the transactions whose signatures this node has not verified. A long backlog in the mempool outlasts the cache of
+    /// verified transactions, so the mempool is asked too, unless that would cost more than it could save.
+    fn unverified<'a>(&self, transactions: &'a [Transaction]) -> Vec<&'a Transaction> {
+        let mut unknown = self.links.known.unknown(transactions);
+        if unknown.len() >= LARGE_FROM {
+            let (ids, (answer, pooled)) = (unknown.iter().map(|one| one.id()).collect(), oneshot::channel());
+            let _ = self.links.mempool.send(MempoolJob::Pooled(ids, answer));
+            let pooled: HashSet<_> = pooled.blocking_recv().iter().flatten().map(Transaction::id).collect();
+            unknown.retain(|transaction| !pooled.contains(&transaction.id()));
+        }
+        unknown
     }
 
     /// Whether the block may be prepared; says so to the core.
