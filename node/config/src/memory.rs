@@ -26,6 +26,8 @@ pub struct MemoryBudget {
     pub tail_bytes: u64,
     /// The limit of the data that keeps recent heights readable.
     pub recent_states_bytes: u64,
+    /// The limit of this node's committed proposals, which it keeps for slow validators.
+    pub proposals_bytes: u64,
     /// The memory in which changes are sorted for a state snapshot.
     pub snapshot_sort_bytes: u64,
     /// The capacity of the mempool, counted in encoded bytes of transactions.
@@ -47,6 +49,7 @@ impl MemoryBudget {
             state_caches_bytes: total / 4,
             tail_bytes: (total / 16).min(32 * MIB),
             recent_states_bytes: (total / 16).min(64 * MIB),
+            proposals_bytes: (total / 16).min(64 * MIB),
             snapshot_sort_bytes: (total / 32).min(16 * MIB),
             mempool_bytes: (total - 192 * MIB).div_ceil(5).min(64 * MIB),
             peer_queues_bytes: total / 4,

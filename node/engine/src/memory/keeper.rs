@@ -50,6 +50,7 @@ impl MemoryKeeper {
             (Part::Tail, budget.tail_bytes),
             (Part::RecentStates, budget.recent_states_bytes),
             (Part::Mempool, estimated_memory(mempool.transactions_max as u64, budget.mempool_bytes)),
+            (Part::Proposals, budget.proposals_bytes),
             (Part::HistoryIndex, budget.history_index_bytes),
         ] {
             metrics.set_limit(part, bytes);
@@ -82,6 +83,7 @@ impl MemoryKeeper {
         let waiting = status.borrow().mempool_transactions as u64;
         let mempool = estimated_memory(waiting, metrics.pool_bytes.get().unsigned_abs());
         let (verified, unverified) = transactions.memory_bytes();
+        let proposals = transactions.trim_proposals(reader.tip().height, self.budget.proposals_bytes);
         let parts = [
             (Part::Program, process.map_or(0, |process| process.files)),
             (Part::StateCaches, ledger.caches),
@@ -89,6 +91,8 @@ impl MemoryKeeper {
             (Part::Tail, ledger.tail),
             (Part::RecentStates, ledger.recent_states),
             (Part::RecentBlocks, ledger.recent_blocks),
+            // The latest proposals share their transactions with the recent blocks.
+            (Part::Proposals, proposals.saturating_sub(ledger.recent_blocks)),
             (Part::Mempool, mempool),
             // The mempool shares its transactions with this cache.
             (Part::VerifiedTransactions, verified.saturating_sub(mempool)),

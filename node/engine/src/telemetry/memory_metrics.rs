@@ -17,6 +17,7 @@ pub(crate) enum Part {
     Tail,
     RecentStates,
     RecentBlocks,
+    Proposals,
     Mempool,
     VerifiedTransactions,
     PeerQueues,
