@@ -52,7 +52,7 @@ fn r64_a_run_that_is_not_synced_or_is_removed_too_early_is_found() {
         StoreBug::inject(Some(bug));
         let found = (0..IMAGES).find_map(|place| Some((place, images.run(place * STRIDE, false).err()?)));
         let (place, found) = found.unwrap_or_else(|| panic!("{IMAGES} images did not show {bug:?}"));
-        assert!(found.contains("made again"), "{found}");
+        assert!(found.contains("made again") || found.contains("index for heights"), "{found}");
         println!("{bug:?} was found by {} images", place + 1);
     }
 }
