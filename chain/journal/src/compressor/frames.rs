@@ -19,6 +19,9 @@ const HEADER_WINDOW_BYTES: usize = 8 * 1024;
 /// A frame is stored unchanged unless compression saves at least one part in this many.
 const SAVING_MIN: usize = 32;
 
+/// The search for distant repetitions is given up for a segment after it has found none in this many frames in a row.
+const FRUITLESS_SEARCHES: u32 = 3;
+
 /// The zstd settings. Journals consist of hashes and signatures, of which some are repeated far apart. Entropy coding
 /// gains nothing on them, and a negative level turns it off. The window spans a whole frame.
 const PARAMETERS: [CParameter; 4] = [
@@ -80,6 +83,7 @@ impl<'a> Splitter<'a> {
 pub(super) struct Encoder {
     context: CCtx<'static>,
     output: Vec<u8>,
+    fruitless_searches: u32,
 }
 
 impl Encoder {
@@ -88,15 +92,28 @@ impl Encoder {
         for parameter in PARAMETERS {
             context.set_parameter(parameter).map_err(zstd_error)?;
         }
-        Ok(Self { context, output: Vec::new() })
+        Ok(Self { context, output: Vec::new(), fruitless_searches: 0 })
     }
 
     /// Returns the bytes to store for a frame, which are the frame itself if it does not compress.
     pub(super) fn encode<'a>(&'a mut self, frame: &'a [u8]) -> io::Result<&'a [u8]> {
+        let is_poor = |bytes: usize| bytes > frame.len() / 4 * 3;
+        let mut bytes = self.compress(frame, false)?;
+        // The fast search skips through random bytes, and so misses long values that older releases stored twice.
+        if is_poor(bytes) && self.fruitless_searches < FRUITLESS_SEARCHES {
+            bytes = self.compress(frame, true)?;
+            self.fruitless_searches = if is_poor(bytes) { self.fruitless_searches + 1 } else { 0 };
+        }
+        Ok(if bytes < frame.len() - frame.len() / SAVING_MIN { &self.output } else { frame })
+    }
+
+    fn compress(&mut self, frame: &[u8], searches_far: bool) -> io::Result<usize> {
+        self.context
+            .set_parameter(CParameter::EnableLongDistanceMatching(searches_far))
+            .map_err(zstd_error)?;
         self.output.clear();
         self.output.reserve_exact(zstd_safe::compress_bound(frame.len()));
-        let bytes = self.context.compress2(&mut self.output, frame).map_err(zstd_error)?;
-        Ok(if bytes < frame.len() - frame.len() / SAVING_MIN { &self.output } else { frame })
+        self.context.compress2(&mut self.output, frame).map_err(zstd_error)
     }
 }
 

@@ -109,6 +109,24 @@ fn a_long_record_spans_frames_and_incompressible_frames_are_stored_unchanged() {
     assert!(all(&journal) == expected);
 }
 
+#[test]
+fn long_random_values_that_an_older_release_stored_twice_are_compressed_to_one_copy() {
+    let disk = MemDisk::new(1);
+    let options = Options { segment_bytes: 2 * 1024 * 1024, record_bytes_max: 1024 * 1024 };
+    let (mut journal, _) = open_with(&disk, options).unwrap();
+    for block in 0..4 {
+        let values: Vec<_> = (0..20).map(|index| random(100 * block + index, 16_384)).collect();
+        journal.append(GROUP, &values.join(&random(block, 151)[..])).unwrap();
+        let reordered: Vec<_> = (0..20).map(|index| &values[index * 7 % 20][..]).collect();
+        journal.append(GROUP + 1, &reordered.join(&random(block, 45)[..])).unwrap();
+    }
+    let expected = all(&journal);
+    compress_all(&journal.compressor(GROUP)).unwrap();
+    let size = journal.reader().size();
+    assert!(size.compressed_bytes < 3 * 20 * 16_384 * 11 / 10, "{size:?}");
+    assert!(all(&journal) == expected);
+}
+
 /// Cuts the power at every operation of a compression, and returns the first loss of data.
 fn first_loss_by_power(bug: Option<CompressionBug>) -> Option<String> {
     for operations in 1.. {
