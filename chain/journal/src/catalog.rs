@@ -25,6 +25,8 @@ pub(super) struct Shared {
     pub(super) compressing: Mutex<()>,
     /// Held while a segment is removed or replaced, so that a compressed copy never brings back a pruned segment.
     pub(super) names: Mutex<()>,
+    /// Set once the disk has turned out not to support [`Disk::rename`], without which nothing can be compressed.
+    pub(super) cannot_rename: AtomicBool,
     frames: Arc<FrameCache>,
     /// Least recently used first.
     open_files: Mutex<Vec<(u64, Arc<dyn DiskFile>)>>,
@@ -51,8 +53,8 @@ pub(super) struct Segment {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Form {
     Plain,
-    /// Uncompressed, because its compressed copy had a damaged record.
-    Unverified,
+    /// Uncompressed, because its compression failed for a reason that is unlikely to pass.
+    Skipped,
     /// Compressed into a file of this length.
     Compressed {
         bytes: u64,
@@ -91,7 +93,7 @@ impl Segment {
     pub(super) const fn disk_bytes(&self) -> u64 {
         match self.form {
             Form::Compressed { bytes } => bytes,
-            Form::Plain | Form::Unverified => self.bytes,
+            Form::Plain | Form::Skipped => self.bytes,
         }
     }
 }
@@ -105,6 +107,7 @@ impl Shared {
             catalog: RwLock::new(catalog),
             compressing: Mutex::new(()),
             names: Mutex::new(()),
+            cannot_rename: AtomicBool::new(false),
             frames: Arc::default(),
             open_files: Mutex::new(Vec::new()),
         }
@@ -160,10 +163,13 @@ impl Shared {
         Ok(found)
     }
 
-    /// Records how a segment is stored, unless it has been pruned.
+    /// Records the outcome of a compression, unless the segment has been pruned or already has one.
     pub(super) fn set_form(&self, number: u64, form: Form) {
         let mut catalog = self.catalog.write().unwrap_or_else(PoisonError::into_inner);
-        catalog.segments.entry(number).and_modify(|segment| segment.form = form);
+        if let Some(segment) = catalog.segments.get_mut(&number).filter(|segment| segment.form == Form::Plain)
+        {
+            segment.form = form;
+        }
     }
 
     /// Makes later reads open a segment's file again.

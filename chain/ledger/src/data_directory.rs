@@ -73,9 +73,10 @@ pub(super) fn is_of(data: &Path, chain: ChainId) -> Result<bool, LedgerError> {
     Ok(format_of(data, chain)?.is_some())
 }
 
-/// Makes the file, durably, whole or not at all.
-pub(super) fn claim(data: &Path, chain: ChainId) -> Result<(), LedgerError> {
-    write(data, chain, FORMAT)
+/// Creates the file durably and atomically. `is_compact` says that the journal already needs [`FORMAT_COMPACT`], which
+/// happens if the file was lost (R69).
+pub(super) fn claim(data: &Path, chain: ChainId, is_compact: bool) -> Result<(), LedgerError> {
+    write(data, chain, if is_compact { FORMAT_COMPACT } else { FORMAT })
 }
 
 fn write(data: &Path, chain: ChainId, format: u32) -> Result<(), LedgerError> {

@@ -8,6 +8,7 @@ mod frames;
 use std::io;
 use std::ops::ControlFlow;
 use std::path::Path;
+use std::sync::atomic::Ordering;
 use std::sync::{Arc, PoisonError};
 
 use super::catalog::{Form, Segment, Shared};
@@ -17,6 +18,7 @@ use super::error::{Corruption, Error};
 use super::format::{SegmentHeader, TEMPORARY_NAME, segment_path};
 use super::layout::{Position, SEGMENT_HEADER_BYTES};
 use super::reader::{SCAN_WINDOW_BYTES, Slot, Window, slot};
+use super::resource_shortage::Lack;
 use super::writer::Journal;
 use frames::{Encoder, Splitter};
 
@@ -77,6 +79,9 @@ impl Compressor {
     /// Returns the number of the newest closed segment that still has to be compressed.
     #[must_use]
     pub fn next_segment(&self) -> Option<u64> {
+        if self.shared.cannot_rename.load(Ordering::Relaxed) {
+            return None;
+        }
         let catalog = self.shared.catalog.read().unwrap_or_else(PoisonError::into_inner);
         let mut closed = catalog.segments.range(..catalog.end.segment).rev();
         closed.find(|(_, segment)| segment.form == Form::Plain).map(|(number, _)| *number)
@@ -88,9 +93,9 @@ impl Compressor {
     /// is still being written, is already compressed or has been pruned.
     ///
     /// # Errors
-    /// No error harms the journal. After [`Error::Io`], for example on a full disk, the call can be repeated.
-    /// [`Error::Corrupt`] means that the original or the copy has a damaged record. The original is then kept, and
-    /// skipped until the journal is opened again.
+    /// No error harms the journal. After a shortage that [passes](Lack::passes), such as a full disk, the call can be
+    /// repeated. After any other error the segment is skipped until the journal is opened again, so that it does not hold
+    /// up the others. [`Error::Corrupt`] means that the original or the copy has a damaged record.
     pub fn compress(&self, number: u64, pace: Pace<'_>) -> Result<bool, Error> {
         let shared = &self.shared;
         let _only_one = shared.compressing.lock().unwrap_or_else(PoisonError::into_inner);
@@ -112,10 +117,14 @@ impl Compressor {
             // If this fails, the next attempt or the next opening removes the file.
             let _ = shared.disk.remove(&temporary);
         }
-        match result {
+        match &result {
+            Ok(_) => {}
             Err(Error::Pruned { .. }) => return Ok(false),
-            Err(Error::Corrupt { .. }) => shared.set_form(number, Form::Unverified),
-            _ => {}
+            Err(Error::Io { source, .. }) if Lack::of(source).is_some_and(Lack::passes) => {}
+            Err(Error::Io { source, .. }) if source.kind() == io::ErrorKind::Unsupported => {
+                shared.cannot_rename.store(true, Ordering::Relaxed);
+            }
+            Err(_) => shared.set_form(number, Form::Skipped),
         }
         result
     }

@@ -1,5 +1,6 @@
 //! Compressed segments read like their originals, whatever happens while they are made.
 
+use std::io;
 use std::ops::ControlFlow;
 use std::path::Path;
 use std::sync::Arc;
@@ -8,8 +9,8 @@ use super::{DIR, OWNER, all, open, open_with, payload, segment};
 use crate::compressed::{FRAME_BYTES_MAX, FRAME_BYTES_MIN};
 use crate::format::{TEMPORARY_NAME, u64_at};
 use crate::{
-    CompressionBug, Compressor, Corruption, Disk, Entry, Error, Found, FsDisk, Journal, MemDisk, Options,
-    Position, PowerLoss, Survey,
+    CompressionBug, Compressor, Corruption, Disk, DiskFile, DiskLock, Entry, Error, Found, FsDisk, Journal,
+    MemDisk, Options, Position, PowerLoss, Survey,
 };
 
 const GROUP: u8 = 1;
@@ -197,7 +198,7 @@ fn a_damaged_original_is_kept_as_it_is_and_the_others_are_compressed() {
 }
 
 #[test]
-fn a_full_disk_a_failed_sync_or_a_cancellation_only_postpones_compression() {
+fn a_full_disk_or_a_cancellation_only_postpones_compression() {
     let disk = MemDisk::new(1);
     let (mut journal, _) = open(&disk).unwrap();
     let expected = fill(&mut journal, 1);
@@ -211,13 +212,78 @@ fn a_full_disk_a_failed_sync_or_a_cancellation_only_postpones_compression() {
         assert!(!has_temporary_file(&disk));
     }
     disk.fail_writes_after(None);
-    disk.fail_syncs_after(Some(0));
-    assert!(matches!(compress_all(&compressor), Err(Error::Io { .. })));
-    disk.fail_syncs_after(None);
     assert!(!compressor.compress(1, &mut || ControlFlow::Break(())).unwrap());
     assert!(!has_temporary_file(&disk));
     compress_all(&compressor).unwrap();
     assert_eq!((all(&journal), journal.reader().size().compressed_segments), (expected, 1));
+}
+
+#[test]
+fn a_segment_whose_compression_meets_a_disk_error_is_skipped_until_the_next_opening() {
+    let disk = MemDisk::new(1);
+    let (mut journal, _) = open(&disk).unwrap();
+    let expected = fill(&mut journal, 3);
+    let compressor = journal.compressor(GROUP);
+    // The first failure is the sync of segment 3's copy. The second is the directory's, after segment 2 was replaced.
+    for syncs in [0, 1] {
+        disk.fail_syncs_after(Some(syncs));
+        assert!(matches!(compress_all(&compressor), Err(Error::Io { .. })));
+    }
+    disk.fail_syncs_after(None);
+    compress_all(&compressor).unwrap();
+    assert_eq!((all(&journal), journal.reader().size().compressed_segments), (expected, 2));
+    assert_eq!(open(&disk).unwrap().0.compressor(GROUP).next_segment(), Some(3));
+}
+
+/// A disk that was written before `Disk::rename` existed.
+#[derive(Debug)]
+struct WithoutRename(MemDisk);
+
+impl Disk for WithoutRename {
+    fn create_dir_all(&self, dir: &Path) -> io::Result<()> {
+        self.0.create_dir_all(dir)
+    }
+
+    fn list(&self, dir: &Path) -> io::Result<Vec<String>> {
+        self.0.list(dir)
+    }
+
+    fn create(&self, path: &Path, bytes: u64) -> io::Result<Arc<dyn DiskFile>> {
+        self.0.create(path, bytes)
+    }
+
+    fn open(&self, path: &Path) -> io::Result<Arc<dyn DiskFile>> {
+        self.0.open(path)
+    }
+
+    fn remove(&self, path: &Path) -> io::Result<()> {
+        self.0.remove(path)
+    }
+
+    fn sync_dir(&self, dir: &Path) -> io::Result<()> {
+        self.0.sync_dir(dir)
+    }
+
+    fn lock(&self, path: &Path) -> io::Result<DiskLock> {
+        self.0.lock(path)
+    }
+
+    fn free_bytes(&self, dir: &Path) -> io::Result<u64> {
+        self.0.free_bytes(dir)
+    }
+
+    fn fresh_identity(&self) -> io::Result<[u8; 16]> {
+        self.0.fresh_identity()
+    }
+}
+
+#[test]
+fn compression_stops_after_one_attempt_on_a_disk_that_cannot_rename() {
+    let disk = Arc::new(WithoutRename(MemDisk::new(1)));
+    let (mut journal, _) = Journal::open(disk, Path::new(DIR), OWNER, super::SMALL).unwrap();
+    let expected = fill(&mut journal, 2);
+    assert!(compress_all(&journal.compressor(GROUP)).is_err());
+    assert_eq!((journal.compressor(GROUP).next_segment(), all(&journal)), (None, expected));
 }
 
 #[test]

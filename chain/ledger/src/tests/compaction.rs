@@ -198,6 +198,24 @@ fn r69_the_format_is_raised_before_the_first_commit_with_references() {
 }
 
 #[test]
+fn r69_a_lost_format_file_is_written_again_with_the_format_that_the_journal_needs() {
+    for (has_references, is_compressed, expected) in
+        [(false, false, "5"), (true, false, "9"), (false, true, "9")]
+    {
+        let data = tempfile::tempdir().unwrap();
+        let mut ledger = on_disk(data.path()).ledger;
+        ledger.set_compact_journal(has_references).unwrap();
+        close_a_segment(&mut ledger);
+        ledger.set_compact_journal(is_compressed).unwrap();
+        assert_eq!(ledger.compress_journal(&mut go_on).unwrap(), is_compressed);
+        drop(ledger);
+        std::fs::remove_file(data.path().join("chain")).unwrap();
+        drop(on_disk(data.path()));
+        assert_eq!(format(data.path()), expected);
+    }
+}
+
+#[test]
 fn the_thread_compresses_old_and_new_segments_and_the_tools_read_them() {
     let (data, restored) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
     let (data, progress) = (data.path(), &mut |_, _, _| go_on());

@@ -4,11 +4,11 @@
 use super::Ledger;
 use crate::data_directory::FORMAT_COMPACT;
 use crate::error::LedgerError;
-use crate::journal_records::{self, BODY, CommitRef, find_references};
+use crate::journal_records::{self, BODY, COMPACT_COMMIT, CommitRef, find_references};
 use crate::scrub::pause;
 use crate::shared::Shared;
 use crate::snapshot::Pace;
-use quorate_journal::{Compressor, Position};
+use quorate_journal::{Compressor, Journal, Lack, Position};
 use quorate_types::block::Block;
 use std::ops::ControlFlow;
 use std::sync::Arc;
@@ -78,24 +78,41 @@ impl Worker {
                 since = Instant::now();
                 if goes_on { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
             });
-            wait = result.map_or_else(|error| log_failure(segment, &error), |()| Duration::ZERO);
+            wait = result
+                .inspect_err(|error| log_failure(segment, error))
+                .map_or(RETRY_PAUSE, |()| Duration::ZERO);
         }
     }
 }
 
-/// Logs why a segment was not compressed, and returns how long to wait before the next attempt.
-fn log_failure(segment: u64, error: &LedgerError) -> Duration {
-    if matches!(error, LedgerError::Journal(error) if error.is_corruption()) {
+/// Logs why a segment was not compressed.
+fn log_failure(segment: u64, error: &LedgerError) {
+    if matches!(error, LedgerError::Journal(_)) && !error.lack().is_some_and(Lack::passes) {
         tracing::warn!(
             segment,
             %error,
-            "the compressed copy of a journal segment failed verification, so the original is kept. Stop the node \
-             and run `quorate ledger verify` to check the original"
+            "cannot compress a journal segment, so it stays as it is until the next start. Check the disk. To check \
+             the segment, stop the node and run `quorate ledger verify`"
         );
-        return IDLE_PAUSE;
+    } else {
+        tracing::warn!(segment, %error, "cannot compress a journal segment. It is tried again in a minute");
     }
-    tracing::warn!(segment, %error, "cannot compress a journal segment. No data is lost, and it is retried in a minute");
-    RETRY_PAUSE
+}
+
+/// Returns whether a journal contains anything that needs format 9. It may read the whole journal.
+pub(super) fn is_compact(journal: &Journal) -> Result<bool, LedgerError> {
+    if journal.reader().size().compressed_segments > 0 {
+        return Ok(true);
+    }
+    for entry in journal.scan(journal.first()) {
+        match entry {
+            Ok(entry) if entry.kind == COMPACT_COMMIT => return Ok(true),
+            // Damage ends the scan, and is reported by the first reader that needs the record.
+            Err(error) if !error.is_corruption() => return Err(error.into()),
+            _ => {}
+        }
+    }
+    Ok(false)
 }
 
 impl Ledger {

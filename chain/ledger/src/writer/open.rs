@@ -158,7 +158,7 @@ pub(crate) fn open_watched(
     let (journal, recovered) =
         Journal::open(Arc::clone(&disk), &journal_folder(data), owner(genesis), options.segments)?;
     if !claimed {
-        data_directory::claim(data, genesis.chain)?;
+        data_directory::claim(data, genesis.chain, super::compaction::is_compact(&journal)?)?;
     }
     let shelf = Shelf::open(data, genesis)?;
     shelf.settle()?;

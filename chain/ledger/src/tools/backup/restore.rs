@@ -121,7 +121,7 @@ pub(in crate::tools) fn plant(
     let journal = journal_folder(data);
     std::fs::create_dir_all(&journal)
         .map_err(|source| ToolError::from(LedgerError::Io { path: journal, source }))?;
-    data_directory::claim(data, genesis.chain)?;
+    data_directory::claim(data, genesis.chain, false)?;
     let (shelf, pace) = (Shelf::open(data, genesis)?, &mut || ControlFlow::Continue(()));
     let mut proving = Proving::new(&shelf, id, None);
     while let Some(ask) = proving.wants() {
