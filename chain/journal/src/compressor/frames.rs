@@ -97,7 +97,8 @@ impl Encoder {
 
     /// Returns the bytes to store for a frame, which are the frame itself if it does not compress.
     pub(super) fn encode<'a>(&'a mut self, frame: &'a [u8]) -> io::Result<&'a [u8]> {
-        let is_poor = |bytes: usize| bytes > frame.len() / 4 * 3;
+        // A frame that holds each value twice shrinks to a half, and one with transfers to less.
+        let is_poor = |bytes: usize| bytes > frame.len() / 16 * 9;
         let mut bytes = self.compress(frame, false)?;
         // The fast search skips through random bytes, and so misses long values that older releases stored twice.
         if is_poor(bytes) && self.fruitless_searches < FRUITLESS_SEARCHES {

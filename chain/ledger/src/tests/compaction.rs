@@ -242,7 +242,8 @@ fn the_thread_compresses_old_and_new_segments_and_the_tools_read_them() {
     let (stats, journal) = tools::stats_with_journal(data, &genesis(), progress).unwrap();
     assert_eq!((stats.damaged, stats.journal_bytes, journal.size), (0, size.disk_bytes, size));
     assert_eq!(journal.transaction_bytes, signed as u64);
-    assert!(size.compressed_bytes < journal.compressed_transaction_bytes * 11 / 10, "{journal:?}");
+    // The last block of the old segment has its commit, which repeats its value, in the next segment.
+    assert!(size.compressed_bytes - 16_000 < journal.compressed_transaction_bytes * 107 / 100, "{journal:?}");
     let verified = tools::verify(data, &genesis(), &tools::VerifyOptions::default(), progress).unwrap();
     assert_eq!((verified.findings.listed(), verified.tip), (&[][..], tip));
     assert_eq!(tools::repair_index(data, &genesis(), progress).unwrap().tip, tip);
