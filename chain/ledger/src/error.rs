@@ -161,10 +161,25 @@ impl LedgerError {
         }
     }
 
+    /// Returns the free disk space that the failed operation needs, in bytes, if it has estimated that amount.
+    #[must_use]
+    pub fn needed_free_bytes(&self) -> Option<u64> {
+        let Self::Io { source, .. } = self else { return None };
+        source.get_ref()?.downcast_ref::<NoRoomToMigrate>().map(|error| error.needed)
+    }
+
     /// Whether making the store again from the journal may help.
     pub(super) const fn is_of_store(&self) -> bool {
         matches!(self, Self::Store(_) | Self::State(_) | Self::Damaged { .. })
     }
+}
+
+/// The cause of a full-disk error that the store's migration returns before it writes anything.
+#[derive(Debug, thiserror::Error)]
+#[error("migrating the state store needs {needed} bytes of free disk space, but only {free} bytes are free")]
+pub(crate) struct NoRoomToMigrate {
+    pub(crate) needed: u64,
+    pub(crate) free: u64,
 }
 
 /// A store that failed, or a value that is not what was written.

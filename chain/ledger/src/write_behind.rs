@@ -48,8 +48,9 @@ struct Pen {
 
 /// Writes the tail into the store. Who has the pen does: the thread, or whoever calls for it.
 pub(super) struct WriteBehind {
-    shared: Arc<Shared>,
+    /// Dropped first, because it removes unfinished files and needs the store's lock for that.
     pen: Mutex<Pen>,
+    shared: Arc<Shared>,
     /// Whether runs are to be merged or removed.
     merging: AtomicBool,
     closing: AtomicBool,
@@ -60,7 +61,7 @@ impl WriteBehind {
     pub(super) fn new(shared: Arc<Shared>, runs: Writer) -> Self {
         let merging = AtomicBool::new(runs.is_busy());
         let pen = Mutex::new(Rank::Pen, Pen { at: Cursor::Start, runs, checkpointed: (0, 0), tree_at: None });
-        Self { shared, pen, merging, closing: AtomicBool::new(false) }
+        Self { pen, shared, merging, closing: AtomicBool::new(false) }
     }
 
     /// Writes at most `max` entries of what the store lacks, and merges runs meanwhile; whether there is more.
@@ -214,10 +215,11 @@ impl WriteBehind {
                 Work::Merge => self.merge(&mut self.pen.lock(), SLICE.run_entries),
             };
             // What it failed at is remembered, and stops the ledger.
-            let Ok(_) = done else { return };
+            let Ok(_) = done else { break };
             if !self.shared.inner().is_full(&self.shared.options) {
                 std::thread::sleep(PAUSE);
             }
         }
+        self.pen.lock().runs.abandon_merges();
     }
 }

@@ -15,7 +15,7 @@ const SYNC_PAGES: u64 = 256 * WRITE_PAGES;
 /// A complete run, and its file if it has entries. The file is not durable yet.
 pub(super) type Built = (Run, Option<Arc<RunFile>>);
 
-/// A run that is being written. Its heights are known from the start.
+/// A run that is being written. Its heights are known from the start. Dropping it removes the unfinished file.
 #[derive(Debug)]
 pub(super) struct Build {
     run: Run,
@@ -44,6 +44,11 @@ impl Build {
 
     pub(super) const fn run(&self) -> &Run {
         &self.run
+    }
+
+    /// Returns the size of the file so far.
+    pub(super) const fn written_bytes(&self) -> u64 {
+        self.pages * PAGE_BYTES as u64 - self.buffer.len() as u64
     }
 
     /// Adds the next entry, and fails if its key does not follow the previous one.
@@ -85,12 +90,12 @@ impl Build {
     }
 
     fn write(&mut self) -> Result<(), StoreError> {
+        let offset = self.written_bytes();
         let file = match &self.file {
             Some(file) => file,
             None => self.file.insert(self.directory.create(&self.run)?),
         };
         let failed = |error| self.directory.failed(&self.run, error);
-        let offset = self.pages * PAGE_BYTES as u64 - self.buffer.len() as u64;
         write_all_at(file.as_ref(), offset, &self.buffer).map_err(|(_, error)| failed(error))?;
         self.buffer.clear();
         if self.pages.is_multiple_of(SYNC_PAGES) { file.sync_data().map_err(failed) } else { Ok(()) }
@@ -106,7 +111,17 @@ impl Build {
             }
             self.finish_page(depth, true)?;
         }
-        let file = self.file.map(|file| RunFile::new(&self.directory, self.run, file)).transpose()?;
+        let file = self.file.clone().map(|file| RunFile::new(&self.directory, self.run, file)).transpose()?;
+        self.file = None;
         Ok((self.run, file))
+    }
+}
+
+impl Drop for Build {
+    fn drop(&mut self) {
+        if self.file.take().is_some() {
+            // If this fails, the next opening removes the file.
+            let _ = self.directory.remove(&self.run);
+        }
     }
 }

@@ -6,6 +6,9 @@ use crate::store::{Run, RunDirectory};
 use quorate_journal::{DiskFile, read_exact_at};
 use std::sync::Arc;
 
+/// Receives the key and the value of an entry.
+pub(super) type Visit<'a> = &'a mut dyn FnMut(&[u8], &[u8]) -> Result<(), StoreError>;
+
 /// Number of pages that a [`Cursor`] reads at once.
 const READ_AHEAD_PAGES: u64 = 4;
 
@@ -39,6 +42,15 @@ impl RunFile {
 
     pub(super) const fn disk_bytes(&self) -> u64 {
         self.pages * PAGE_BYTES as u64
+    }
+
+    /// Visits all entries in ascending order.
+    pub(super) fn walk(self: &Arc<Self>, visit: Visit<'_>) -> Result<(), StoreError> {
+        let mut cursor = Cursor::new(Arc::clone(self));
+        while cursor.advance()? {
+            visit(cursor.entry.key(), cursor.entry.value())?;
+        }
+        Ok(())
     }
 
     pub(super) fn sync(&self) -> Result<(), StoreError> {

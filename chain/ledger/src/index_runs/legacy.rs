@@ -6,7 +6,7 @@
 //! R66: the rows are given up only after all run files are durable.
 
 use super::build::Build;
-use super::file::{Cursor, RunFile};
+use super::file::{RunFile, Visit};
 use crate::error::StoreError;
 use crate::store::{Run, RunDirectory, Store, StoreBug, Table};
 use std::sync::Arc;
@@ -18,30 +18,8 @@ const REMOVED_ROWS: usize = 64;
 /// Number of migrated entries between two progress messages.
 const PROGRESS_ENTRIES: u64 = 1 << 22;
 
-/// Receives the key and the value of an entry.
-type Visit<'a> = &'a mut dyn FnMut(&[u8], &[u8]) -> Result<(), StoreError>;
-
-/// Visits the entries of a run in ascending order, whether it has been migrated or not. It changes nothing.
-///
-/// # Errors
-/// Fails if the run is damaged or incomplete, or if `visit` fails.
-pub(crate) fn walk(store: &dyn Store, run: &Run, visit: Visit<'_>) -> Result<(), StoreError> {
-    if store.get(Table::Runs, &run.name())?.is_some() {
-        walk_rows(store, run, visit)
-    } else {
-        walk_file(RunFile::open(&RunDirectory::of(store)?, *run)?, visit)
-    }
-}
-
-fn walk_file(file: Arc<RunFile>, visit: Visit<'_>) -> Result<(), StoreError> {
-    let mut cursor = Cursor::new(file);
-    while cursor.advance()? {
-        visit(cursor.entry.key(), cursor.entry.value())?;
-    }
-    Ok(())
-}
-
-fn walk_rows(store: &dyn Store, run: &Run, visit: Visit<'_>) -> Result<(), StoreError> {
+/// Visits the entries of a run that has not been migrated, in ascending order.
+pub(super) fn walk_rows(store: &dyn Store, run: &Run, visit: Visit<'_>) -> Result<(), StoreError> {
     let damaged = || StoreError::Failed(format!("a page of {run} is missing or damaged"));
     let (key_bytes, value_bytes) = run.index.widths();
     let mut first_key = Some(Vec::new());
@@ -101,8 +79,7 @@ pub(crate) fn copy_to_files(store: &dyn Store) -> Result<(), StoreError> {
 
 /// Returns the file of a run if all its pages are intact.
 fn complete_file(directory: &RunDirectory, run: &Run) -> Result<Option<Arc<RunFile>>, StoreError> {
-    let read = RunFile::open(directory, *run)
-        .and_then(|file| walk_file(Arc::clone(&file), &mut |_, _| Ok(())).map(|()| file));
+    let read = RunFile::open(directory, *run).and_then(|file| file.walk(&mut |_, _| Ok(())).map(|()| file));
     // A file that merely cannot be read now may be the only copy, so it must not be overwritten.
     if directory.refusal().is_some() { read.map(Some) } else { Ok(read.ok()) }
 }
@@ -132,10 +109,10 @@ pub(crate) fn migrate(store: &dyn Store) -> Result<(), StoreError> {
 #[cfg(any(test, feature = "mistakes"))]
 #[cfg_attr(not(feature = "mistakes"), allow(unreachable_pub, reason = "only that feature exports it"))]
 pub fn move_runs_to_table(store: &dyn Store) -> Result<(), StoreError> {
-    let manifest = store.manifest();
+    let (directory, manifest) = (RunDirectory::of(store)?, store.manifest());
     for run in manifest.stored() {
         let mut entries = Vec::new();
-        walk(store, run, &mut |key, value| {
+        RunFile::open(&directory, *run)?.walk(&mut |key, value| {
             entries.push([key, value].concat());
             Ok(())
         })?;
@@ -149,7 +126,6 @@ pub fn move_runs_to_table(store: &dyn Store) -> Result<(), StoreError> {
         }
     }
     store.applied().map_or(Ok(()), |applied| store.checkpoint(applied, &manifest))?;
-    let directory = RunDirectory::of(store)?;
     directory.keep_only(&crate::store::Manifest::default())?;
     directory.sync()
 }

@@ -4,6 +4,7 @@ use super::build::Build;
 use super::file::Cursor;
 use super::page::Decoder;
 use super::set::RunSet;
+use super::space::Need;
 use crate::error::StoreError;
 use crate::store::{Index, Run, RunDirectory};
 use std::sync::Arc;
@@ -13,6 +14,7 @@ use std::sync::Arc;
 pub(super) struct Merge {
     pub(super) inputs: Vec<Run>,
     pub(super) output: Build,
+    pub(super) need: Need,
     /// One cursor for each input that has entries left.
     cursors: Vec<Cursor>,
 }
@@ -24,6 +26,7 @@ impl Merge {
         runs: &RunSet,
         inputs: Vec<Run>,
         output: Run,
+        need: Need,
     ) -> Result<Self, StoreError> {
         let mut cursors = Vec::new();
         for file in inputs.iter().filter_map(|run| runs.files.get(run)) {
@@ -32,7 +35,7 @@ impl Merge {
                 cursors.push(cursor);
             }
         }
-        Ok(Self { inputs, output: Build::new(directory, output), cursors })
+        Ok(Self { inputs, output: Build::new(directory, output), need, cursors })
     }
 
     /// Checks whether the inputs have the index and level of `run`.

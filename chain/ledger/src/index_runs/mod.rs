@@ -18,6 +18,8 @@
 //! | `set.rs` | [`RunSet`]: the runs that a reader searches |
 //! | `build.rs` | writing one run file |
 //! | `merge.rs` | merging runs in slices, without the entries of pruned blocks |
+//! | `space.rs` | the free disk space that merges need |
+//! | `walk.rs` | reading all entries of a run, for the tools |
 //! | `writer.rs` | [`Writer`]: runs of batches, merges, checkpoints and the removal of replaced files |
 //! | `legacy.rs` | runs that releases before 0.5 kept in a table of the store, and their migration |
 
@@ -31,15 +33,18 @@ pub(super) mod legacy;
 mod merge;
 mod page;
 mod set;
+mod space;
 #[cfg(test)]
 mod tests;
+mod walk;
 mod writer;
 
 pub(super) use set::RunSet;
+pub(super) use walk::walk;
 pub(super) use writer::Writer;
 
 /// Number of runs of one level that are merged into one run of the next.
 const MERGED_RUNS: usize = 8;
 /// Maximum number of runs in one level of an index. A merge is finished at once if its level exceeds this number, which
-/// also bounds the open files.
+/// also bounds the open files. Only a disk without room for the merge's output lets the level grow further, until it is full.
 const RUNS_A_LEVEL_MAX: usize = 16;

@@ -261,11 +261,7 @@ fn losses_in_migration() -> usize {
         let is_done = legacy::migrate(&rig.store).is_ok();
         rig.store.tear(operation);
         let is_intact = legacy::migrate(&rig.store).is_ok()
-            && rig
-                .store
-                .manifest()
-                .stored()
-                .all(|run| legacy::walk(&rig.store, run, &mut |_, _| Ok(())).is_ok());
+            && rig.store.manifest().stored().all(|run| walk(&rig.store, run, &mut |_, _| Ok(())).is_ok());
         if is_intact {
             assert!(rig.store.keys(Table::Runs).is_empty());
             rig.crash(2, 0);
@@ -328,6 +324,98 @@ fn merges_keep_pace_with_batches() {
         }
     }
     assert!(rig.manifest().runs().iter().any(|run| run.level == 2));
+}
+
+impl Rig {
+    /// Leaves this many bytes free on the disk.
+    fn leave_free(&self, bytes: u64) {
+        let directory = RunDirectory::of(&self.store).unwrap();
+        self.store.disk.set_capacity(u64::MAX);
+        let used = u64::MAX - space::free_bytes(&directory);
+        self.store.disk.set_capacity(used + bytes);
+    }
+
+    fn transaction_runs(&self, level: u8) -> usize {
+        self.manifest().of(Index::Transactions).filter(|run| run.level == level).count()
+    }
+}
+
+/// Returns a writer that has written a part of the file of a merge.
+fn merging() -> Rig {
+    let mut rig = Rig::new(6);
+    (0..8).for_each(|_| rig.batch(12));
+    rig.work(2_500);
+    rig.checkpoint();
+    assert!(rig.writer.is_busy() && !rig.has_only_listed_files());
+    rig
+}
+
+#[test]
+fn a_merge_without_space_waits_and_blocks_neither_smaller_merges_nor_pruning() {
+    let mut rig = Rig::new(6);
+    for heights in [12, 1, 1, 1, 1, 1, 1] {
+        (0..8).for_each(|_| rig.batch(heights));
+        rig.settle();
+    }
+    rig.leave_free(1_536 << 10);
+    for _ in 0..2 {
+        (0..8).for_each(|_| rig.batch(1));
+        // This returns only if a postponed merge does not keep the writer busy.
+        rig.settle();
+    }
+    assert_eq!([0, 1, 2].map(|level| rig.transaction_runs(level)), [0, 9, 0]);
+    rig.leave_free(1 << 20);
+    rig.prune(rig.tip - 100);
+    rig.settle();
+    assert_eq!(rig.manifest().retained(Index::Transactions).next().unwrap().first, Height(101));
+    assert_eq!(rig.transaction_runs(1), 8);
+    rig.leave_free(1 << 30);
+    rig.batch(1);
+    rig.settle();
+    assert_eq!([0, 1, 2].map(|level| rig.transaction_runs(level)), [1, 0, 1]);
+    rig.check();
+}
+
+#[test]
+fn a_crowded_level_is_merged_without_a_margin() {
+    let mut rig = Rig::new(3);
+    for _ in 0..40 {
+        rig.leave_free(256 << 10);
+        rig.batch(1);
+        assert!(rig.transaction_runs(0) <= RUNS_A_LEVEL_MAX);
+    }
+    rig.check();
+}
+
+#[test]
+fn a_merge_is_abandoned_when_the_disk_fills_up() {
+    let mut rig = merging();
+    rig.leave_free(512 << 10);
+    rig.settle();
+    assert!(rig.has_only_listed_files());
+    assert_eq!(rig.transaction_runs(0), 8);
+    rig.check();
+}
+
+#[test]
+fn a_failed_or_dropped_merge_leaves_no_file() {
+    let mut rig = merging();
+    rig.store.disk.fail_writes_after(Some(0));
+    assert!(rig.writer.work(2_000, |_| {}).is_err());
+    assert!(rig.has_only_listed_files());
+
+    let mut rig = merging();
+    rig.writer = Rig::new(0).writer;
+    assert!(rig.has_only_listed_files());
+}
+
+#[test]
+fn a_postponed_merge_is_logged_once() {
+    let run = several().manifest().runs()[0];
+    let mut postponed = space::Postponed::default();
+    assert!(postponed.insert(&run, 2, 1) && !postponed.insert(&run, 2, 0));
+    postponed.remove(&run);
+    assert!(postponed.insert(&run, 2, 1));
 }
 
 #[test]

@@ -7,6 +7,7 @@ use super::build::{Build, Built};
 use super::file::RunFile;
 use super::merge::Merge;
 use super::set::RunSet;
+use super::space::{Need, Postponed, free_bytes};
 use super::{MERGED_RUNS, RUNS_A_LEVEL_MAX};
 use crate::error::StoreError;
 use crate::options::IndexLevel;
@@ -30,6 +31,7 @@ pub(crate) struct Writer {
     /// The runs of the batch that is being written.
     builds: Vec<Build>,
     merges: Vec<Merge>,
+    postponed: Postponed,
     /// Files that the last checkpoint or a reader may still need.
     retired: BTreeMap<Run, Weak<RunFile>>,
     /// The first height that is not pruned.
@@ -55,6 +57,7 @@ impl Writer {
             durable,
             builds: Vec::new(),
             merges: Vec::new(),
+            postponed: Postponed::default(),
             retired,
             first_kept: Height::ZERO,
         };
@@ -137,7 +140,8 @@ impl Writer {
         self.retire(&gone);
     }
 
-    /// Retires the runs that are completely pruned, and starts the merges that are due, at most one for each level.
+    /// Retires the runs that are completely pruned, and starts the merges that are due, at most one for each level. A
+    /// merge that has no room is considered again after the next batch, merge or pruning.
     fn plan(&mut self) -> Result<(), StoreError> {
         for index in Index::ALL {
             let is_merged = |run: &Run| self.merges.iter().any(|merge| merge.inputs.contains(run));
@@ -153,21 +157,60 @@ impl Writer {
                 }
                 // Only the oldest run can lose heights without leaving a gap in the manifest.
                 let first_kept = if level[0] == runs[0] { self.first_kept } else { Height::ZERO };
-                if let Some((inputs, output)) = due_merge(level, first_kept) {
-                    self.merges.push(Merge::new(&self.directory, &self.runs, inputs.to_vec(), output)?);
+                let is_urgent = level.len() > RUNS_A_LEVEL_MAX;
+                for (inputs, output) in due_merges(level, first_kept) {
+                    if self.start(inputs, output, is_urgent)? {
+                        break;
+                    }
                 }
             }
         }
         Ok(())
     }
 
+    /// Starts a merge if the disk has room for it beside the running merges, and returns whether it has started.
+    fn start(&mut self, inputs: &[Run], output: Run, is_urgent: bool) -> Result<bool, StoreError> {
+        let files = inputs.iter().filter_map(|run| self.runs.files.get(run));
+        let need = Need::new(files.map(|file| file.disk_bytes()).sum(), is_urgent);
+        let running = self.merges.iter().map(|merge| merge.need.remaining(merge.output.written_bytes()));
+        // An urgent merge is finished, and its inputs are retired, before the others continue.
+        let needed = need.to_start() + if is_urgent { 0 } else { running.sum() };
+        let free = free_bytes(&self.directory);
+        if free < needed {
+            self.postponed.insert(&inputs[0], needed, free);
+            return Ok(false);
+        }
+        self.merges.push(Merge::new(&self.directory, &self.runs, inputs.to_vec(), output, need)?);
+        Ok(true)
+    }
+
+    /// Abandons the merges for which the disk no longer has room, which removes their unfinished files.
+    fn abandon_merges_without_room(&mut self) {
+        self.merges.retain(|merge| {
+            let needed = merge.need.to_continue(merge.output.written_bytes());
+            let free = free_bytes(&self.directory);
+            if free < needed {
+                self.postponed.insert(&merge.inputs[0], merge.need.to_start(), free);
+            }
+            free >= needed
+        });
+    }
+
+    /// Abandons all merges after a failure, so that their unfinished files do not occupy the disk until the ledger closes.
+    pub(crate) fn abandon_merges(&mut self) {
+        self.merges.clear();
+    }
+
     /// Advances one merge by at most `max` entries, and returns whether its run has replaced the inputs.
     fn step(&mut self, at: usize, max: usize) -> Result<bool, StoreError> {
-        if !self.merges[at].step(max)? {
+        if !self.merges[at].step(max).inspect_err(|_| self.abandon_merges())? {
             return Ok(false);
         }
         let Merge { inputs, output, .. } = self.merges.swap_remove(at);
         let (run, file) = output.finish()?;
+        if run.level > inputs[0].level {
+            self.postponed.remove(&inputs[0]);
+        }
         self.retire(&inputs);
         if run.first > inputs[0].first {
             self.retire_up_to(run.index, run.first.previous());
@@ -225,6 +268,7 @@ impl Writer {
     /// # Errors
     /// Fails if a file is damaged or cannot be written.
     pub(crate) fn work(&mut self, max: usize, publish: impl FnOnce(&Arc<RunSet>)) -> Result<(), StoreError> {
+        self.abandon_merges_without_room();
         let mut is_any_done = false;
         for at in (0..self.merges.len()).rev() {
             is_any_done |= self.step(at, max)?;
@@ -254,16 +298,16 @@ impl Writer {
     }
 }
 
-/// Returns the inputs and the output of the merge that is due among the runs of one level. A single run is rewritten if
-/// enough of its heights lie below `first_kept`.
-fn due_merge(level: &[Run], first_kept: Height) -> Option<(&[Run], Run)> {
-    let oldest = level.first()?;
+/// Returns the inputs and the output of each merge that is due among the runs of one level, the preferred one first. The
+/// oldest run alone is rewritten if enough of its heights lie below `first_kept`. `level` must not be empty.
+fn due_merges(level: &[Run], first_kept: Height) -> impl Iterator<Item = (&[Run], Run)> {
+    let oldest = level[0];
     let first = oldest.first.max(first_kept);
-    if let Some(inputs) = level.get(..MERGED_RUNS) {
-        let last = inputs.last()?.last;
-        return Some((inputs, Run { first, last, level: oldest.level + 1, ..*oldest }));
-    }
+    let merge = level.get(..MERGED_RUNS).map(|inputs| {
+        (inputs, Run { first, last: inputs[MERGED_RUNS - 1].last, level: oldest.level + 1, ..oldest })
+    });
     let pruned_heights = first.0 - oldest.first.0;
-    (pruned_heights.saturating_mul(PRUNED_SHARE) > oldest.last.0 - oldest.first.0)
-        .then(|| (&level[..1], Run { first, ..*oldest }))
+    let rewrite = (pruned_heights.saturating_mul(PRUNED_SHARE) > oldest.last.0 - oldest.first.0)
+        .then(|| (&level[..1], Run { first, ..oldest }));
+    merge.into_iter().chain(rewrite)
 }

@@ -25,6 +25,8 @@ mod floor;
 mod floor_tests;
 mod log_format;
 mod rewrite;
+#[cfg(test)]
+mod rewrite_tests;
 mod state;
 mod stuck_calls;
 mod touch;
@@ -191,6 +193,22 @@ impl SledStore {
         Ok(store)
     }
 
+    /// Removes the run files that a killed process has left and that its last checkpoint does not list. An unfinished merge
+    /// may occupy the space that sled needs in order to open. The caller must hold the lock of the data directory.
+    pub(crate) fn remove_unlisted_runs(folder: &Path) -> Result<(), Unopened> {
+        if !Self::was_left_open(folder) {
+            return Ok(());
+        }
+        files::check_unlocked(&folder.join(SLED))?;
+        let Note { checkpoint: Some((_, manifest)), has_run_files: true, .. } = files::read_note(folder)?
+        else {
+            return Ok(());
+        };
+        // R64: the process may have replaced the checkpoint without making that durable.
+        File::open(folder)?.sync_all()?;
+        RunDirectory::new(Arc::new(FsDisk), folder.join(RUNS)).keep_only(&manifest).map_err(Unopened::Damaged)
+    }
+
     /// Tells a refusal by the operating system from damage.
     fn unopened(&self, error: StoreError) -> Unopened {
         self.refusal().map_or(Unopened::Damaged(error), Unopened::Refused)
@@ -346,13 +364,7 @@ const fn name(layer: Layer) -> &'static str {
 
 impl Layers for SledStore {
     fn scan(&self, layer: Layer, from: &[u8]) -> impl Iterator<Item = Result<(IVec, IVec), StoreError>> {
-        let rows = self.tables.get(name(layer)).map(|tree| {
-            tree.range(from..).inspect(move |row| {
-                if let Ok((key, value)) = row {
-                    touch::scanned(tree, key, value.len());
-                }
-            })
-        });
+        let rows = self.tables.get(name(layer)).map(|tree| touch::scan(tree, from));
         rows.into_iter().flatten().map(|row| row.map_err(|error| self.failed(error)))
     }
 

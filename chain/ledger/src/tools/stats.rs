@@ -4,7 +4,7 @@ use super::error::ToolError;
 use super::pages::Pages;
 use super::{Progress, Stage, store_folder, survey, tell};
 use crate::error::LedgerError;
-use crate::index_runs::legacy::walk;
+use crate::index_runs::walk;
 use crate::journal_records::{self, CommitRecord, front, length, read_body};
 use crate::snapshot::Shelf;
 use crate::state_and_index_updates::next_epoch;

@@ -170,6 +170,8 @@ pub(crate) fn open_watched(
     }
     let cache_bytes = options.store_cache_bytes();
     let mut rebuilt = None;
+    // If this fails, opening the store meets the same cause and reports it.
+    let _ = SledStore::remove_unlisted_runs(&folder);
     let store = probed(&folder, options).and_then(|()| SledStore::try_open(&folder, cache_bytes));
     let store = match store.and_then(|store| store.migrated(cache_bytes, legacy::copy_to_files)) {
         Ok(store) => store,

@@ -61,7 +61,8 @@ impl Shortage {
             "{part} failed: {error}. This node has paused voting and rejects transactions. Once the cause \
              is fixed, it restarts and goes on by itself"
         );
-        Some(Self { lack: Some(lack), why, bytes: OPENING_BYTES + segment_bytes(error), over: false })
+        let needed = error.needed_free_bytes().unwrap_or_else(|| segment_bytes(error));
+        Some(Self { lack: Some(lack), why, bytes: needed.saturating_add(OPENING_BYTES), over: false })
     }
 
     /// The node waits for its signer once it has begun anew.

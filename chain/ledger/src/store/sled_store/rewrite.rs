@@ -5,9 +5,10 @@
 //! An opening removes the copy if it finds the old `applied`, and puts the copy in place if it finds the new one.
 
 use super::files::{self, Note, found};
-use super::{PAGES, SLED, SledStore, Unopened};
-use crate::error::StoreError;
+use super::{PAGES, SLED, SledStore, Unopened, touch};
+use crate::error::{NoRoomToMigrate, StoreError};
 use crate::store::{Store, Table, guarded};
+use quorate_journal::{Disk, FsDisk};
 use std::fs::{self, File};
 use std::io;
 use std::path::Path;
@@ -20,6 +21,15 @@ const COPY: &str = "sled.new";
 const SCRATCH_CACHE_BYTES: u64 = 8 * 1024 * 1024;
 /// Number of copied rows between two progress messages.
 const PROGRESS_ROWS: u64 = 250_000;
+/// Bytes that sled's files take for each byte of a copied row, at most. sled rewrites a node several times while it grows.
+const COPY_FACTOR: u64 = 4;
+/// Free bytes that the migration needs beyond its estimate, for sled's open segments, dead blobs and snapshot.
+const MARGIN_BYTES: u64 = 64 * 1024 * 1024;
+
+/// Returns the names of the tables that are copied.
+fn copied_tables() -> impl Iterator<Item = &'static str> {
+    Table::ALL.into_iter().filter(|table| *table != Table::Runs).map(Table::name).chain([PAGES])
+}
 
 /// Finishes a migration that was committed, or removes the remains of one that was not.
 pub(super) fn settle(folder: &Path, note: &Note) -> io::Result<()> {
@@ -57,7 +67,8 @@ impl SledStore {
         if old.has_run_files || old.checkpoint.is_none() || self.damaged().is_some() {
             return Ok(self);
         }
-        let copied = guarded(|| copy_runs(&self)).map_err(|error| self.unopened(error));
+        let copied = self.check_space();
+        let copied = copied.and_then(|()| guarded(|| copy_runs(&self)).map_err(|error| self.unopened(error)));
         let copied = copied.and_then(|()| self.copy_database());
         let (folder, runs) = (self.folder.clone(), self.runs.path().to_path_buf());
         drop(self);
@@ -78,12 +89,41 @@ impl SledStore {
         Ok(store)
     }
 
+    /// Fails with a full-disk error if the run files and the copy of the database would not fit on the disk.
+    fn check_space(&self) -> Result<(), Unopened> {
+        // If the free space is unknown, the migration runs until a write fails.
+        let free = FsDisk.free_bytes(&self.folder).unwrap_or(u64::MAX);
+        let entries = self.manifest().stored().fold(0, |sum, run| run.live_bytes().saturating_add(sum));
+        // Inner pages, headers and padding add less than a sixteenth to the entries.
+        let beside_copy = entries.saturating_add(entries / 16 + MARGIN_BYTES);
+        // This bound saves reading all rows when there is plenty of space.
+        if free >= beside_copy.saturating_add(self.database_bytes()) {
+            return Ok(());
+        }
+        let needed = beside_copy.saturating_add(self.copy_bytes().map_err(|error| self.unopened(error))?);
+        if free >= needed {
+            return Ok(());
+        }
+        Err(Unopened::Refused(io::Error::new(io::ErrorKind::StorageFull, NoRoomToMigrate { needed, free })))
+    }
+
+    /// Estimates the size of the copy, which is assumed to be no larger than the database.
+    pub(super) fn copy_bytes(&self) -> Result<u64, StoreError> {
+        let mut bytes = 0;
+        for table in copied_tables() {
+            self.visit_rows(table, |key, value| {
+                bytes += (key.len() + value.len()) as u64;
+                Ok(())
+            })?;
+        }
+        Ok((bytes * COPY_FACTOR).min(self.database_bytes()))
+    }
+
     /// Writes a durable copy of all tables but that of the runs.
     fn copy_database(&self) -> Result<(), Unopened> {
         let scratch = self.folder.join(SCRATCH);
         let target = Self::try_open(&scratch, SCRATCH_CACHE_BYTES)?;
-        let tables = Table::ALL.into_iter().filter(|table| *table != Table::Runs).map(Table::name);
-        let copied = tables.chain([PAGES]).try_for_each(|table| self.copy_table(table, &target));
+        let copied = copied_tables().try_for_each(|table| self.copy_table(table, &target));
         copied
             .and_then(|()| target.sync())
             .map_err(|error| target.refusal().map_or_else(|| self.unopened(error), Unopened::Refused))?;
@@ -97,17 +137,32 @@ impl SledStore {
 
     /// Copies the rows as they are stored, so that their checksums still reveal any damage.
     fn copy_table(&self, table: &str, target: &Self) -> Result<(), StoreError> {
-        let mut source = self.table(table)?.iter();
         let mut rows = 0u64;
-        while let Some((key, value)) =
-            self.call(|| source.next().transpose().map_err(|error| self.failed(error)))?
-        {
+        self.visit_rows(table, |key, value| {
             if rows.is_multiple_of(PROGRESS_ROWS) {
                 tracing::info!(table, rows, "migrating the state store: copying a table");
             }
-            target
-                .call(|| target.write(table, &key, Some(value.to_vec())).and_then(|_| target.keep_floor()))?;
             rows += 1;
+            target.call(|| {
+                target.write(table, key, Some(value.to_vec()))?;
+                touch::written(target.table(table)?, key, value.len());
+                target.keep_floor()
+            })
+        })
+    }
+
+    /// Passes the key and the stored value of each row of a table to `visit`.
+    fn visit_rows(
+        &self,
+        table: &str,
+        mut visit: impl FnMut(&[u8], &[u8]) -> Result<(), StoreError>,
+    ) -> Result<(), StoreError> {
+        let tree = self.table(table)?;
+        let mut rows = touch::scan(tree, &[]);
+        while let Some((key, value)) =
+            self.call(|| rows.next().transpose().map_err(|error| self.failed(error)))?
+        {
+            visit(&key, &value)?;
         }
         Ok(())
     }

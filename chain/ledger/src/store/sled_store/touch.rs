@@ -16,9 +16,16 @@ pub(super) fn written(tree: &sled::Tree, key: &[u8], bytes: usize) {
     touch(tree, key, accesses(bytes));
 }
 
-/// Reports a value of `bytes` that a scan has returned.
-pub(super) fn scanned(tree: &sled::Tree, key: &[u8], bytes: usize) {
-    touch(tree, key, accesses(bytes) / VALUES_PER_NODE);
+/// Returns the rows from a key on, and reports each value that it returns.
+pub(super) fn scan<'a>(
+    tree: &'a sled::Tree,
+    from: &[u8],
+) -> impl Iterator<Item = sled::Result<(sled::IVec, sled::IVec)>> + use<'a> {
+    tree.range(from..).inspect(move |row| {
+        if let Ok((key, value)) = row {
+            touch(tree, key, accesses(value.len()) / VALUES_PER_NODE);
+        }
+    })
 }
 
 /// Returns a whole batch for a value of 16 KiB, and proportionally fewer accesses for a smaller one.

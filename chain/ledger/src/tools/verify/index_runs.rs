@@ -2,7 +2,7 @@
 
 use super::findings::{Findings, Part};
 use crate::error::StoreError;
-use crate::index_runs::legacy::walk;
+use crate::index_runs::walk;
 use crate::state_and_index_updates::{RunKey, RunValue};
 use crate::store::{Applied, Index, Manifest, Store, guarded};
 use quorate_types::ids::Height;

@@ -1,0 +1,73 @@
+//! The free disk space that merges need. A merge writes a second copy of its inputs before they are removed.
+
+use crate::store::{Index, Run, RunDirectory};
+use std::collections::BTreeSet;
+
+/// Free bytes that a large merge leaves to the rest of the node, which is twice the default of `disk_reserve_bytes`.
+const MARGIN_BYTES: u64 = 1024 * 1024 * 1024;
+/// A small merge leaves only this multiple of its size, so that it still runs on a nearly full disk.
+const MARGIN_FACTOR: u64 = 15;
+
+/// The disk space that one merge needs.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Need {
+    /// Size of the input files, which is an upper estimate of the output.
+    bytes: u64,
+    /// Bytes that must be free beside the output.
+    margin: u64,
+}
+
+impl Need {
+    /// Returns the need of a merge whose input files have this size. An urgent merge leaves no margin.
+    pub(super) fn new(bytes: u64, is_urgent: bool) -> Self {
+        let margin = if is_urgent { 0 } else { bytes.saturating_mul(MARGIN_FACTOR).min(MARGIN_BYTES) };
+        Self { bytes, margin }
+    }
+
+    /// Returns the free bytes that the merge needs in order to start.
+    pub(super) const fn to_start(self) -> u64 {
+        self.bytes + self.margin
+    }
+
+    /// Returns the bytes that the merge will still write after `written` bytes.
+    pub(super) const fn remaining(self, written: u64) -> u64 {
+        self.bytes.saturating_sub(written)
+    }
+
+    /// Returns the free bytes that the merge needs in order to continue. The margin is smaller than at the start, so that an
+    /// abandoned merge does not start again at once.
+    pub(super) const fn to_continue(self, written: u64) -> u64 {
+        self.remaining(written) + self.margin / 4 * 3
+    }
+}
+
+/// Returns the free bytes of the directory's disk. If they are unknown, merges run until a write fails.
+pub(super) fn free_bytes(directory: &RunDirectory) -> u64 {
+    directory.disk().free_bytes(directory.path()).unwrap_or(u64::MAX)
+}
+
+/// The index levels whose merge waits for space. Each is logged once until its merge has finished.
+#[derive(Debug, Default)]
+pub(super) struct Postponed(BTreeSet<(Index, u8)>);
+
+impl Postponed {
+    /// Records that the merge that starts with the run `oldest` has to wait, and returns whether that was logged.
+    pub(super) fn insert(&mut self, oldest: &Run, needed_bytes: u64, free_bytes: u64) -> bool {
+        let is_new = self.0.insert((oldest.index, oldest.level));
+        if is_new {
+            tracing::warn!(
+                index = oldest.index.name(),
+                needed_bytes,
+                free_bytes,
+                "postponed a merge of index files, because the disk has too little free space. Lookups may \
+                 become slower. Make space on that disk, and the merge starts by itself"
+            );
+        }
+        is_new
+    }
+
+    /// Records that the merge that starts with the run `oldest` has finished.
+    pub(super) fn remove(&mut self, oldest: &Run) {
+        self.0.remove(&(oldest.index, oldest.level));
+    }
+}
