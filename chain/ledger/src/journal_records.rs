@@ -184,10 +184,12 @@ fn fitting(entries: &[Change<'_>], bytes_max: u64) -> usize {
     entries.iter().take_while(fits).count().max(1)
 }
 
-/// The encoding of a value, unless it is longer than this. No more memory is taken than for that.
-fn encode_within<T: BorshSerialize>(value: &T, bytes_max: u64) -> Option<Vec<u8>> {
+/// Returns the encoding of a commit, unless it is longer than `bytes_max`. It takes no more memory than for that.
+fn encode_within(value: &CommitRef<'_>, bytes_max: u64) -> Option<Vec<u8>> {
     let bytes_max = usize::try_from(bytes_max).unwrap_or(usize::MAX);
-    let mut within = Within { bytes: Vec::with_capacity(1024), bytes_max };
+    // This fits the entries and receipts of transfers, and saves copying the buffer as it grows.
+    let expected = 1024 + 160 * (value.changes.len() + value.receipts.len());
+    let mut within = Within { bytes: Vec::with_capacity(expected.min(bytes_max)), bytes_max };
     value.serialize(&mut within).is_ok().then_some(within.bytes)
 }
 

@@ -11,7 +11,7 @@ use quorate_types::block::Block;
 use quorate_types::codec::{decode, encode};
 use quorate_types::crypto::Domain;
 use quorate_types::ids::{AccountId, BlockHash, Epoch, Height};
-use quorate_types::receipt::accounts_of;
+use quorate_types::receipt::{Receipt, accounts_of};
 use quorate_types::state::tree::{KeyHash, Pair, ValueHash};
 use quorate_types::state::{Changes, StateKey, StateValue};
 use quorate_types::validator::ValidatorSet;
@@ -110,26 +110,37 @@ pub(super) fn index_entries(commit: &Commit<'_>) -> Vec<(IndexKey, Option<Vec<u8
 
 /// What is entered once into the indexes of a level: the block's hash, its transactions.
 pub(super) fn run_entries(commit: &Commit<'_>, level: IndexLevel) -> Vec<(RunKey, RunValue)> {
-    let height = commit.record.height;
-    let hash = RunKey::new(Index::Hashes, &commit.record.block.0);
+    run_entries_of(commit.record.block, commit.block, commit.record.receipts, level)
+}
+
+/// Returns the entries of a block in the indexes that are stored as runs, in ascending order of key.
+pub(super) fn run_entries_of(
+    hash: BlockHash,
+    block: &Block,
+    receipts: &[Receipt],
+    level: IndexLevel,
+) -> Vec<(RunKey, RunValue)> {
+    let (height, hash) = (block.header.height, RunKey::new(Index::Hashes, &hash.0));
     let mut entries = vec![(hash, encode(&height).into_iter().collect())];
     if level == IndexLevel::None {
         return entries;
     }
-    for (transaction, index) in commit.block.transactions.iter().zip(0u32..) {
+    entries.reserve(3 * block.transactions.len());
+    for (transaction, index) in block.transactions.iter().zip(0u32..) {
         let place: RunValue = encode(&TransactionPlace { height, index }).into_iter().collect();
         #[cfg(feature = "v0_5")]
         if let Some(hash) = transaction.ethereum_raw().map(quorate_types::Word::keccak) {
             entries.push((RunKey::new(Index::Transactions, &hash.0), place.clone()));
         }
         entries.push((RunKey::new(Index::Transactions, &transaction.id().0), place));
-        let receipt = commit.record.receipts.get(index as usize);
+        let receipt = receipts.get(index as usize);
         if let Some(receipt) = receipt.filter(|_| level == IndexLevel::Full) {
             let accounts = accounts_of(transaction, receipt).into_iter();
             let keys = accounts.map(|account| history_key(account, height, index));
             entries.extend(keys.map(|key| (RunKey::new(Index::History, &key), RunValue::new())));
         }
     }
+    entries.sort_unstable_by(|one, other| one.0.cmp(&other.0));
     entries
 }
 

@@ -120,8 +120,13 @@ impl Batch {
 
     /// Adds what a commit's indexes say.
     pub(super) fn index(&mut self, commit: &Commit<'_>, level: IndexLevel) {
+        self.index_with(commit, run_entries(commit, level));
+    }
+
+    /// The same as [`Self::index`], with the commit's entries for the runs already computed.
+    pub(super) fn index_with(&mut self, commit: &Commit<'_>, runs: Vec<Row>) {
         index_entries(commit).into_iter().for_each(|(key, value)| self.put(key, value));
-        self.enter(run_entries(commit, level));
+        self.enter(runs);
     }
 
     /// Adds what the block of one height is entered as.

@@ -31,6 +31,21 @@ impl Workers {
     pub fn count(&self) -> usize {
         self.0.as_ref().map_or(1, |pool| pool.current_num_threads())
     }
+
+    /// Runs `job` on a worker while the calling thread runs `own`, and returns both results.
+    pub(crate) fn beside<A: Default + Send, B>(
+        &self,
+        job: impl FnOnce() -> A + Send,
+        own: impl FnOnce() -> B,
+    ) -> (A, B) {
+        let Some(pool) = &self.0 else { return (job(), own()) };
+        let mut result = A::default();
+        let own = pool.in_place_scope(|scope| {
+            scope.spawn(|_| result = job());
+            own()
+        });
+        (result, own)
+    }
 }
 
 impl Parallel for Workers {

@@ -161,8 +161,8 @@ pub struct ConfigFile {
     ///
     /// Default: derived from `memory_bytes`.
     pub cache_bytes: Option<u64>,
-    /// The number of threads that verify signatures, and of those that hash large blocks, from 1 to 256. Results are the
-    /// same for any number.
+    /// The number of threads that verify signatures, from 1 to 256. Half as many hash large blocks. Results are the same for
+    /// any number.
     ///
     /// Default: the number of cores that the process may use, but at most 16.
     pub workers: Option<u16>,

@@ -66,7 +66,7 @@ pub struct NodeConfig {
     pub keep_pool: bool,
     /// Whether the node indexes historical state and transactions.
     pub history: bool,
-    /// The number of threads in each worker pool, at least 1.
+    /// The number of threads that verify signatures, at least 1.
     pub workers: usize,
     /// The configured peers. Their addresses take precedence over those in validator descriptors.
     pub configured: Vec<PeerConfig>,

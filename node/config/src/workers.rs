@@ -8,7 +8,7 @@ const WORKERS_MAX: u16 = 256;
 /// The default on a machine with more cores than this. The serial stages cannot keep more workers busy with transfers.
 const DEFAULT_LIMIT: usize = 16;
 
-/// Returns the number of threads in each worker pool.
+/// Returns the number of threads that verify signatures.
 pub(crate) fn workers(setting: Option<u16>) -> Result<usize, ConfigError> {
     match setting {
         None => Ok(std::thread::available_parallelism().map_or(1, NonZero::get).min(DEFAULT_LIMIT)),

@@ -90,6 +90,8 @@ pub(super) struct Inner {
 /// A commit, to be shown.
 pub(super) struct Publication<'a> {
     pub(super) commit: Commit<'a>,
+    /// Its entries for the runs. They are computed first, because readers wait while a commit is published.
+    pub(super) runs: Vec<(RunKey, RunValue)>,
     pub(super) version: &'a Version,
     /// The new tip's, its leaves given back.
     pub(super) tree: Tree,
@@ -277,7 +279,7 @@ impl Shared {
 
     /// Shows a commit, whole and at once.
     pub(super) fn publish(&self, new: Publication<'_>) {
-        let Publication { commit, version, tree, before, tip, applied, journal_bytes } = new;
+        let Publication { commit, runs, version, tree, before, tip, applied, journal_bytes } = new;
         let (tip, changed) = (Arc::new(tip), changed_bytes(version.changes()));
         let mut inner = self.inner();
         let inner = &mut *inner;
@@ -294,7 +296,7 @@ impl Shared {
                 removed.push((*account, *asset));
             }
         }
-        batch.index(&commit, self.options.index);
+        batch.index_with(&commit, runs);
         let past = Past::new(Arc::clone(&tip), tree, before, old_bytes).removing(removed);
         inner.history.push(past);
         *self.tip.write() = tip;

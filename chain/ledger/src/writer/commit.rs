@@ -1,13 +1,14 @@
 //! Making an executed block final.
 
 use super::Ledger;
-use super::speculative_execution::Overlay;
+use super::speculative_execution::{Overlay, PARALLEL_FROM};
 use crate::error::LedgerError;
 use crate::journal_records::{CommitRef, length};
 use crate::reader::CommittedBlock;
 use crate::shared::Publication;
-use crate::state_and_index_updates::Commit;
+use crate::state_and_index_updates::{Commit, run_entries_of};
 use crate::store::Applied;
+use crate::workers::Workers;
 use quorate_journal::Position;
 use quorate_types::block::Header;
 use quorate_types::certificate::{CommitCertificate, PATH_HEADERS_MAX, check_path};
@@ -69,12 +70,7 @@ impl Ledger {
         path: List<Header, 0, PATH_HEADERS_MAX>,
         certificate: CommitCertificate,
     ) -> Result<Arc<CommittedBlock>, LedgerError> {
-        let unsynced = self.shared.inner().unsynced;
-        let unsynced_bytes = self.journal_bytes - self.synced_bytes;
-        if !(1..FETCHED_A_SYNC).contains(&unsynced) || unsynced_bytes >= FETCHED_BYTES_A_SYNC {
-            self.sync_last_commit()?;
-            self.synced_bytes = self.journal_bytes;
-        }
+        self.bound_unsynced_commits()?;
         let overlay = self.overlays.get(&hash).filter(|overlay| overlay.parent == self.tip.block);
         let overlay = overlay.ok_or(LedgerError::NotExecuted(hash))?;
         self.check_certified(hash, overlay, &path, &certificate)?;
@@ -89,7 +85,12 @@ impl Ledger {
             let record = record(hash, body, &overlay, (&path, &certificate));
             Ok::<_, LedgerError>((body, ledger.append_commit(&record, &overlay.block)?))
         };
-        let (body, (position, bytes)) = match write(self) {
+        let is_large = overlay.receipts.len() >= PARALLEL_FROM;
+        let (workers, level) =
+            (if is_large { self.workers.clone() } else { Workers::default() }, self.shared.options.index);
+        let index = || run_entries_of(hash, &overlay.block, &overlay.receipts, level);
+        let (runs, written) = workers.beside(index, || write(self));
+        let (body, (position, bytes)) = match written {
             Ok(written) => written,
             Err(error) => {
                 self.overlays.insert(hash, overlay);
@@ -115,6 +116,7 @@ impl Ledger {
         self.journal_bytes += bytes + body;
         let publication = Publication {
             commit: Commit { record, position, block },
+            runs,
             version,
             tree: self.version.tree().clone(),
             before,
@@ -132,6 +134,16 @@ impl Ledger {
         let committed = Arc::new(CommittedBlock { block, result, certificate, path, receipts });
         self.reader.remember(&committed);
         Ok(committed)
+    }
+
+    /// Syncs the commits so far if no further fetched block may share their sync.
+    fn bound_unsynced_commits(&mut self) -> Result<(), LedgerError> {
+        let (commits, bytes) = (self.shared.inner().unsynced, self.journal_bytes - self.synced_bytes);
+        if commits == 0 || commits >= FETCHED_A_SYNC || bytes >= FETCHED_BYTES_A_SYNC {
+            self.sync_last_commit()?;
+            self.synced_bytes = self.journal_bytes;
+        }
+        Ok(())
     }
 
     /// Bytes that the last commit since opening makes this node write, about: journal and store together, beside what

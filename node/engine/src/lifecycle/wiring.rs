@@ -130,7 +130,8 @@ impl Tasks {
             syncer,
             syncs,
             known: known.clone(),
-            workers: Workers::start(config.workers)?,
+            // Hashing is a small part of the work, and with two cores the other one is busy with signatures.
+            workers: Workers::start(config.workers.div_ceil(2))?,
             contract_time: clock.contract_time.clone(),
             metrics: metrics.clone(),
         };

@@ -33,9 +33,8 @@ use std::time::{Duration, Instant};
 use tokio::runtime::Handle;
 use tokio::sync::{mpsc, watch};
 
-/// Signatures after which no more transactions are checked with them: one among so many costs an eighth less than among
-/// 140, and whoever comes next waits for all of them.
-const TOGETHER_MAX: usize = 512;
+/// The number of signatures at which a group is closed. A larger batch is cheaper per signature, but delays the next group.
+const TOGETHER_MAX: usize = 1_024;
 /// Batches that this node kept over a restart and that wait to be checked, and signs that peers have brought something.
 pub(crate) const WAITING_MAX: usize = 4;
 /// Submissions of clients that wait to be checked; more are refused at the door. At their longest they are 59 MiB.

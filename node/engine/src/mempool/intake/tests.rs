@@ -99,7 +99,7 @@ fn signed(nonces: std::ops::Range<u64>) -> Vec<Transaction> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn so_many_are_checked_together_and_the_next_with_the_next() {
     let bench = Bench::start().await;
-    let (clients, queue, others) = clients();
+    let ((clients, queue), others) = (mpsc::channel(TOGETHER_MAX + 1), closed());
     let all = TOGETHER_MAX as u64 + 1;
     for nonce in 0..all {
         assert!(clients.try_send(submitted(nonce)).is_ok());
@@ -192,10 +192,10 @@ async fn other_nodes_go_first_and_clients_have_their_share() {
     let bench = Bench::start().await;
     let (clients, queue, others) = clients();
     let (share, each) = (CLIENTS_SHARE as u64, 32);
-    for first in (0..4 * TOGETHER_MAX as u64).step_by(each) {
+    for first in (0..3 * TOGETHER_MAX as u64).step_by(each) {
         bench.deliver(PEERS[0], signed(first..first + each as u64));
     }
-    for nonce in 3_900..3_900 + 2 * share {
+    for nonce in 3_500..3_500 + 2 * share {
         assert!(clients.try_send(submitted(nonce)).is_ok());
     }
     drop(clients);
@@ -203,7 +203,7 @@ async fn other_nodes_go_first_and_clients_have_their_share() {
     let of_others = TOGETHER_MAX as u64 - share;
     for group in 0..2 {
         let expected = (group * of_others..(group + 1) * of_others)
-            .chain((0..share).map(|nonce| 3_900 + group * share + nonce));
+            .chain((0..share).map(|nonce| 3_500 + group * share + nonce));
         assert_eq!(inserted(&bench.jobs), expected.collect::<Vec<_>>());
     }
 }
@@ -224,7 +224,7 @@ async fn a_peer_that_sends_much_makes_nobody_else_wait() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn who_brings_a_forged_transaction_is_not_heard_any_more() {
     let bench = Bench::start().await;
-    for first in (0..8 * TOGETHER_MAX as u64).step_by(TOGETHER_MAX) {
+    for first in (0..4 * TOGETHER_MAX as u64).step_by(TOGETHER_MAX) {
         bench.deliver(PEERS[0], (first..first + TOGETHER_MAX as u64).map(forged).collect());
     }
     bench.deliver(PEERS[1], signed(0..1));
