@@ -3,22 +3,21 @@
 use super::*;
 use crate::writer::PARALLEL_FROM;
 
-/// Each account pays `each` new accounts, starting at this nonce.
-fn many_transfers(first: u64, each: u64) -> Vec<Transaction> {
-    let pay = |from: u8, nonce: u64| {
-        let to = AccountId(blake3::hash(&encode(&(from, nonce))).into());
-        let pay =
-            Instruction::Transfer { to, asset: AssetId::NATIVE, amount: Amount(1), memo: Bytes::default() };
-        let body = TransactionBody::new(CHAIN, id(from), Nonce(nonce), vec![pay]).unwrap();
+/// Each account writes `each` new data entries, starting at this nonce.
+fn many_writes(first: u64, each: u64) -> Vec<Transaction> {
+    let write = |from: u8, nonce: u64| {
+        let (name, value) = (Bytes::new(encode(&nonce)).unwrap(), Bytes::new(vec![from]).unwrap());
+        let put = Instruction::PutData { namespace: id(from), key: name, value };
+        let body = TransactionBody::new(CHAIN, id(from), Nonce(nonce), vec![put]).unwrap();
         Transaction::sign(body, CHAIN, &[&key(from)]).unwrap()
     };
-    (1..=ACCOUNTS).flat_map(|from| (first..first + each).map(move |nonce| pay(from, nonce))).collect()
+    (1..=ACCOUNTS).flat_map(|from| (first..first + each).map(move |nonce| write(from, nonce))).collect()
 }
 
 #[test]
 fn r63_results_are_the_same_for_any_number_of_workers() {
     let each = PARALLEL_FROM as u64 / u64::from(ACCOUNTS) + 1;
-    let blocks = [0, each].map(|first| many_transfers(first, each));
+    let blocks = [0, each].map(|first| many_writes(first, each));
     for count in [1, 2, 8] {
         let Opened { mut ledger, .. } = memory(&MemDisk::new(1), &MemoryStore::default()).unwrap();
         ledger.set_workers(Workers::start(count).unwrap());

@@ -113,7 +113,7 @@ impl Tasks {
         let readers = Readers::new(neighbours.clone());
         let outlet = Outlet::new(network.clone(), readers.clone());
         let (links, Ends { progress, probes, inserting }) =
-            service::Links::new(answer.clone(), known.clone(), readers, metrics.clone());
+            service::Links::new(answer.clone(), readers, metrics.clone());
         let (mempool, commits) = MempoolService::new(&opened.ledger, links);
         let (mempool, mempool_thread) = mempool.with_limits(budgeted_limits(&config.memory)).start(fatal)?;
         let syncer = JournalSyncer {

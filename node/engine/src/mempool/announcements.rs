@@ -130,7 +130,7 @@ mod tests {
 
     /// Returns a puller whose mempool holds `pooled`, with its own network and two peers.
     async fn puller(chain: &Chain, pooled: Vec<Transaction>) -> (Puller, Wire, Vec<Wire>) {
-        let ((own, peers), (mempool, jobs)) = (star(2).await, std::sync::mpsc::channel());
+        let ((own, peers), (mempool, jobs)) = (star(2).await, Mailbox::channel());
         std::thread::spawn(move || {
             while let Ok(MempoolJob::Pooled(ids, answer)) = jobs.recv() {
                 let _ = answer.send(pooled.iter().filter(|one| ids.contains(&one.id())).cloned().collect());

@@ -148,6 +148,7 @@ impl Executor {
         let _ = self.links.commits.send(Committed { block: Arc::clone(&committed), state, written });
         self.last_commit = Some(Instant::now());
         let height = block.height();
+        self.links.known.committed(&committed.block.transactions);
         transaction_trace::tell(committed.block.transactions.iter(), "committed", Some(height));
         self.links.metrics.block(&committed.block.transactions);
         self.links.metrics.contracts.committed(&committed.receipts);

@@ -27,7 +27,6 @@ impl MempoolService {
         self.pool.committed(height, &block.transactions);
         self.pace.find_heavy_writers(&block.transactions, &committed.receipts);
         self.pace.committed(block, written);
-        self.links.known.committed(&block.transactions);
         self.review_probes(block);
         self.was_limited_by_gas = self.gas_excuse.holds()
             && block_space::is_limited_by_gas(&block.transactions, self.tip.chain_parameters());

@@ -1,7 +1,6 @@
 //! The channels and shared handles between the mempool and the node's other tasks.
 
 use crate::mempool::probe_offers::PROBES_MAX;
-use crate::mempool::transaction_cache::VerifiedTransactions;
 use crate::messages::{Probe, Progress};
 use crate::network::transaction_broadcast::Readers;
 use crate::telemetry::metrics::Metrics;
@@ -19,8 +18,6 @@ pub(crate) struct Links {
     pub(crate) probes: mpsc::Sender<Probe>,
     /// For each batch of insertions that ingest has sent.
     pub(crate) inserted: std::sync::mpsc::Receiver<()>,
-    /// Nothing in it is verified again.
-    pub(crate) known: VerifiedTransactions,
     /// Tracks which peers run a release that can decode a transaction, such as a governance proposal.
     pub(crate) readers: Readers,
     pub(crate) metrics: Metrics,
@@ -37,7 +34,6 @@ impl Links {
     /// Creates the channels.
     pub(crate) fn new(
         core: mpsc::UnboundedSender<Input>,
-        known: VerifiedTransactions,
         readers: Readers,
         metrics: Metrics,
     ) -> (Self, Ends) {
@@ -45,6 +41,6 @@ impl Links {
         let (inserting, inserted) = sync_channel(INSERTS_WAITING_MAX);
         let (probes, sees_probes) = mpsc::channel(2 * PROBES_MAX);
         let ends = Ends { progress: sees_progress, probes: sees_probes, inserting };
-        (Self { core, progress, probes, inserted, known, readers, metrics }, ends)
+        (Self { core, progress, probes, inserted, readers, metrics }, ends)
     }
 }

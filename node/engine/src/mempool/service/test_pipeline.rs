@@ -39,7 +39,7 @@ impl Pipeline {
     pub(super) fn new(ledger: Ledger, readers: Readers) -> Self {
         let ((inputs, core), known, metrics) =
             (mpsc::unbounded_channel(), VerifiedTransactions::default(), Metrics::new());
-        let (links, ends) = Links::new(inputs.clone(), known.clone(), readers, metrics.clone());
+        let (links, ends) = Links::new(inputs.clone(), readers, metrics.clone());
         let (mempool, commits) = MempoolService::new(&ledger, links);
         let links = executor::Links {
             core: inputs.clone(),
