@@ -2314,7 +2314,7 @@ export interface SilentMember {
   organisation: OrganisationId;
   /** The member's display name, which a chain admin has chosen. */
   name: string;
-  /** What went wrong, in words. */
+  /** A description of the failure. */
   reason: string;
 }
 
@@ -2422,7 +2422,7 @@ export interface MemberVault {
   problem: string | null;
 }
 
-/** What a vault reports about one collection. */
+/** A vault's report on one collection. */
 export interface VaultReport {
   /** The height of the last block that the vault has applied. */
   height: Height;
@@ -2466,7 +2466,7 @@ export interface PrivateImportView {
   outcomes: Array<ImportOutcome>;
 }
 
-/** What became of an imported record. - `stored`: The vault has stored the record. - `already_stored`: The vault already had the record. - `erased`: The record was not stored, because it has been erased. - `expired`: The record was not stored, because it has expired. - `unknown`: The record was not stored, because the chain does not list it. - `invalid`: The record was not stored, because its fields do not match its commitment. - `no_space`: The record was not stored, because its writer has reached the vault's storage limit or the disk is nearly full. - `behind`: The record was not stored, because the node has unsigned terms, or older terms or descriptors than the exporting vault had. */
+/** The outcome of importing one record. - `stored`: The vault has stored the record. - `already_stored`: The vault already had the record. - `erased`: The record was not stored, because it has been erased. - `expired`: The record was not stored, because it has expired. - `unknown`: The record was not stored, because the chain does not list it. - `invalid`: The record was not stored, because its fields do not match its commitment. - `no_space`: The record was not stored, because its writer has reached the vault's storage limit or the disk is nearly full. - `behind`: The record was not stored, because the node has unsigned terms, or older terms or descriptors than the exporting vault had. */
 export type ImportOutcome = "stored" | "already_stored" | "erased" | "expired" | "unknown" | "invalid" | "no_space" | "behind";
 
 /** A step of a transaction in a request. Each byte field also has a text form, such as `memo_text`. */
@@ -2714,6 +2714,8 @@ export interface PrivateStatusRequest {
   collection?: string | null;
   /** The collection after which the page starts. Pass `next` of the previous page. */
   after?: string | null;
+  /** Whether to report only this vault's own state, without asking other vaults. Each `vaults` list is then empty. */
+  local?: boolean;
 }
 
 /** Reports the status of a signed transaction without submitting it. Unlike `tx_status`, this method can tell that a transaction that the node has never seen can never be committed. */

@@ -3323,7 +3323,7 @@ class SilentMember(TypedDict):
     name: str
     """The member's display name, which a chain admin has chosen."""
     reason: str
-    """What went wrong, in words."""
+    """A description of the failure."""
 
 
 class PrivateEraseView(TypedDict):
@@ -3401,7 +3401,7 @@ class PrivateOpenView(TypedDict):
 
 
 class VaultReport(TypedDict):
-    """What a vault reports about one collection."""
+    """A vault's report on one collection."""
 
     height: Height
     """The height of the last block that the vault has applied."""
@@ -4298,6 +4298,8 @@ class PrivateStatusRequest(TypedDict):
     """The collection to report. The default is every collection of this vault that the token names."""
     after: NotRequired[str | None]
     """The collection after which the page starts. Pass `next` of the previous page."""
+    local: NotRequired[bool]
+    """Whether to report only this vault's own state, without asking other vaults. Each `vaults` list is then empty."""
 
 
 class SignedTxStatusRequest(TypedDict):
