@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import argparse
 import http.client
 import json
 import os
@@ -65,10 +66,17 @@ class Sandbox:
             if text in self.read(name):
                 return True
             if has_ended:
-                raise Failed(f"{Path(name).stem} has ended: {self.read(Path(name).stem + '.log')[-500:].strip()}")
+                raise Failed(f"{Path(name).stem} has ended: {cause(self.read(Path(name).stem + '.log'))}")
             return False
 
         until(f"{text!r} appears in {name}", is_written, seconds)
+
+
+def cause(output: str) -> str:
+    """Returns the last error message in the output of a program that has failed, or else its last five lines."""
+    lines = output.strip().splitlines()
+    start = max((index for index, line in enumerate(lines) if line.startswith("error:")), default=-5)
+    return "\n".join(lines[start:])
 
 
 def stop(process: subprocess.Popen[bytes]) -> None:
@@ -86,7 +94,7 @@ def output_of(*command: object) -> str:
     words = list(map(str, command))
     done = subprocess.run(words, capture_output=True, text=True, check=False)
     if done.returncode:
-        raise Failed(f"{' '.join(words)} has failed: {(done.stdout + done.stderr)[-500:].strip()}")
+        raise Failed(f"{' '.join(words)} has failed: {cause(done.stdout + done.stderr)}")
     return done.stdout.strip()
 
 
@@ -186,7 +194,7 @@ def program(text: str) -> Path:
     """Converts a command-line argument to the absolute path of a program."""
     found = shutil.which(text if os.sep in text or not Path(text).is_file() else f"./{text}")
     if not found:
-        raise ValueError(text)
+        raise argparse.ArgumentTypeError(f"{text!r} does not exist or is not executable. Give the path of a program, or a name in PATH")
     return Path(found).resolve()
 
 

@@ -48,8 +48,8 @@ INCIDENTAL = ("program", "old", "runs", "results", "port", "ceiling")
 
 def positive(text: str) -> int:
     """Converts a command-line argument to an integer above zero."""
-    if int(text) < 1:
-        raise ValueError(text)
+    if not text.isdecimal() or int(text) < 1:
+        raise argparse.ArgumentTypeError(f"{text!r} is not a whole number above zero. Write only digits, without a unit")
     return int(text)
 
 

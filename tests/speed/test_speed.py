@@ -25,7 +25,7 @@ import method
 import quorate_devnet
 import targets
 from method import Figures
-from processes import MIB, Failed
+from processes import MIB, Failed, cause
 
 
 class Blocks:
@@ -132,6 +132,17 @@ class Targets(unittest.TestCase):
     def test_a_budget_replaces_the_devnets_cache_size(self) -> None:
         config = quorate_devnet.with_settings('cache_bytes = 1\nhistory = true\nname = "a"\n', {"history": False, "memory_bytes": 2})
         self.assertEqual(config, 'history = false\nmemory_bytes = 2\nname = "a"\n')
+
+    def test_a_rejected_argument_is_reported_with_its_cause(self) -> None:
+        cases = {"not executable": ["/nonexistent", "years"], "without a unit": [sys.executable, "years", "--memory-bytes", "4GiB"]}
+        for expected, words in cases.items():
+            with redirect_stderr(io.StringIO()) as errors, self.assertRaises(SystemExit):
+                targets.arguments(words)
+            self.assertIn(expected, errors.getvalue())
+
+    def test_a_failed_program_is_reported_by_its_last_error_or_by_whole_lines(self) -> None:
+        self.assertEqual(cause("error: a validator ended\nINFO a peer\nerror: too small\nRaise it\n"), "error: too small\nRaise it")
+        self.assertEqual(cause("\n".join("abcdefg")), "\n".join("cdefg"))
 
     def test_only_missing_runs_are_taken_and_other_options_start_again(self) -> None:
         taken: list[Path] = []
