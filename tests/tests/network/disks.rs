@@ -101,6 +101,7 @@ fn a_node_on_a_full_disk_waits_for_space_and_ends_when_it_is_told() {
     net.disk.fill().unwrap();
     let waits = |times| {
         let log = fs::read_to_string(net.home.join("node.log")).unwrap();
+        assert!(!log.contains("panicked"), "{log}");
         log.matches("waiting for free disk space").count() == times
     };
     nodes[SMALL].start_again();

@@ -101,8 +101,13 @@ pub(crate) fn open_when_possible(
     tracing::error!(lacks = shortage.why, "waiting for free disk space before opening the ledger");
     host.notify(NotifyState::Status(&shortage.why));
     let disk = FolderDisk(config.home.join("data"));
-    Handle::current().block_on(shortage.pass(&disk, config.disk_reserve_bytes));
-    Err(host.restart(&shortage.why))
+    let (runtime, reserve) = (Handle::current(), config.disk_reserve_bytes);
+    // A stop of the node cancels the task. A timer on this thread would panic instead.
+    let waiting = runtime.spawn(async move {
+        shortage.pass(&disk, reserve).await;
+        shortage.why
+    });
+    Err(runtime.block_on(waiting).map_or_else(|_| error.into(), |why| host.restart(&why)))
 }
 
 pub(crate) fn open(config: &NodeConfig, options: &Options, host: &Host) -> Result<Stored, EngineError> {

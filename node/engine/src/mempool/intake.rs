@@ -184,7 +184,8 @@ impl Ingest {
         incoming: mpsc::Receiver<Incoming>,
         clients: mpsc::Receiver<Submission>,
     ) {
-        let mut doors = Doors { incoming, clients, kept: Vec::new(), held: Held::default(), room: 0 };
+        let mut doors =
+            Doors { incoming, clients, kept: Vec::new(), held: Held::default(), room: self.courier.room() };
         let (runtime, mut last) = (self.runtime.clone(), None::<Instant>);
         let verification = Arc::new(self.verification());
         loop {

@@ -186,19 +186,19 @@ impl Metrics {
         let mut registry = Registry::with_prefix("quorate");
         registry.register_with_unit(
             "stage",
-            "Duration of each stage of transaction and block processing.",
+            "Duration of each stage of transaction and block processing",
             Unit::Seconds,
             self.stages.clone(),
         );
         registry.register(
             "incoming_transactions",
             "Transactions received from clients and peers, by outcome (Taken into the mempool, Refused, or \
-             Forged if a signature is invalid).",
+             Forged if a signature is invalid)",
             self.incoming.clone(),
         );
         registry.register(
             "signatures_verified",
-            "Transaction signatures that this node has verified.",
+            "Transaction signatures that this node has verified",
             self.verified.clone(),
         );
         let known = "Transactions whose signature check was skipped because this node had verified them \
@@ -216,12 +216,12 @@ impl Metrics {
         registry.register("verify_batch_transactions", batch, self.verify_batch.clone());
         registry.register(
             "block_transactions",
-            "Number of transactions in each committed block.",
+            "Number of transactions in each committed block",
             self.block.clone(),
         );
         registry.register(
             "committed_transactions",
-            "Transactions in the blocks that this node has committed.",
+            "Transactions in the blocks that this node has committed",
             self.committed.clone(),
         );
         let size = "Total size of the signed transactions in the blocks that this node has committed";

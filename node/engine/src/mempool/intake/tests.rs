@@ -224,7 +224,7 @@ async fn a_peer_that_sends_much_makes_nobody_else_wait() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn who_brings_a_forged_transaction_is_not_heard_any_more() {
     let bench = Bench::start().await;
-    for first in (0..4 * TOGETHER_MAX as u64).step_by(TOGETHER_MAX) {
+    for first in (0..6 * TOGETHER_MAX as u64).step_by(TOGETHER_MAX) {
         bench.deliver(PEERS[0], (first..first + TOGETHER_MAX as u64).map(forged).collect());
     }
     bench.deliver(PEERS[1], signed(0..1));
@@ -233,7 +233,8 @@ async fn who_brings_a_forged_transaction_is_not_heard_any_more() {
     drop(clients);
     bench.check(others, queue);
     let verified = bench.ingest.metrics.verified.get();
-    assert!(verified <= 2 * TOGETHER_MAX as u64, "{verified} signatures");
+    // One group waits for the worker while the first is being verified.
+    assert!(verified <= 2 * TOGETHER_MAX as u64 + 2, "{verified} signatures");
     let mut nonces: Vec<_> = (0..2).flat_map(|_| inserted(&bench.jobs)).collect();
     nonces.sort_unstable();
     assert_eq!(nonces, [0, 1]);
