@@ -108,6 +108,10 @@ impl FolderFormat {
         if *format < to {
             write(data, *chain, to)?;
             *format = to;
+            tracing::info!(
+                format = to,
+                "raised the data directory's format, so older releases can no longer open it"
+            );
         }
         Ok(())
     }

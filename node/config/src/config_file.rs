@@ -161,7 +161,7 @@ pub struct ConfigFile {
     ///
     /// Default: derived from `memory_bytes`.
     pub cache_bytes: Option<u64>,
-    /// The number of threads that verify signatures, from 1 to 256. Half as many hash large blocks. Results are the same for
+    /// The number of threads that verify signatures, from 1 to 256. Half as many compute the state root. Results are the same for
     /// any number.
     ///
     /// Default: the number of cores that the process may use, but at most 16.
@@ -222,8 +222,17 @@ impl ConfigFile {
     pub fn load(home: &Path) -> Result<Self, ConfigError> {
         let path = home.join("config.toml");
         let Some(text) = read_optional(&path, FileKind::CONFIG)? else { return Ok(Self::default()) };
-        toml::from_str(&text)
-            .map_err(|error| ConfigError::in_file(&path, error.to_string().trim_end().to_owned()))
+        toml::from_str(&text).map_err(|error| {
+            let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
+            let is_size =
+                before.trim_end().strip_suffix('=').is_some_and(|key| key.trim_end().ends_with("_bytes"));
+            let hint = if is_size {
+                "\nWrite a number of bytes without quotes or a unit, such as 4294967296 for 4 GiB"
+            } else {
+                ""
+            };
+            ConfigError::in_file(&path, format!("{}{hint}", error.to_string().trim_end()))
+        })
     }
 
     /// Returns these settings, with those that `over` sets taking precedence.

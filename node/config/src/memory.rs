@@ -139,6 +139,18 @@ mod tests {
     }
 
     #[test]
+    fn a_size_with_a_unit_gets_a_hint() {
+        let home = tempfile::tempdir().unwrap();
+        for (line, has_hint) in
+            [("memory_bytes = 4GiB", true), ("cache_bytes = \"4GiB\"", true), ("workers = \"x\"", false)]
+        {
+            std::fs::write(home.path().join("config.toml"), line).unwrap();
+            let error = ConfigFile::load(home.path()).unwrap_err().to_string();
+            assert_eq!(error.contains("such as 4294967296"), has_hint, "{error}");
+        }
+    }
+
+    #[test]
     fn cache_bytes_must_fit_into_an_explicit_budget() {
         assert!(settings(Some(512 * MIB), Some(128 * MIB)).memory().is_ok());
         let error = settings(Some(512 * MIB), Some(512 * MIB)).memory().unwrap_err().to_string();

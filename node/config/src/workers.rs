@@ -14,7 +14,7 @@ pub(crate) fn workers(setting: Option<u16>) -> Result<usize, ConfigError> {
         None => Ok(std::thread::available_parallelism().map_or(1, NonZero::get).min(DEFAULT_LIMIT)),
         Some(count @ 1..=WORKERS_MAX) => Ok(count.into()),
         Some(count) => Err(ConfigError::Invalid(format!(
-            "workers = {count} is out of range. Set it to a value from 1 to {WORKERS_MAX}, or remove it to use every core"
+            "workers = {count} is out of range. Set it to a value from 1 to {WORKERS_MAX}, or remove it to follow the number of cores"
         ))),
     }
 }

@@ -17,6 +17,9 @@ const LOG_TAIL_BYTES: u64 = 1500;
 const SHARED_ENVIRONMENT: [&str; 5] =
     ["QUORATE_COMPACT_JOURNAL", "QUORATE_HISTORY", "QUORATE_LOG", "QUORATE_LOG_JSON", "QUORATE_WORKERS"];
 
+/// Whether the allocator may use huge pages.
+const HUGE_PAGES: &str = "MIMALLOC_ALLOW_THP";
+
 /// A validator: its folder, and its process while it runs.
 #[derive(Debug)]
 pub(crate) struct Validator {
@@ -60,6 +63,10 @@ impl Validator {
         command.arg("node").arg("--home").arg(&self.home).arg("--stop-on-stdin-eof").args(options);
         if let Some(address) = self.ethereum {
             command.arg("--ethereum-listen").arg(address.to_string());
+        }
+        // The validators share this machine, and those of an older devnet have no memory budget that would disable huge pages.
+        if std::env::var_os(HUGE_PAGES).is_none() {
+            command.env(HUGE_PAGES, "0");
         }
         command.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(log).kill_on_drop(true);
         // Ctrl-C goes to the terminal's whole group; the devnet alone decides when its validators stop.

@@ -46,7 +46,7 @@ pub(crate) struct BenchArgs {
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_024))]
     clients: Option<u32>,
     /// Keep at most this many transactions submitted and not yet committed. With a high --rate, this keeps
-    /// the network busy without overloading it. The run then lasts until all scheduled transactions are
+    /// the network busy without overloading it, if they fit into the mempool. The run then lasts until all scheduled transactions are
     /// committed, and the latencies include the time for which they were held back [default: no limit].
     #[arg(long, value_name = "N", conflicts_with = "find_peak", value_parser = clap::value_parser!(u32).range(1..))]
     in_flight: Option<u32>,

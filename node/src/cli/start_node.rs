@@ -105,7 +105,8 @@ pub(crate) struct NodeArgs {
     /// [default: false, or true with ethereum_listen].
     #[arg(long, env = "QUORATE_HISTORY", value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
     history: Option<bool>,
-    /// The number of threads that verify signatures and hash blocks [default: the number of cores, at most 16].
+    /// The number of threads that verify signatures, from 1 to 256. Half as many compute the state root [default: the
+    /// number of cores that the process may use, but at most 16].
     #[arg(long, env = "QUORATE_WORKERS", value_name = "THREADS")]
     workers: Option<u16>,
     /// Prune old blocks, but keep at least this many [default: no pruning].
@@ -132,10 +133,11 @@ pub(crate) struct NodeArgs {
     /// [default: 67108864].
     #[arg(long, env = "QUORATE_BASE_DISTANCE_BYTES", value_name = "BYTES")]
     base_distance_bytes: Option<u64>,
-    /// The memory budget of the node, in bytes. It must be at least 268435456 [default: 1610612736].
-    #[arg(long, env = "QUORATE_MEMORY_BYTES", value_name = "BYTES")]
+    /// The memory budget of the node, in bytes. It must be at least 268435456 [default: 1610612736 (1.5 GiB), or
+    /// more if cache_bytes needs it].
+    #[arg(long, env = "QUORATE_MEMORY_BYTES", value_name = "BYTES", value_parser = bytes)]
     memory_bytes: Option<u64>,
-    /// The size of the ledger's caches, in bytes [default: derived from the memory budget].
+    /// The size of the ledger's caches, in bytes [default: derived from memory_bytes].
     #[arg(long, env = "QUORATE_CACHE_BYTES", value_name = "BYTES")]
     cache_bytes: Option<u64>,
     /// The transaction indexes to maintain: `full` (by id and by account), `tx` (by id) or `none` [default:
@@ -254,6 +256,27 @@ pub(super) fn flags(args: NodeArgs) -> ConfigFile {
     settings
 }
 
+fn bytes(text: &str) -> Result<u64, &'static str> {
+    text.parse().map_err(|_| "write a number of bytes without a unit, such as 4294967296 for 4 GiB")
+}
+
+/// Warns of environment variables that resemble a setting's. Others, such as those that Kubernetes adds, are left alone.
+fn warn_of_misspelt_variables() {
+    for (name, _) in std::env::vars_os().filter(|(name, _)| name.as_encoded_bytes().starts_with(b"QUORATE_"))
+    {
+        if let Some(meant) = intended_variable(&name.to_string_lossy()) {
+            tracing::warn!("the environment variable {} is ignored. Did you mean {meant}?", name.display());
+        }
+    }
+}
+
+fn intended_variable(name: &str) -> Option<String> {
+    let command = NodeArgs::augment_args(clap::Command::new("node"));
+    let known = command.get_arguments().filter_map(|option| option.get_env()?.to_str());
+    let (distance, nearest) = known.map(|known| (strsim::osa_distance(known, name), known)).min()?;
+    (1..=2).contains(&distance).then(|| nearest.to_owned())
+}
+
 /// Runs until it is told to stop.
 pub(crate) fn run(args: NodeArgs) -> Result<(), CliError> {
     let (home, clean, stop_on_stdin_eof) = (args.home.clone(), args.clean.clone(), args.stop_on_stdin_eof);
@@ -262,6 +285,7 @@ pub(crate) fn run(args: NodeArgs) -> Result<(), CliError> {
     let has_peer_option = args.peers.is_some();
     let settings = ConfigFile::load(&configured_in)?.overridden_by(flags(args));
     let (log, _written) = Log::start(&settings)?;
+    warn_of_misspelt_variables();
     let mut config = NodeConfig::load(&home, clean.as_deref(), &settings)?;
     if !config.memory.huge_pages {
         quorate_platform::memory::avoid_huge_pages();
@@ -316,6 +340,16 @@ fn stdin_end() -> Result<oneshot::Receiver<()>, CliError> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_a_near_miss_of_a_setting_counts_as_misspelt() {
+        assert_eq!(intended_variable("QUORATE_COMPACT_JOURNALS").as_deref(), Some("QUORATE_COMPACT_JOURNAL"));
+        for other in
+            ["QUORATE_COMPACT_JOURNAL", "QUORATE_RPC", "QUORATE_TOKEN", "QUORATE_TLS_CA", "QUORATE_PORT"]
+        {
+            assert_eq!(intended_variable(other), None);
+        }
+    }
 
     #[test]
     fn the_file_limit_on_macos_is_raised_to_open_max_at_most() {
