@@ -42,7 +42,8 @@ JSON
 python3 tests/api/examples.py "$url" "$address" >"$folder/openapi.json" || exit 1
 "$venv/bin/openapi-spec-validator" "$folder/openapi.json" || exit 1
 # The stream of events does not end; waits for outcomes are long.
+# A poll for events takes up to 10 s, which is also the default timeout.
 "$venv/bin/schemathesis" run "$folder/openapi.json" --url "$url" --seed 1 --max-examples "$examples" \
     --checks not_a_server_error,status_code_conformance,content_type_conformance,response_schema_conformance \
     --exclude-operation-id events --exclude-operation-id outcomes --exclude-operation-id broadcast_tx_commit \
-    --phases examples,coverage,fuzzing --continue-on-failure --no-color
+    --request-timeout 60 --phases examples,coverage,fuzzing --continue-on-failure --no-color
