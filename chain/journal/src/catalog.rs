@@ -14,7 +14,7 @@ use super::layout::Position;
 /// Files of older segments that readers keep open, at most.
 pub const SEGMENTS_OPEN_MAX: usize = 32;
 
-/// What writer and readers share.
+/// The state that the writer and the readers share.
 #[derive(Debug)]
 pub(super) struct Shared {
     pub(super) disk: Arc<dyn Disk>,

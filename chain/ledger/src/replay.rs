@@ -7,7 +7,7 @@ use crate::index_runs::Writer;
 use crate::journal_records::{self, LongCommit, read_body, read_commit};
 use crate::options::IndexLevel;
 use crate::snapshot::Shelf;
-use crate::state_and_index_updates::{BlockPlace, Commit, EpochStart, decoded, pair, run_entries};
+use crate::state_and_index_updates::{BlockPlace, Commit, EpochStart, decoded, pair};
 use crate::store::{Applied, Entries, Store, Table, TreeFile};
 use crate::tail::{Batch, Cursor, Slice};
 use crate::tip::Tip;
@@ -183,7 +183,8 @@ impl Replay<'_> {
         }
         self.set(commit.changes.clone());
         let record = commit.as_ref();
-        self.batch.index(&Commit { record, position, block: &block }, self.level);
+        let indexed = Commit { record, position, block: &block };
+        self.batch.index(&indexed, indexed.run_entries(self.level));
         self.batch.applied.height = commit.height;
         self.tip = self.tip.after(&block.header, &record);
         self.replayed += 1;
@@ -314,7 +315,7 @@ pub(super) fn reindex(
         let record = read_commit(&journal.reader(), place.commit)?;
         let block = read_body(&journal.reader(), place.body)?;
         let commit = Commit { record: record.as_ref(), position: place.commit, block: &block };
-        let entries = run_entries(&commit, level).into_iter();
+        let entries = commit.run_entries(level).into_iter();
         next.enter(entries.filter(|(entry, _)| !entry.index.is_kept(indexed)));
         next.applied.height = Height(height);
         if next.bytes >= REPLAY_BATCH_BYTES || height == tip.0 {

@@ -108,13 +108,15 @@ pub(super) fn index_entries(commit: &Commit<'_>) -> Vec<(IndexKey, Option<Vec<u8
     entries
 }
 
-/// What is entered once into the indexes of a level: the block's hash, its transactions.
-pub(super) fn run_entries(commit: &Commit<'_>, level: IndexLevel) -> Vec<(RunKey, RunValue)> {
-    run_entries_of(commit.record.block, commit.block, commit.record.receipts, level)
+impl Commit<'_> {
+    /// Returns the [`run_entries`] of the committed block.
+    pub(super) fn run_entries(&self, level: IndexLevel) -> Vec<(RunKey, RunValue)> {
+        run_entries(self.record.block, self.block, self.record.receipts, level)
+    }
 }
 
 /// Returns the entries of a block in the indexes that are stored as runs, in ascending order of key.
-pub(super) fn run_entries_of(
+pub(super) fn run_entries(
     hash: BlockHash,
     block: &Block,
     receipts: &[Receipt],

@@ -12,9 +12,8 @@ mod entered;
 
 use crate::error::StoreError;
 use crate::index_runs::Writer;
-use crate::options::IndexLevel;
 use crate::state_and_index_updates::{
-    Commit, IndexKey, RunKey, RunValue, holding, index_entries, run_entries, state_entry,
+    Commit, IndexKey, RunKey, RunValue, holding, index_entries, state_entry,
 };
 use crate::store::{Applied, Index, Store, Table};
 use entered::{Entered, Row, Taken};
@@ -118,18 +117,13 @@ impl Batch {
         }
     }
 
-    /// Adds what a commit's indexes say.
-    pub(super) fn index(&mut self, commit: &Commit<'_>, level: IndexLevel) {
-        self.index_with(commit, run_entries(commit, level));
-    }
-
-    /// The same as [`Self::index`], with the commit's entries for the runs already computed.
-    pub(super) fn index_with(&mut self, commit: &Commit<'_>, runs: Vec<Row>) {
+    /// Adds the index entries of a commit. `runs` are its sorted entries for the indexes that are stored as runs.
+    pub(super) fn index(&mut self, commit: &Commit<'_>, runs: Vec<Row>) {
         index_entries(commit).into_iter().for_each(|(key, value)| self.put(key, value));
         self.enter(runs);
     }
 
-    /// Adds what the block of one height is entered as.
+    /// Adds the sorted run entries of the block at one height.
     pub(super) fn enter(&mut self, entries: impl IntoIterator<Item = (RunKey, RunValue)>) {
         let rows: Vec<Row> = entries.into_iter().collect();
         self.bytes += size_of_val(&*rows);

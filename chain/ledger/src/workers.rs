@@ -6,6 +6,9 @@ use rayon::iter::{IntoParallelRefIterator, ParallelIterator};
 use rayon::{ThreadPool, ThreadPoolBuilder};
 use std::sync::Arc;
 
+/// The number of entries or receipts from which hashing them on the workers saves more time than waking the workers costs.
+pub(crate) const PARALLEL_FROM: usize = 256;
+
 /// A pool of threads that compute hashes and subtrees. Results do not depend on their number (R63).
 ///
 /// The default has no threads, and runs all jobs on the calling thread. Clones share the threads.
@@ -30,6 +33,11 @@ impl Workers {
     #[must_use]
     pub fn count(&self) -> usize {
         self.0.as_ref().map_or(1, |pool| pool.current_num_threads())
+    }
+
+    /// Returns these workers for a job with many items, and no threads for a job with few.
+    pub(crate) fn for_items(&self, count: usize) -> Self {
+        if count < PARALLEL_FROM { Self::default() } else { self.clone() }
     }
 
     /// Runs `job` on a worker while the calling thread runs `own`, and returns both results.

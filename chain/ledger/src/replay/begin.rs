@@ -151,7 +151,8 @@ fn index(
             return Err(damaged(next, "a committed block in the journal does not follow the previous one"));
         }
         applied = Applied { height: next, scan_from: body_above.unwrap_or(position), index };
-        batch.index(&Commit { record: commit.as_ref(), position, block: &block }, index);
+        let first = Commit { record: commit.as_ref(), position, block: &block };
+        batch.index(&first, first.run_entries(index));
         batch.applied = applied;
         if batch.bytes >= REPLAY_BATCH_BYTES || next == base.id.height {
             write(store, runs, &std::mem::replace(&mut batch, Batch::new(applied, Tree::EMPTY, 0)))?;

@@ -296,7 +296,7 @@ impl Shared {
                 removed.push((*account, *asset));
             }
         }
-        batch.index_with(&commit, runs);
+        batch.index(&commit, runs);
         let past = Past::new(Arc::clone(&tip), tree, before, old_bytes).removing(removed);
         inner.history.push(past);
         *self.tip.write() = tip;

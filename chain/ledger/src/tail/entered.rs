@@ -21,10 +21,10 @@ impl Entered {
         self.0.is_empty()
     }
 
-    /// Adds the rows of the next block.
-    pub(super) fn add(&mut self, mut rows: Vec<Row>) {
+    /// Adds the rows of the next block, which must be in ascending order of key.
+    pub(super) fn add(&mut self, rows: Vec<Row>) {
+        debug_assert!(rows.is_sorted_by(|one, next| one.0 <= next.0));
         if !rows.is_empty() {
-            rows.sort_unstable_by(|one, other| one.0.cmp(&other.0));
             self.0.push(rows.into());
         }
     }
@@ -80,7 +80,8 @@ mod tests {
                 };
                 (key, RunValue::from_iter([height, at]))
             };
-            let rows: Vec<_> = (0..height * 7 % 12).rev().map(row).collect();
+            let mut rows: Vec<_> = (0..height * 7 % 12).map(row).collect();
+            rows.sort();
             all.extend(rows.clone());
             entered.add(rows);
         }

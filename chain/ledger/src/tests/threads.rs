@@ -1,7 +1,7 @@
-//! What other threads do for the writer: hashing, syncing, and reading the state after a block.
+//! Tests of the work that other threads do for the writer: hashing, syncing, and reading the state after a block.
 
 use super::*;
-use crate::writer::PARALLEL_FROM;
+use crate::workers::PARALLEL_FROM;
 
 /// Each account writes `each` new data entries, starting at this nonce.
 fn many_writes(first: u64, each: u64) -> Vec<Transaction> {

@@ -1,14 +1,13 @@
 //! Making an executed block final.
 
 use super::Ledger;
-use super::speculative_execution::{Overlay, PARALLEL_FROM};
+use super::speculative_execution::Overlay;
 use crate::error::LedgerError;
 use crate::journal_records::{CommitRef, length};
 use crate::reader::CommittedBlock;
 use crate::shared::Publication;
-use crate::state_and_index_updates::{Commit, run_entries_of};
+use crate::state_and_index_updates::{Commit, run_entries};
 use crate::store::Applied;
-use crate::workers::Workers;
 use quorate_journal::Position;
 use quorate_types::block::Header;
 use quorate_types::certificate::{CommitCertificate, PATH_HEADERS_MAX, check_path};
@@ -85,10 +84,8 @@ impl Ledger {
             let record = record(hash, body, &overlay, (&path, &certificate));
             Ok::<_, LedgerError>((body, ledger.append_commit(&record, &overlay.block)?))
         };
-        let is_large = overlay.receipts.len() >= PARALLEL_FROM;
-        let (workers, level) =
-            (if is_large { self.workers.clone() } else { Workers::default() }, self.shared.options.index);
-        let index = || run_entries_of(hash, &overlay.block, &overlay.receipts, level);
+        let (workers, level) = (self.workers.for_items(overlay.receipts.len()), self.shared.options.index);
+        let index = || run_entries(hash, &overlay.block, &overlay.receipts, level);
         let (runs, written) = workers.beside(index, || write(self));
         let (body, (position, bytes)) = match written {
             Ok(written) => written,

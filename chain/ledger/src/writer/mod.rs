@@ -24,8 +24,6 @@ pub use block_state::BlockState;
 pub use journal_sync::JournalSync;
 pub(super) use open::open_watched;
 pub use open::{OpenReport, Opened};
-#[cfg(test)]
-pub(crate) use speculative_execution::PARALLEL_FROM;
 pub use speculative_execution::{ExecutedBlock, OVERLAYS_MAX};
 
 use crate::consumers::CloseOnDrop;

@@ -13,7 +13,7 @@ use quorate_types::ids::{
     BlockHash, Epoch, Height, ResultHash, TimestampMs, TransactionId, ValidatorSetHash,
 };
 use quorate_types::parameters::{Parameters, WINDOW_MAX};
-use quorate_types::receipt::{Receipt, receipts_root, receipts_root_parallel};
+use quorate_types::receipt::{Receipt, receipts_root_parallel};
 use quorate_types::state::{Changes, StateError, StateKey, StateValue, Version};
 use quorate_types::validator::ValidatorSet;
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,9 +23,6 @@ use std::sync::Arc;
 /// for the next; it can be executed again.
 pub const OVERLAYS_MAX: usize = 128;
 const _: () = assert!(OVERLAYS_MAX >= 2 * WINDOW_MAX as usize, "a whole window, and what a view dropped");
-
-/// The number of entries or receipts from which hashing them on the workers saves more time than waking the workers costs.
-pub(crate) const PARALLEL_FROM: usize = 256;
 
 /// What the state after a block lays down for its children.
 #[derive(Clone, Debug)]
@@ -207,13 +204,10 @@ impl Ledger {
         #[cfg(feature = "mistakes")]
         let version = self.mistaken(base.version, version)?;
         let context = base.context.after(version.changes());
+        let workers = self.workers.for_items(execution.receipts.len());
         let result = BlockResult {
             state_root: version.root(),
-            receipts_root: if execution.receipts.len() < PARALLEL_FROM {
-                receipts_root(&execution.receipts)
-            } else {
-                receipts_root_parallel(&execution.receipts, &self.workers)
-            },
+            receipts_root: receipts_root_parallel(&execution.receipts, &workers),
             next_set_hash: context.validators_hash,
         };
         let executed = ExecutedBlock { result, ends_epoch: next_epoch(version.changes()).is_some() };
@@ -236,10 +230,11 @@ impl Ledger {
     /// Returns the version after a block's changes.
     pub(super) fn child(&self, parent: &Version, changes: Changes) -> Result<Version, StateError> {
         let leaves = Leaves { shared: &self.shared, height: None };
-        if changes.len() < PARALLEL_FROM {
+        let workers = self.workers.for_items(changes.len());
+        if workers.count() == 1 {
             parent.child(&leaves, changes)
         } else {
-            parent.child_parallel(&leaves, changes, &self.workers)
+            parent.child_parallel(&leaves, changes, &workers)
         }
     }
 

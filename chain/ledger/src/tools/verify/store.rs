@@ -6,7 +6,7 @@ use super::pages::Pages;
 use super::{Progress, Stage, ToolError, tell};
 use crate::error::StoreError;
 use crate::journal_records::CommitRecord;
-use crate::state_and_index_updates::{Commit, EpochStart, index_entries, run_entries, state_value_hash};
+use crate::state_and_index_updates::{Commit, EpochStart, index_entries, state_value_hash};
 use crate::store::{Applied, Store, Table, guarded};
 use quorate_journal::Position;
 use quorate_types::block::Block;
@@ -104,7 +104,7 @@ impl StoreCheck {
         let (height, store) = (commit.height, store.as_ref());
         let commit = Commit { record: commit.as_ref(), position, block };
         if let Some(runs) = &mut self.runs {
-            runs.block(height, run_entries(&commit, applied.index));
+            runs.block(height, commit.run_entries(applied.index));
         }
         for ((table, key), value) in index_entries(&commit) {
             *self.expected.entry(table).or_default() += 1;
