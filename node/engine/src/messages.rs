@@ -19,7 +19,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::oneshot;
 
-/// What is asked of the executor. The core's jobs are bounded by what it has in flight, the others by the
+/// A job for the executor. The core's jobs are bounded by what it has in flight, the others by the
 /// channels that they wait in before.
 pub(crate) enum Job {
     /// Make a body durable.
@@ -117,7 +117,7 @@ pub(crate) struct Insertion {
     pub(crate) client: Option<oneshot::Sender<Result<(), Rejection>>>,
 }
 
-/// What others see of the mempool.
+/// The mempool's status, as other tasks see it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Progress {
     /// The committed height.
@@ -134,7 +134,7 @@ pub(crate) trait Forward: Send + Sync {
     fn forward(&self, transactions: Vec<Transaction>);
 }
 
-/// What others see of the core.
+/// The consensus core's status, as other tasks see it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct CoreStatus {
     pub(crate) epoch: Epoch,
@@ -148,7 +148,7 @@ pub(crate) struct CoreStatus {
     pub(crate) record_lost: Option<String>,
 }
 
-/// What somebody wants to see of the replica.
+/// A query or request from another task to the replica.
 #[derive(Debug)]
 pub(crate) enum Look {
     /// Everything, for developers.
@@ -161,7 +161,7 @@ pub(crate) enum Look {
     GiveLeaseBack(oneshot::Sender<()>),
 }
 
-/// What the core hears of its peers.
+/// A message or event from a peer for the consensus core.
 pub(crate) enum PeerNews {
     /// A message that holds.
     Message(Verified<Message>),
@@ -175,7 +175,7 @@ pub(crate) enum PeerNews {
     Disconnected(NetworkKey),
 }
 
-/// What the core lacks.
+/// A request for data that the consensus core lacks.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum SyncJob {
     /// Certified blocks up to this height, which the peer says to have.
@@ -186,7 +186,7 @@ pub(crate) enum SyncJob {
 
 /// Something to be taken in that no client of this node brings.
 pub(crate) enum Incoming {
-    /// What this node has kept over a restart, as if another had relayed it.
+    /// Transactions that this node saved before a restart. They are treated like relayed ones.
     Relayed(Vec<Transaction>),
     /// Something of a peer waits in its lane.
     Delivered,

@@ -29,13 +29,13 @@ impl Candidate {
     }
 }
 
-/// What is checked together.
+/// A group of transactions that are checked together.
 #[derive(Default)]
 pub(super) struct Together {
     pub(super) candidates: Vec<Candidate>,
     /// The cost of verifying them, as a number of Ed25519 signatures.
     pub(super) signatures: usize,
-    /// What peers brought some of them in.
+    /// The peers' deliveries that contained some of the candidates.
     pub(super) deliveries: Vec<Checked>,
 }
 

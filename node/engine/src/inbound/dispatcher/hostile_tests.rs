@@ -20,7 +20,7 @@ use std::sync::Arc;
 use tokio::runtime::Handle;
 use tokio::sync::{oneshot, watch};
 
-/// What stands between a node's networks, clients and core, and its mempool.
+/// The tasks between a node's network, clients, consensus core and mempool.
 struct Node {
     network: Network,
     clients: mpsc::Sender<Submission>,
