@@ -144,3 +144,57 @@ impl PageReader {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use rand::rngs::StdRng;
+    use rand::{RngExt, SeedableRng};
+
+    fn short_key(random: &mut StdRng) -> Vec<u8> {
+        (0..random.random_range(0..12)).map(|_| random.random_range(0..3)).collect()
+    }
+
+    /// Returns a page with a valid checksum in which some bytes are changed or missing.
+    fn damaged_page(random: &mut StdRng) -> Vec<u8> {
+        let mut keys: Vec<_> = (0..8).map(|_| short_key(random)).collect();
+        keys.sort();
+        let (mut page, mut previous) = (Vec::new(), &[][..]);
+        for key in &keys {
+            let value = vec![7; random.random_range(0..4)];
+            append(&mut page, previous, key, random.random_bool(0.8).then_some(&value));
+            previous = key;
+        }
+        for _ in 0..random.random_range(1..4) {
+            let at = random.random_range(0..page.len());
+            page[at] = random.random::<u8>() >> random.random_range(0..8);
+        }
+        page.truncate(page.len() - random.random_range(0..4));
+        seal(&mut page);
+        page
+    }
+
+    #[test]
+    fn a_damaged_page_with_a_valid_checksum_is_never_read_beyond_its_end() {
+        let (mut random, mut reader, mut rejected) = (StdRng::seed_from_u64(1), PageReader::default(), 0);
+        for round in 0..20_000 {
+            let page = damaged_page(&mut random);
+            let read = |content: &mut [u8]| {
+                content.copy_from_slice(&page);
+                Some(())
+            };
+            reader.load(page.len(), read).unwrap();
+            let mut step =
+                if round % 2 == 0 { reader.advance() } else { reader.seek(&short_key(&mut random)) };
+            while step.is_some() {
+                assert!(reader.value.clone().is_none_or(|value| reader.bytes(value).len() < page.len()));
+                if !reader.has_next() {
+                    break;
+                }
+                step = reader.advance();
+            }
+            rejected += usize::from(step.is_none());
+        }
+        assert!((1_000..19_000).contains(&rejected), "{rejected} pages were rejected");
+    }
+}
