@@ -226,9 +226,27 @@ fn fold(layers: &impl Layers, changes: Vec<Change>) -> Result<(), StoreError> {
         let its_own = std::iter::from_fn(|| changes.next_if(|(changed, _)| *changed <= key));
         let entries: Vec<_> =
             overlaid(held.into_iter().map(Ok), its_own.map(Ok)).collect::<Result<_, _>>()?;
-        write_page(layers, &key, &entries)?;
+        if entries.is_empty() && key != END {
+            remove_page(layers, &key)?;
+        } else {
+            write_page(layers, &key, &entries)?;
+        }
     }
     Ok(())
+}
+
+/// Removes an empty page, which leaves its keys to the next page. Otherwise, pages would pile up when entries come and go.
+fn remove_page(layers: &impl Layers, key: &[u8]) -> Result<(), StoreError> {
+    let above = behind(key);
+    if let Some((next, sealed)) = layers.scan(Layer::Pages, &above).next().transpose()? {
+        // An interrupted division may have left copies of this page's former entries there, which would become visible.
+        let mut entries = page(&next, &sealed, &[])?;
+        if entries.first().is_some_and(|(first, _)| *first < above) {
+            entries.retain(|(key, _)| *key >= above);
+            write_page(layers, &next, &entries)?;
+        }
+    }
+    layers.put(Layer::Pages, key, None).map(drop)
 }
 
 /// What is too much goes into new pages below it.

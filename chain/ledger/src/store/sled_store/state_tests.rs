@@ -111,6 +111,38 @@ fn it_reads_as_one_table_wherever_a_fold_has_stopped() {
     assert!(stops > 30 && maps.len(Layer::Pages) > 50, "{stops} stops, {} pages", maps.len(Layer::Pages));
 }
 
+/// Replacing a file in a shared folder adds large entries under new keys, and removes the old ones.
+#[test]
+fn pages_do_not_pile_up_when_entries_come_and_go() {
+    const LIVE: u32 = 100;
+    let (maps, mut hand) = (Maps::default(), Hand::new(ROOM));
+    for number in 0..30 * LIVE {
+        hand.set(&maps, &key(number + LIVE), Some(&[7; 2 * PAGE_BYTES])).unwrap();
+        hand.set(&maps, &key(number), None).unwrap();
+    }
+    assert_eq!(maps.all().len(), LIVE as usize);
+    assert!((10..2 * LIVE as usize).contains(&maps.len(Layer::Pages)), "{}", maps.len(Layer::Pages));
+}
+
+#[test]
+fn removing_a_page_does_not_reveal_the_copies_of_an_interrupted_division() {
+    let entry = |byte: u8, bytes: usize| (vec![byte; 32], Some(vec![byte; bytes]));
+    for writes in 0..=2 {
+        let maps = Maps::default();
+        fold(&maps, vec![entry(1, PAGE_BYTES), entry(2, 10)]).unwrap();
+        // The lower page is written, but the upper page keeps its copy of the first entry.
+        maps.writes_left.set(Some(1));
+        fold(&maps, vec![entry(3, PAGE_BYTES)]).unwrap_err();
+        assert_eq!(maps.len(Layer::Pages), 2);
+        let before = maps.all();
+
+        maps.writes_left.set(Some(writes));
+        let is_removed = fold(&maps, vec![(vec![1; 32], None)]).is_ok();
+        assert_eq!(maps.all(), before[usize::from(is_removed)..], "after {writes} writes");
+        assert_eq!((is_removed, maps.len(Layer::Pages)), if writes == 2 { (true, 1) } else { (false, 2) });
+    }
+}
+
 #[test]
 fn a_small_state_has_no_pages_and_keeps_nothing_of_what_is_removed() {
     let (maps, mut hand) = (Maps::default(), Hand::new(64 * ROOM));
