@@ -221,6 +221,27 @@ fn who_reads_beside_folds_misses_nothing() {
     assert!(last.iter().map(|(key, _)| key).eq(all.iter().rev().take(2).map(|(key, _)| key)));
 }
 
+/// Removing pages makes sled merge its nodes, through which a fold searches backwards.
+#[test]
+fn the_real_store_keeps_its_entries_while_pages_are_removed() {
+    const LIVE: u32 = 300;
+    let (folder, mut model) = (tempfile::tempdir().unwrap(), Model::new());
+    for round in 0..4 {
+        let store = SledStore::open(folder.path(), CACHE_BYTES).unwrap();
+        for number in 2 * LIVE * round..2 * LIVE * (round + 1) {
+            for change in [(key(number + LIVE), Some(vec![number as u8; PAGE_BYTES])), (key(number), None)] {
+                store.set(Table::State, &change.0, change.1.as_deref()).unwrap();
+                apply(&mut model, change);
+            }
+        }
+        let stored = store.range(Table::State, &[], &END, usize::MAX).unwrap();
+        assert!(stored.into_iter().eq(model.clone()), "round {round}");
+        let pages = store.scan(Layer::Pages, &[]).count();
+        assert!((100..2 * LIVE as usize).contains(&pages), "{pages} pages in round {round}");
+        store.checkpoint(applied(), &Manifest::default()).unwrap();
+    }
+}
+
 /// What a program that knows no pages reads of the note.
 fn older_program_reads(folder: &std::path::Path) -> bool {
     let note = std::fs::read(folder.join("applied")).unwrap();
