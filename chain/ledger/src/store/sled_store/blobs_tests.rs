@@ -5,6 +5,7 @@ use super::*;
 use crate::store::StoreBug;
 use crate::tests::copy_folder;
 use std::collections::BTreeSet;
+use std::path::Path;
 use tempfile::TempDir;
 
 const TABLE: Table = Table::Blocks;
