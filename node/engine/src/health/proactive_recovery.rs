@@ -5,7 +5,7 @@
 
 use crate::error::EngineError;
 use crate::network::wire_format::Request;
-use crate::runtime::cpu_throttle::Rest;
+use crate::runtime::cpu_throttle::{CoreShare, Rest};
 use crate::runtime::failure::Fatal;
 use bytes::Bytes;
 use futures::StreamExt;
@@ -101,9 +101,11 @@ fn check(
         })
     })?;
     show(100, Some(is_whole));
-    let changes =
-        move |rest: &mut Rest| reader.audit_changes(&genesis, &mut || rest.share(|| false)).map(drop);
-    let certificates = |rest: &mut Rest| reader.audit_certificates(&mut || rest.share(|| false));
+    let changes = move |rest: &mut Rest| {
+        reader.audit_changes(&genesis, &mut || rest.share(|| CoreShare::ThirtySecond)).map(drop)
+    };
+    let certificates =
+        |rest: &mut Rest| reader.audit_certificates(&mut || rest.share(|| CoreShare::ThirtySecond));
     if is_whole
         && !(verdict("state changes", rest, changes)? && verdict("older certificates", rest, certificates)?)
     {

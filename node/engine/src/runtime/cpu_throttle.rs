@@ -10,10 +10,26 @@ use std::time::Duration;
 
 /// Work between two rests.
 const SLICE: Duration = Duration::from_millis(1);
-/// A rest is so many times as long: a thirty-second of a core. All validators make a base at the same time.
-const RESTS: u32 = 31;
-/// The same in a hurry: an eighth, which keeps up with a chain at its peak.
-const RESTS_IN_A_HURRY: u32 = 7;
+
+/// The part of a core that a thread may use.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum CoreShare {
+    /// The usual share. It is small because all validators create a snapshot at the same time.
+    ThirtySecond,
+    Eighth,
+    Whole,
+}
+
+impl CoreShare {
+    /// Returns the length of a rest as a multiple of the work before it.
+    const fn rests(self) -> u32 {
+        match self {
+            Self::ThirtySecond => 31,
+            Self::Eighth => 7,
+            Self::Whole => 0,
+        }
+    }
+}
 
 pub(crate) struct Rest {
     stop: Receiver<()>,
@@ -49,11 +65,11 @@ impl Rest {
         self.wait(time)
     }
 
-    pub(crate) fn share(&mut self, hurries: impl FnOnce() -> bool) -> ControlFlow<()> {
+    pub(crate) fn share(&mut self, share: impl FnOnce() -> CoreShare) -> ControlFlow<()> {
         let since = worked().saturating_sub(self.worked);
         if since < SLICE {
             return ControlFlow::Continue(());
         }
-        self.sleep(since.min(50 * SLICE) * if hurries() { RESTS_IN_A_HURRY } else { RESTS })
+        self.sleep(since.min(50 * SLICE) * share().rests())
     }
 }

@@ -4,19 +4,22 @@
 //! snapshot operation does not stop the node.
 
 mod catch_up;
+mod pacing;
 
 use super::block_sync::Fetcher;
 use super::state_transfer::Sources;
 use crate::error::EngineError;
 use crate::messages::CoreStatus;
 use crate::network::peer_status::Neighbours;
-use crate::runtime::cpu_throttle::Rest;
+use crate::runtime::cpu_throttle::{CoreShare, Rest};
 use crate::runtime::failure::Fatal;
+use pacing::Pacer;
 use quorate_config::{NodeConfig, Retention};
 use quorate_ledger::transfer::Need;
 use quorate_ledger::{LedgerError, Reader, Upkeep};
 use quorate_p2p::Network;
 use quorate_types::Height;
+use std::ops::ControlFlow;
 use std::sync::mpsc::Sender;
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
@@ -55,6 +58,7 @@ struct Thread {
     with: Bases,
     sources: Sources,
     rest: Rest,
+    pacer: Pacer,
     retention: Retention,
     /// Whether the node started with an empty ledger and has not caught up since.
     is_joining: bool,
@@ -95,6 +99,7 @@ impl Bases {
             is_joining: self.reader.tip().height == Height::ZERO,
             with: self,
             rest,
+            pacer: Pacer::default(),
             retention: config.retention,
             scrub_interval,
             behind: None,
@@ -130,22 +135,10 @@ fn reason(error: &LedgerError) -> String {
     }
 }
 
-/// Finding out whether a base is due has no time.
-fn hurries(reader: &Reader) -> bool {
-    let work = reader.shelf().status().work;
-    work.is_none_or(|work| reader.bytes_since(work.height) > Some(growth_allowed(work.done, work.total)))
-}
-
-/// By how many bytes the journal may have grown when so much of a base's work is done. It has time until the next one is due, at about
-/// twice its work, and hurries only while it is behind that: all validators hurry together, and near the peak there is no room for it.
-const fn growth_allowed(done: u64, total: u64) -> u64 {
-    total / 2 + done + done / 2
-}
-
 impl Thread {
     fn run(mut self, fatal: &Fatal) {
         let mut is_busy = false;
-        while if is_busy { self.rest.share(|| false) } else { self.rest.sleep(LOOK_EVERY) }.is_continue() {
+        while self.pause(is_busy).is_continue() {
             // Work that a stop has ended has not failed.
             if self.rest.none().is_break() {
                 return;
@@ -167,6 +160,10 @@ impl Thread {
             self.mend();
             is_busy = self.make() | self.scrub();
         }
+    }
+
+    fn pause(&mut self, is_busy: bool) -> ControlFlow<()> {
+        if is_busy { self.rest.share(|| CoreShare::ThirtySecond) } else { self.rest.sleep(LOOK_EVERY) }
     }
 
     /// What no peer can mend is made again from the base before.
@@ -192,7 +189,7 @@ impl Thread {
         if !is_due(&mut self.make_at, Duration::ZERO) || self.with.reader.failure().is_some() {
             return false;
         }
-        let made = self.with.upkeep.step(&mut || self.rest.share(|| hurries(&self.with.reader)));
+        let made = self.with.upkeep.step(&mut || self.rest.share(|| self.pacer.share(&self.with.reader)));
         self.failed = made.as_ref().err().map(reason);
         if made.is_err() {
             self.make_at = Instant::now() + AGAIN_AFTER;
@@ -221,15 +218,5 @@ impl Thread {
         };
         self.scrub_at = Instant::now().checked_add(pause);
         false
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_base_earns_time_by_its_work_and_is_done_when_the_next_is_due() {
-        assert_eq!([0, 50, 100].map(|done| growth_allowed(done, 100)), [50, 125, 200]);
     }
 }
