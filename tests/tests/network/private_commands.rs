@@ -120,6 +120,7 @@ fn start() -> (Devnet, String) {
 }
 
 #[test]
+#[ignore = "needs the program age: tests/run tools"]
 fn records_are_written_read_exported_and_erased_across_a_restart() {
     let (mut devnet, id) = start();
     let [seller, buyer, outsider] = User::all(&devnet);
