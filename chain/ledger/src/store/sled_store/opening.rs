@@ -22,7 +22,7 @@ use std::sync::Arc;
 pub(crate) enum Unopened {
     /// The system refused something. It says nothing about the store.
     Refused(io::Error),
-    /// What is there is damaged.
+    /// The store's files are damaged.
     Damaged(StoreError),
 }
 
