@@ -106,7 +106,9 @@ impl ApiBackend {
     /// Converts an API error. One about pruned history also gets the earliest available time, because forms take dates.
     async fn with_earliest_time(&self, error: ApiError) -> ExplorerError {
         let ApiError::Pruned { first, .. } = error else { return explorer_error(error) };
-        let header = self.api.reads.run(move |reader| Ok(reader.header(first)?)).await;
+        // The node may have pruned further since the error.
+        let header =
+            self.api.reads.run(move |reader| Ok(reader.header(first.max(reader.first_block()))?)).await;
         let Ok(Some(header)) = header else { return explorer_error(error) };
         // The proof of a statement needs a block before its period.
         let start = Time::from(TimestampMs(header.timestamp_ms.0.saturating_add(1)));

@@ -17,19 +17,19 @@ impl Api {
     /// Runs a query as of the latest block, so that a client sees every transaction that it knows to be committed.
     pub(crate) async fn indexed<T: Send + 'static>(
         self,
-        query: impl FnOnce(&Query<'_>) -> Result<T, HistoryError> + Send + 'static,
+        query: impl Fn(&Query<'_>) -> Result<T, HistoryError> + Send + 'static,
     ) -> Result<T, ApiError> {
         let height = self.view.reader.tip().height;
-        self.indexed_at(height, true, query).await
+        self.indexed_at(height, true, move |index| index.retry_if_pruned(query)).await
     }
 
     /// Runs a query of blocks or transactions, which needs the index only if that has the history.
     pub(crate) async fn searched_or_scanned<T: Send + 'static>(
         self,
-        query: impl FnOnce(&Query<'_>) -> Result<T, HistoryError> + Send + 'static,
+        query: impl Fn(&Query<'_>) -> Result<T, HistoryError> + Send + 'static,
     ) -> Result<T, ApiError> {
         let (height, wait) = (self.view.reader.tip().height, self.has_history());
-        self.indexed_at(height, wait, query).await
+        self.indexed_at(height, wait, move |index| index.retry_if_pruned(query)).await
     }
 
     /// Returns a statement. A proof can take seconds, so only one is built at a time, and the others wait without holding
@@ -41,7 +41,7 @@ impl Api {
             turn = Some(Arc::clone(&self.proving).acquire_owned().await.map_err(|_| ApiError::Stopping)?);
         }
         self.indexed(move |query| {
-            let _turn = turn;
+            let _turn = &turn;
             query.statement(&call)
         })
         .await

@@ -31,6 +31,9 @@ const NO_LISTS: &str = "this server has no index of assets, accounts and data en
 /// A search returns a short page after this time.
 const SEARCH_TIME: Duration = Duration::from_millis(250);
 
+/// How often a query runs while pruning keeps removing the blocks that it reads.
+const ATTEMPTS: usize = 4;
+
 /// The ledger and its index as of one block.
 #[derive(Debug)]
 pub struct Query<'a> {
@@ -77,6 +80,22 @@ impl<'a> Query<'a> {
     pub const fn with_search_time(mut self, time: Duration) -> Self {
         self.search_time = time;
         self
+    }
+
+    /// Runs `query`, and repeats it if it has failed because the node pruned blocks while it ran. A request without a start
+    /// begins at the oldest block, which is the next one to be pruned.
+    ///
+    /// # Errors
+    /// Returns the error of the last attempt.
+    pub fn retry_if_pruned<T>(&self, mut query: impl FnMut(&Self) -> Result<T>) -> Result<T> {
+        for _ in 1..ATTEMPTS {
+            let first_block = self.reader.first_block();
+            match query(self) {
+                Err(HistoryError::Pruned { .. }) if self.reader.first_block() > first_block => {}
+                result => return result,
+            }
+        }
+        query(self)
     }
 
     fn lists(&self) -> Result<&Store> {

@@ -1,10 +1,10 @@
 //! The index after damage, a changed setting, pruning, and a start from a snapshot.
 
-use crate::chain::{Chain, id, until};
+use crate::chain::{Chain, START_MS, id, until};
 use crate::model::{check_lists, check_searches, check_states, request, time};
 use crate::statements::check_statements;
-use quorate_history::HistoryError;
-use quorate_types::Height;
+use quorate_history::{HistoryError, Query};
+use quorate_types::{Height, TimestampMs};
 use serde_json::json;
 use std::fs;
 use std::path::PathBuf;
@@ -117,6 +117,40 @@ fn pruned_history_is_refused_and_the_rest_is_served() {
     check_searches(&chain, &chain.query(), first);
     check_states(&chain, first);
     check_statements(&mut chain, first + 1);
+}
+
+#[test]
+fn a_query_is_repeated_only_if_pruning_has_overtaken_it() {
+    let mut chain = Chain::pruning(25);
+    chain.grow(80);
+    let reader = chain.reader.clone();
+    let query = Query::new(&reader, None, chain.tip(), TimestampMs(START_MS));
+    // Reads the oldest block, which is pruned during the first `overtaken` attempts.
+    let mut read_oldest = |overtaken: usize| {
+        let mut attempts = 0;
+        let result = query.retry_if_pruned(|query| {
+            attempts += 1;
+            let oldest = reader.first_block();
+            while attempts <= overtaken && reader.first_block() == oldest {
+                chain.grow(1);
+            }
+            query.list_blocks(&request(
+                json!({ "cursor": oldest.previous().to_string(), "order": "asc", "limit": 1 }),
+            ))
+        });
+        (result.is_ok(), attempts)
+    };
+    assert_eq!([0, 1, 3, 9].map(&mut read_oldest), [(true, 1), (true, 2), (true, 4), (false, 4)]);
+
+    let mut attempts = 0;
+    let too_old = query.retry_if_pruned(|query| {
+        attempts += 1;
+        query.list_blocks(&request(json!({ "cursor": "1" })))
+    });
+    assert!(
+        matches!(too_old, Err(HistoryError::Pruned { .. })) && attempts == 1,
+        "{too_old:?} after {attempts}"
+    );
 }
 
 #[test]
