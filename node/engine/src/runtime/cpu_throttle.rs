@@ -12,11 +12,13 @@ use std::time::Duration;
 const SLICE: Duration = Duration::from_millis(1);
 
 /// The part of a core that a thread may use.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum CoreShare {
     /// The usual share. It is small because all validators create a snapshot at the same time.
     ThirtySecond,
     Eighth,
+    Quarter,
+    Half,
     Whole,
 }
 
@@ -26,6 +28,8 @@ impl CoreShare {
         match self {
             Self::ThirtySecond => 31,
             Self::Eighth => 7,
+            Self::Quarter => 3,
+            Self::Half => 1,
             Self::Whole => 0,
         }
     }

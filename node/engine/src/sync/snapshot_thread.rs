@@ -99,7 +99,7 @@ impl Bases {
             is_joining: self.reader.tip().height == Height::ZERO,
             with: self,
             rest,
-            pacer: Pacer::default(),
+            pacer: Pacer::new(config.workers),
             retention: config.retention,
             scrub_interval,
             behind: None,
@@ -190,6 +190,9 @@ impl Thread {
             return false;
         }
         let made = self.with.upkeep.step(&mut || self.rest.share(|| self.pacer.share(&self.with.reader)));
+        if matches!(made, Ok(false)) {
+            self.pacer.caught_up();
+        }
         self.failed = made.as_ref().err().map(reason);
         if made.is_err() {
             self.make_at = Instant::now() + AGAIN_AFTER;

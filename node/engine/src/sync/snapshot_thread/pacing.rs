@@ -2,42 +2,67 @@
 
 use crate::runtime::cpu_throttle::CoreShare;
 use quorate_ledger::Reader;
+use quorate_types::Height;
 
 /// A snapshot is overdue when the journal has grown beyond it by this multiple of its work.
 const OVERDUE_FACTOR: u64 = 4;
 /// A snapshot is never overdue while the journal has grown by less than this, in bytes.
 const OVERDUE_FROM_BYTES: u64 = 256 * 1024 * 1024;
 
-#[derive(Default)]
 pub(super) struct Pacer {
+    /// The share of an overdue snapshot.
+    overdue_share: CoreShare,
+    /// The current snapshot and the bytes of its largest task. Reading it back is less work than merging it, which must not
+    /// make it overdue.
+    largest_task: (Height, u64),
     /// Whether the last snapshot was overdue, so that the next one probably is too.
     was_overdue: bool,
 }
 
 impl Pacer {
-    pub(super) fn share(&mut self, reader: &Reader) -> CoreShare {
-        let Some(work) = reader.shelf().status().work else {
-            // The thread is pruning, or finding out whether a snapshot is due.
-            return if self.was_overdue { CoreShare::Whole } else { CoreShare::Eighth };
-        };
-        let share = share_at(reader.bytes_since(work.height).unwrap_or(0), work.done, work.total);
-        self.was_overdue = share == CoreShare::Whole;
-        share
+    /// Creates a pacer for a node with this many workers. With one worker, the snapshots share a core with consensus.
+    pub(super) const fn new(workers: usize) -> Self {
+        let overdue_share = if workers > 1 { CoreShare::Whole } else { CoreShare::Quarter };
+        Self { overdue_share, largest_task: (Height::ZERO, 0), was_overdue: false }
     }
-}
 
-/// Returns the share when the journal has `grown` beyond a snapshot, and `done` of its `total` work is done, all in bytes.
-///
-/// A snapshot has time until the next one is due, at about twice its work. It hurries only while it is behind that schedule,
-/// because all validators hurry together. An eighth of a core cannot keep up with a node that has several cores for its
-/// transactions. Pruning waits for snapshots, so the journal would then grow without a bound unless the limit is lifted.
-fn share_at(grown: u64, done: u64, total: u64) -> CoreShare {
-    if grown > total.saturating_mul(OVERDUE_FACTOR).max(OVERDUE_FROM_BYTES) {
-        CoreShare::Whole
-    } else if grown > total / 2 + done + done / 2 {
-        CoreShare::Eighth
-    } else {
-        CoreShare::ThirtySecond
+    pub(super) fn share(&mut self, reader: &Reader) -> CoreShare {
+        match reader.shelf().status().work {
+            Some(work) => {
+                let grown = reader.bytes_since(work.height).unwrap_or(0);
+                self.snapshot_share(work.height, grown, work.done, work.total)
+            }
+            None => self.pruning_share(),
+        }
+    }
+
+    /// Records that no snapshot is due and nothing is left to prune.
+    pub(super) const fn caught_up(&mut self) {
+        self.was_overdue = false;
+    }
+
+    /// Returns the share for pruning, and for finding out whether a snapshot is due. Pruning must always rest, because it takes
+    /// a lock that the store's writer needs.
+    fn pruning_share(&self) -> CoreShare {
+        if self.was_overdue { self.overdue_share.min(CoreShare::Half) } else { CoreShare::Eighth }
+    }
+
+    /// Returns the share when the journal has `grown` beyond a snapshot, and `done` of its `total` work is done, all in bytes.
+    ///
+    /// A snapshot has time until the next one is due, at about twice its work. It hurries only while it is behind that schedule,
+    /// because all validators hurry together. An eighth of a core cannot keep up with a node that has several cores for its
+    /// transactions. Pruning waits for snapshots, so the journal would then grow without a bound unless the limit is raised.
+    fn snapshot_share(&mut self, height: Height, grown: u64, done: u64, total: u64) -> CoreShare {
+        let largest = if self.largest_task.0 == height { self.largest_task.1.max(total) } else { total };
+        self.largest_task = (height, largest);
+        self.was_overdue = grown > largest.saturating_mul(OVERDUE_FACTOR).max(OVERDUE_FROM_BYTES);
+        if self.was_overdue {
+            self.overdue_share
+        } else if grown > total / 2 + done + done / 2 {
+            CoreShare::Eighth
+        } else {
+            CoreShare::ThirtySecond
+        }
     }
 }
 
@@ -45,19 +70,47 @@ fn share_at(grown: u64, done: u64, total: u64) -> CoreShare {
 mod tests {
     use super::*;
 
+    const GIB: u64 = 1 << 30;
+
     #[test]
     fn a_snapshot_earns_time_by_its_work_and_is_done_when_the_next_is_due() {
         for (done, allowed) in [(0, 50), (50, 125), (100, 200)] {
-            let shares = [allowed, allowed + 1].map(|grown| share_at(grown, done, 100));
+            let shares =
+                [allowed, allowed + 1].map(|grown| Pacer::new(2).snapshot_share(Height(1), grown, done, 100));
             assert_eq!(shares, [CoreShare::ThirtySecond, CoreShare::Eighth], "{done}");
         }
     }
 
     #[test]
-    fn an_overdue_snapshot_is_not_limited() {
-        for (total, allowed) in [(100, OVERDUE_FROM_BYTES), (1 << 30, 4 << 30)] {
-            let shares = [allowed, allowed + 1].map(|grown| share_at(grown, total, total));
-            assert_eq!(shares, [CoreShare::Eighth, CoreShare::Whole], "{total}");
+    fn an_overdue_snapshot_is_limited_only_on_a_single_core() {
+        for (total, allowed) in [(100, OVERDUE_FROM_BYTES), (GIB, 4 * GIB)] {
+            for (workers, overdue) in [(1, CoreShare::Quarter), (2, CoreShare::Whole)] {
+                let share = |grown| Pacer::new(workers).snapshot_share(Height(1), grown, total, total);
+                assert_eq!(
+                    [allowed, allowed + 1].map(share),
+                    [CoreShare::Eighth, overdue],
+                    "{total}, {workers}"
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn reading_a_snapshot_back_does_not_make_it_overdue() {
+        let mut pacer = Pacer::new(2);
+        assert_eq!(pacer.snapshot_share(Height(1), 5 * GIB, 2 * GIB, 2 * GIB), CoreShare::Eighth);
+        assert_eq!(pacer.snapshot_share(Height(1), 5 * GIB, 0, GIB), CoreShare::Eighth);
+        assert_eq!(pacer.snapshot_share(Height(2), 5 * GIB, 0, GIB), CoreShare::Whole);
+    }
+
+    #[test]
+    fn pruning_hurries_after_an_overdue_snapshot_but_always_rests() {
+        for (workers, hurried) in [(1, CoreShare::Quarter), (2, CoreShare::Half)] {
+            let mut pacer = Pacer::new(workers);
+            pacer.snapshot_share(Height(1), GIB, 0, 100);
+            assert_eq!(pacer.pruning_share(), hurried);
+            pacer.caught_up();
+            assert_eq!(pacer.pruning_share(), CoreShare::Eighth);
         }
     }
 }
