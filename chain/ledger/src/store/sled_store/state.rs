@@ -133,7 +133,10 @@ impl Hand {
     ) -> Result<(), StoreError> {
         let sealed = match value {
             Some(value) => Some(seal(Table::State, key, value)),
-            None => paged(layers, key, key).next().transpose()?.map(|_| Vec::new()),
+            None => match paged(layers, key, key).next().transpose()? {
+                Some(entry) if size(&entry) >= PAGE_BYTES => return remove_large(layers, key),
+                entry => entry.map(|_| Vec::new()),
+            },
         };
         let bytes = sealed.as_ref().map_or(0, |sealed| key.len() + sealed.len());
         if !layers.put(Layer::Recent, key, sealed)? {
@@ -233,6 +236,14 @@ fn fold(layers: &impl Layers, changes: Vec<Change>) -> Result<(), StoreError> {
         }
     }
     Ok(())
+}
+
+/// Removes an entry that fills most of its page, and folds the removal at once. Tombstones are too small to make a fold due, so
+/// the value could otherwise stay on the disk indefinitely.
+fn remove_large(layers: &impl Layers, key: &[u8]) -> Result<(), StoreError> {
+    layers.put(Layer::Recent, key, Some(Vec::new()))?;
+    fold(layers, vec![(key.to_vec(), None)])?;
+    layers.put(Layer::Recent, key, None).map(drop)
 }
 
 /// Removes an empty page, which leaves its keys to the next page. Otherwise, pages would pile up when entries come and go.

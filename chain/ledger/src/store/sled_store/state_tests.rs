@@ -125,6 +125,19 @@ fn pages_do_not_pile_up_when_entries_come_and_go() {
 }
 
 #[test]
+fn a_large_entry_leaves_its_page_when_it_is_removed() {
+    let (maps, mut hand) = (Maps::default(), Hand::new(ROOM));
+    let large: Model = (0..100).map(|number| (key(number), vec![7; PAGE_BYTES])).collect();
+    hand.fill(&maps, large.into_iter().collect()).unwrap();
+    // A newer value hides the one in the page.
+    hand.set(&maps, &key(0), Some(&[8])).unwrap();
+    assert_eq!((maps.len(Layer::Recent), maps.len(Layer::Pages)), (1, 100));
+
+    (0..100).for_each(|number| hand.set(&maps, &key(number), None).unwrap());
+    assert_eq!((maps.all(), maps.len(Layer::Recent), maps.len(Layer::Pages)), (vec![], 0, 1));
+}
+
+#[test]
 fn removing_a_page_does_not_reveal_the_copies_of_an_interrupted_division() {
     let entry = |byte: u8, bytes: usize| (vec![byte; 32], Some(vec![byte; bytes]));
     for writes in 0..=2 {
