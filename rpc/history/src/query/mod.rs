@@ -32,7 +32,7 @@ const NO_LISTS: &str = "this server has no index of assets, accounts and data en
 const SEARCH_TIME: Duration = Duration::from_millis(250);
 
 /// How often a query runs while pruning keeps removing the blocks that it reads.
-const ATTEMPTS: usize = 4;
+const ATTEMPTS_MAX: usize = 4;
 
 /// The ledger and its index as of one block.
 #[derive(Debug)]
@@ -88,7 +88,7 @@ impl<'a> Query<'a> {
     /// # Errors
     /// Returns the error of the last attempt.
     pub fn retry_if_pruned<T>(&self, mut query: impl FnMut(&Self) -> Result<T>) -> Result<T> {
-        for _ in 1..ATTEMPTS {
+        for _ in 1..ATTEMPTS_MAX {
             let first_block = self.reader.first_block();
             match query(self) {
                 Err(HistoryError::Pruned { .. }) if self.reader.first_block() > first_block => {}
