@@ -119,6 +119,20 @@ async fn until(what: &str, mut holds: impl FnMut() -> bool) {
 
 /// Nodes that listen, connected as `linked` says, in the order of their keys.
 async fn cluster(n: u8, linked: impl Fn(usize, usize) -> bool) -> Vec<Node> {
+    connect(n, linked, |_, _| true).await
+}
+
+/// Starts nodes of which the first is connected to all others. Only the first knows any addresses, so dials cannot cross on a
+/// slow machine. One of two crossed connections is closed later, which fails the requests that are under way on it.
+async fn star(n: u8) -> Vec<Node> {
+    connect(n, |i, j| i == 0 || j == 0, |i, _| i == 0).await
+}
+
+async fn connect(
+    n: u8,
+    linked: impl Fn(usize, usize) -> bool,
+    knows_address: impl Fn(usize, usize) -> bool,
+) -> Vec<Node> {
     let mut nodes = Vec::new();
     for seed in seeds(n) {
         nodes.push(node(config(seed, CHAIN, Vec::new())).await);
@@ -126,7 +140,11 @@ async fn cluster(n: u8, linked: impl Fn(usize, usize) -> bool) -> Vec<Node> {
     let addresses: Vec<_> = nodes.iter().map(Node::address).collect();
     for (i, node) in nodes.iter().enumerate() {
         let links = addresses.iter().enumerate().filter(|(j, _)| *j != i && linked(i, *j));
-        node.network.set_peers(links.map(|(_, address)| address.clone()).collect());
+        let known = |(j, peer): (usize, &PeerAddress)| PeerAddress {
+            key: peer.key,
+            address: peer.address.clone().filter(|_| knows_address(i, j)),
+        };
+        node.network.set_peers(links.map(known).collect());
     }
     for (i, node) in nodes.iter().enumerate() {
         let wanted = (0..nodes.len()).filter(|j| *j != i && linked(i, *j)).count();

@@ -1,6 +1,6 @@
 //! Requests and responses.
 
-use super::{CHAIN, Node, at, config, key, mesh, node};
+use super::{CHAIN, Node, at, config, key, node, star};
 use crate::behaviour::REQUESTS_PER_CONNECTION_MAX;
 use crate::swarm::requests::REQUESTS_MAX;
 use crate::{Error, Event, REQUEST_BYTES_MAX, REQUEST_TIMEOUT, RESPONSE_BYTES_MAX, Responder};
@@ -27,7 +27,7 @@ impl Node {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn requests_are_answered_up_to_the_longest() {
-    let mut nodes = mesh(2).await;
+    let mut nodes = star(2).await;
     for (asks, answers) in [(0, 0), (5, 1_000_000), (REQUEST_BYTES_MAX, RESPONSE_BYTES_MAX)] {
         let asking = nodes[0].ask(&nodes[1], vec![1; asks]);
         let (request, responder) = nodes[1].asked().await;
@@ -39,7 +39,7 @@ async fn requests_are_answered_up_to_the_longest() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn many_requests_at_once_get_their_own_answers() {
-    let mut nodes = mesh(2).await;
+    let mut nodes = star(2).await;
     let asking: Vec<_> = (0..10_u8).map(|number| nodes[0].ask(&nodes[1], vec![number])).collect();
     for _ in 0..10 {
         let (request, responder) = nodes[1].asked().await;
@@ -53,7 +53,7 @@ async fn many_requests_at_once_get_their_own_answers() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn requests_under_way_are_bounded() {
     let others = REQUESTS_MAX / REQUESTS_PER_CONNECTION_MAX;
-    let mut nodes = mesh(1 + others as u8).await;
+    let mut nodes = star(1 + others as u8).await;
     let (asker, answering) = nodes.split_first_mut().unwrap();
     let ask = |number: usize| asker.ask(&answering[number % others], vec![number as u8]);
     let asking: Vec<_> = (0..REQUESTS_MAX).map(ask).collect();
@@ -76,7 +76,7 @@ async fn requests_under_way_are_bounded() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_request_fails_at_once_when_it_can() {
-    let mut nodes = mesh(2).await;
+    let mut nodes = star(2).await;
     let to = nodes[1].key();
     let start = Instant::now();
     let long = nodes[0].network.request(to, vec![0; REQUEST_BYTES_MAX + 1].into()).await;
@@ -104,7 +104,7 @@ async fn a_request_fails_at_once_when_it_can() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_request_that_is_not_answered_in_time_fails() {
-    let mut nodes = mesh(2).await;
+    let mut nodes = star(2).await;
     let (to, start) = (nodes[1].key(), Instant::now());
     let asking = nodes[0].ask(&nodes[1], "slow");
     let (_, late) = nodes[1].asked().await;
