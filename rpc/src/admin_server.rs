@@ -1,10 +1,10 @@
-//! The operator's door: a listener of its own, with a token of its own.
+//! The admin API for the node's operator. It has its own listener and its own token.
 //!
-//! | path | what |
+//! | Route | Purpose |
 //! | --- | --- |
-//! | `GET /v1/dump_consensus_state` | everything that the consensus core knows, as text |
-//! | `GET /v1/peers` | the peers, with what they said last |
-//! | `POST /v1/log` | the body is what is logged from now on, as in `info,quorate=debug` |
+//! | `GET /v1/dump_consensus_state` | Returns the complete state of the consensus core as text |
+//! | `GET /v1/peers` | Lists the peers, each with its last status message |
+//! | `POST /v1/log` | Sets the log filter to the request body, such as `info,quorate=debug` |
 
 use crate::errors::ApiError;
 use crate::handlers::Api;

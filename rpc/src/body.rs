@@ -1,4 +1,4 @@
-//! The bodies of requests: what they are declared to be, and what is said when one cannot be read.
+//! Checks the content type of request bodies, and builds the errors for bodies that cannot be read.
 
 use crate::errors::ApiError;
 use axum::extract::rejection::BytesRejection;

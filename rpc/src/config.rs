@@ -1,4 +1,4 @@
-//! Limits of the server. All have defaults that suit one node's clients.
+//! The configuration and limits of the API server. The defaults suit the clients of one node.
 
 use crate::tls::TlsFiles;
 use crate::tokens::Tokens;
@@ -6,66 +6,70 @@ use quorate_types::crypto::SecretKey;
 use std::net::SocketAddr;
 use std::time::Duration;
 
-/// Where the server listens, and what it allows.
+/// The listen address, limits and access rules of the API server.
 #[derive(Clone, Debug)]
 pub struct ServerConfig {
-    /// Where it listens; port 0 takes a free one.
+    /// The listen address. With port 0, the system picks a free port.
     pub listen: SocketAddr,
-    /// Longest request body, bytes.
+    /// The maximum size of a request body, in bytes.
     pub body_bytes_max: usize,
-    /// Most calls in a JSON-RPC batch.
+    /// The maximum number of calls in a JSON-RPC batch.
     pub batch_max: usize,
-    /// Longest JSON-RPC answer, a batch's as a whole, bytes.
+    /// The maximum size of a JSON-RPC response, in bytes. A batch counts as one response.
     pub response_bytes_max: usize,
-    /// Most open connections; more wait in the system's accept queue.
+    /// The maximum number of open connections. Further ones wait in the system's accept queue.
     pub connections_max: usize,
-    /// Most requests at once; more are answered `busy`.
+    /// The maximum number of concurrent requests. Further ones fail with `busy`.
     pub requests_max: usize,
-    /// Most requests that wait for a commit at once, fewer than `requests_max` so that reads go on.
+    /// The maximum number of concurrent requests that wait for a commit. Keep it below `requests_max`, so
+    /// that reads are still served.
     pub waiting_max: usize,
-    /// Most ledger reads at once; more wait for their turn.
+    /// The maximum number of concurrent ledger reads. Further ones wait.
     pub reads_max: usize,
-    /// Time for a request's head to arrive, and for an idle connection to bring the next: longer than load balancers keep
-    /// one, or they send requests into connections that are just closing. Where others need its place it has to go sooner.
+    /// The time limit for receiving a request's headers, which is also the keep-alive timeout. It should
+    /// exceed the idle timeout of load balancers, or they send requests on connections that are closing. An
+    /// idle connection is closed sooner if another client needs its slot.
     pub head_timeout: Duration,
-    /// Time for a whole request, from its head to its answer.
+    /// The time limit for a whole request, from its headers to its response.
     pub request_timeout: Duration,
-    /// How long a submitted transaction's check may take.
+    /// The time limit for the mempool's admission check of a submitted transaction.
     pub check_timeout: Duration,
-    /// How long `broadcast_tx_commit` waits for the block; check, wait and look-up fit into
-    /// `request_timeout`.
+    /// How long `broadcast_tx_commit` waits for the commit. The admission check, this wait and the final
+    /// lookup must together fit into `request_timeout`.
     pub commit_timeout: Duration,
-    /// How long requests may go on after the server was told to stop.
+    /// The grace period for requests in progress when the server shuts down.
     pub stop_timeout: Duration,
-    /// How long a client may take nothing of an answer before its connection is closed.
+    /// How long a client may stop reading a response before its connection is closed.
     pub write_timeout: Duration,
-    /// Most streams of events, over all connections.
+    /// The maximum number of event subscriptions across all connections.
     pub subscriptions_max: usize,
-    /// Requests a second from one address, and as many at once; 0: no limit.
+    /// The rate limit per IP address in requests per second, which is also the burst size. 0 disables the
+    /// limit.
     pub requests_per_second: u32,
-    /// Names beside localhost by which clients may call the server; addresses are always good.
+    /// The accepted names in the `Host` header. IP addresses and localhost are always accepted.
     pub hosts: Vec<String>,
-    /// Origins of web pages beside the server's own and those of localhost that may use it; `*`: all.
+    /// The origins of web pages that may use the API, or `*` for all. The server's own origin and localhost
+    /// are always allowed.
     pub origins: Vec<String>,
-    /// Who may do what; none: everybody everything.
+    /// The accepted API tokens. Without any, public calls need no authentication.
     pub tokens: Tokens,
-    /// Certificates; `None`: no TLS.
+    /// The TLS certificate files, or `None` to serve plain HTTP.
     pub tls: Option<TlsFiles>,
-    /// Accounts from which everybody who can reach the explorer may send: for networks to play with.
+    /// Accounts from which any visitor of the explorer may send transfers. Use them on test networks only.
     pub demo_accounts: Vec<DemoAccount>,
 }
 
-/// An account whose key the node has, to play with.
+/// An account on a test network whose key the node holds, so that the explorer can send transfers from it.
 #[derive(Clone, Debug)]
 pub struct DemoAccount {
-    /// What people call it.
+    /// The account's display name.
     pub name: String,
-    /// Signs its transactions.
+    /// The key that signs the account's transactions.
     pub key: SecretKey,
 }
 
 impl ServerConfig {
-    /// The defaults, at this address.
+    /// Creates the default configuration with the given listen address.
     #[must_use]
     pub fn new(listen: SocketAddr) -> Self {
         Self {

@@ -1,8 +1,10 @@
-//! Who is connected, and what is on its way to whom.
+//! Limits the number of client connections and the memory held by their unsent responses.
 //!
-//! There are places for so many connections. When none is free, one that asks for nothing makes room: the one that has for
-//! longest, of the address that has most. All answers on their way have so many bytes together, and those to one address
-//! half of them; whoever takes too long to read then loses its connection, and the others notice nothing.
+//! There is a fixed number of connection slots. When none is free, the server closes an idle connection. It
+//! picks the address with the most connections, and of those the one that has been idle longest.
+//!
+//! Unsent responses share a memory budget, of which one address may use half. When the budget is exhausted,
+//! clients that read too slowly are disconnected, and the other connections stay open.
 
 use crate::errors::ApiError;
 use axum::body::Bytes;
@@ -14,17 +16,19 @@ use std::time::{Duration, Instant};
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore};
 use tokio::time::timeout;
 
-/// Bytes of answers on their way, at least twice the longest.
+/// The memory budget for unsent responses, in bytes. The server raises it to twice the maximum response size
+/// if that is larger.
 const ANSWERS_BYTES_MAX: usize = 64 * 1024 * 1024;
-/// Who asks for nothing keeps its place for so long, whoever else comes.
+/// How long a connection must be idle before it may be closed to free its slot.
 const IDLE_MIN: Duration = Duration::from_secs(1);
-/// How often it is looked for one that can make room.
+/// How often the server looks for an idle connection to close while a new one waits for a slot.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
-/// While there is no room for answers, a reader has this time and one more second for each so many bytes.
+/// The time that a client has to read its responses while the memory budget is exhausted. It gets one more
+/// second per `READING_BYTES_PER_SECOND` unsent bytes.
 const READING_MIN: Duration = Duration::from_secs(2);
 const READING_BYTES_PER_SECOND: usize = 256 * 1024;
 
-/// All of a server's connections.
+/// The connection slots and the response memory budget of one server.
 #[derive(Debug)]
 pub(crate) struct Connections {
     places: Arc<Semaphore>,
@@ -35,27 +39,27 @@ pub(crate) struct Connections {
 #[derive(Debug, Default)]
 struct Table {
     next: u64,
-    /// Bytes of all answers on their way.
+    /// The total size of all unsent responses, in bytes.
     bytes: usize,
-    /// As many as there are places.
+    /// The open connections by number, at most one per slot.
     connections: BTreeMap<u64, Entry>,
 }
 
 #[derive(Debug)]
 struct Entry {
     address: IpAddr,
-    /// Requests under way.
+    /// The number of requests in progress on this connection.
     requests: usize,
-    /// Since when it asks for nothing, if so.
+    /// The time since which the connection has been idle. It is meaningful only if `requests` is 0.
     idle: Instant,
-    /// Bytes of its answers on their way, and since when there are some.
+    /// The size of this connection's unsent responses. `reading` is the time since which it has had any.
     bytes: usize,
     reading: Instant,
     end: Arc<Notify>,
 }
 
 impl Entry {
-    /// Whether it has had time enough to read its answers.
+    /// Returns whether the client has exceeded its time for reading its responses.
     fn is_slow(&self, now: Instant) -> bool {
         let more = Duration::from_secs((self.bytes / READING_BYTES_PER_SECOND) as u64);
         self.bytes > 0 && now.saturating_duration_since(self.reading) > READING_MIN + more
@@ -67,7 +71,8 @@ impl Table {
         self.connections.values().filter(move |entry| entry.address == address)
     }
 
-    /// Ends the connection that has asked for nothing for longest, of the address that has most.
+    /// Closes one idle connection. It prefers the address with the most connections, and then the longest
+    /// idle time.
     fn make_room(&mut self, now: Instant) {
         let is_idle =
             |entry: &&Entry| entry.requests == 0 && now.saturating_duration_since(entry.idle) >= IDLE_MIN;
@@ -95,7 +100,7 @@ impl Connections {
         self.table.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Waits for a place, and sees to it that there will be one.
+    /// Waits for a slot for a new connection, and closes idle connections if none is free.
     pub(crate) async fn enter(self: &Arc<Self>, address: IpAddr) -> Option<Arc<Connection>> {
         let place = loop {
             match timeout(LOOK_EVERY, Arc::clone(&self.places).acquire_owned()).await {
@@ -113,7 +118,8 @@ impl Connections {
     }
 }
 
-/// One customer of a provider has 2^64 addresses.
+/// Returns the address that per-client limits apply to. For IPv6 this is the /64 network, because one
+/// customer controls all of its addresses.
 pub(crate) const fn network(address: IpAddr) -> IpAddr {
     // A listener on `[::]` reports IPv4 clients as `::ffff:a.b.c.d`, which would all fall into one network.
     match address.to_canonical() {
@@ -122,7 +128,7 @@ pub(crate) const fn network(address: IpAddr) -> IpAddr {
     }
 }
 
-/// A connection's place, free again when this is dropped.
+/// A guard that holds a connection's slot until it is dropped.
 #[derive(Debug)]
 pub(crate) struct Connection {
     number: u64,
@@ -138,21 +144,21 @@ impl Connection {
         self.all.table().connections.get_mut(&self.number).map(change)
     }
 
-    /// Ready when the connection is to make room.
+    /// Waits until the server wants this connection closed, because it is idle or reads too slowly.
     pub(crate) async fn ended(&self) {
         self.end.notified().await;
     }
 
-    /// It asks for something, until the guard is dropped.
+    /// Counts a request as in progress on this connection until the returned guard is dropped.
     pub(crate) fn ask(self: &Arc<Self>) -> Asking {
         self.change(|entry| entry.requests += 1);
         Asking(Arc::clone(self))
     }
 
-    /// Room for an answer that has so many bytes, until the guard is dropped.
+    /// Reserves `bytes` of the response memory budget until the returned guard is dropped.
     ///
     /// # Errors
-    /// [`Rejection::Busy`] when there is none.
+    /// Returns [`Rejection::Busy`] if the budget is exhausted.
     pub(crate) fn hold(self: &Arc<Self>, bytes: usize) -> Result<Held, ApiError> {
         let mut held = Held { connection: Arc::clone(self), bytes: 0 };
         held.grow(bytes)?;
@@ -166,7 +172,7 @@ impl Drop for Connection {
     }
 }
 
-/// A request under way.
+/// A guard that marks a request as in progress, so that its connection does not count as idle.
 #[derive(Debug)]
 pub(crate) struct Asking(Arc<Connection>);
 
@@ -179,7 +185,7 @@ impl Drop for Asking {
     }
 }
 
-/// Bytes of an answer, until it has left.
+/// A reservation in the response memory budget, which is held until the response has been sent.
 #[derive(Debug)]
 pub(crate) struct Held {
     connection: Arc<Connection>,
@@ -187,10 +193,10 @@ pub(crate) struct Held {
 }
 
 impl Held {
-    /// Room for so many more.
+    /// Enlarges the reservation by `bytes`.
     ///
     /// # Errors
-    /// As [`Connection::hold`]; it has then what it had.
+    /// Fails like [`Connection::hold`], and then leaves the reservation unchanged.
     pub(crate) fn grow(&mut self, bytes: usize) -> Result<(), ApiError> {
         let (all, number, now) = (&self.connection.all, self.connection.number, Instant::now());
         let mut table = all.table();
@@ -198,7 +204,7 @@ impl Held {
             return Err(ApiError::Stopping);
         };
         let of_all = table.bytes + bytes > all.answers_bytes_max;
-        // Only where it matters, as it looks at every connection.
+        // Summing per address scans all connections, so it is done only when half of the budget is in use.
         let of_address = table.bytes + bytes > all.answers_bytes_max / 2
             && table.of_address(address).map(|entry| entry.bytes).sum::<usize>() + bytes
                 > all.answers_bytes_max / 2;
@@ -216,7 +222,8 @@ impl Held {
         Ok(())
     }
 
-    /// The answer, which keeps its room for as long as somebody has it.
+    /// Attaches the reservation to a response body, so that it is released with the last reference to the
+    /// body.
     pub(crate) fn around(self, answer: Bytes) -> Bytes {
         Bytes::from_owner(Answer { answer, _held: self })
     }

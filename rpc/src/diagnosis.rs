@@ -1,10 +1,11 @@
-//! The node's findings about the validators and about its own configuration, from which health reports are written.
+//! The node's findings about the validators and its own configuration, which are the input to health reports.
 
 use quorate_rpc_types::links::LinkView;
 use quorate_types::{Epoch, PublicKey, TimestampMs, ValidatorIndex};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The findings that [`NodeStatus`](crate::NodeStatus) has no field for. The default has none.
+/// Findings for health reports that supplement [`NodeStatus`](crate::NodeStatus). The default value has no
+/// findings.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Diagnosis {
@@ -38,20 +39,20 @@ pub struct Diagnosis {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum NotVoting {
-    /// Its vote log is incomplete, so it must not use its consensus key again.
+    /// The validator's vote log is incomplete, so it must not use its consensus key again.
     VoteLogLost,
-    /// It has halted or paused, for example because its disk is full.
+    /// The validator has halted or paused, for example because its disk is full.
     Halted,
-    /// Its node does not have the consensus key of the current validator set.
+    /// The validator's node does not have the consensus key that the current validator set lists for it.
     NoKey,
-    /// It is still fetching committed blocks.
+    /// The validator is still fetching committed blocks.
     CatchingUp,
-    /// Its clock is hours away from those of the other validators.
+    /// The validator's clock is hours away from those of the other validators.
     WrongClock,
-    /// It sends no signed messages.
+    /// The validator sends no signed messages.
     Silent,
-    /// It has not voted for recent proposals.
+    /// The validator has not voted for recent proposals.
     MissesVotes,
-    /// It has sent no signed message since it connected, or since the validator set changed.
+    /// The validator has sent no signed message since it connected, or since the validator set changed.
     Unconfirmed,
 }

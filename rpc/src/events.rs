@@ -1,7 +1,8 @@
-//! Notices of what is committed, in order, none left out and none twice.
+//! Streams notifications of committed blocks and transactions, in order and without gaps or duplicates.
 //!
-//! A subscriber pulls: it reads the chain from its cursor on, from memory near the tip and from disk behind it. So a slow
-//! one costs nobody anything, and one that comes back, even after the node restarted, goes on after its cursor.
+//! Each subscriber reads the chain from its own cursor, from memory near the tip and from disk further back.
+//! A slow subscriber therefore delays nobody else. One that reconnects resumes after its cursor, even if the
+//! node has restarted.
 
 use crate::errors::ApiError;
 use crate::handlers::blocks::find_block;
@@ -30,9 +31,10 @@ use std::time::Duration;
 use tokio::sync::{OwnedSemaphorePermit, watch};
 use tokio::time::{Instant, timeout, timeout_at};
 
-/// A subscriber that nothing happens for hears so often how far the chain is.
+/// How long a subscription waits for a block before it reports its cursor as a keep-alive.
 const QUIET_MAX: Duration = Duration::from_secs(15);
-/// Blocks that are looked at in a row before others get their turn, and before the cursor is shown.
+/// The maximum number of blocks without a match that a subscription scans before it yields and reports its
+/// cursor.
 const BLOCKS_AT_ONCE: u64 = 256;
 /// The maximum number of notifications in one response of `poll_events`.
 const POLLED_NOTICES_MAX: usize = 100;
@@ -42,7 +44,7 @@ const POLLED_NOTICES_MAX: usize = 100;
 pub(crate) struct Follower {
     api: Api,
     filter: Filter,
-    /// What was seen last.
+    /// The position of the last block or transaction that was processed.
     at: Cursor,
     committed: watch::Receiver<Height>,
     stopping: watch::Receiver<bool>,
@@ -50,7 +52,7 @@ pub(crate) struct Follower {
 }
 
 impl Follower {
-    /// From a cursor on; without one, from now on.
+    /// Starts following the chain after the cursor `since`, or after the latest block if there is no cursor.
     pub(crate) fn new(api: Api, filter: Filter, since: Option<Cursor>) -> Result<Self, ApiError> {
         let place = Arc::clone(&api.subscriptions).try_acquire_owned();
         let place = Arc::new(place.map_err(|_| ApiError::from(Rejection::Busy))?);
@@ -68,8 +70,8 @@ impl Follower {
         self.at
     }
 
-    /// The next notices; none when nothing has happened for a while, but the cursor may have moved. `None`: the node
-    /// stops.
+    /// Waits for the next notifications, and returns `None` if the node stops. The list is empty if nothing
+    /// has matched for a while, although the cursor may have advanced.
     pub(crate) async fn next(&mut self) -> Result<Option<Vec<Notice>>, ApiError> {
         for _ in 0..BLOCKS_AT_ONCE {
             match timeout(QUIET_MAX, self.next_block()).await {
@@ -102,7 +104,7 @@ impl Follower {
         Ok(Some(notices))
     }
 
-    /// Those of a block that come after the cursor.
+    /// Returns the notifications of a block that match the filter and come after the cursor.
     fn notices(&self, block: &CommittedBlock) -> Vec<Notice> {
         let header = &block.block.header;
         let height = header.height;
@@ -176,8 +178,8 @@ pub(crate) struct EventsQuery {
     since: Option<Cursor>,
 }
 
-/// `GET /v1/events`: the same as server-sent events. Browsers and others that come back say in `Last-Event-ID` what they
-/// have seen.
+/// Serves `GET /v1/events`, a subscription as server-sent events. A client that reconnects sends its cursor
+/// in `Last-Event-ID`.
 pub(crate) async fn stream(
     State(api): State<Api>,
     Extension(allowed): Extension<Allowed>,
@@ -192,13 +194,13 @@ pub(crate) async fn stream(
     Ok(unbuffered(Sse::new(events(follower))))
 }
 
-/// A stream that a proxy (nginx, as it is) hands on event by event.
+/// Adds the header that stops nginx from buffering a stream, so that each event is forwarded at once.
 pub(crate) fn unbuffered(stream: impl IntoResponse) -> Response {
     ([(HeaderName::from_static("x-accel-buffering"), "no")], stream).into_response()
 }
 
 fn events(follower: Follower) -> impl Stream<Item = Result<Event, Infallible>> {
-    // The first thing that comes says where the stream is.
+    // The first event tells the client the starting cursor.
     let (at, height) = (follower.cursor(), follower.api.height());
     let beyond = if at.height > height {
         format!("; the cursor is beyond this node's latest block, {height}")
@@ -230,7 +232,7 @@ fn events(follower: Follower) -> impl Stream<Item = Result<Event, Infallible>> {
 
 fn event(notice: &Notice) -> Event {
     let name = if matches!(notice, Notice::Block { .. }) { "block" } else { "transaction" };
-    // A notice is JSON, and that has no line breaks.
+    // Compact JSON has no line breaks, so it fits into one `data` line.
     let data = serde_json::to_string(notice).unwrap_or_default();
     Event::default().event(name).id(notice.cursor().to_string()).data(data)
 }

@@ -1,4 +1,4 @@
-//! JSON-RPC 2.0: requests and batches, from whichever transport.
+//! Processes JSON-RPC 2.0 requests and batches, for both HTTP and WebSocket.
 
 use crate::body::{is_json, read_error};
 use crate::config::ServerConfig;
@@ -37,7 +37,7 @@ pub(crate) enum Methods {
     Service(Arc<dyn JsonRpcService>),
 }
 
-/// The methods and the limits on calling them; a clone shares the methods.
+/// The JSON-RPC dispatcher with its methods and size limits. Clones share the methods.
 #[derive(Clone, Debug)]
 pub(crate) struct JsonRpc {
     pub(crate) api: Api,
@@ -47,7 +47,8 @@ pub(crate) struct JsonRpc {
     response_bytes_max: usize,
 }
 
-/// A request object. An answer carries the id as it came: any number, text or `null`; a notification has none.
+/// A JSON-RPC request object. The response echoes the id, which may be any number, string or `null`. A
+/// notification has no id.
 #[derive(Deserialize)]
 pub(crate) struct Request<'a> {
     #[serde(borrow)]
@@ -60,7 +61,7 @@ pub(crate) struct Request<'a> {
     params: Option<&'a RawValue>,
 }
 
-/// What is there, `null` too.
+/// Deserializes a field that is present as `Some`, even if its value is `null`.
 fn present<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<&'de RawValue>, D::Error> {
     <&RawValue>::deserialize(deserializer).map(Some)
 }
@@ -70,16 +71,16 @@ fn from_object<'a, T: Deserialize<'a>>(text: &'a str) -> Option<T> {
     text.trim_start().starts_with('{').then(|| serde_json::from_str(text).ok())?
 }
 
-/// The id of an answer to nobody knows what.
+/// The id of a response to a request whose own id could not be read.
 const NO_ID: &str = "null";
 
-/// What an answer carries back, if that can be an id.
+/// Returns the raw JSON if it is a valid request id, which is a number, a string or `null`.
 fn id(raw: &RawValue) -> Option<&str> {
     Some(raw.get()).filter(|id| !id.starts_with(['{', '[', 't', 'f']))
 }
 
 impl<'a> Request<'a> {
-    /// `None`: it is no request object.
+    /// Parses a JSON-RPC 2.0 request object, or returns `None` if the text is not one.
     pub(crate) fn read(text: &'a str) -> Option<Self> {
         let request: Self = from_object(text)?;
         let sound = request.jsonrpc == "2.0" && request.id.is_none_or(|raw| id(raw).is_some());
@@ -90,7 +91,7 @@ impl<'a> Request<'a> {
         self.params.map_or("{}", RawValue::get)
     }
 
-    /// `None`: nobody wants to hear.
+    /// Builds the response for a call's result, or returns `None` if the request is a notification.
     pub(crate) fn reply(&self, done: Result<Box<RawValue>, ApiError>) -> Option<Reply> {
         let id = self.id?.get();
         Some(match done {
@@ -110,14 +111,14 @@ impl<'a> Request<'a> {
     }
 }
 
-/// The answer to a request object, and whether that could be read.
+/// A JSON-RPC response. `read` is false if the request could not be parsed.
 pub(crate) struct Reply {
     pub(crate) json: String,
     read: bool,
 }
 
 impl Reply {
-    /// To a text that names no request.
+    /// Builds an error response with the id `null`, for input that has no usable request id.
     pub(crate) fn refusal(error: &ApiError) -> Self {
         Self::error(NO_ID, error)
     }
@@ -148,7 +149,7 @@ impl JsonRpc {
         }
     }
 
-    /// Does what one request object says, and answers unless it is a notification.
+    /// Executes one request, and returns its response unless it is a notification.
     pub(crate) async fn one(&self, text: &str, allowed: Allowed, client: IpAddr) -> Option<Reply> {
         let Some(request) = Request::read(text) else { return Some(unreadable(text)) };
         match &self.methods {
@@ -216,7 +217,7 @@ impl JsonRpc {
         Ok(answer)
     }
 
-    /// The request objects of a batch.
+    /// Splits a batch into its request objects. Fails if it is malformed, empty or too large.
     pub(crate) fn calls<'a>(&self, batch: &'a str) -> Result<Vec<&'a RawValue>, ApiError> {
         let calls = serde_json::from_str::<Vec<&RawValue>>(batch).map_err(|_| ApiError::Parse)?;
         match calls.len() {
@@ -226,7 +227,8 @@ impl JsonRpc {
         }
     }
 
-    /// One call after the other, in their order; those that have been answered already stay as they are.
+    /// Executes the calls of a batch in order and joins their responses. Calls that already have a response
+    /// in `answered` are not executed again.
     pub(crate) async fn batch(
         &self,
         text: &str,
@@ -262,7 +264,8 @@ impl JsonRpc {
     }
 }
 
-/// JSON or not, with an id or without.
+/// Builds the error response for text that is not a valid request. It distinguishes invalid JSON, and echoes
+/// the id if there is one.
 fn unreadable(text: &str) -> Reply {
     #[derive(Deserialize)]
     struct Named<'a> {
@@ -276,17 +279,17 @@ fn unreadable(text: &str) -> Reply {
     Reply::error(named.and_then(|named| id(named.id)).unwrap_or(NO_ID), &ApiError::InvalidRequest)
 }
 
-/// Whether a method is about what only a WebSocket has.
+/// Returns whether a method starts or ends subscriptions, which need a WebSocket connection.
 pub(crate) fn is_subscription(method: &str) -> bool {
     matches!(method, "subscribe" | "unsubscribe" | "unsubscribe_all")
 }
 
-/// Whether a text is a batch.
+/// Returns whether the text is a JSON array, and therefore a batch.
 pub(crate) fn is_batch(text: &str) -> bool {
     text.trim_ascii_start().starts_with('[')
 }
 
-/// POST to `/`.
+/// Serves a JSON-RPC request or batch that is sent with `POST /`.
 pub(crate) async fn handle(
     State(mut json_rpc): State<JsonRpc>,
     Extension(grant): Extension<Grant>,
@@ -330,7 +333,7 @@ pub(crate) async fn handle(
     }
 }
 
-/// One answer to the whole HTTP request.
+/// Rejects a whole HTTP request with a single JSON-RPC error.
 pub(crate) fn refuse(error: &ApiError) -> Response {
     error.answer(([(header::CONTENT_TYPE, "application/json")], Reply::refusal(error).json))
 }

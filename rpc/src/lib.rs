@@ -1,5 +1,5 @@
-//! The node's HTTP side: JSON-RPC 2.0 at `/`, the same calls as REST under `/v1`, the explorer under
-//! `/explorer`.
+//! The node's HTTP server. It serves JSON-RPC 2.0 at `/`, the same calls as REST under `/v1`, and the
+//! explorer under `/explorer`.
 //!
 //! ```text
 //!  request ─► server (sockets, TLS) ─► guard (host, origin, token, rate, size, load, time)
@@ -8,18 +8,18 @@
 //!                                        └─► explorer, metrics, probes ──────┘
 //! ```
 //!
-//! | file | what |
+//! | File | Contents |
 //! | --- | --- |
 //! | `config.rs` | limits and their defaults |
-//! | `view.rs` | what the node shows, takes and answers |
+//! | `view.rs` | the channels and status types through which the server talks to the node |
 //! | `mempool_access.rs` | the interface to the node's mempool |
 //! | `trace_source.rs` | the interface to the node's tracer |
 //! | `vault_access.rs` | the interface to the node's vault |
 //! | `private_access.rs` `private_requests.rs` `private_params.rs` | the rights, size limits and parsing of private calls |
-//! | `errors/` | every error with its code, reason and HTTP status; the table of them |
-//! | `route_table.rs` | the table of calls: JSON-RPC, REST and `openapi.rs` follow from it |
+//! | `errors/` | every error with its code, reason and HTTP status |
+//! | `route_table.rs` | the table of calls, from which JSON-RPC, REST and `openapi.rs` are derived |
 //! | `schemas.rs` | rewrites JSON Schemas into the forms that client generators support |
-//! | `handlers/` | one function a call |
+//! | `handlers/` | one function per call |
 //! | `json_rpc_transport.rs` `websocket.rs` `rest_transport.rs` `events.rs` | JSON-RPC, WebSocket, REST and server-sent events |
 //! | `explorer_backend.rs` | supplies data to the explorer, whose pages are in the crate `quorate-explorer` |
 //! | `statement_download.rs` | streams statements as CSV and JSON files |
@@ -27,14 +27,16 @@
 //! | `previous_chain.rs` | opens the history of the chain that this one replaced in a disaster recovery |
 //! | `metrics.rs` `probes.rs` | `/metrics`, `/livez`, `/readyz` |
 //! | `service.rs` | the interface for other JSON-RPC methods on their own port, such as Ethereum's |
-//! | `admin_server.rs` | the operator's listener |
-//! | `server.rs` `listener.rs` `middleware.rs` `tokens.rs` `live_tokens.rs` `permission.rs` `tls.rs` | sockets, limits, who may do what |
+//! | `admin_server.rs` | the admin API for the operator |
+//! | `server.rs` `listener.rs` `middleware.rs` `tokens.rs` `live_tokens.rs` `permission.rs` `tls.rs` | sockets, limits and access control |
 //!
-//! Parameters and answers are in the crate `quorate-rpc-types`, which the client shares; `docs/reference/api.md` lists the calls.
+//! The parameter and response types are in the crate `quorate-rpc-types`, which the client also uses.
+//! `docs/reference/api.md` lists the calls.
 //!
-//! Whoever can reach the port can read everything that is committed and can submit, unless the node knows tokens; the
-//! default address is the loopback one. Nothing here changes state: transactions are handed to the node. Keys are here of
-//! demo accounts only, where a network to play with has some.
+//! Unless tokens are configured, anyone who can reach the port can read all committed data and submit
+//! transactions. The default address is therefore the loopback address. This crate never changes the state,
+//! but passes transactions to the node. The only account keys that it holds are those of a test network's
+//! demo accounts.
 
 mod admin_server;
 mod body;

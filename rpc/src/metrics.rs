@@ -1,4 +1,4 @@
-//! `GET /metrics`: what the node does, in the text format of OpenMetrics.
+//! Serves the node's metrics at `GET /metrics`, in the OpenMetrics text format.
 
 use crate::diagnosis::Diagnosis;
 use crate::handlers::recent_activity::Signers;
@@ -16,7 +16,7 @@ use quorate_rpc_types::sync::SyncView;
 use quorate_types::ValidatorIndex;
 use std::fmt::{Display, Write};
 
-/// Blocks of which it is counted who signed.
+/// The number of recent blocks over which each validator's signatures are counted.
 const SIGNED_MAX: usize = 100;
 
 pub(crate) fn routes() -> Router<Api> {
@@ -45,7 +45,8 @@ async fn metrics(State(api): State<Api>) -> Response {
     ([(CONTENT_TYPE, "application/openmetrics-text; version=1.0.0; charset=utf-8")], text).into_response()
 }
 
-/// Gauges as text; writing to a String cannot fail.
+/// A buffer of gauges in the OpenMetrics text format. Write errors are ignored, because writing to a `String`
+/// cannot fail.
 #[derive(Default)]
 struct Text(String);
 
@@ -59,7 +60,7 @@ impl Text {
         let _ = writeln!(self.0, "quorate_{name} {value}");
     }
 
-    /// One value for each validator for which there is one.
+    /// Writes a gauge with one sample for each validator for which `value` returns one.
     fn of_each<T: Display>(
         &mut self,
         name: &str,

@@ -1,4 +1,5 @@
-//! What every request passes first: whom it is meant for, where it comes from, what it may, its size, the load, its time.
+//! The checks that every request passes first: host name, origin, rate, token, body size, concurrency and
+//! timeout.
 
 use crate::config::ServerConfig;
 use crate::connections::{Connection, Held, network};
@@ -27,20 +28,21 @@ use tokio::sync::Semaphore;
 use tokio::time::timeout;
 use tower_http::cors::{AllowOrigin, Any as AnyOf, CorsLayer};
 
-/// Where a connection comes from.
+/// The remote address of a connection.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Client(pub(crate) SocketAddr);
 
-/// What a browser that comes back to a stream of events has seen last.
+/// The header in which a browser sends the last event id when it reconnects to an event stream.
 const LAST_EVENT_ID: HeaderName = HeaderName::from_static("last-event-id");
 
 /// The schemes of the origins of browser extensions.
 const EXTENSION_SCHEMES: [&str; 3] = ["chrome-extension", "moz-extension", "safari-web-extension"];
 
-/// Shorter answers are not counted: the system's buffers take them.
+/// The size up to which a response does not count towards the memory budget, because it fits into the socket
+/// buffers.
 const UNCOUNTED_BYTES_MAX: usize = 4 * 1024;
 
-/// Limits on all requests together and on each.
+/// The access checks and limits that the middleware applies to requests.
 #[derive(Debug)]
 pub(crate) struct Guard {
     places: Semaphore,
@@ -57,7 +59,7 @@ pub(crate) struct Guard {
     large_bodies: LargeBodies,
 }
 
-/// The names that the server is called by, and the web pages that may use it.
+/// The accepted host names of the server, and the origins of the web pages that may use it.
 #[derive(Clone, Debug)]
 struct Names {
     hosts: Arc<[String]>,
@@ -67,8 +69,8 @@ struct Names {
 }
 
 impl Names {
-    /// Against DNS rebinding, by which a web page makes its own name lead here: an address is always good, a name has to
-    /// be known, with its port or without.
+    /// Checks a `Host` header to prevent DNS rebinding. IP addresses and localhost are always accepted. Any
+    /// other name must be configured, with or without its port.
     fn has_host(&self, host: &str) -> bool {
         let name = without_port(host);
         is_local(name)
@@ -88,7 +90,7 @@ impl Names {
     }
 }
 
-/// The name alone; a full one may end with a dot.
+/// Removes the port and the trailing dot of a fully qualified name from a `Host` header.
 fn without_port(host: &str) -> &str {
     let name = match host.rsplit_once(':') {
         Some((name, port)) if port.bytes().all(|byte| byte.is_ascii_digit()) => name,
@@ -134,15 +136,15 @@ impl Guard {
         Self { names, tokens, is_service: true, ..Self::new(config) }
     }
 
-    /// Addresses that were quiet need no place in the limiter.
+    /// Removes addresses without recent requests from the rate limiter.
     pub(crate) fn forget_quiet(&self) {
         if let Some(rate) = &self.rate {
             rate.retain_recent();
         }
     }
 
-    /// A body that says it is too long is refused before a byte of it is read; one that does not say is cut
-    /// off by the extractors at the same length.
+    /// Rejects a request whose `Content-Length` exceeds the limit, before any of the body is read. The
+    /// extractors apply the same limit to a body without that header.
     fn check_length(&self, request: &Request, grant: Option<&Grant>) -> Result<(), ApiError> {
         let limit = match grant {
             #[cfg(feature = "v0_5")]
@@ -186,7 +188,7 @@ impl Guard {
         let headers = request.headers();
         let host = host(headers, request.uri());
         let shown = |text: &str| text.chars().take(128).collect::<String>();
-        // With two of them a proxy and this server could each believe another one.
+        // With two `Host` headers, a proxy and this server could each use a different one.
         let hosts = headers.get_all(header::HOST).iter().count();
         if hosts > 1 || (host.is_none() && request.version() == Version::HTTP_11) {
             return Err(ApiError::BadParameters(format!(
@@ -221,14 +223,14 @@ impl Guard {
         });
         self.check_length(request, grant.as_ref().ok())?;
         let grant = grant?;
-        // A password is sent by the browser itself, whichever page has it send a request.
+        // Browsers attach Basic credentials automatically, whichever page causes the request.
         if let (Some(origin), Some(header)) = (text(headers, header::ORIGIN), authorization)
             && tokens::is_password(header)
             && host.is_none_or(|host| !origin.ends_with(&format!("://{host}")))
         {
             return Err(ApiError::OriginRefused(shown(origin)));
         }
-        // All others check for themselves what they need.
+        // All other routes check their own permissions.
         if path == "/metrics" || path.starts_with("/explorer") {
             grant.allowed.check(Scope::Read)?;
         }
@@ -244,7 +246,7 @@ fn names(config: &ServerConfig) -> Names {
     }
 }
 
-/// Tells browsers which web pages may read the answers.
+/// Builds the CORS layer, which tells browsers which web pages may read the responses.
 pub(crate) fn cors(guard: &Guard) -> CorsLayer {
     let names = guard.names.clone();
     let allowed = move |origin: &HeaderValue, request: &request::Parts| {
@@ -258,11 +260,11 @@ pub(crate) fn cors(guard: &Guard) -> CorsLayer {
 }
 
 pub(crate) async fn pass(State(guard): State<Arc<Guard>>, mut request: Request, next: Next) -> Response {
-    // An orchestrator ends a node that does not answer these: nothing keeps them waiting.
+    // An orchestrator kills a node that fails its probes, so they bypass all limits.
     if !guard.is_service && probes::is_probe(request.uri().path()) {
         return next.run(request).await;
     }
-    // What refuses a call must look like an answer to one.
+    // A JSON-RPC request must be rejected with a JSON-RPC response.
     let refuse = if guard.is_service || request.uri().path() == "/" {
         |error: &ApiError| json_rpc_transport::refuse(error)
     } else {
@@ -279,7 +281,7 @@ pub(crate) async fn pass(State(guard): State<Arc<Guard>>, mut request: Request, 
     };
     let connection = request.extensions().get::<Arc<Connection>>().cloned();
     let _asking = connection.as_ref().map(Connection::ask);
-    // What says nothing else is of this moment.
+    // Unless a handler sets another policy, a response must be revalidated before reuse.
     let caching = "no-cache";
     #[cfg(feature = "v0_5")]
     let caching = if private_requests::may_return_contents(&grant.private, request.uri().path()) {
@@ -296,11 +298,12 @@ pub(crate) async fn pass(State(guard): State<Arc<Guard>>, mut request: Request, 
     }
 }
 
-/// An answer that keeps its room until it has left. One that is sent little by little has no length, and takes none.
+/// Counts a response towards the memory budget until it has been sent. A streamed response has no known
+/// length and is not counted.
 async fn hold(mut answer: Response, connection: &Arc<Connection>) -> Result<Response, ApiError> {
     let length = answer.body().size_hint().exact().and_then(|length| usize::try_from(length).ok());
     let Some(length) = length.filter(|length| *length > UNCOUNTED_BYTES_MAX) else { return Ok(answer) };
-    // A batch has taken its room while it grew.
+    // A batch has already reserved its memory while its response grew.
     let held = answer.extensions_mut().remove::<Arc<Held>>().and_then(Arc::into_inner);
     let held = held.map_or_else(|| connection.hold(length), Ok)?;
     let (head, body) = answer.into_parts();
@@ -308,7 +311,7 @@ async fn hold(mut answer: Response, connection: &Arc<Connection>) -> Result<Resp
     Ok(Response::from_parts(head, held.around(body).into()))
 }
 
-/// A panic ends its own request only, and says nothing to the client.
+/// Logs a handler's panic and returns `internal` without details. Other requests are not affected.
 pub(crate) fn panicked(panic: Box<dyn Any + Send>) -> Response {
     let text = panic.downcast_ref::<&str>().copied().or(panic.downcast_ref::<String>().map(String::as_str));
     tracing::error!(

@@ -1,4 +1,5 @@
-//! The documents that describe the API, made from the table of calls: OpenRPC 1.3 for JSON-RPC, OpenAPI 3.1 for REST.
+//! Generates the API's specifications from the table of calls: OpenRPC 1.3 for JSON-RPC, and OpenAPI 3.1 for
+//! REST.
 
 use crate::errors::ErrorKind;
 use crate::permission::Scope;
@@ -9,7 +10,7 @@ use serde_json::value::{RawValue, to_raw_value};
 use serde_json::{Map, Value, json};
 use std::fmt::Write;
 
-/// The documents.
+/// The OpenRPC and OpenAPI documents that the node serves.
 #[derive(Debug)]
 pub(crate) struct Documents {
     pub(crate) open_rpc: Box<RawValue>,
@@ -18,7 +19,7 @@ pub(crate) struct Documents {
 
 impl Documents {
     /// # Errors
-    /// None that is known: the documents are JSON.
+    /// Fails only if a document cannot be serialized as JSON, which is not expected.
     pub(crate) fn new(calls: &Calls, version: &str) -> Result<Self, serde_json::Error> {
         Ok(Self {
             open_rpc: to_raw_value(&open_rpc(calls, version))?,
@@ -158,7 +159,8 @@ fn operation(entry: &Entry, schemas: &mut Map<String, Value>) -> Value {
     operation
 }
 
-/// What is not made from the table: bodies that are no JSON, and the stream of events.
+/// Describes the routes that are not in the table of calls, which are those with binary bodies and the event
+/// stream.
 fn by_hand(paths: &mut Map<String, Value>) {
     let query = |name: &str, required: bool, schema: Value, what: &str| json!({ "name": name, "in": "query", "required": required, "schema": schema, "description": what });
     let bytes = json!({ "application/octet-stream": { "schema": { "type": "string", "format": "binary" } } });

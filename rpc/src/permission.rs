@@ -1,20 +1,20 @@
-//! What callers may do, where they are told apart.
+//! The permissions that calls require and that API tokens grant.
 
 use crate::errors::ApiError;
 
-/// What a caller must be allowed.
+/// The permission that a call requires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Scope {
-    /// To read.
+    /// Reading public data.
     Read,
-    /// To hand over transactions.
+    /// Submitting transactions.
     Submit,
-    /// To use private data. [`Allowed`] never grants it, and the handler checks the right and the collection.
+    /// Using private data. [`Allowed`] never grants it, and the handler checks the right and the collection.
     #[cfg(feature = "v0_5")]
     Private,
 }
 
-/// What a caller may.
+/// The permissions that a caller has for public calls.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Allowed {
     pub(crate) read: bool,

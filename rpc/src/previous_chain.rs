@@ -8,31 +8,34 @@ use std::os::unix::fs::MetadataExt;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// Tells one file from another, and from what it was before: inode, length, last change.
+/// A file's inode, length and change time, by which a replaced or modified file is detected.
 type Stamp = (u64, u64, i64, i64);
 
-/// What the explorer of a successor shows of the chain before it.
+/// The chain that this one replaced in a disaster recovery, as the explorer shows it.
 #[derive(Debug)]
 pub struct Before {
     pub(crate) name: String,
     pub(crate) last: LastBlock,
     pub(crate) is_complete: bool,
     path: PathBuf,
-    /// Also a failure is kept: visitors cannot make the node read all headers again and again.
+    /// The cached result of opening the history file. Failures are cached too, so that visitors cannot make
+    /// the node read all headers repeatedly.
     opened: Mutex<Option<(Stamp, Opened)>>,
 }
 
 type Opened = Result<Arc<History>, Arc<HistoryError>>;
 
 impl Before {
-    /// By the genesis document: the old chain's name, its end, and whether enough had sealed. `history` is opened when somebody
-    /// asks, and may be brought or replaced while the node runs.
+    /// Describes the previous chain with values from the genesis document: its name, its last block, and
+    /// whether enough validators gave a final signed statement. The file `history` is opened on first use,
+    /// and may be added or replaced while the node runs.
     #[must_use]
     pub const fn new(name: String, last: LastBlock, is_complete: bool, history: PathBuf) -> Self {
         Self { name, last, is_complete, path: history, opened: Mutex::new(None) }
     }
 
-    /// Blocks on the disk.
+    /// Returns the previous chain's history, and opens the file if it is new or has changed. This does
+    /// blocking disk I/O.
     pub(crate) fn history(&self) -> Opened {
         let file = File::open(&self.path).map_err(HistoryError::from)?;
         let found = file.metadata().map_err(HistoryError::from)?;

@@ -181,7 +181,7 @@ impl PrivateGrant {
     }
 }
 
-/// Returns whether a request was hidden from the network on its whole way, as far as this server can tell.
+/// Returns whether a request was protected from eavesdropping on every hop, as far as this server can tell.
 ///
 /// Headers can only make the result stricter, so no proxy needs to be trusted. A proxy hides its own client's connection,
 /// so it must state that this client used TLS.

@@ -5,7 +5,7 @@ use serde::de::DeserializeOwned;
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
 
-/// The beginnings of the messages that contain only fixed text.
+/// The prefixes of the parse errors that contain only fixed text, and so cannot leak any input.
 const FIXED_MESSAGES: [&str; 7] = [
     "`fields` must be an array of ",
     "missing field `",

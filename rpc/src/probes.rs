@@ -1,5 +1,6 @@
-//! What an orchestrator asks: `/livez`, does the process answer; `/readyz`, should clients be sent here. Both answer whoever
-//! asks, whatever the load, and if wanted on a listener of their own: an orchestrator has no certificate.
+//! The liveness and readiness probes. `/livez` shows that the process responds, and `/readyz` that clients
+//! may be sent to this node. Both need no token and bypass the load limits. They can also have their own
+//! listener, because an orchestrator has no client certificate.
 
 use crate::handlers::Api;
 use axum::Router;

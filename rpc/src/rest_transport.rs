@@ -1,4 +1,5 @@
-//! The calls as REST resources under `/v1`, made from the table, and what only makes sense over HTTP.
+//! Serves the table of calls as REST resources under `/v1`, together with the routes that exist only over
+//! HTTP.
 
 use crate::body::{is_json, read_error};
 use crate::connections::Connection;
@@ -23,14 +24,16 @@ use serde_json::{Map, Value};
 use std::sync::Arc;
 use std::time::Duration;
 
-/// For answers that never change under their name, which is a hash or an id.
+/// The `Cache-Control` value for immutable responses, which are addressed by a hash or an id.
 const KEEP: HeaderValue = HeaderValue::from_static("public, max-age=31536000, immutable");
-/// The same where not everybody may read: no proxy keeps it for others.
+/// The `Cache-Control` value for immutable responses on a node that restricts reading. Shared caches must not
+/// store them.
 const KEEP_PRIVATE: HeaderValue = HeaderValue::from_static("private, max-age=31536000, immutable");
-/// For answers that never change on one chain, as a height's: under the same address there may be another one tomorrow.
+/// The `Cache-Control` value for responses that are immutable only within one chain, such as the block at a
+/// height. Clients must revalidate them, because the same URL may later serve another chain.
 const ASK: HeaderValue = HeaderValue::from_static("private, no-cache");
 
-/// How the paths end of what has a key for a name.
+/// The suffix of the paths whose last parameter is a key, which may be empty.
 const NAMED_BY_KEY: &str = "/{key}";
 
 pub(crate) fn routes(calls: &Calls, documents: Arc<Documents>, body_bytes_max: usize) -> Router<Api> {
@@ -65,7 +68,7 @@ pub(crate) fn routes(calls: &Calls, documents: Arc<Documents>, body_bytes_max: u
     routes
 }
 
-/// What a request says.
+/// The parts of a REST request from which a call's parameters are parsed.
 struct Asked {
     path: Result<RawPathParams, RawPathParamsRejection>,
     query: RawQuery,
@@ -111,12 +114,13 @@ async fn answer(api: Api, entry: &Entry, allowed: Allowed, asked: Asked) -> Resu
     })
 }
 
-/// Bytes that are no text are refused in the form that all errors have.
+/// Converts the rejection of a URL path, such as one that is not UTF-8, into the API's error format.
 fn path(path: Result<RawPathParams, RawPathParamsRejection>) -> Result<RawPathParams, ApiError> {
     path.map_err(|error| ApiError::BadParameters(error.body_text()))
 }
 
-/// Parameters of a body: JSON, or the bytes of the only one.
+/// Extracts the parameters of a POST request. The body is either JSON, or the raw bytes of the call's first
+/// parameter.
 fn posted<'a>(entry: &Entry, headers: &HeaderMap, body: &'a Bytes) -> Result<Params<'a>, ApiError> {
     if is_json(headers) {
         let text = std::str::from_utf8(body).map_err(|_| ApiError::Parse)?;
@@ -127,7 +131,7 @@ fn posted<'a>(entry: &Entry, headers: &HeaderMap, body: &'a Bytes) -> Result<Par
     Ok(Params::Named(Map::from_iter([(name, Value::String(hex::encode(body)))])))
 }
 
-/// Parameters of path and query, with the types that the call wants.
+/// Collects the parameters in the URL path and query string, converted to the types in the call's schema.
 pub(crate) fn named(
     entry: &Entry,
     of_path: impl Iterator<Item = (String, String)>,
@@ -146,7 +150,8 @@ pub(crate) fn named(
     Ok(named)
 }
 
-/// Text stays text unless a number or a truth value is wanted, and it is one.
+/// Converts a URL parameter to a number or boolean if the schema expects one and the text parses. Otherwise
+/// it stays a string.
 fn typed(schema: Option<&Value>, text: String) -> Value {
     let wants = |kind: &str| match schema.and_then(|schema| schema.get("type")) {
         Some(Value::String(only)) => only == kind,
@@ -162,7 +167,8 @@ fn json(text: String) -> Response {
     ([(header::CONTENT_TYPE, "application/json")], text).into_response()
 }
 
-/// With a tag, and without the body for who has it already.
+/// Builds a cacheable response with an `ETag`. It is 304 Not Modified if `known`, the request's
+/// `If-None-Match`, matches.
 fn lasting(answer: &RawValue, keep: HeaderValue, known: Option<&HeaderValue>) -> Response {
     let tag = format!("\"{}\"", blake3::hash(answer.get().as_bytes()).to_hex().split_at(32).0);
     let is_known = known.and_then(|known| known.to_str().ok()).is_some_and(|known| {
@@ -176,7 +182,7 @@ fn lasting(answer: &RawValue, keep: HeaderValue, known: Option<&HeaderValue>) ->
     (headers, json(answer.get().to_owned())).into_response()
 }
 
-/// The body is a borsh list of transactions' bytes.
+/// Serves `POST /v1/transactions/batch`, whose body is a Borsh list of encoded transactions.
 async fn submit_many(
     State(api): State<Api>,
     Extension(allowed): Extension<Allowed>,

@@ -1,4 +1,4 @@
-//! The table of calls: one line each. JSON-RPC, REST and the documents that describe them are made from it.
+//! The table of calls, with one line per call. JSON-RPC, REST and their specifications are derived from it.
 
 use crate::errors::ApiError;
 use crate::handlers::Api;
@@ -51,39 +51,39 @@ use std::collections::BTreeMap;
 use std::pin::Pin;
 use std::sync::Arc;
 
-/// An answer under way.
+/// The future that yields a call's JSON response.
 pub(crate) type Answering = Pin<Box<dyn Future<Output = Result<Box<RawValue>, ApiError>> + Send>>;
 type Run = dyn Fn(Api, Params<'_>) -> Answering + Send + Sync;
 
-/// Parameters as they came.
+/// The parameters of a call before they are parsed.
 pub(crate) enum Params<'a> {
-    /// JSON: an object of parameters by name, or an array of them in their order.
+    /// JSON text with an object of named parameters or an array of positional ones.
     Text(&'a str),
-    /// From a path and a query.
+    /// Named parameters, such as those from a URL path and query string.
     Named(Map<String, Value>),
 }
 
-/// Which answers never change, so that they may be kept.
+/// Whether a call's response is immutable, which decides how HTTP clients may cache it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Lasting {
-    /// None.
+    /// The response can change at any time.
     Never,
-    /// Those that are of one height, or of the chain's start: on this chain.
+    /// The response never changes on this chain, because it concerns a fixed height or the genesis.
     OnChain,
-    /// All: a hash or an id names them.
+    /// The response never changes, because a hash or an id addresses it.
     Always,
 }
 
-/// One call.
+/// One API call, with its method name, REST path, permission, schemas and handler.
 pub(crate) struct Entry {
     pub(crate) method: &'static str,
-    /// Its path under `/v1`; parameters in braces.
+    /// The REST path under `/v1`, with parameters in braces.
     pub(crate) path: &'static str,
-    /// Whether parameters come in the body, as JSON.
+    /// Whether the REST route is a POST with the parameters in a JSON body.
     pub(crate) posted: bool,
     pub(crate) scope: Scope,
     pub(crate) lasting: Lasting,
-    /// Of an object of parameters by name.
+    /// The JSON Schema of the object of named parameters.
     pub(crate) params: Schema,
     pub(crate) answer: Schema,
     run: Box<Run>,
@@ -115,17 +115,17 @@ impl Entry {
     }
 }
 
-/// All calls by their names.
+/// The table of all API calls, by method name.
 pub(crate) struct Calls {
     pub(crate) entries: BTreeMap<&'static str, Arc<Entry>>,
-    /// What the answers' schemas refer to.
+    /// The named schemas that the response schemas refer to.
     pub(crate) schemas: Map<String, Value>,
 }
 
-/// The table while it grows.
+/// The builder of the table of calls.
 struct Growing {
     entries: BTreeMap<&'static str, Arc<Entry>>,
-    /// Puts what a schema refers to in its place.
+    /// The generator of parameter schemas, which inlines all references.
     of_params: SchemaGenerator,
     of_answers: SchemaGenerator,
 }
@@ -137,7 +137,7 @@ impl std::fmt::Debug for Calls {
 }
 
 impl Growing {
-    /// Adds `GET /v1{path}` and the method.
+    /// Registers a call as a JSON-RPC method and as `GET /v1{path}`.
     fn read<C, F, Fut>(&mut self, path: &'static str, lasting: Lasting, call: F)
     where
         C: Call<Answer: JsonSchema> + JsonSchema + Send + 'static,
@@ -147,7 +147,7 @@ impl Growing {
         self.add(path, false, Scope::Read, lasting, call);
     }
 
-    /// Adds `POST /v1{path}` and the method.
+    /// Registers a call as a JSON-RPC method and as `POST /v1{path}`.
     fn post<C, F, Fut>(&mut self, path: &'static str, scope: Scope, call: F)
     where
         C: Call<Answer: JsonSchema> + JsonSchema + Send + 'static,
@@ -198,7 +198,7 @@ impl Growing {
 }
 
 impl Calls {
-    /// The table.
+    /// Builds the table of all API calls.
     pub(crate) fn new() -> Self {
         let answers = SchemaSettings::draft2020_12().for_serialize();
         let answers = answers.with(|settings| settings.definitions_path = "/components/schemas".into());
@@ -350,9 +350,9 @@ fn parse_private<C: Call>(params: Params<'_>, schema: &Schema) -> Result<C, ApiE
     crate::private_params::parse(text, is_parameter)
 }
 
-/// What is wrong with parameters.
+/// Converts a JSON parse error into `bad_parameters`.
 pub(crate) fn bad_parameters(error: &serde_json::Error) -> ApiError {
-    // The position in the text says nothing to who sees only the parameters.
+    // Omit the line and column, which refer to the parameters and not to the whole request.
     let message = error.to_string();
     ApiError::BadParameters(message.split(" at line ").next().unwrap_or("malformed").to_owned())
 }

@@ -1,4 +1,4 @@
-//! Sockets and routes.
+//! Accepts connections, assembles the routes, and shuts the server down gracefully.
 
 use crate::config::ServerConfig;
 use crate::connections::{Connection, Connections};
@@ -42,37 +42,37 @@ use tower_http::catch_panic::CatchPanicLayer;
 
 /// Pause after a failed accept, for instance when the process has no file descriptors left.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
-/// How long a client may take to agree on TLS.
+/// The time limit for a TLS handshake.
 const TLS_TIMEOUT: Duration = Duration::from_secs(30);
-/// A client that HTTP/2 keeps connected is asked so often whether it is there.
+/// The interval of HTTP/2 keep-alive pings.
 const PING_EVERY: Duration = Duration::from_secs(60);
-/// Requests of one connection at once, in HTTP/2.
+/// The maximum number of concurrent requests on one HTTP/2 connection.
 const STREAMS_MAX: u32 = 128;
-/// How often the limiter forgets addresses that were quiet.
+/// How often the rate limiter removes addresses without recent requests.
 const FORGET_EVERY: Duration = Duration::from_secs(60);
 
-/// Why the server does not start.
+/// The reason why the server cannot start.
 #[derive(Debug, thiserror::Error)]
 pub enum ServeError {
-    /// The address is taken or not this machine's.
+    /// The listen address is in use or does not belong to this machine.
     #[error(
         "cannot listen on {address}: {source}. Check the settings `rpc_listen`, `ethereum_listen` and `admin_listen`"
     )]
     Bind {
-        /// The address.
+        /// The configured listen address.
         address: SocketAddr,
-        /// What the system says.
+        /// The operating system's error.
         source: io::Error,
     },
     /// The genesis document is not JSON.
     #[error("cannot start the API server, because the genesis document is not valid JSON: {0}")]
     Genesis(#[from] serde_json::Error),
-    /// The certificates are unsound.
+    /// The TLS certificates or the key cannot be loaded.
     #[error("cannot load the API server's TLS certificate or key: {0}")]
     Tls(#[from] TlsError),
 }
 
-/// A server that listens, but does not answer before [`Server::run`].
+/// An API server that is bound to its address. It serves no requests until [`Server::run`] is called.
 #[derive(Debug)]
 pub struct Server {
     listener: TcpListener,
@@ -91,7 +91,7 @@ pub struct Server {
     vault: Arc<OnceLock<Box<dyn crate::vault_access::VaultAccess>>>,
 }
 
-/// Which server.
+/// The set of routes that a server offers.
 #[derive(Debug)]
 enum Kind {
     Clients(Option<Arc<Before>>, watch::Receiver<Recoveries>),
@@ -101,15 +101,16 @@ enum Kind {
 }
 
 impl Server {
-    /// Listens for clients.
+    /// Binds the server of the public API and the explorer.
     ///
     /// # Errors
-    /// When the address is taken, or what is to be served is unsound.
+    /// Fails if the address cannot be bound, or if the genesis document or the TLS files are invalid.
     pub async fn bind(config: ServerConfig, view: NodeView) -> Result<Self, ServeError> {
         Self::bind_after(config, view, None).await
     }
 
-    /// The same on a chain that may succeed another, which its explorer then shows.
+    /// Binds the public API like [`Self::bind`]. The explorer also shows `before`, the chain that this one
+    /// replaced in a disaster recovery.
     ///
     /// # Errors
     /// As [`Self::bind`].
@@ -121,7 +122,8 @@ impl Server {
         Self::bind_with(config, view, before, watch::channel(Recoveries::default()).1).await
     }
 
-    /// The same for a node that hears how validators recover.
+    /// Binds the public API like [`Self::bind_after`], and also serves the validators' proactive recovery
+    /// reports from `recoveries`.
     ///
     /// # Errors
     /// As [`Self::bind`].
@@ -134,7 +136,7 @@ impl Server {
         Self::start(config, view, Kind::Clients(before.map(Arc::new), recoveries)).await
     }
 
-    /// Listens for the operator: what clients have no business with.
+    /// Binds the admin API, which is for the operator and not for clients.
     ///
     /// # Errors
     /// As [`Self::bind`].
@@ -142,7 +144,7 @@ impl Server {
         Self::start(config, view, Kind::Operator).await
     }
 
-    /// Listens for the orchestrator's probes and nothing else, for everybody and without TLS.
+    /// Binds a server that offers only `/livez` and `/readyz`, without tokens or TLS.
     ///
     /// # Errors
     /// As [`Self::bind`].
@@ -258,7 +260,7 @@ impl Server {
         self
     }
 
-    /// Where it listens, with the port that was found if 0 was asked for.
+    /// Returns the bound address, with the actual port if port 0 was configured.
     #[must_use]
     pub const fn local_addr(&self) -> SocketAddr {
         self.address
@@ -270,7 +272,7 @@ impl Server {
         self.guard.tokens.clone()
     }
 
-    /// Serves until `shutdown` is ready and the requests under way are answered or out of time.
+    /// Serves requests until `shutdown` completes, and then waits up to `stop_timeout` for those in progress.
     pub async fn run(self, shutdown: impl Future<Output = ()>) {
         let connections = Connections::new(self.config.connections_max, self.config.response_bytes_max);
         let graceful = GracefulShutdown::new();
@@ -293,7 +295,7 @@ impl Server {
         }
     }
 
-    /// Accepts connections, each when there is a place for it.
+    /// Accepts connections, and waits for a free slot before it serves each one.
     async fn accept(&self, connections: &Arc<Connections>, graceful: &GracefulShutdown) {
         loop {
             match self.listener.accept().await {
@@ -316,7 +318,7 @@ impl Server {
         connection: Arc<Connection>,
         watcher: Watcher,
     ) {
-        // Answers are small and whole: waiting for more bytes only delays them.
+        // Responses are small and written whole, so Nagle's algorithm would only delay them.
         let _ = stream.set_nodelay(true);
         let mut stream = TimeoutStream::new(stream);
         stream.set_write_timeout(Some(self.config.write_timeout));

@@ -1,4 +1,5 @@
-//! TLS by rustls. Certificates are read again when their files change, for all connections from then on.
+//! Provides TLS with rustls. Certificates are reloaded when their files change, and then apply to new
+//! connections.
 
 use quorate_input::{FileKind, pem};
 use rustls::crypto::ring;
@@ -13,24 +14,25 @@ use std::time::{Duration, SystemTime};
 use tokio::sync::watch;
 use tokio_rustls::TlsAcceptor;
 
-/// What clients and server call HTTP/2.
+/// The ALPN protocol name of HTTP/2.
 pub(crate) const HTTP2: &[u8] = b"h2";
 
-/// How often the files are looked at.
+/// How often the certificate files are checked for changes.
 const LOOK_EVERY: Duration = Duration::from_secs(5);
 
-/// Where the certificates are; all files are PEM.
+/// The paths of the server's TLS files, which are all in PEM format.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TlsFiles {
-    /// The server's chain, its own certificate first.
+    /// The server's certificate chain, starting with its own certificate.
     pub certificate: PathBuf,
-    /// The key of the first one.
+    /// The private key of the server's certificate.
     pub key: PathBuf,
-    /// Who signs the clients' certificates; with it, nobody is served who has none.
+    /// The certificate authorities for client certificates. If this is set, every client must present a
+    /// certificate.
     pub client_ca: Option<PathBuf>,
 }
 
-/// Why there is no TLS.
+/// An error in loading a TLS certificate or key file.
 #[derive(Debug, thiserror::Error)]
 #[error("{path}: {what}")]
 pub struct TlsError {
@@ -76,7 +78,7 @@ impl TlsFiles {
         Ok(Arc::new(config))
     }
 
-    /// When each file changed last.
+    /// Returns the modification time of each file.
     fn changed(&self) -> Vec<Option<SystemTime>> {
         let files = [Some(&self.certificate), Some(&self.key), self.client_ca.as_ref()];
         let time = |path: &PathBuf| path.metadata().and_then(|file| file.modified()).ok();
@@ -84,12 +86,12 @@ impl TlsFiles {
     }
 }
 
-/// The present certificates.
+/// A handle to the current TLS configuration, which is replaced when the files change.
 #[derive(Clone, Debug)]
 pub(crate) struct Tls(watch::Receiver<Arc<ServerConfig>>);
 
 impl Tls {
-    /// Reads the files, and again whenever they change, until nobody needs them any more.
+    /// Loads the files, and starts a task that reloads them on every change until the handle is dropped.
     pub(crate) fn start(files: TlsFiles) -> Result<Self, TlsError> {
         let mut seen = files.changed();
         let (config, shown) = watch::channel(files.load()?);
@@ -103,7 +105,8 @@ impl Tls {
                 if changed == seen {
                     continue;
                 }
-                // Both files may not have been replaced yet: then the old ones stay, and are looked at again.
+                // If only one of the files has been replaced so far, loading fails. The old ones then stay
+                // until the next try.
                 match files.load() {
                     Ok(new) => {
                         tracing::info!(

@@ -1,4 +1,4 @@
-//! Bearer tokens: who may read, and who may hand over transactions.
+//! The bearer tokens that allow clients to read and to submit transactions.
 
 use crate::errors::ApiError;
 use crate::permission::Allowed;
@@ -9,24 +9,24 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// A token as a node knows it: its hash and what it is for, not the token.
+/// The hash and permissions of an API token. The node never stores the token itself.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Token {
-    /// Who has it, for the operator.
+    /// A label by which the operator identifies the token's holder.
     pub name: String,
-    /// BLAKE3 of the token, hex.
+    /// The BLAKE3 hash of the token, in hex.
     pub blake3: String,
-    /// Whether it may read.
+    /// Whether the token allows reading.
     #[serde(default)]
     pub read: bool,
-    /// Whether it may hand over transactions.
+    /// Whether the token allows submitting transactions.
     #[serde(default)]
     pub submit: bool,
 }
 
 impl Token {
-    /// Of a secret.
+    /// Creates the entry for a token by hashing its secret.
     #[must_use]
     pub fn new(name: &str, secret: &str, read: bool, submit: bool) -> Self {
         let blake3 = blake3::hash(secret.as_bytes()).to_hex().to_string();
@@ -34,7 +34,7 @@ impl Token {
     }
 }
 
-/// The tokens that a node knows. By default it wants none, and everybody may do everything.
+/// The API tokens that a node accepts. By default, public calls need no token.
 #[derive(Clone, Debug, Default)]
 pub struct Tokens {
     /// The permissions for public calls by the hash of each token, or `None` if those calls need no token.
@@ -45,13 +45,13 @@ pub struct Tokens {
 }
 
 impl Tokens {
-    /// Of these; with none, everybody may do everything.
+    /// Accepts the given tokens. If the list is empty, public calls need no token.
     #[must_use]
     pub fn new(tokens: &[Token]) -> Self {
         if tokens.is_empty() { Self::default() } else { Self::only(tokens) }
     }
 
-    /// Of these and nobody else: with none, nobody may do anything.
+    /// Accepts only the given tokens. If the list is empty, every request is rejected.
     #[must_use]
     pub fn only(tokens: &[Token]) -> Self {
         let one = |token: &Token| {
@@ -80,13 +80,13 @@ impl Tokens {
         self.private.get(&hash(header.filter(|header| !is_password(header))?)?).cloned()
     }
 
-    /// Whether a caller needs one.
+    /// Returns whether public calls require a token.
     pub(crate) const fn are_wanted(&self) -> bool {
         self.public.is_some()
     }
 
-    /// What the `Authorization` header of a request allows. Hashes are compared, so that the time this takes says nothing
-    /// of a token.
+    /// Returns the permissions of a request's `Authorization` header. It compares hashes, so that timing
+    /// reveals nothing about a token.
     pub(crate) fn allow(&self, header: Option<&str>) -> Result<Allowed, ApiError> {
         let Some(tokens) = &self.public else { return Ok(Allowed { read: true, submit: true }) };
         header.and_then(hash).and_then(|hash| tokens.get(&hash).copied()).ok_or(ApiError::Unauthenticated)
@@ -98,12 +98,13 @@ fn hash(header: &str) -> Option<String> {
     secret(header).map(|secret| blake3::hash(secret.as_bytes()).to_hex().to_string())
 }
 
-/// Whether a browser may have sent this header by itself.
+/// Returns whether the header uses Basic authentication, which a browser may have sent automatically.
 pub(crate) fn is_password(header: &str) -> bool {
     header.split_once(' ').is_some_and(|(scheme, _)| scheme.eq_ignore_ascii_case("basic"))
 }
 
-/// The token of a header. Browsers ask people for a name and a password (RFC 7617): the token is the password.
+/// Extracts the token from an `Authorization` header. With Basic authentication (RFC 7617), which browsers
+/// use, the token is the password.
 fn secret(header: &str) -> Option<String> {
     let (scheme, secret) = header.split_once(' ')?;
     if scheme.eq_ignore_ascii_case("bearer") {

@@ -1,4 +1,5 @@
-//! What the node shows to the server, and what it takes from it.
+//! The interface between the node and the API server: the node's status, and the channels for submissions and
+//! queries.
 
 use quorate_ledger::{Reader, Tip};
 use quorate_rpc_types::node::{InFlightView, PeerSaid};
@@ -14,34 +15,36 @@ use std::fmt;
 use std::sync::Arc;
 use tokio::sync::{mpsc, oneshot, watch};
 
-/// Everything that the server reads and where it submits. A clone shares all of it.
+/// The server's handles to the node, through which it reads and submits. Clones share them.
 #[derive(Clone, Debug)]
 pub struct NodeView {
     /// Committed blocks and state.
     pub reader: Reader,
-    /// The committed height; sent after [`Self::reader`] shows it. A closed channel says that the node stops.
+    /// The committed height, which is updated only after [`Self::reader`] shows it. The channel closes when
+    /// the node stops.
     pub committed: watch::Receiver<Height>,
-    /// What the node is doing.
+    /// The node's current consensus and network status.
     pub status: watch::Receiver<NodeStatus>,
-    /// Takes transactions; bounded: a full one is answered `busy`, a closed one `stopping`.
+    /// The bounded queue of submitted transactions. Requests fail with `busy` if it is full, and with
+    /// `stopping` if it is closed.
     pub submit: mpsc::Sender<Submission>,
-    /// Takes questions; bounded as well.
+    /// The bounded queue of queries that only the node can answer.
     pub ask: mpsc::Sender<Question>,
-    /// The genesis document, byte for byte as on disk; JSON.
+    /// The genesis document as JSON, byte for byte as on disk.
     pub genesis_json: Arc<str>,
-    /// What people call this node.
+    /// The node's display name.
     pub name: Arc<str>,
     /// The program's version.
     pub version: &'static str,
-    /// The commit it was built from.
+    /// The git commit from which the program was built.
     pub build: &'static str,
-    /// What else `/metrics` shows.
+    /// The additional metrics that the node appends to `/metrics`.
     pub metrics: MoreMetrics,
 }
 
 impl NodeView {
-    /// What the node is doing, and the tip with the validators whose seats that counts by: the ledger enters an epoch before
-    /// the core does.
+    /// Returns the node's status, and the tip with the validator set of the status's epoch. The ledger enters
+    /// an epoch before the consensus core does, so its own set may not match the indices in the status.
     pub(crate) fn seated(&self) -> (NodeStatus, Arc<Tip>) {
         let (node, mut tip) = (self.status.borrow().clone(), self.reader.tip());
         if node.epoch != tip.epoch
@@ -54,7 +57,7 @@ impl NodeView {
     }
 }
 
-/// Makes the text of metrics in the format of OpenMetrics, without its end.
+/// A function that renders additional metrics in the OpenMetrics text format, without the final `# EOF` line.
 #[derive(Clone)]
 pub struct MoreMetrics(pub Arc<dyn Fn() -> String + Send + Sync>);
 
@@ -70,131 +73,131 @@ impl fmt::Debug for MoreMetrics {
     }
 }
 
-/// What the node is doing.
+/// A snapshot of the node's consensus, network and mempool status.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NodeStatus {
     /// Epoch of the next height.
     pub epoch: Epoch,
-    /// The view it is in.
+    /// The node's current consensus view.
     pub view: View,
-    /// Who leads that view.
+    /// The primary of the current view.
     pub primary: ValidatorIndex,
-    /// Its own seat; `None` for an observer.
+    /// The node's own validator index, or `None` for an observer.
     pub me: Option<ValidatorIndex>,
-    /// Whether it takes part in votes.
+    /// Whether the node votes in consensus.
     pub voting: bool,
-    /// Whether it knows of committed heights that it lacks.
+    /// Whether the node knows of committed blocks that it does not have yet.
     pub catching_up: bool,
-    /// Why it has stopped taking part, if it has.
+    /// The reason why the node has stopped participating in consensus, if it has.
     pub halted: Option<String>,
-    /// Why its consensus key must not be used any more, if so: its vote record is not whole.
+    /// The reason why the vote log is incomplete, if it is. The consensus key must then not be used again.
     pub record_lost: Option<String>,
-    /// Who it is connected to.
+    /// The connected peers.
     pub peers: Vec<PeerInfo>,
-    /// Transactions that wait for a block.
+    /// The number of transactions in the mempool.
     pub mempool_transactions: usize,
-    /// Since when transactions wait without any commit, if they do.
+    /// The time since which transactions have been waiting without any commit, if they have.
     pub stalled_since: Option<TimestampMs>,
-    /// The highest committed height that it has heard of.
+    /// The highest committed height that the node knows of, including those of its peers.
     pub highest: Height,
-    /// Which validators it hears, by index.
+    /// The reachability of each validator, by index.
     pub validators: Vec<Presence>,
-    /// Validators that it dials in vain: where, and what came back.
+    /// The validators that the node cannot dial, each with the address and the error.
     pub unreached: BTreeMap<ValidatorIndex, String>,
 }
 
-/// What a node has heard of supervisors.
+/// The proactive recovery reports that a node has received from the validators' supervisors.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Recoveries {
-    /// By identity key; its own among them.
+    /// The reports by validator identity key, including this node's own.
     pub seats: BTreeMap<PublicKey, Supervised>,
-    /// The identity key that its own works for.
+    /// The identity key of the validator that this node's supervisor runs.
     pub own: Option<PublicKey>,
-    /// The window that follows from its own one's period, milliseconds.
+    /// The window of vulnerability that follows from this node's recovery period, in milliseconds.
     pub bound_ms: Option<u64>,
-    /// The check that its own has asked for.
+    /// The ledger check that this node's supervisor has requested.
     pub check: Option<Check>,
 }
 
-/// Whether a validator is heard.
+/// The reachability of one validator, as this node sees it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Presence {
     /// Whether the validator is reachable and votes.
     pub present: bool,
-    /// When it was heard last; `None`: not since this node started.
+    /// The time of the validator's last message, or `None` if there was none since this node started.
     pub last_heard: Option<TimestampMs>,
-    /// The chain that it is of, if that is another one.
+    /// The id of the chain that the validator runs, if it differs from this node's.
     pub elsewhere: Option<ChainId>,
 }
 
 /// A connected peer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PeerInfo {
-    /// Its network key.
+    /// The peer's network key.
     pub network: PublicKey,
-    /// Its seat, if it is a validator's.
+    /// The peer's validator index, if it is a validator.
     pub validator: Option<ValidatorIndex>,
-    /// What it said last.
+    /// The peer's last status message.
     pub said: Option<PeerSaid>,
 }
 
-/// Something that only the node itself can answer. An answer that is dropped says that the node stops.
+/// A query that only the node itself can answer. A dropped reply channel means that the node is stopping.
 #[derive(Debug)]
 pub enum Question {
-    /// Transactions that wait for a block, longest first.
+    /// Lists the pending transactions, starting with the one that has waited longest.
     Waiting {
-        /// How many to pass over.
+        /// The number of transactions to skip.
         skip: usize,
-        /// How many to give.
+        /// The maximum number of transactions to return.
         take: usize,
-        /// Where to.
+        /// The channel that receives the transactions.
         answer: oneshot::Sender<Vec<Transaction>>,
     },
-    /// Where this validator is, signed by it.
+    /// Requests a signed attestation of this validator's current position in the chain.
     Attest {
-        /// The asker's random bytes.
+        /// The client's random challenge, which the signature covers.
         challenge: Digest,
-        /// `None`: it is no validator, or must not sign.
+        /// The channel that receives the attestation, or `None` if the node is no validator or must not sign.
         answer: oneshot::Sender<Option<SignedAttestation>>,
     },
-    /// Evidence against a validator, as bytes of a stranger.
+    /// Submits evidence of double signing from an untrusted client.
     Evidence {
-        /// The bytes.
+        /// The encoded evidence, which has not been verified.
         bytes: Vec<u8>,
-        /// Whom it convicts, or why it proves nothing.
+        /// The channel that receives the convicted validator, or the reason why the evidence is invalid.
         answer: oneshot::Sender<Result<EvidenceView, String>>,
     },
-    /// The evidence that is kept, oldest epoch first.
+    /// Lists the stored evidence of double signing, oldest epoch first.
     Convictions {
-        /// Where to.
+        /// The channel that receives the evidence.
         answer: oneshot::Sender<Vec<EvidenceView>>,
     },
-    /// The heights that are being decided on, lowest first.
+    /// Lists the heights that consensus is working on, lowest first.
     InFlight {
-        /// Where to.
+        /// The channel that receives the heights and their progress.
         answer: oneshot::Sender<Vec<InFlightView>>,
     },
-    /// Everything that the consensus core knows, for developers.
+    /// Dumps the complete state of the consensus core, for debugging.
     Dump {
-        /// As text.
+        /// The channel that receives the dump as text.
         answer: oneshot::Sender<String>,
     },
-    /// Change what is logged.
+    /// Changes the log filter.
     Log {
-        /// As in `info,quorate=debug`.
+        /// The new filter, such as `info,quorate=debug`.
         filter: String,
-        /// Why it stays as it is, if it does.
+        /// The channel that receives the result. After an error, the filter is unchanged.
         answer: oneshot::Sender<Result<(), String>>,
     },
 }
 
-/// A well-formed transaction for the node to check and take into its pool.
+/// A well-formed transaction that the node is asked to check and add to its mempool.
 #[derive(Debug)]
 pub struct Submission {
-    /// The transaction; its signatures are not checked yet.
+    /// The transaction, whose signatures have not been verified yet.
     pub transaction: Transaction,
-    /// Answered when it is in the pool or refused. Nobody may be listening (`broadcast_tx_async`). Dropped
-    /// without an answer it says that the node stops.
+    /// The channel that receives the admission result. With `broadcast_tx_async`, the receiver is already
+    /// dropped. Dropping the sender without a result means that the node is stopping.
     pub answer: oneshot::Sender<Result<(), Rejection>>,
 }

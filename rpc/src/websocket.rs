@@ -1,9 +1,10 @@
-//! JSON-RPC over WebSocket at `/websocket`: all methods, and subscriptions.
+//! Serves all JSON-RPC methods and subscriptions over WebSocket at `/websocket`.
 //!
-//! `subscribe {query, since}` answers `{subscription, since}`, and `beyond_tip`, the committed height, where the cursor is of
-//! one that is not committed here yet. From then on each notice comes as the notification
-//! `{"jsonrpc": "2.0", "method": "subscription", "params": {"subscription": N, "result": …}}`; one that ends has `error` in
-//! place of `result`. `unsubscribe {subscription}` and `unsubscribe_all` end them.
+//! `subscribe {query, since}` returns `{subscription, since}`. If the cursor is beyond this node's latest
+//! block, the response also has `beyond_tip`, the committed height. Each event then arrives as the
+//! notification `{"jsonrpc": "2.0", "method": "subscription", "params": {"subscription": N, "result": …}}`.
+//! The last notification of a failed subscription has `error` in place of `result`.
+//! `unsubscribe {subscription}` and `unsubscribe_all` end subscriptions.
 
 mod service_subscriptions;
 
@@ -33,13 +34,13 @@ use tokio::sync::{Notify, mpsc, oneshot};
 use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::{Instant, timeout};
 
-/// Subscriptions of one connection.
+/// The maximum number of subscriptions on one connection.
 pub const SUBSCRIPTIONS_PER_CONNECTION_MAX: usize = 16;
-/// Calls of one connection that are answered at once; more wait.
+/// The maximum number of concurrent calls on one connection. Further ones wait.
 const CALLS_MAX: usize = 16;
-/// Messages on their way to a client; whoever makes more waits until it has read some.
+/// The maximum number of messages queued for a client. Their producers wait while the queue is full.
 const OUTGOING_MAX: usize = 16;
-/// How long the other side may take to agree that a connection is over.
+/// How long the server waits for the client to acknowledge a close frame.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 
 #[derive(Debug, Deserialize)]
@@ -61,11 +62,11 @@ struct Unsubscribe {
 #[serde(deny_unknown_fields)]
 struct Nothing {}
 
-/// What the limits of a connection are.
+/// The JSON-RPC dispatcher and the limits that every WebSocket connection starts with.
 #[derive(Clone, Debug)]
 pub(crate) struct Door {
     pub(crate) json_rpc: JsonRpc,
-    /// How long a client may take to read something, and how long it may say nothing.
+    /// How long a client may take to read a message, and how long it may stay silent.
     pub(crate) slow: Duration,
     pub(crate) message_bytes_max: usize,
 }
@@ -76,7 +77,7 @@ impl Door {
     }
 }
 
-/// `GET /websocket`.
+/// Upgrades `GET /websocket` to a WebSocket connection.
 pub(crate) async fn upgrade(
     State(mut door): State<Door>,
     Extension(grant): Extension<Grant>,
@@ -93,13 +94,13 @@ pub(crate) async fn upgrade(
     }
 }
 
-/// One connection.
+/// The state of one WebSocket connection.
 struct Session {
     door: Door,
     allowed: Allowed,
-    /// Its place, and the room of what is on its way.
+    /// The connection's slot, through which unsent messages count towards the memory budget.
     connection: Arc<Connection>,
-    /// Calls under way and subscriptions.
+    /// The tasks of the calls in progress and of the subscriptions.
     tasks: JoinSet<()>,
     subscriptions: BTreeMap<u64, AbortHandle>,
     next: u64,
@@ -109,15 +110,15 @@ struct Session {
     interrupted: Arc<Notify>,
 }
 
-/// A message on its way, and its room.
+/// A queued message with its reservation in the response memory budget.
 type Outgoing = (String, Option<Held>);
 
-/// Lets a subscription begin, once its number has been told.
+/// The signal that starts a subscription after the response with its id has been queued.
 type Begin = oneshot::Sender<()>;
 
 fn begin_all(begin: Vec<Begin>) {
     for begin in begin {
-        // It may have been ended meanwhile.
+        // The subscription may have been cancelled in the meantime.
         let _ = begin.send(());
     }
 }
@@ -148,12 +149,12 @@ impl Session {
         let mut withdrawn = std::pin::pin!(grant.withdrawn());
         let mut stopping = self.door.json_rpc.api.stopping.clone();
         let mut heard = Instant::now();
-        // An interval would begin with a ping at once, which says nothing of a client that has just come.
+        // A plain interval would ping at once, which is pointless for a client that has just connected.
         let mut ping = tokio::time::interval_at(heard + self.door.slow, self.door.slow);
         let reason = loop {
             let busy = self.tasks.len() >= CALLS_MAX + self.subscriptions.len();
             tokio::select! {
-                // Others need its place, or the room of what it does not read.
+                // Other clients need this connection's slot, or the memory of its unread messages.
                 () = self.connection.ended() => return,
                 () = &mut withdrawn => break (close_code::POLICY, "the API token was revoked or changed"),
                 () = self.interrupted.notified() => {
@@ -178,7 +179,7 @@ impl Session {
                         break (close_code::UNSUPPORTED, "binary messages are not supported. Send JSON-RPC as text");
                     }
                     Some(Ok(Message::Ping(_) | Message::Pong(_))) => heard = Instant::now(),
-                    // Reading on sends the answer to it.
+                    // Reading again sends the reply to the close frame.
                     Some(Ok(Message::Close(_))) => {
                         let closed = async { while socket.recv().await.is_some_and(|message| message.is_ok()) {} };
                         return drop(timeout(CLOSE_TIMEOUT, closed).await);
@@ -203,7 +204,7 @@ impl Session {
         };
         let frame = CloseFrame { code: reason.0, reason: reason.1.into() };
         let _ = timeout(CLOSE_TIMEOUT, socket.send(Message::Close(Some(frame)))).await;
-        // Closed with something unread, the connection would be reset, and the reason might be lost.
+        // Closing with unread input would reset the connection, and the client might miss the reason.
         if reason.0 == close_code::SIZE {
             tokio::time::sleep(CLOSE_TIMEOUT).await;
         }
@@ -220,11 +221,12 @@ impl Session {
         }
     }
 
-    /// A request or a batch. Subscriptions change at once, with the answer; calls are answered beside each other.
+    /// Handles one incoming request or batch. Subscription changes take effect at once, together with their
+    /// response, while other calls run concurrently.
     fn take(&mut self, text: &str) -> Option<String> {
         let mut begin = Vec::new();
         if let Some(reply) = self.subscription(text, &mut begin) {
-            // What they send is behind the answer, which goes out at once.
+            // The response is sent at once, so the notifications come after it.
             begin_all(begin);
             return reply.map(|reply| reply.json);
         }
@@ -252,7 +254,7 @@ impl Session {
         None
     }
 
-    /// The answers to what a batch says of subscriptions, by their places.
+    /// Executes the subscription requests in a batch, and returns their responses by position in the batch.
     fn subscriptions_of(&mut self, text: &str, begin: &mut Vec<Begin>) -> BTreeMap<usize, Option<Reply>> {
         let json_rpc = self.door.json_rpc.clone();
         let calls = if is_batch(text) { json_rpc.calls(text).unwrap_or_default() } else { Vec::new() };
@@ -260,7 +262,7 @@ impl Session {
         calls.filter_map(|(index, call)| Some((index, self.subscription(call.get(), begin)?))).collect()
     }
 
-    /// `None`: the request is another one.
+    /// Executes a request that starts or ends subscriptions. Returns `None` for any other request.
     fn subscription(&mut self, text: &str, begin: &mut Vec<Begin>) -> Option<Option<Reply>> {
         let request = Request::read(text)?;
         if let Methods::Service(service) = &self.door.json_rpc.methods {
@@ -319,7 +321,7 @@ impl Session {
     }
 }
 
-/// Waits whenever the client has much to read.
+/// Sends a subscription's notifications to the client, and waits whenever the outgoing queue is full.
 async fn follow(mut follower: Follower, number: u64, outgoing: mpsc::Sender<Outgoing>) {
     loop {
         let notices = match follower.next().await {

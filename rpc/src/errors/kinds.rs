@@ -1,4 +1,4 @@
-//! The kinds of errors, and the table of them.
+//! The kinds of API errors, each with its code, reason, HTTP status and description.
 
 use axum::http::StatusCode;
 use std::fmt::Write;
@@ -90,7 +90,7 @@ pub enum ErrorKind {
     TooFewCopies,
 }
 
-/// What the table says of a kind.
+/// The properties of one error kind, which form one row of the error reference.
 struct Row {
     code: i32,
     status: StatusCode,
@@ -110,7 +110,7 @@ const fn row(
 }
 
 impl ErrorKind {
-    /// All of them, in the order of the table.
+    /// All error kinds, in the order of the error reference.
     pub const ALL: [Self; if cfg!(feature = "v0_5") { 63 } else { 45 }] = [
         Self::ParseError,
         Self::InvalidRequest,
@@ -284,19 +284,19 @@ impl ErrorKind {
         }
     }
 
-    /// Its number in JSON-RPC and REST answers.
+    /// Returns the numeric error code that JSON-RPC and REST responses carry.
     #[must_use]
     pub const fn code(self) -> i32 {
         self.row().code
     }
 
-    /// Its name for programs.
+    /// Returns the machine-readable name that responses carry in `data.reason`.
     #[must_use]
     pub const fn reason(self) -> &'static str {
         self.row().reason
     }
 
-    /// The status of a REST answer.
+    /// Returns the HTTP status of a REST response with this error.
     #[must_use]
     pub const fn status(self) -> StatusCode {
         self.row().status

@@ -1,7 +1,7 @@
-//! Every error that a client can see: one code, one reason, one HTTP status, on every door.
+//! The errors that the API returns. Each has the same code, reason and HTTP status on every transport.
 //!
-//! The same object goes out everywhere: `{code, message, data: {reason, …}}`, in JSON-RPC's `error` and in
-//! the body of a REST answer. Codes and reasons never change meaning; messages may.
+//! Every error is sent as `{code, message, data: {reason, …}}`, both in JSON-RPC's `error` and in the body of
+//! a REST response. Codes and reasons never change their meaning, but messages may change.
 
 #[cfg(feature = "v0_5")]
 mod contracts;
@@ -19,19 +19,19 @@ use quorate_types::rejection::Rejection;
 use quorate_types::{Height, TransactionId};
 use serde_json::{Map, Value, json};
 
-/// When to try again after too many requests, seconds.
+/// The retry delay that a rate-limited client is told, in seconds.
 const RATE_SECONDS: u64 = 1;
 
-/// An error on its way to a client.
+/// An error that the API returns to a client.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ApiError {
     /// The body is not JSON.
     #[error("the request body is not valid JSON")]
     Parse,
-    /// Not a JSON-RPC request.
+    /// The body is JSON, but not a JSON-RPC request or batch.
     #[error("the request is not a JSON-RPC 2.0 request object or a non-empty batch of them")]
     InvalidRequest,
-    /// No such method or path.
+    /// The method or URL path does not exist.
     #[error("there is no {0}")]
     UnknownMethod(String),
     /// A parameter is wrong.
@@ -40,22 +40,22 @@ pub enum ApiError {
     /// The node failed; the details are in its log only.
     #[error("the node had an internal error. Its log has the details")]
     Internal,
-    /// Wrong HTTP method.
+    /// The URL path does not support the request's HTTP method.
     #[error("this URL path does not support the request's HTTP method")]
     MethodNotAllowed,
-    /// Not declared to be JSON.
+    /// The request's content type is not `application/json`.
     #[error("a JSON-RPC request must have the header Content-Type: application/json")]
     UnsupportedMediaType,
-    /// Too long a body.
+    /// The request body exceeds the given limit in bytes.
     #[error("the request body is longer than {0} bytes, which is the node's limit")]
     BodyTooLarge(usize),
-    /// Too many calls in a batch.
+    /// The batch exceeds the given limit on the number of calls.
     #[error(
         "the batch has more than {0} calls or transactions, so none was processed. Split it into smaller \
          batches"
     )]
     BatchTooLarge(usize),
-    /// Too long an answer.
+    /// The response would exceed the given limit in bytes.
     #[error(
         "the response would be longer than {0} bytes, which is the node's limit. Request less data at a \
          time"
@@ -70,92 +70,92 @@ pub enum ApiError {
     /// The node is stopping.
     #[error("the node is stopping. Retry after it has restarted, or use another node")]
     Stopping,
-    /// Not there.
+    /// The requested item does not exist on this node.
     #[error("there is no {what} at this node, which is at height {height}")]
     NotFound {
-        /// What was asked for.
+        /// A description of the requested item.
         what: String,
-        /// The height at which it looked.
+        /// The height at which the node looked for the item.
         height: Height,
-        /// What proves that, if that was asked for.
+        /// The proof of absence, if the client requested a proof.
         proof: Option<Box<Proof>>,
     },
-    /// A height that is not reached.
+    /// The node has not yet reached the height that the request needs.
     #[error(
         "this node, or the index that the request needs, is at height {height} and has not reached height {wanted}. \
          Retry later, or use another node"
     )]
     Behind {
-        /// What was asked for.
+        /// The height that the request needs.
         wanted: Height,
         /// The node's committed height.
         height: Height,
     },
-    /// The last block is too old.
+    /// The block of the state that was read is older than the request's `max_age_ms` allows.
     #[error(
         "the block is {age_ms} ms old, but max_age_ms allows only {max} ms. The node may be behind, or the \
          chain may be idle"
     )]
     Stale {
-        /// Its age.
+        /// The age of the block, in milliseconds.
         age_ms: u64,
-        /// What was asked for.
+        /// The maximum age that the request allows, in milliseconds.
         max: u64,
     },
-    /// Nothing is certified yet.
+    /// No proof is available, because no block has been committed yet.
     #[error(
         "no proof is available, because no block has been committed yet. Submit a transaction first, or \
          query without a proof"
     )]
     NotProvable,
-    /// It signs nothing.
+    /// The node cannot sign an attestation, because it is not a voting validator.
     #[error(
         "this node cannot sign an attestation, because it is not a voting validator. Send the request to a \
          validator"
     )]
     NotAValidator,
-    /// No token, or an unknown one.
+    /// The request has no API token, or an unknown one.
     #[error(
         "this node requires an API token, and the request has none or an unknown one. Send a valid token \
          in the header Authorization: Bearer TOKEN"
     )]
     Unauthenticated,
-    /// The token is for other calls.
+    /// The API token lacks the permission that this call needs.
     #[error(
         "the API token does not allow this request. Ask the node's operator for a token with the read or \
          submit permission that it needs"
     )]
     Forbidden,
-    /// A name that is not the node's.
+    /// The `Host` header has a name that the node is not configured to accept.
     #[error(
         "the node does not accept requests for the host name {0:?}. Use its IP address, or ask its \
          operator to add the name to rpc_hosts"
     )]
     HostRefused(String),
-    /// A web page that is not allowed.
+    /// The request comes from a web page whose origin is not allowed.
     #[error(
         "the node does not accept requests from web pages at {0:?}. Its operator can add that origin to \
          rpc_origins"
     )]
     OriginRefused(String),
-    /// Too many requests.
+    /// The client's IP address has exceeded the rate limit.
     #[error("too many requests from this IP address. Wait a second and retry")]
     RateLimited,
-    /// Too many subscriptions.
+    /// The WebSocket connection has reached the given limit on subscriptions.
     #[error(
         "this WebSocket connection has reached its limit of {0} subscriptions. Unsubscribe from one, or \
          open another connection"
     )]
     TooManySubscriptions(usize),
-    /// This node does not index it.
+    /// This node does not keep the index that the request needs.
     #[error("{0}")]
     NotIndexed(String),
-    /// The state or the block of a height is not kept.
+    /// The node no longer stores the state or the block at the requested height.
     #[error("this node stores the requested data only for heights {first} to {last}")]
     Pruned {
         /// The lowest height that can be read.
         first: Height,
-        /// The highest.
+        /// The highest height that can be read.
         last: Height,
     },
     /// The transaction was refused.
@@ -164,19 +164,19 @@ pub enum ApiError {
     /// The transaction has been committed before.
     #[error("the transaction was already committed at height {height}")]
     AlreadyCommitted {
-        /// Which.
+        /// The id under which the transaction was committed.
         id: TransactionId,
-        /// Where.
+        /// The height of the block that contains the transaction.
         height: Height,
-        /// Its place in the block.
+        /// The transaction's position in the block.
         index: u32,
     },
-    /// The transaction was taken, but not committed in time.
+    /// The transaction was accepted, but not committed in time.
     #[error("the transaction was not committed in time. {}", .known.advice())]
     CommitTimeout {
-        /// Which.
+        /// The transaction's id.
         id: TransactionId,
-        /// What is known of it.
+        /// The transaction's status when the wait ended.
         known: Fate,
     },
     /// A private call failed. [`ApiError::private`] creates this variant.
@@ -186,21 +186,22 @@ pub enum ApiError {
     Private {
         /// The kind of the failure.
         kind: ErrorKind,
-        /// The description for people.
+        /// The human-readable description.
         message: String,
         /// The fields that the response's `data` has in addition to `reason`.
         data: Box<Value>,
     },
 }
 
-/// What is known of a transaction that was not committed in time.
+/// The status of a transaction that was not committed in time.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Fate {
-    /// It waits for a block.
+    /// The transaction is still pending in the mempool.
     Pending,
-    /// The node has lost it.
+    /// The transaction is neither committed nor in this node's mempool.
     Unseen,
-    /// It cannot be committed any more; what proves that, if anything does.
+    /// The transaction can never be committed, because another one has used its nonce. The variant carries
+    /// the proof if one is available.
     Never(Option<Box<Proof>>),
 }
 
@@ -230,7 +231,7 @@ impl ApiError {
         Self::Private { kind, message: message.into(), data: Box::new(data) }
     }
 
-    /// Its kind.
+    /// Returns the error's kind, which determines its code, reason and HTTP status.
     #[must_use]
     pub const fn kind(&self) -> ErrorKind {
         match self {
@@ -267,8 +268,8 @@ impl ApiError {
         }
     }
 
-    /// Whether a transaction was refused for its nonce: another one of its account came first, so who made it may make
-    /// another one.
+    /// Returns whether a transaction failed because of its nonce. Another transaction of the account came
+    /// first, so the sender may build a new one.
     pub(crate) const fn is_of_nonce(&self) -> bool {
         matches!(
             self,
@@ -277,7 +278,7 @@ impl ApiError {
         )
     }
 
-    /// What the answer's `data` holds, the reason among it.
+    /// Returns the `data` object of the error response, including the field `reason`.
     fn data(&self) -> Value {
         let more = match self {
             Self::BodyTooLarge(max) | Self::ResponseTooLarge(max) => json!({ "max_bytes": max }),
@@ -305,7 +306,7 @@ impl ApiError {
         Value::Object(data)
     }
 
-    /// What is shown: a failure's details are not.
+    /// Returns the message for the client, which omits the details of internal errors.
     fn message(&self) -> String {
         match self {
             Self::Rejected(Rejection::Internal(_)) => Self::Internal.to_string(),
@@ -313,7 +314,7 @@ impl ApiError {
         }
     }
 
-    /// The object that every door answers with.
+    /// Returns the JSON error object that all transports send.
     #[must_use]
     pub fn object(&self) -> ErrorObjectOwned {
         ErrorObjectOwned::owned(self.kind().code(), self.message(), Some(self.data()))
@@ -402,17 +403,18 @@ impl From<ApiError> for ErrorObjectOwned {
 }
 
 impl ApiError {
-    /// An answer with this status and body, and what HTTP wants beside them, whichever door it leaves by.
+    /// Builds an HTTP response with this error's status and the given body. It adds `Retry-After` and
+    /// `WWW-Authenticate` headers where they apply.
     pub(crate) fn answer(&self, body: impl IntoResponse) -> Response {
         let mut response = (self.kind().status(), body).into_response();
-        // The same rule by which clients read the answer.
+        // Derive the delay with the same code that clients use to read the response.
         let said = RpcError { code: self.kind().code(), message: String::new(), data: self.data() };
         if let Some(after) = said.retry_after() {
             let seconds = after.as_millis().div_ceil(1_000) as u64;
             response.headers_mut().insert(header::RETRY_AFTER, HeaderValue::from(seconds));
         }
         if matches!(self, Self::Unauthenticated) {
-            // Browsers do not look into a header that names several ways.
+            // Browsers ignore a header that lists several authentication schemes.
             for way in
                 ["Basic realm=\"Quorate: enter any user name, and the API token as the password\"", "Bearer"]
             {

@@ -105,7 +105,7 @@ impl Api {
     }
 }
 
-/// An answer, with its proof if that is wanted.
+/// Builds a response about a block, with a proof if `wanted` is true.
 pub(super) fn prove<T>(
     block: &CommittedBlock,
     wanted: bool,
@@ -119,7 +119,7 @@ pub(super) fn prove<T>(
     Ok(BlockAnswer { value, proof })
 }
 
-/// What a block holds is never more than a proof does.
+/// Converts a block's items into a bounded list for a proof. A valid block never exceeds the bound.
 fn listed<T, const MIN: usize, const MAX: usize>(items: Vec<T>) -> Result<List<T, MIN, MAX>, ApiError> {
     List::new(items).map_err(|_| ApiError::Internal)
 }
@@ -131,7 +131,7 @@ fn whole(block: &CommittedBlock, wanted: bool) -> Result<BlockAnswer<BlockView>,
     prove(block, wanted, value, || listed(all()).map(Content::Transactions))
 }
 
-/// The block, or why there is none.
+/// Returns the block at a height, or an error that says whether it is pruned or does not exist.
 pub(crate) fn find_block(reader: &Reader, at: At) -> Result<Arc<CommittedBlock>, ApiError> {
     find(reader, at, Reader::block)
 }

@@ -1,5 +1,5 @@
-//! Calls for high rates: many transactions in one request, and what became of all that was committed, block by
-//! block. Both speak borsh, so that a client spends its time on other things than JSON.
+//! The calls for high throughput. One submits many transactions in a request, and the other returns the
+//! outcomes of all committed transactions block by block. Both use Borsh to save clients the cost of JSON.
 
 use super::{Api, submission};
 use crate::errors::ApiError;
@@ -14,40 +14,42 @@ use serde_json::{Value, json};
 use std::time::Duration;
 use tokio::time::{Instant, timeout_at};
 
-/// Most transactions of one request.
+/// The maximum number of transactions in one batch submission.
 pub const MANY_MAX: usize = 1_000;
-/// Most blocks of one answer.
+/// The maximum number of blocks in one response of `/v1/outcomes`.
 pub const OUTCOME_BLOCKS_MAX: usize = 64;
-/// An answer ends with the block that brings it to so many transactions.
+/// The number of transactions after which a response of `/v1/outcomes` takes no further block.
 pub const OUTCOME_TRANSACTIONS_MAX: usize = 20_000;
-/// Longest wait for a block.
+/// The longest time for which a long-polling request waits for a block.
 pub const OUTCOME_WAIT_MAX: Duration = Duration::from_secs(10);
 
-/// A block's height and time, and its transactions in their order: which, and whether they took effect.
+/// A block's height and time, and for each of its transactions in order, the id and whether it succeeded.
 pub type BlockOutcomes = (Height, TimestampMs, Vec<(TransactionId, bool)>);
 
-/// Of `POST /v1/transactions/batch`: all that are not refused are taken.
+/// The response to `POST /v1/transactions/batch`. Every transaction that is not listed as rejected was
+/// accepted.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub(crate) struct ManyView {
-    /// How many were.
+    /// The number of accepted transactions.
     pub(crate) taken: u32,
-    /// The others, in their order.
+    /// The rejected transactions, in the order of the request.
     pub(crate) refused: Vec<RefusedView>,
 }
 
-/// One of many that was refused.
+/// A rejected transaction of a batch submission.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub(crate) struct RefusedView {
-    /// Its place in the request, from 0.
+    /// The transaction's position in the request, counted from 0.
     pub(crate) index: u32,
-    /// Why: the object that every door answers with.
+    /// The reason for the rejection, as the API's usual error object.
     pub(crate) error: Value,
 }
 
-/// Transactions as they come: a borsh list of byte strings.
+/// The body of a batch submission, which is a Borsh list of encoded transactions.
 type Many = List<Bytes<TRANSACTION_BYTES_MAX>, 1, MANY_MAX>;
 
-/// Reads the list; its transactions are decoded one by one, so that a bad one spoils no other.
+/// Decodes the outer list of a batch submission. Its transactions are decoded separately, so that a malformed
+/// one does not fail the others.
 fn read_many(body: &[u8]) -> Result<Many, ApiError> {
     let count = body.first_chunk().map_or(0, |length| u32::from_le_bytes(*length) as usize);
     if count > MANY_MAX {
@@ -61,8 +63,8 @@ fn read_many(body: &[u8]) -> Result<Many, ApiError> {
 }
 
 impl Api {
-    /// Hands over all of them, then waits for each one's check. Those of one account may wait for one another, so
-    /// a gap is no refusal.
+    /// Submits all transactions of a batch, and then waits for the admission check of each. Transactions of
+    /// one account may wait for each other, so a nonce gap causes no rejection.
     pub(crate) async fn broadcast_many(&self, body: &[u8]) -> Result<ManyView, ApiError> {
         let many = read_many(body)?;
         let deadline = Instant::now() + self.check_timeout;
@@ -90,8 +92,8 @@ impl Api {
         Ok(answer)
     }
 
-    /// What became of the transactions of the blocks from a height on; waits for the first of them, at most so
-    /// long. Nothing if it has not come.
+    /// Returns the encoded transaction outcomes of the blocks from height `from` on. It waits up to `wait`
+    /// for the first block, and returns an empty list if that is not committed by then.
     pub(crate) async fn outcomes(&self, from: Height, wait: Duration) -> Result<Vec<u8>, ApiError> {
         if from == Height::ZERO {
             return Err(ApiError::BadParameters(
@@ -110,7 +112,7 @@ impl Api {
                 Err(_) => return Ok(encode(&Vec::<BlockOutcomes>::new())),
             }
         }
-        // Who follows the chain is at its tip, which is in memory.
+        // A client that follows the chain asks for the tip, which is in memory.
         let is_last = *committed.borrow() == from;
         if let Some(block) = self.view.reader.recent_block(from).filter(|_| is_last) {
             return Ok(encode(&vec![outcomes_of(&block)]));

@@ -1,4 +1,5 @@
-//! The history of the seats. A page reads one set and one small block for each of its epochs, however many there are.
+//! Lists the validator set changes. A page reads one validator set and one small block per epoch on it,
+//! regardless of the total number of epochs.
 
 use super::Api;
 use crate::errors::ApiError;
@@ -10,7 +11,7 @@ use quorate_types::validator::Validator;
 use quorate_types::{Epoch, ValidatorSet};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The validators of some epochs. The number of a seat means somebody only together with its epoch.
+/// Validator sets by epoch. A validator index identifies a validator only within its epoch.
 pub(crate) type Sets = BTreeMap<Epoch, ValidatorSet>;
 
 impl Api {
@@ -18,7 +19,7 @@ impl Api {
         self.reads.run(move |reader| page(reader, &call)).await
     }
 
-    /// The sets of those of these epochs that have begun.
+    /// Returns the validator sets of the given epochs, omitting epochs that have not begun.
     pub(crate) async fn sets(&self, epochs: BTreeSet<Epoch>) -> Result<Sets, ApiError> {
         let tip = self.view.reader.tip();
         if epochs.iter().all(|epoch| *epoch == tip.epoch) {
@@ -59,7 +60,8 @@ fn page(reader: &Reader, call: &Epochs) -> Result<EpochsView, ApiError> {
     Ok(EpochsView { epochs, next: (lowest > Epoch::ZERO).then_some(lowest), trust: Trust::Node })
 }
 
-/// Whose consensus key `other` lacks: a change is of one seat, and brings a key that never had one (R46b).
+/// Returns the validator of `set` whose consensus key is not in `other`. A change affects one validator and
+/// always introduces a key that was never used before (R46b).
 fn only_in(set: &ValidatorSet, other: &ValidatorSet) -> Option<Validator> {
     set.validators().iter().find(|seat| other.index_of(seat.consensus).is_none()).cloned()
 }

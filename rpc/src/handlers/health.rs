@@ -1,6 +1,6 @@
 //! Explains whether blocks can be committed, and what is missing if they cannot.
 //!
-//! The verdict rests on the validators that vote. A connection alone does not count.
+//! The health status depends on which validators vote. A validator that is merely connected does not count.
 
 mod clocks;
 #[cfg(test)]
@@ -18,7 +18,7 @@ use quorate_types::TimestampMs;
 use quorate_types::text::shown;
 use words::{argument, named, span};
 
-/// Transactions that wait this long without any commit get a note, in milliseconds.
+/// How long transactions may wait without any commit before the health report mentions it, in milliseconds.
 const STALLED_MS: u64 = 2_000;
 
 impl NodeView {
@@ -43,7 +43,7 @@ impl NodeView {
     }
 }
 
-/// Everything that a verdict is based on.
+/// The inputs from which the health status is derived.
 struct Facts<'a> {
     node: &'a NodeStatus,
     diagnosis: &'a Diagnosis,
@@ -116,7 +116,8 @@ impl<'a> Facts<'a> {
         }
     }
 
-    /// Returns the verdict if this node sees no quorum for a reason of its own, while the chain may be running.
+    /// Returns the health status if this node sees no quorum because of its own condition, while the chain
+    /// may be running.
     fn cannot_tell(&self) -> Option<(HealthStatus, String)> {
         let Self { node, diagnosis, tip, .. } = self;
         if self.present >= self.quorum {
@@ -228,7 +229,7 @@ impl<'a> Facts<'a> {
         })
     }
 
-    /// Returns the next steps while there is a quorum.
+    /// Returns the advice for the operator while there is a quorum.
     fn steps(&self) -> Vec<String> {
         // This node explains its own condition, and another genesis document needs no change of the validator set.
         let others =
@@ -261,8 +262,8 @@ impl<'a> Facts<'a> {
         if may_be_lost { vec![danger, ways] } else { vec![danger] }
     }
 
-    /// Returns the next steps without a quorum. They never name an irreversible command, because this node cannot know whether
-    /// an unreachable validator will come back.
+    /// Returns the advice for the operator while there is no quorum. It never names an irreversible command,
+    /// because this node cannot know whether an unreachable validator will come back.
     fn steps_without_quorum(&self) -> Vec<String> {
         let lost = self.diagnosis.not_voting.values().filter(|why| **why == NotVoting::VoteLogLost).count();
         let step = if self.present + self.absent.len() < self.quorum + lost {

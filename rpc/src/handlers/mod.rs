@@ -55,7 +55,7 @@ use tokio::time::{Instant, timeout_at};
 /// The maximum length of a query, in bytes.
 pub const QUERY_BYTES_MAX: usize = quorate_rpc_types::query_language::QUERY_BYTES_MAX;
 
-/// What the doors share.
+/// A handle to the API's handlers and their state, which all transports use.
 #[derive(Clone, Debug)]
 pub(crate) struct Api {
     shared: Arc<Shared>,
@@ -74,25 +74,25 @@ impl Deref for Api {
     }
 }
 
-/// Of all doors.
+/// The state that all transports and requests share.
 #[derive(Debug)]
 pub(crate) struct Shared {
     pub(crate) view: NodeView,
     pub(crate) reads: Reads,
-    /// Requests that may wait for a commit.
+    /// Limits the number of requests that wait for a commit.
     pub(crate) waiting: Arc<Semaphore>,
-    /// Streams of events.
+    /// Limits the number of event subscriptions.
     pub(crate) subscriptions: Arc<Semaphore>,
     pub(crate) check_timeout: Duration,
     pub(crate) commit_timeout: Duration,
     pub(crate) recent: Recent,
     pub(crate) handed_over: HandedOver,
-    /// Whether not everybody may read.
+    /// Whether reading requires an API token or a client certificate.
     pub(crate) private: bool,
-    /// True once the server stops: streams end.
+    /// Becomes true when the server shuts down, which ends all streams.
     pub(crate) stopping: watch::Receiver<bool>,
     genesis: Arc<RawValue>,
-    /// The time of genesis.
+    /// The timestamp of the genesis document.
     pub(crate) began: Option<TimestampMs>,
     /// Whether the chain replaced another one in a disaster recovery.
     has_predecessor: bool,
@@ -117,7 +117,7 @@ pub(crate) struct Shared {
     search_clock: fn() -> std::time::Instant,
 }
 
-/// Of a genesis document.
+/// The fields of the genesis document that the API needs.
 #[derive(serde::Deserialize)]
 struct Began {
     timestamp_ms: TimestampMs,
@@ -126,7 +126,7 @@ struct Began {
 
 impl Api {
     /// # Errors
-    /// When the genesis document is not JSON.
+    /// Fails if the genesis document is not JSON.
     pub(crate) fn new(
         config: &ServerConfig,
         view: NodeView,
@@ -221,13 +221,13 @@ pub(crate) async fn stopped(stopping: &mut watch::Receiver<bool>) {
     let _ = stopping.wait_for(|stopping| *stopping).await;
 }
 
-/// The node's clock.
+/// Returns the current time of the node's system clock.
 pub(crate) fn now() -> TimestampMs {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     TimestampMs(u64::try_from(now.as_millis()).unwrap_or(u64::MAX))
 }
 
-/// Names the heights at which the node looked.
+/// Builds a `not_found` error that names the heights which the node has searched.
 pub(crate) fn not_found(reader: &Reader, mut what: String) -> ApiError {
     what.extend(
         sync::pruned_below(reader).map(|first| format!(" in the unpruned blocks (from height {first} on)")),

@@ -1,4 +1,4 @@
-//! What the node says of itself.
+//! The calls that report the node's own status, health, peers, mempool and consensus state.
 
 use super::Api;
 use crate::errors::ApiError;
@@ -18,17 +18,17 @@ use quorate_types::rejection::Rejection;
 use serde_json::value::RawValue;
 use tokio::sync::oneshot;
 
-/// What `/readyz` wants of a node.
+/// The readiness conditions that a request to `/readyz` sets in its query string.
 #[derive(Clone, Copy, Debug, serde::Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Ready {
-    /// Heights that it may lack of the highest it has heard of.
+    /// The maximum number of blocks by which the node may lag behind the highest height that it knows of.
     #[serde(default = "max_behind")]
     pub(crate) max_behind: u64,
-    /// Peers that it must be connected to.
+    /// The minimum number of connected peers.
     #[serde(default)]
     pub(crate) min_peers: usize,
-    /// Whether it must hear a quorum: without one no transaction is committed.
+    /// Whether a quorum of validators must be reachable and voting. Without one, no transaction is committed.
     #[serde(default)]
     pub(crate) quorum: bool,
 }
@@ -51,7 +51,7 @@ impl Api {
         self.diagnosis.get().map(|diagnosis| diagnosis.borrow().clone()).unwrap_or_default()
     }
 
-    /// Why it is not ready to serve clients, if it is not.
+    /// Returns the reason why the node is not ready to serve clients, or `None` if it is ready.
     pub(crate) fn not_ready(&self, wanted: Ready) -> Option<String> {
         let (node, tip) = self.view.seated();
         let (height, quorum) = (tip.height, tip.validators.quorum().q());
@@ -161,7 +161,9 @@ impl Api {
         signed.ok_or(ApiError::NotAValidator)
     }
 
-    /// A block that any node has committed was voted for by a quorum, each of which has it in flight or committed.
+    /// Signs an attestation after all heights that are now in progress have been committed. A quorum voted
+    /// for every block that any node has committed, and each of those voters has the block in progress or
+    /// committed.
     pub(crate) async fn attest_settled(self, call: AttestSettled) -> Result<SignedAttestation, ApiError> {
         let in_flight = self.ask(|answer| Question::InFlight { answer }).await?;
         self.reach(in_flight.iter().map(|one| one.height).max().unwrap_or_default()).await?;
@@ -178,7 +180,7 @@ impl Api {
         })
     }
 
-    /// Asks the node something.
+    /// Sends a query to the node and waits for the reply. Fails with `busy` if the queue is full.
     pub(crate) async fn ask<T>(
         &self,
         question: impl FnOnce(oneshot::Sender<T>) -> Question,

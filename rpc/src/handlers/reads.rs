@@ -1,11 +1,11 @@
-//! Ledger reads: they block, so they run on the runtime's blocking threads, so many at once.
+//! Runs ledger reads on the runtime's blocking threads, and limits how many run at once.
 
 use crate::errors::ApiError;
 use quorate_ledger::Reader;
 use std::sync::Arc;
 use tokio::sync::Semaphore;
 
-/// The door to the ledger.
+/// A ledger reader with a limit on concurrent blocking reads.
 #[derive(Clone, Debug)]
 pub(crate) struct Reads {
     reader: Reader,
@@ -17,12 +17,14 @@ impl Reads {
         Self { reader, turns: Arc::new(Semaphore::new(reads_max)) }
     }
 
-    /// Runs what takes microseconds where it is asked for: another thread would cost more than that to wake.
+    /// Runs a read on the current thread. Use it for reads of microseconds, where waking another thread would
+    /// cost more.
     pub(crate) fn now<T>(&self, read: impl FnOnce(&Reader) -> Result<T, ApiError>) -> Result<T, ApiError> {
         read(&self.reader)
     }
 
-    /// Runs `read` when it is its turn. The turn lasts until `read` ends, even if nobody waits for it.
+    /// Waits for a permit and runs `read` on a blocking thread. The permit is held until `read` returns, even
+    /// if the caller is cancelled.
     pub(crate) async fn run<T: Send + 'static>(
         &self,
         read: impl FnOnce(&Reader) -> Result<T, ApiError> + Send + 'static,

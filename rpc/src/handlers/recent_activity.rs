@@ -1,5 +1,5 @@
-//! What happened lately, kept ready for who looks: the signers of the last blocks, how many transactions a second and how
-//! fast, and the views of the node.
+//! Keeps statistics of recent activity in memory: the signers of the last blocks, throughput and latency per
+//! second, and the consensus views that the node has entered.
 
 use super::blocks::find_block;
 use super::{Api, now, stopped};
@@ -11,24 +11,24 @@ use quorate_types::{Epoch, Height, TimestampMs, ValidatorIndex};
 use std::collections::VecDeque;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// Blocks whose signers are known.
+/// The number of recent blocks whose signers are kept.
 pub(crate) const BLOCKS_MAX: usize = 1_000;
-/// Seconds that are counted.
+/// The number of recent seconds for which throughput and latency are kept.
 pub(crate) const SECONDS_MAX: usize = 60;
-/// Views that are listed.
+/// The number of recent consensus views that are kept.
 pub(crate) const VIEWS_MAX: usize = 50;
-/// Blocks that are read in a row before others get their turn.
+/// The maximum number of blocks that are read before the task yields.
 const BLOCKS_AT_ONCE: usize = 64;
-/// Seconds of which the rate of blocks is taken.
+/// The number of seconds over which the block rate is averaged.
 const LATELY: usize = 5;
 
-/// Who signed a block.
+/// The proposer of a block, and the validators that signed its commit certificate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Signers {
     pub(crate) height: Height,
     pub(crate) epoch: Epoch,
     pub(crate) proposer: ValidatorIndex,
-    /// A bit for each seat; a set has at most 128.
+    /// The signers as a bitmap by validator index. A validator set has at most 128 members.
     pub(crate) seats: u128,
 }
 
@@ -45,19 +45,20 @@ impl Signers {
     }
 }
 
-/// What was committed within a second.
+/// The commit statistics of one second.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Second {
-    /// Which, since 1970.
+    /// The second, as Unix time.
     at: u64,
     pub(crate) transactions: u64,
     blocks: u64,
-    /// From their own time to their commit here, all together.
+    /// The sum over all blocks of the time from the block's timestamp to its commit on this node.
     latency_ms: u64,
 }
 
 impl Second {
-    /// The mean time from a block's own time to its commit here; `None`: there was none.
+    /// Returns the mean time from a block's timestamp to its commit on this node, or `None` if this second
+    /// had no block.
     pub(crate) fn latency_ms(self) -> Option<u64> {
         self.latency_ms.checked_div(self.blocks)
     }
@@ -65,15 +66,16 @@ impl Second {
 
 #[derive(Debug, Default)]
 struct Past {
-    /// Newest last.
+    /// The signers of recent blocks, newest last.
     blocks: VecDeque<Signers>,
     seconds: VecDeque<Second>,
     views: VecDeque<EnteredView>,
-    /// The height at the first commit of each of the last seconds that had one, fetched blocks included.
+    /// One sample of time and height for each recent second with a commit. Blocks fetched while catching up
+    /// count too.
     heights: VecDeque<(TimestampMs, Height)>,
 }
 
-/// The last blocks, seconds and views.
+/// The statistics of recent blocks, throughput and consensus views.
 #[derive(Debug, Default)]
 pub(crate) struct Recent(Mutex<Past>);
 
@@ -82,7 +84,8 @@ impl Recent {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The signers of an epoch's last blocks, newest first: seats of other epochs are other validators'.
+    /// Returns the signers of up to `most` recent blocks of one epoch, newest first. Other epochs are
+    /// excluded because their indices may refer to other validators.
     pub(crate) fn blocks(&self, epoch: Epoch, most: usize) -> Vec<Signers> {
         self.past().blocks.iter().rev().filter(|block| block.epoch == epoch).take(most).copied().collect()
     }
@@ -92,7 +95,7 @@ impl Recent {
         self.past().blocks.iter().rev().copied().collect()
     }
 
-    /// The last seconds up to the one before `now`, which is over, oldest first.
+    /// Returns the statistics of the recent complete seconds before `now`, oldest first.
     pub(crate) fn seconds(&self, now: TimestampMs) -> Vec<Second> {
         let (past, end) = (self.past(), now.0 / 1_000);
         let second = |at| past.seconds.iter().find(|second| second.at == at).copied();
@@ -100,7 +103,7 @@ impl Recent {
         (first..end).map(|at| second(at).unwrap_or_default()).collect()
     }
 
-    /// Blocks committed in a second, lately.
+    /// Returns the recent commit rate in blocks per second.
     pub(crate) fn blocks_per_s(&self, tip: Height, now: TimestampMs) -> u64 {
         let ago = |(at, height): &(TimestampMs, Height)| (now.0.saturating_sub(at.0), *height);
         let first = self.past().heights.iter().map(ago).find(|(ms, _)| *ms <= 1_000 * LATELY as u64);
@@ -114,12 +117,13 @@ impl Recent {
         }
     }
 
-    /// The views of the node, newest first.
+    /// Returns the consensus views that the node has recently entered, newest first.
     pub(crate) fn views(&self) -> Vec<EnteredView> {
         self.past().views.iter().rev().copied().collect()
     }
 
-    /// `seen`: when it was committed here; `None` for one that was committed before anybody looked.
+    /// Records a committed block. `seen` is the time of its commit on this node, or `None` for an old block
+    /// that must not count towards throughput and latency.
     fn note_block(&self, block: &CommittedBlock, seen: Option<TimestampMs>) {
         let mut past = self.past();
         push(&mut past.blocks, Signers::of(block), BLOCKS_MAX);
@@ -151,7 +155,7 @@ fn push<T>(all: &mut VecDeque<T>, one: T, most: usize) {
     all.push_back(one);
 }
 
-/// Notes what happens until the node stops.
+/// Records commits and view changes in the statistics until the node stops.
 pub(crate) async fn follow(api: Api) {
     let (mut committed, mut status) = (api.view.committed.clone(), api.view.status.clone());
     let mut stopping = api.stopping.clone();
@@ -161,10 +165,11 @@ pub(crate) async fn follow(api: Api) {
     loop {
         let tip = *committed.borrow_and_update();
         api.recent.note_height(tip, now());
-        // What is too far behind is pushed out before anybody sees it.
+        // Skip blocks that newer ones would evict at once.
         seen = seen.max(Height(tip.0.saturating_sub(BLOCKS_MAX as u64)));
         if seen < tip {
-            // What was committed before, and what others have committed long ago, says nothing of now.
+            // Blocks from before the start and blocks fetched while catching up do not reflect the current
+            // load.
             let at = (seen >= start && !status.borrow().catching_up).then(now);
             for _ in 0..BLOCKS_AT_ONCE {
                 if seen >= tip {

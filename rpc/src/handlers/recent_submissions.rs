@@ -1,22 +1,24 @@
-//! What clients have handed over lately, by id: whoever asks for it later finds it, even if somebody has cut off a signature
-//! that was not needed, and so changed the id under which it was committed.
+//! Remembers recently submitted transactions by id. Removing a surplus signature changes a transaction's id,
+//! and this cache lets a client still find the committed transaction by the id that it submitted.
 
 use quorate_ledger::{LedgerError, Reader, TransactionRecord};
 use quorate_types::{Transaction, TransactionId};
 use std::collections::{HashMap, VecDeque};
 use std::sync::{Mutex, PoisonError};
 
-/// Bytes of those that are remembered.
+/// The maximum memory used by remembered transactions, in bytes.
 const REMEMBERED_BYTES_MAX: usize = 8 * 1024 * 1024;
-/// What one takes beside its bytes, about.
+/// The estimated memory overhead per remembered transaction, in bytes.
 const OVERHEAD_BYTES: usize = 512;
 
-/// Only who has more than one signature can lose one.
+/// Returns whether the transaction has several signatures, so that a third party could remove a surplus one
+/// and change its id.
 fn can_be_cut(transaction: &Transaction) -> bool {
     transaction.signers().nth(1).is_some()
 }
 
-/// The committed form of a transaction, whatever its id is; none where nobody can tell for want of an index.
+/// Finds a committed transaction that differs from this one only in its signatures. Also returns `None` if
+/// the node has no index by sender and nonce.
 pub(crate) fn find_form(
     reader: &Reader,
     transaction: &Transaction,
@@ -42,7 +44,7 @@ struct Kept {
 }
 
 fn footprint(transaction: &Transaction) -> usize {
-    // Its bytes, and what they say.
+    // Count both the encoded and the decoded form.
     2 * transaction.bytes().len() + OVERHEAD_BYTES
 }
 

@@ -1,4 +1,5 @@
-//! The window of vulnerability: ages of keys from the chain, and what validators say of their recoveries.
+//! Reports the window of vulnerability, from the key ages on the chain and the validators' reports of their
+//! proactive recoveries.
 
 use super::{Api, now};
 use crate::errors::ApiError;
@@ -31,7 +32,8 @@ impl Api {
                 supervised: heard.seats.remove(&seat.identity),
             });
         }
-        // R55: two break-ins that are further apart than twice the life of a key never meet in one set.
+        // R55: two compromises that are further apart than twice a key's lifetime never affect the same
+        // validator set.
         let oldest = seats.iter().map(|seat| seat.keys_made_ms).min().unwrap_or(time_ms);
         Ok(RecoveryView {
             time_ms,

@@ -47,7 +47,8 @@ impl Api {
         }
     }
 
-    /// Runs the checks against the state, which can be expensive, before it takes up the mempool's time.
+    /// Runs a transaction's admission checks without submitting it. The checks against the state can be
+    /// expensive, so they run here before the mempool is asked.
     async fn check_like_a_submission(&self, transaction: &Transaction) -> Result<CheckedView, ApiError> {
         let copy = transaction.clone();
         let checked = self.reads.run(move |reader| check(reader, &copy)).await;
@@ -135,7 +136,7 @@ fn check(reader: &Reader, transaction: &Transaction) -> Result<CheckedView, ApiE
     })
 }
 
-/// Executes it alone in a block that nobody ever sees.
+/// Executes a transaction alone in a temporary block on top of `state`, and discards the changes.
 fn simulate(reader: &Reader, state: &StateAt, transaction: Transaction) -> Result<SimulatedView, ApiError> {
     let (tip, id) = (state.tip(), transaction.id());
     let rules = Rules::after(state).map_err(LedgerError::from)?;

@@ -1,4 +1,4 @@
-//! Reads of the state: one function for all of them.
+//! Serves all calls that read the ledger's state through one generic code path.
 
 use super::{Api, now};
 use crate::errors::ApiError;
@@ -9,10 +9,10 @@ use quorate_rpc_types::state::{After, DataMany, DataManyView, ReadOptions, State
 use quorate_types::TimestampMs;
 use quorate_types::proof::Proof;
 
-/// So many entries are read in less time than another thread takes to wake.
+/// The number of entries that can be read in less time than it takes to wake another thread.
 const FEW_KEYS: usize = 2;
 
-/// What was read at one height, and what proves it.
+/// A value read from the state at one height, with its proof if one was requested.
 struct Read<T> {
     after: After,
     value: Option<T>,
@@ -20,7 +20,7 @@ struct Read<T> {
 }
 
 impl Api {
-    /// Reads the state as a call wants it.
+    /// Serves a call that reads a few state entries, on the current thread.
     pub(crate) async fn state<C: StateCall<Value: Send> + Send + 'static>(
         self,
         call: C,
@@ -32,7 +32,7 @@ impl Api {
         }
     }
 
-    /// The same for a call that may read hundreds of entries.
+    /// Serves a call that may read hundreds of state entries, on a blocking thread.
     pub(crate) async fn much_state<C: StateCall<Value: Send> + Send + 'static>(
         self,
         call: C,
@@ -61,7 +61,7 @@ impl Api {
         self.indexed_at(height, true, read).await?
     }
 
-    /// Gives the options back once the node is as far as they want.
+    /// Waits until the node has reached the `min_height` in `options`, and returns the options.
     async fn when_reached(&self, options: ReadOptions) -> Result<ReadOptions, ApiError> {
         if let Some(height) = options.min_height {
             self.reach(height).await?;
@@ -127,7 +127,7 @@ fn read<C: StateCall>(
         let value = state.judge(call.read(state, after))?;
         return Ok(Read { after, value, proof: None });
     }
-    // What genesis laid down has no certificate.
+    // The genesis state has no commit certificate, so it cannot be proven.
     let Some(block) = reader.certified(after.height)? else {
         return Ok(Read { after, value: None, proof: None });
     };

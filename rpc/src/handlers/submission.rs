@@ -1,4 +1,5 @@
-//! Taking transactions: decoded here, checked by the node, and found again in the chain.
+//! Submits transactions. This module decodes them, passes them to the node for the admission check, and waits
+//! for their commit if the call requires it.
 
 use super::Api;
 use super::recent_submissions::find_form;
@@ -72,21 +73,22 @@ impl Api {
         self.broadcast_commit(self.decode_hex(&call.tx)?).await
     }
 
-    /// Hands a transaction over without waiting for its check.
+    /// Submits a transaction without waiting for its admission check.
     fn broadcast_async(&self, transaction: Transaction) -> Result<SubmittedView, ApiError> {
         let id = transaction.id();
         self.hand_over(transaction)?;
         Ok(SubmittedView { id })
     }
 
-    /// Waits for the check.
+    /// Submits a transaction and waits for its admission check.
     async fn broadcast_sync(&self, transaction: Transaction) -> Result<SubmittedView, ApiError> {
         let checked = self.hand_over(transaction.clone())?;
         self.verdict_by(&transaction, checked, Instant::now() + self.check_timeout).await?;
         Ok(SubmittedView { id: transaction.id() })
     }
 
-    /// What the check says; of one that was committed before, that it was.
+    /// Waits until `deadline` for the result of an admission check. A transaction that is already in the
+    /// chain fails with `already_committed`.
     pub(crate) async fn verdict_by(
         &self,
         transaction: &Transaction,
@@ -100,7 +102,7 @@ impl Api {
     /// Replaces a rejection with `already_committed` if the transaction itself has used its nonce.
     pub(super) async fn explain(&self, transaction: &Transaction, error: ApiError) -> ApiError {
         match self.committed_before(transaction, &error).await {
-            // Under the id that it has there.
+            // Report the committed id, which differs if a signature was removed.
             Ok(Some(CommittedView { id, height, index, .. })) => {
                 ApiError::AlreadyCommitted { id, height, index }
             }
@@ -109,13 +111,13 @@ impl Api {
         }
     }
 
-    /// Waits for the block. Asking again for one that waits or is committed is no error: it is the answer
-    /// to a client that lost the first one.
+    /// Submits a transaction and waits for its commit. Submitting a pending or committed transaction again is
+    /// no error, so a client that lost the response can retry.
     pub(crate) async fn broadcast_commit(&self, transaction: Transaction) -> Result<CommittedView, ApiError> {
         let Ok(_waiting) = self.waiting.try_acquire() else {
             return Err(Rejection::Busy.into());
         };
-        // What is taken now can only be in a block above this height.
+        // A transaction that is accepted now can only be in a block above this height.
         let before = *self.view.committed.borrow();
         let checked = self.hand_over(transaction.clone())?;
         match self.checked(checked, Instant::now() + self.check_timeout).await {
@@ -129,7 +131,7 @@ impl Api {
         }
     }
 
-    /// What the node is given, and where its answer comes.
+    /// Builds the submission for the node, and the channel on which its admission result arrives.
     fn submission(&self, transaction: Transaction) -> (Submission, Checked) {
         self.handed_over.remember(&transaction);
         let (answer, checked) = oneshot::channel();
@@ -146,7 +148,7 @@ impl Api {
         }
     }
 
-    /// Hands over one of many: a full queue makes it wait.
+    /// Submits one transaction of a batch. If the node's queue is full, it waits until `deadline`.
     pub(crate) async fn hand_over_by(
         &self,
         transaction: Transaction,
@@ -169,7 +171,8 @@ impl Api {
         }
     }
 
-    /// A used nonce may have been used by this very transaction.
+    /// Looks for the transaction in the chain if it was rejected for its nonce or expiry, because it may
+    /// already have been committed.
     async fn committed_before(
         &self,
         transaction: &Transaction,
@@ -178,7 +181,7 @@ impl Api {
         match error {
             ApiError::Rejected(Rejection::WrongNonce { .. } | Rejection::Expired { .. }) => {
                 match self.find(transaction).await {
-                    // Then nobody here can tell.
+                    // Without an index, this node cannot tell.
                     Err(ApiError::NotIndexed(_)) => Ok(None),
                     found => found,
                 }
@@ -187,7 +190,7 @@ impl Api {
         }
     }
 
-    /// Where it is in the chain, with these signatures or others.
+    /// Finds the transaction in the chain, even if it was committed with other signatures.
     async fn find(&self, transaction: &Transaction) -> Result<Option<CommittedView>, ApiError> {
         let transaction = transaction.clone();
         let read = move |reader: &Reader| {
@@ -200,7 +203,7 @@ impl Api {
         self.reads.run(read).await
     }
 
-    /// Waits for a transaction that is in no block up to `seen`.
+    /// Waits for the commit of a transaction that is in no block up to height `seen`.
     async fn wait_for_commit(
         &self,
         transaction: Transaction,
@@ -222,10 +225,10 @@ impl Api {
         }
     }
 
-    /// Looks into the blocks that have come.
+    /// Searches the blocks that were committed since the last call for the awaited transaction.
     ///
     /// # Errors
-    /// When it can be in none any more.
+    /// Fails if the transaction has expired or another one has used its nonce.
     async fn look(&self, awaited: &mut Awaited) -> Result<Option<CommittedView>, ApiError> {
         let Awaited { transaction, seen } = awaited;
         let (body, account) = (transaction.body(), transaction.body().account);
@@ -235,7 +238,7 @@ impl Api {
             let at = *seen;
             let found = match self.view.reader.recent_block(at) {
                 Some(block) => in_block(&block, transaction),
-                // Not in memory: the index, if there is one, knows of all heights up to the tip.
+                // The block is not in memory. The index, if there is one, covers all heights up to the tip.
                 None => match self.find(transaction).await {
                     Err(ApiError::NotIndexed(_)) => {
                         let block = self.reads.run(move |reader| Ok(reader.block(at)?)).await?;
@@ -261,8 +264,8 @@ impl Api {
         Ok(None)
     }
 
-    /// What is known of a transaction that no block had in time. It is handed over once more, which changes nothing if
-    /// it waits.
+    /// Determines the status of a transaction that was not committed in time. It does so by submitting the
+    /// transaction again, which has no effect if it is still pending.
     async fn too_late(
         &self,
         transaction: Transaction,
@@ -274,7 +277,7 @@ impl Api {
         };
         let known = match again {
             Ok(()) | Err(ApiError::Rejected(Rejection::Duplicate)) => Fate::Pending,
-            // A block may have had it just now.
+            // The transaction may have been committed just now.
             Err(ApiError::Rejected(Rejection::WrongNonce { .. } | Rejection::Expired { .. })) => {
                 match self.look(&mut awaited).await? {
                     Some(found) => return Ok(found),
@@ -287,14 +290,15 @@ impl Api {
     }
 }
 
-/// A transaction that is in no block up to a height.
+/// A transaction whose commit is awaited, and the height up to which blocks have been searched for it.
 struct Awaited {
     transaction: Transaction,
     seen: Height,
 }
 
 impl Api {
-    /// Another transaction has used the nonce, as the account's entry shows.
+    /// Builds the status of a transaction whose nonce another one has used, with a proof of the sender's
+    /// account.
     async fn never(&self, account: AccountId) -> Fate {
         let call = Account::new(account).proven();
         let options = call.options();
@@ -303,7 +307,7 @@ impl Api {
     }
 }
 
-/// What became of a transaction, if it is in this block.
+/// Returns the position and receipt of a transaction if this block contains it, even with other signatures.
 fn in_block(block: &CommittedBlock, wanted: &Transaction) -> Option<CommittedView> {
     let is_wanted = |one: &Transaction| one.id() == wanted.id() || one.is_another_form_of(wanted);
     let index = block.block.transactions.iter().position(is_wanted)?;

@@ -1,4 +1,4 @@
-//! Which blocks the node keeps, and how far it has caught up.
+//! Reports which blocks and state snapshots the node stores, and how far it has caught up.
 
 use super::{Api, now};
 use crate::errors::ApiError;
@@ -7,7 +7,7 @@ use quorate_rpc_types::node::Trust;
 use quorate_rpc_types::sync::{BaseView, Searched, SyncView, WorkView};
 use quorate_types::Height;
 
-/// The first block of a node that does not have all.
+/// Returns the height of the oldest stored block, or `None` if the node has all blocks.
 pub(crate) fn pruned_below(reader: &Reader) -> Option<Height> {
     reader.shelf().is_pruned().then(|| reader.first_block())
 }
@@ -45,7 +45,7 @@ impl Api {
         }
     }
 
-    /// Adds from which height on a search has looked.
+    /// Runs a search, and adds the oldest stored height to the result if the node has pruned blocks.
     pub(crate) async fn searched<T>(
         self,
         search: impl Future<Output = Result<T, ApiError>>,

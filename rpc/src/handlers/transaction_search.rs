@@ -16,16 +16,17 @@ use quorate_types::{Height, Transaction};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-/// A search ends after so long, with what it has found and the place to go on from.
+/// The time limit of a search. When it expires, the search returns its results so far and a cursor to
+/// continue from.
 pub const SEARCH_TIME_MAX: Duration = Duration::from_millis(500);
-/// One that a page of the explorer waits for ends sooner.
+/// The shorter time limit of a search that an explorer page waits for.
 pub(crate) const PAGE_TIME_MAX: Duration = Duration::from_millis(10);
 /// A page of transactions ends early once their encoded steps and events exceed this size. One contract call can log 2 MiB.
 pub(crate) const PAGE_BYTES_MAX: usize = 4 * 1024 * 1024;
-/// Places of an account that are looked up together.
+/// The number of an account's transaction positions that are read from the index at once.
 const HISTORY_STEP: usize = 128;
 
-/// Which of what is found is wanted.
+/// The remaining number of search results to skip and to return for the requested page.
 struct Page {
     skip: usize,
     take: usize,
@@ -37,7 +38,7 @@ impl Page {
         Self { skip: page.saturating_sub(1) as usize * take, take }
     }
 
-    /// Whether one more is on the page.
+    /// Counts one search result, and returns whether it belongs on the page.
     const fn wants(&mut self) -> bool {
         if self.skip > 0 {
             self.skip -= 1;
@@ -52,15 +53,15 @@ impl Page {
     }
 }
 
-/// Places in the chain, from the newest down: those of an account, or all.
+/// An iterator over transaction positions from newest to oldest, either of one account or of the whole chain.
 struct Places<'a> {
     reader: &'a Reader,
     filter: &'a Filter,
-    /// What was looked at last.
+    /// The position that was examined last.
     at: Cursor,
     until: Instant,
     clock: fn() -> Instant,
-    /// Places of the account, the newest last.
+    /// The account's positions that were read from the index but not yet examined, newest last.
     found: Vec<(Height, u32)>,
     block: Option<Arc<CommittedBlock>>,
 }
@@ -74,19 +75,20 @@ impl<'a> Places<'a> {
         clock: fn() -> Instant,
     ) -> Self {
         let top = Cursor { height: filter.last.min(reader.tip().height), index: None };
-        // The end of a block is above its transactions.
+        // A cursor without an index sorts after all transactions of its block.
         let at = before.filter(|before| before.height <= top.height).unwrap_or(top);
         let until = clock() + time;
         Self { reader, filter, at, until, clock, found: Vec::new(), block: None }
     }
 
-    /// The next place that may hold something; `None`: there is none, or the time is over.
+    /// Returns the block and index of the next candidate transaction, or `None` at the end or when the time
+    /// limit expires.
     fn next(&mut self) -> Result<Option<(Arc<CommittedBlock>, u32)>, ApiError> {
         loop {
             if (self.clock)() >= self.until {
                 return Ok(None);
             }
-            // The others are looked for in what the first one took part in.
+            // Use the first account's index. The filter checks the other accounts.
             let next = match self.filter.accounts.first().copied() {
                 Some(account) => {
                     if self.found.is_empty() {
@@ -112,12 +114,12 @@ impl<'a> Places<'a> {
             if index < count {
                 return Ok(Some((block, index)));
             }
-            // A block without transactions, or a place behind its last one.
+            // The block is empty, or the position is past its last transaction.
             self.at.index = Some(count);
         }
     }
 
-    /// The lowest height that is wanted and kept.
+    /// Returns the lowest height that the filter covers and the node stores.
     fn first(&self) -> Height {
         self.filter.first.max(self.reader.first_block())
     }
@@ -139,7 +141,7 @@ impl<'a> Places<'a> {
         Ok(block)
     }
 
-    /// Where to go on.
+    /// Returns the cursor from which the search can continue, or `None` if it is complete.
     fn rest(&self) -> Option<Cursor> {
         (self.at.height >= self.first()).then_some(self.at)
     }
@@ -159,7 +161,7 @@ impl Api {
         self.search_within(call, SEARCH_TIME_MAX).await
     }
 
-    /// Ends after `time`, with what it has found by then.
+    /// Searches transactions for at most `time`, and returns the results found by then.
     pub(crate) async fn search_within(
         self,
         call: TxSearch,
@@ -200,7 +202,7 @@ impl Api {
             {
                 let Some((transaction, receipt)) = one(&block, index) else { continue };
                 if filter.matches(transaction, receipt) {
-                    // Its other transactions are passed over.
+                    // Skip the block's other transactions.
                     places.at.index = Some(0);
                     places.found.retain(|(height, _)| *height < places.at.height);
                     if page.wants() {

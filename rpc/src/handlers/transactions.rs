@@ -32,7 +32,7 @@ impl Api {
         id: TransactionId,
         prove: bool,
     ) -> Result<Option<BlockAnswer<TransactionAnswer>>, ApiError> {
-        // A proof is of one id, and of no other.
+        // A proof covers one exact id, so a form with other signatures cannot be substituted.
         let handed_over = self.handed_over.get(id).filter(|_| !prove);
         let read = move |reader: &Reader| {
             let found = match (by_id_or_hash(reader, id)?, &handed_over) {

@@ -5,9 +5,10 @@ use crate::view::NodeStatus;
 use quorate_ledger::Tip;
 use quorate_types::{TimestampMs, ValidatorIndex};
 
-/// Clocks that differ by more than this get a note, in milliseconds. It is half of the default `max_ahead_ms`.
+/// The clock difference above which the health report has a note, in milliseconds. It is half of the default
+/// `max_ahead_ms`.
 const CLOCK_APART_MS: u64 = 1_000;
-/// How long a validator's report of its clock counts, in milliseconds.
+/// How long a validator's reported clock reading stays valid, in milliseconds.
 pub(super) const SAID_MS: u64 = 5_000;
 
 /// Returns how far each validator's clock is ahead, where the difference exceeds the error of the measurement.
@@ -20,7 +21,8 @@ fn clocks(node: &NodeStatus, now: TimestampMs) -> Vec<(ValidatorIndex, i64)> {
     apart.map(|(index, said)| (index, said.clock_ahead_ms)).collect()
 }
 
-/// Returns the difference that f + 1 validators confirm, at least one of which is honest.
+/// Returns the offset between this node's clock and the others' if f + 1 validators confirm it, so that at
+/// least one of them is honest.
 fn own_clock(node: &NodeStatus, tip: &Tip, now: TimestampMs) -> Option<i64> {
     let mut apart: Vec<_> = clocks(node, now).into_iter().map(|(_, ahead)| ahead).collect();
     apart.sort_unstable();

@@ -95,13 +95,13 @@ fn another_genesis_document_is_no_matter_of_the_network() {
     let mut node = hearing([true, false, false, true]);
     let reason = |node: &NodeStatus| judge(node, &tip(), NOW).reason.unwrap();
     node.validators[2].elsewhere = Some(ChainId([7; 32]));
-    // The silent one would do.
+    // The silent validator would complete the quorum.
     assert!(reason(&node).contains("of chain 0707") && reason(&node).contains("Start 1 of them"));
     node.validators[1].elsewhere = Some(ChainId([7; 32]));
     assert!(reason(&node).contains("need the same genesis document"));
 }
 
-/// The clocks of validators from 1 on are so far ahead.
+/// Returns a node status in which the clocks of validators 1, 2 and so on are ahead by the given amounts.
 fn clocks_ahead(ahead: &[i64]) -> NodeStatus {
     let peer = |(index, ahead): (u16, &i64)| {
         let said = PeerSaid {

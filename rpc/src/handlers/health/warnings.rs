@@ -1,4 +1,4 @@
-//! Notes about faults that do not stop the chain yet, but will.
+//! Builds the health report's warnings about faults that do not stop the chain yet, but will.
 
 use super::words::{named, span};
 use crate::diagnosis::Diagnosis;
@@ -8,7 +8,7 @@ use quorate_rpc_types::links::LinkView;
 use quorate_types::text::shown;
 use quorate_types::{Epoch, TimestampMs};
 
-/// A certificate gets a note this long before it expires, in milliseconds (14 days).
+/// How long before a TLS certificate expires the health report warns about it, in milliseconds (14 days).
 const CERTIFICATE_WARNING_MS: u64 = 14 * 86_400_000;
 
 /// Returns the notes that make the node's health `degraded`.
