@@ -27,7 +27,7 @@ pub(crate) async fn build(
     };
     let mut saved = SavedProof::new(method, Value::Object(params), answer);
     if let Some((folder, file)) = saved.file() {
-        // Says so if the block is pruned, where a search would find nothing.
+        // This fails with `pruned` if the block is gone, whereas the search would just find nothing.
         api.clone().header(HeaderAt { height: At::Height(file.written), prove: false }).await?;
         let found = api.clone().tx_search(file.search()).await?;
         let missing = || ApiError::NotFound {

@@ -37,7 +37,7 @@ pub struct BlockOutcomes {
     pub transactions: Vec<(TransactionId, bool)>,
 }
 
-/// As it comes.
+/// One block in the Borsh response of `/v1/outcomes`, with its height, time and transaction outcomes.
 type Block = (Height, TimestampMs, Vec<(TransactionId, bool)>);
 
 impl Client {

@@ -25,7 +25,7 @@ pub const TIMEOUT: Duration = Duration::from_secs(60);
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 /// The maximum size of a response that the client reads, in bytes (64 MiB).
 pub const ANSWER_BYTES_MAX: u64 = 64 * 1024 * 1024;
-/// Idle connections that are kept, so that one after the other call needs no new one.
+/// The maximum number of idle connections that are kept open for later calls.
 const IDLE_CONNECTIONS_MAX: usize = 4;
 
 /// A blocking client of one node's API.
@@ -35,7 +35,7 @@ const IDLE_CONNECTIONS_MAX: usize = 4;
 #[derive(Clone, Debug)]
 pub struct Client {
     pub(crate) agent: Agent,
-    /// With a slash at its end.
+    /// The node's base URL, which always ends with a slash.
     pub(crate) url: String,
     access: Access,
 }
@@ -46,16 +46,16 @@ struct Answer<T> {
     error: Option<RpcError>,
 }
 
-/// A refusal of a REST call.
+/// The body of a REST error response.
 #[derive(Deserialize)]
 pub(crate) struct Failed {
     pub(crate) error: RpcError,
 }
 
-/// The address with a slash at its end. A secret goes to the place that it names or nowhere: what is no port, or stands
-/// behind the path, is refused.
+/// Validates a node's URL and returns it with a trailing slash. It rejects an invalid port, credentials, a
+/// query and a fragment, so that an API token is never sent to an unintended place.
 fn parse_url(text: &str) -> Option<String> {
-    // The library mends slips as browsers do.
+    // The URL library repairs typing errors as browsers do, so reject those first.
     let is_plain = !text.contains(char::is_whitespace) && !text.split_once("://")?.1.starts_with(['/', '\\']);
     let url = Url::parse(text).ok().filter(|_| is_plain)?;
     let plain = url.username().is_empty()
@@ -102,7 +102,8 @@ impl Client {
         Self::open(&self.url, self.access.clone(), Some(timeout), None)
     }
 
-    /// Limits on the time of a whole call, and on that between two pieces of an answer.
+    /// Creates a client. `whole` limits the duration of an entire call, and `between` that of each step, such
+    /// as connecting or receiving the body.
     fn open(
         url: &str,
         access: Access,
@@ -121,7 +122,7 @@ impl Client {
             .http_status_as_error(false)
             .max_redirects(0)
             .max_idle_connections_per_host(IDLE_CONNECTIONS_MAX)
-            // A proxy of the environment is for the web; a node is asked directly.
+            // A proxy in the environment is meant for web traffic, so connect to the node directly.
             .proxy(None)
             .tls_config(access.tls()?)
             .build();
@@ -129,7 +130,8 @@ impl Client {
         Ok(Self { agent, url, access })
     }
 
-    /// The same node, for answers that do not end by themselves.
+    /// Creates a client of the same node for event streams. It has no overall time limit, but limits each
+    /// step of a request to `most`.
     pub(crate) fn with_connections_of(&self, most: Duration) -> Result<Self, ClientError> {
         Self::open(&self.url, self.access.clone(), None, Some(most))
     }
@@ -168,7 +170,7 @@ impl Client {
         }
     }
 
-    /// An answer's HTTP status and its whole body.
+    /// Reads a response's HTTP status and its whole body, within the size limits.
     pub(crate) fn read(
         &self,
         answer: Result<Response<Body>, ureq::Error>,
@@ -177,7 +179,7 @@ impl Client {
             |source| ClientError::Unreachable { url: self.url.clone(), source: Box::new(source) };
         let mut response = answer.map_err(unreachable)?;
         let status = response.status().as_u16();
-        // ureq refuses an answer as long as its limit.
+        // ureq rejects a body whose length equals the limit, so add one byte.
         let body = response.body_mut().with_config().limit(ANSWER_BYTES_MAX + 1).read_to_vec();
         let body = body.map_err(|error| match error {
             ureq::Error::BodyExceedsLimit(_) => {
@@ -193,7 +195,7 @@ impl Client {
         Ok((status, body))
     }
 
-    /// The body of a good answer, as it comes.
+    /// Returns a reader that streams the body of a successful response, or else the node's error.
     pub(crate) fn stream(
         &self,
         answer: Result<Response<Body>, ureq::Error>,

@@ -7,7 +7,7 @@ use std::sync::Barrier;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread::JoinHandle;
 
-/// Reads one request; gives its JSON, or `None` where the other end has hung up instead.
+/// Reads one HTTP request and returns its JSON body, or `None` if the client has closed the connection.
 fn read_request(reader: &mut impl BufRead) -> Option<Value> {
     let mut length = 0;
     loop {
@@ -28,7 +28,8 @@ fn read_request(reader: &mut impl BufRead) -> Option<Value> {
     Some(serde_json::from_slice(&request).unwrap())
 }
 
-/// Answers one request as `answer` does; gives back the request's JSON.
+/// Starts a server that handles one request with `answer`. Returns its URL, and a thread that yields the
+/// request's JSON.
 fn serve_by(answer: impl FnOnce(TcpStream) + Send + 'static) -> (String, JoinHandle<Value>) {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let url = format!("http://{}", listener.local_addr().unwrap());
@@ -41,7 +42,8 @@ fn serve_by(answer: impl FnOnce(TcpStream) + Send + 'static) -> (String, JoinHan
     (url, served)
 }
 
-/// Answers one request with `status` and `body`; gives back the request's JSON.
+/// Starts a server that responds to one request with `status` and `body`. Returns its URL, and a thread that
+/// yields the request's JSON.
 fn serve(status: &'static str, body: String) -> (String, JoinHandle<Value>) {
     serve_by(move |mut stream| {
         let head =
@@ -73,7 +75,7 @@ fn a_call_goes_out_by_name_and_its_result_comes_back() {
 #[test]
 fn a_refusal_keeps_code_reason_and_message() {
     let error = json!({ "code": 2008, "message": "the nonce is 9", "data": { "reason": "wrong_nonce", "expected": 4 } });
-    // A refused body has no HTTP 200; the object counts.
+    // The client must read the error object even though the HTTP status is not 200.
     let (url, _served) = serve("409 Conflict", json!({ "error": error }).to_string());
     let error = Client::new(&url).unwrap().status().unwrap_err();
     assert_eq!((error.reason(), error.is_transient()), (Some("wrong_nonce"), false));
@@ -117,7 +119,7 @@ fn a_stream_that_breaks_or_overflows_is_opened_again() {
             BufReader::new(&stream).read_line(&mut line).unwrap();
             asked.push(line);
             let head = "HTTP/1.1 200 OK\r\ncontent-type: text/event-stream\r\nconnection: close\r\n\r\n";
-            // Whoever has read enough hangs up.
+            // The client may close the connection before it has read everything.
             let _ = stream.write_all((head.to_owned() + &body).as_bytes());
         }
         asked
@@ -129,7 +131,7 @@ fn a_stream_that_breaks_or_overflows_is_opened_again() {
     assert!(!asked[0].contains("since") && asked[1].contains("since=1") && asked[2].contains("since=2"));
 }
 
-/// Its length is not announced: it comes piece by piece, as long as it is taken.
+/// The response has no `Content-Length`, and is streamed for as long as the client reads it.
 #[test]
 fn an_answer_is_read_up_to_the_longest_and_a_longer_one_is_refused() {
     const ANSWER: &[u8] = br#"{"result":5}"#;
@@ -138,7 +140,7 @@ fn an_answer_is_read_up_to_the_longest_and_a_longer_one_is_refused() {
             stream.write_all(b"HTTP/1.1 200 OK\r\nconnection: close\r\n\r\n").unwrap();
             let mut left = usize::try_from(ANSWER_BYTES_MAX).unwrap() + beyond - ANSWER.len();
             let spaces = vec![b' '; 1024 * 1024];
-            // Whoever has read enough hangs up.
+            // The client may close the connection before it has read everything.
             while left > 0 && stream.write_all(&spaces[..left.min(spaces.len())]).is_ok() {
                 left -= left.min(spaces.len());
             }
@@ -156,8 +158,8 @@ fn an_answer_is_read_up_to_the_longest_and_a_longer_one_is_refused() {
     }
 }
 
-/// Answers requests in groups, each once all of it are there, so that each has a connection of its own, which
-/// stays open; counts the connections.
+/// Starts a keep-alive server that responds only once `of` requests are waiting, so that each needs its own
+/// connection. Returns its URL and a counter of accepted connections.
 fn serve_groups(of: usize) -> (String, Arc<AtomicUsize>) {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let url = format!("http://{}", listener.local_addr().unwrap());

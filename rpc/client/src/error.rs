@@ -59,7 +59,7 @@ pub enum ClientError {
     },
 }
 
-/// What rustls says of a certificate that does not hold, and what to do.
+/// Fragments of rustls's certificate errors, each with the explanation to show to the user.
 const CERTIFICATES: [(&str, &str); 4] = [
     (
         "CaUsedAsEndEntity",
@@ -96,7 +96,7 @@ impl ClientError {
     pub fn is_transient(&self) -> bool {
         match self {
             Self::Unreachable { source, .. } => of_certificate(source).is_none(),
-            // A proxy before a node that is away.
+            // A proxy returns these statuses while the node behind it is down.
             Self::NotANode { status: 502..=504, .. } => true,
             Self::Rpc(error) => error.retry_after().is_some(),
             Self::Url(_)

@@ -7,11 +7,13 @@ use quorate_rpc_types::search::{Cursor, Notice};
 use std::io::{BufRead, BufReader, Read};
 use std::time::Duration;
 
-/// Longest line that is read, bytes: a notice of the largest transaction is shorter.
+/// The maximum length of a line in the event stream, in bytes. The notification of the largest transaction is
+/// shorter.
 pub(crate) const LINE_BYTES_MAX: u64 = 8 * 1024 * 1024;
-/// How long to wait for a node that is away, before it is asked again.
+/// The delay before reconnecting to a node that is unreachable or has closed the stream.
 const AGAIN_AFTER: Duration = Duration::from_millis(500);
-/// How long one connection is kept: a node that vanished without a word is noticed then.
+/// How long one connection is used before it is reopened. This detects a node that disappeared without
+/// closing it.
 const CONNECTION_MAX: Duration = Duration::from_secs(60);
 
 /// A subscription to the transactions or blocks that a node commits.
@@ -120,7 +122,7 @@ impl Iterator for Events {
     }
 }
 
-/// `None`: the stream has ended.
+/// Reads the next server-sent event. Returns `None` if the stream ends or fails, or if a line is too long.
 fn read_message(stream: &mut BufReader<Box<dyn Read + Send>>) -> Option<Message> {
     let mut message = Message::default();
     loop {

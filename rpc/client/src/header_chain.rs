@@ -1,7 +1,8 @@
-//! Ties an old block to the known end of its epoch by hashes alone.
+//! Verifies that an old block is an ancestor of the known last block of its epoch, by following header
+//! hashes.
 //!
-//! Who steals an ended epoch's keys can still sign a block with a height and a time within that epoch. Only the headers from
-//! the end down to it show whether it is the chain's.
+//! An attacker who steals the keys of a completed epoch can still sign a block with a height and time within
+//! that epoch. Only the chain of headers from the epoch's last block shows whether a block is genuine.
 
 use crate::client::Client;
 use crate::error::ClientError;
@@ -11,12 +12,14 @@ use quorate_types::proof::ProofError;
 use quorate_types::{CertifiedHeader, Height};
 use std::time::Duration;
 
-/// A long way down meets the node's rate limit: so often a page is asked for again, each time after [`PAUSE`].
+/// How often a page of headers is retried, each time after [`PAUSE`]. A long download can hit the node's rate
+/// limit.
 const RETRIES: usize = 5;
 const PAUSE: Duration = Duration::from_secs(1);
 
 impl Client {
-    /// Checks that `end` descends from `block`; tells `progress` how many headers are left before each page.
+    /// Checks that `end` descends from `block`. Before each page of headers, it calls `progress` with the
+    /// number that remain.
     pub(crate) fn link(
         &self,
         block: &CertifiedHeader,

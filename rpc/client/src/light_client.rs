@@ -84,7 +84,7 @@ impl VerifyingClient {
         };
         let latest = call.options().height == At::Latest;
         let found = self.believe(block, latest, |trusted| check_state(&call, answer, trusted))?;
-        // How old that is, the own clock says, not the node.
+        // Measure the age with the local clock, because the node's value is not proven.
         let age = now().saturating_sub(found.timestamp_ms.0);
         match call.options().max_age_ms.filter(|max| age > *max) {
             Some(max) => Err(ProofError::Other(format!(
@@ -107,7 +107,9 @@ impl VerifyingClient {
         self.believe(block, call.wants_latest(), |trusted| check_block(&call, answer, trusted))
     }
 
-    /// What `check` makes of an answer that rests on `block`, once the validators of its epoch are known.
+    /// Learns the validator set of `block`'s epoch, and then verifies the response with `check`. It also
+    /// checks that a `latest` block is not outdated, and with a trust file that an old block belongs to the
+    /// chain.
     fn believe<T>(
         &mut self,
         block: Option<CertifiedHeader>,
@@ -115,7 +117,7 @@ impl VerifyingClient {
         check: impl FnOnce(&LightClient) -> Result<T, Unproven>,
     ) -> Result<T, ClientError> {
         let Some(block) = block else { return Ok(check(&self.trusted)?) };
-        // By what was known when the node was asked: an epoch may have ended since.
+        // Check against the epochs known at the time of the request, because one may have ended since.
         let recent = if latest { self.trusted.check_latest(&block) } else { Ok(()) };
         if block.header.epoch > self.trusted.epoch() {
             self.learn(block.header.epoch)?;
@@ -140,7 +142,8 @@ impl VerifyingClient {
         self.learn(Epoch(u64::MAX))
     }
 
-    /// Follows the changes up to an epoch. Nothing stays of a chain that breaks off, or does not reach the pin.
+    /// Downloads and verifies the validator set changes up to an epoch. Nothing is kept if one of them is
+    /// invalid, or if they do not reach the trusted checkpoint.
     fn learn(&mut self, epoch: Epoch) -> Result<(), ClientError> {
         let mut learnt = self.trusted.clone();
         while learnt.epoch() < epoch {
@@ -157,7 +160,8 @@ impl VerifyingClient {
         Ok(())
     }
 
-    /// Signatures that do not hold may be those of a chain that has left the known one: then its own ends of epochs show where.
+    /// Replaces a signature error with evidence of a fork if there is one. Invalid signatures may come from a
+    /// chain that has diverged from the known one, and the node's validator set changes then show where.
     fn or_fork(&self, error: ClientError) -> ClientError {
         let unsigned =
             matches!(error, ClientError::Proof(ProofError::Certificate(_) | ProofError::SetChange { .. }));
@@ -177,7 +181,7 @@ impl VerifyingClient {
     }
 }
 
-/// This machine's clock, milliseconds.
+/// Returns the local time in Unix milliseconds.
 fn now() -> u64 {
     let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     u64::try_from(since.as_millis()).unwrap_or(u64::MAX)

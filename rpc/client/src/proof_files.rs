@@ -31,7 +31,7 @@ impl Client {
         if let Some((folder, file)) = saved.file() {
             saved.add_writer(self.writer_of(folder, &file)?);
         }
-        // Nothing is known yet of the validators: a node that lies could go on for ever.
+        // These changes are not verified yet, so a malicious node could send them without end.
         let mut bytes = 0;
         while let Some(from) = saved.lacks_end_of() {
             let ends = self.ends_from(from)?;
@@ -49,9 +49,9 @@ impl Client {
         Ok(saved)
     }
 
-    /// The proof of the transaction that wrote a file.
+    /// Fetches the proof of the transaction that wrote a file in a shared folder.
     fn writer_of(&self, folder: AccountId, file: &FileView) -> Result<Proof, ClientError> {
-        // Says so if the block is pruned, where a search would find nothing.
+        // This fails with `pruned` if the block is gone, whereas the search would just find nothing.
         self.ask(&HeaderAt { height: At::Height(file.written), prove: false })?;
         let found = self.ask(&file.search())?;
         let proof = match file.written_by(folder, &found.transactions) {
@@ -67,7 +67,7 @@ impl Client {
         Ok(*proof.ok_or_else(missing)?)
     }
 
-    /// The ends of the epochs from one on, as many as one answer has. Nothing is verified yet.
+    /// Fetches one page of validator set changes, starting at epoch `from`. They are not verified.
     pub(crate) fn ends_from(&self, from: Epoch) -> Result<Vec<EpochEnd>, ClientError> {
         let ends = self.ask(&Light { from })?.ends;
         let in_order = (from.0..=u64::MAX).zip(&ends).all(|(epoch, end)| end.last.header.epoch.0 == epoch);

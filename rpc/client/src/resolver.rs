@@ -1,4 +1,5 @@
-//! Finding a node's addresses. `ureq` asks before every call, even with a connection open, and starts a thread to do so.
+//! Caches the DNS lookup of a node. `ureq` resolves the name before every call, even on an open connection,
+//! and starts a thread to do so.
 
 use std::net::SocketAddr;
 use std::sync::{Mutex, PoisonError};
@@ -8,10 +9,11 @@ use ureq::http::Uri;
 use ureq::unversioned::resolver::{DefaultResolver, ResolvedSocketAddrs, Resolver};
 use ureq::unversioned::transport::NextTimeout;
 
-/// How long an answer is used again: a node that has moved is found after that.
+/// How long a DNS result is reused. A node's new address is found after this time.
 const FRESH_FOR: Duration = Duration::from_secs(1);
 
-/// Remembers the last answer. A client has one node, and follows no redirect.
+/// A resolver that caches the last DNS result. One entry is enough, because a client has one node and follows
+/// no redirects.
 #[derive(Debug, Default)]
 pub(crate) struct Remembering {
     system: DefaultResolver,

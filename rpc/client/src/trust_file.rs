@@ -47,7 +47,7 @@ impl TrustFile {
         if trusted.pin_ahead().is_some() {
             return Ok(());
         }
-        // Each further round follows a write of somebody else.
+        // The loop repeats only after another process has written the file.
         loop {
             let locked = self.open()?;
             if let Some(file) = &locked {
@@ -62,7 +62,7 @@ impl TrustFile {
                          have forked. Repeat the request to get evidence of the fork",
                     ));
                 }
-                // Whoever held the lock before may have put another file in this one's place.
+                // The previous holder of the lock may have replaced the file.
                 if there != self.load()? {
                     continue;
                 }
@@ -100,7 +100,7 @@ impl TrustFile {
                 "it has reached its size limit. Start a new trust file from a recent trusted checkpoint",
             ));
         }
-        // A link stays one.
+        // Write to the target of a symbolic link, so that the link is preserved.
         let place = self.path.canonicalize().or_else(|_| std::path::absolute(&self.path))?;
         let folder = place.parent().unwrap_or(Path::new("."));
         let mut new =

@@ -23,8 +23,8 @@ impl Api {
         self.indexed_at(height, true, move |index| index.retry_if_pruned(query)).await
     }
 
-    /// Runs a query of blocks or transactions. It uses the index if that covers the history, and scans blocks
-    /// otherwise.
+    /// Runs a query of blocks or transactions. It waits for the index to reach the latest block only if the
+    /// node indexes its history.
     pub(crate) async fn searched_or_scanned<T: Send + 'static>(
         self,
         query: impl Fn(&Query<'_>) -> Result<T, HistoryError> + Send + 'static,

@@ -15,7 +15,8 @@ pub trait Call: Serialize + DeserializeOwned {
     type Answer: Serialize + DeserializeOwned;
 }
 
-/// Defines the parameters of a method: a struct that refuses unknown fields, and its [`Call`].
+/// Defines the request struct of an API method and implements [`Call`] for it. The struct rejects unknown
+/// fields.
 macro_rules! call {
     ($(#[$doc:meta])* $name:ident = $method:literal -> $answer:ty { $($(#[$field_doc:meta])* $field:ident: $kind:ty,)* }) => {
         $(#[$doc])*
@@ -55,7 +56,7 @@ impl At {
         }
     }
 
-    /// Fails if a proof is of another height.
+    /// Checks that a proof is for the selected height. Any height matches [`Self::Latest`].
     #[inline(never)]
     pub(crate) fn check(self, proof: &Proof) -> Result<(), ProofError> {
         let found = proof.block.header.height;

@@ -10,11 +10,13 @@ use quorate_types::receipt::Event;
 use quorate_types::text::shown;
 use quorate_types::{Address, Amount, Instruction, PublicKey, Signature, Transaction, TransactionBody, Word};
 
-/// The gas limit of a call that the command line or an SDK is to estimate. A node rejects it.
+/// The placeholder gas limit that asks the command line or an SDK to estimate the real one. A node rejects a
+/// call that still has it.
 pub const ESTIMATED_GAS: u64 = 0;
 /// Gas that an estimate adds, so that a call still succeeds if a storage slot is emptied before it runs.
 const SPARE_GAS: u64 = 25_000;
-/// The standard events whose second indexed argument receives something, and what that is.
+/// The signatures of standard events whose second indexed argument is a recipient, each with a description of
+/// the thing received.
 const GRANTS: [(&str, &str); 3] = [
     ("Transfer(address,address,uint256)", "tokens"),
     ("OwnershipTransferred(address,address)", "the contract's ownership"),
@@ -81,7 +83,8 @@ pub fn revert_data(receipt: &ReceiptView) -> Option<&[u8]> {
     })
 }
 
-/// Returns the words that follow a failed receipt's error: the contract's message, or else its revert data, or nothing.
+/// Returns the text to append to a failed receipt's error message. It has the contract's revert reason or
+/// else the raw revert data, and is empty without either.
 #[must_use]
 pub fn revert_details(receipt: &ReceiptView) -> String {
     revert_data(receipt).map_or_else(String::new, |data| match revert_reason(data) {
@@ -90,8 +93,9 @@ pub fn revert_details(receipt: &ReceiptView) -> String {
     })
 }
 
-/// Returns what the CREATE2 factory receives according to a receipt's standard logs, such as `tokens`. The factory can
-/// never use it, but it is the `msg.sender` of every constructor that a native account runs.
+/// Checks a receipt's standard logs for a grant to the CREATE2 factory, and returns its description, such as
+/// `tokens`. The factory can never use such a grant, but it is the `msg.sender` of every constructor that a
+/// native account runs.
 #[must_use]
 pub fn factory_grant(receipt: &ReceiptView) -> Option<&'static str> {
     let logs = receipt.events.iter().flat_map(|event| match event {
@@ -155,7 +159,8 @@ impl GasEstimate {
         Ok(SimulateTx { tx: hex::encode(transaction.bytes()) })
     }
 
-    /// Takes the receipt of the last simulation.
+    /// Updates the gas limits from the receipt of the last simulation, and returns whether another round is
+    /// needed.
     pub fn advance(&mut self, receipt: ReceiptView) -> Estimated {
         let used = receipt.events.iter().filter_map(|event| match event {
             Event::ContractRan { gas_used, .. } => Some(*gas_used),

@@ -125,7 +125,7 @@ pub struct ContractCodeView {
 pub struct ContractReadView {
     /// The height of the block in whose resulting state the call ran.
     pub height: Height,
-    /// The party that you must trust for this response.
+    /// Always `node`, because this response has no proof and you must trust the node.
     pub trust: Trust,
     /// Whether the call succeeded.
     pub success: bool,

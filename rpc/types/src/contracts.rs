@@ -120,8 +120,8 @@ pub struct EthereumAddressView {
     pub account: Option<AccountId>,
     /// The asset whose id is in the request or to which the address is linked, or `null`.
     pub asset: Option<AssetId>,
-    /// Whether the Ethereum address leads to its owner. A reserved address does so only after `link_address` or the
-    /// owner's first `call_contract`. The address of a wallet or contract always does.
+    /// Whether the Ethereum address resolves to its owner. A reserved address does so only after
+    /// `link_address` or the owner's first `call_contract`. The address of a wallet or contract always does.
     pub linked: bool,
     /// The Keccak-256 hash of the contract's code, or `null` if the address is neither a contract nor a linked asset.
     pub code_hash: Option<Word>,

@@ -162,7 +162,7 @@ fn entry(namespace: &AccountId, key: &[u8]) -> String {
     format!("the data entry {} of {}", quoted(key), namespace.bech32m())
 }
 
-/// Returns the predicate of a sentence whose subject is the step's actor.
+/// Describes an instruction as the rest of a sentence that starts with its actor, such as "burns 5 EUR".
 #[allow(clippy::too_many_lines, reason = "one arm for each instruction")]
 fn action(instruction: &Instruction, assets: &Assets<'_>) -> String {
     use Instruction as I;

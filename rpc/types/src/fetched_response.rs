@@ -9,7 +9,8 @@ use quorate_types::state::StateKey;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-/// A field that identifies a method's response, the method, and the fields that hold its parameters.
+/// The rules for recognising a response. Each has a field that identifies the method, the method's name, and
+/// the response fields that hold its parameters.
 const METHODS: [(&str, &str, &[&str]); 18] = [
     ("terms", "collection", &["collection"]),
     ("commitment", "collection_record", &["collection", "commitment"]),

@@ -9,18 +9,18 @@ use quorate_types::text::shown;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-/// The only form of the file so far.
+/// The format version of fork evidence files, of which there is only one.
 const FORMAT: u32 = 1;
 
 /// A fork evidence file, which proves that validators signed two conflicting blocks. Serialise it as JSON to save it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SavedFork {
-    /// The form of the file.
+    /// The format version. The field's name also identifies the file as fork evidence.
     quorate_fork: u32,
-    /// A [`Forked`], for people who read the file.
+    /// A [`Forked`] as JSON, which summarises the fork for people who read the file.
     finding: Value,
-    /// What proves it.
+    /// The conflicting certified blocks and the validator set that prove the fork.
     fork: Fork,
 }
 

@@ -24,7 +24,8 @@ pub const ENTRY_PREFIX: &str = "idempotency/";
 pub const IDEMPOTENCY_KEY_BYTES_MAX: usize = DATA_KEY_BYTES_MAX - ENTRY_PREFIX.len();
 /// The number of steps that [`IdempotencyKey::guard`] puts before the payment's own.
 pub const GUARD_STEPS: usize = 2;
-/// The lowest height of a marker. No chain reaches it, and JavaScript still represents every marker exactly.
+/// The lowest height in a [`unique_marker`] step. No chain reaches it, and JavaScript still represents every
+/// marker exactly.
 const MARKER_BASE: u64 = 1 << 52;
 
 /// A name for a payment, such as an invoice number, that is unique among the payments of its sender. It is public.

@@ -42,7 +42,7 @@ pub fn parse(text: &str) -> Result<Value, Error> {
     serde_json::from_str::<Once>(text).map(|once| once.0)
 }
 
-/// A value whose objects have each name once.
+/// A JSON value that was parsed with a check that no object has a duplicate key.
 struct Once(Value);
 
 impl<'de> Deserialize<'de> for Once {
@@ -107,10 +107,10 @@ impl<'de> Visitor<'de> for OnceVisitor {
     }
 }
 
-/// Reads a type from JSON.
+/// Deserialises a typed value from parsed JSON.
 ///
 /// # Errors
-/// When it is not of the type's form.
+/// Fails if the JSON does not have the structure of `T`.
 pub(crate) fn read<'de, T: Deserialize<'de>>(json: &'de Value) -> Result<T, Error> {
     T::deserialize(Json(json))
 }
@@ -121,7 +121,7 @@ pub fn reader(json: &Value) -> impl Deserializer<'_, Error = Error> {
     Json(json)
 }
 
-/// JSON to read a type from.
+/// A deserialiser over a parsed JSON value.
 #[derive(Clone, Copy)]
 struct Json<'de>(&'de Value);
 
@@ -133,7 +133,8 @@ impl<'de> IntoDeserializer<'de, Error> for Json<'de> {
     }
 }
 
-/// The fields of an object. What does not depend on a field's type stays out of line, so that it is there once.
+/// Serde's access to the fields of a JSON object. The code that does not depend on a field's type is never
+/// inlined, which keeps the binary small.
 struct Fields<'de> {
     rest: serde_json::map::Iter<'de>,
     value: &'de Value,
@@ -174,7 +175,7 @@ fn expected<T>(what: &str) -> Result<T, Error> {
     Err(unexpected(what))
 }
 
-/// Methods that read a value as another method does.
+/// Defines `Deserializer` methods that forward to the method `$like`.
 macro_rules! like {
     ($like:ident: $($name:ident($($argument:ty),*))*) => {
         $(fn $name<V: Visitor<'de>>(self, $(_: $argument,)* visitor: V) -> Result<V::Value, Error> {

@@ -42,7 +42,8 @@ pub struct LinkView {
     pub sent_bytes_per_second: u64,
     /// The bytes received from the peer per second.
     pub received_bytes_per_second: u64,
-    /// Whether transactions or blocks for the peer have recently had to wait for room on the link.
+    /// Whether transactions or blocks for the peer have recently had to wait because the link was at
+    /// capacity.
     pub saturated: bool,
     /// Whether the peer has stopped acknowledging data, although the connection is still open.
     pub stalled: bool,

@@ -22,11 +22,11 @@ use serde::{Deserialize, Serialize};
 pub struct TransactionRow {
     /// The transaction's id.
     pub id: TransactionId,
-    /// The height of its block.
+    /// The height of the transaction's block.
     pub height: Height,
-    /// Its position in the block, counted from 0.
+    /// The transaction's position in its block, counted from 0.
     pub index: u32,
-    /// The time of its block, in Unix milliseconds.
+    /// The time of the transaction's block, in Unix milliseconds.
     pub timestamp_ms: TimestampMs,
     /// The account that sent the transaction.
     pub sender: AccountId,

@@ -34,7 +34,7 @@ fn other(what: &str) -> ProofError {
     ProofError::Other(what.to_owned())
 }
 
-/// What a proof that has been verified says to a read of the state.
+/// Derives a state query's result from an already verified proof, and checks the query's `min_height`.
 pub(crate) fn replay_state<C: StateCall>(call: &C, proof: &Proof) -> Result<Option<C::Value>, ProofError> {
     let value = call.replay(proof)?;
     let height = proof.block.header.height;
@@ -44,7 +44,8 @@ pub(crate) fn replay_state<C: StateCall>(call: &C, proof: &Proof) -> Result<Opti
     Ok(value)
 }
 
-/// What a proof says to a read of the state, whatever a node says beside it.
+/// Verifies a proof and derives a state query's result from it alone, ignoring the rest of the node's
+/// response.
 fn prove_state<C: StateCall>(
     call: &C,
     proof: &Proof,
@@ -54,7 +55,8 @@ fn prove_state<C: StateCall>(
     Ok(Verified::new(replay_state(call, proof)?, proof))
 }
 
-/// What a proof says to a read of something final, whatever a node says beside it.
+/// Verifies a proof and derives the requested block, transaction or receipts from it alone, ignoring the rest
+/// of the node's response.
 fn prove_block<C: BlockCall>(
     call: &C,
     proof: &Proof,
@@ -64,12 +66,12 @@ fn prove_block<C: BlockCall>(
     Ok(Verified::new(call.replay(proof)?, proof))
 }
 
-/// An answer without a proof.
+/// Returns the error for a response that has no proof.
 pub(crate) fn nothing() -> ProofError {
     other("nothing, because the response contains no proof")
 }
 
-/// An answer that is proven, if it says `same` as its proof.
+/// Returns the proven value if the response matches it, as `same` indicates, and an error otherwise.
 pub(crate) fn agreed<T>(proven: T, same: bool) -> Result<T, Unproven> {
     if same { Ok(proven) } else { Err(other("different data than the response contains").into()) }
 }

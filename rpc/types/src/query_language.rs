@@ -22,14 +22,14 @@ use std::str::FromStr;
 /// The maximum length of a query, in bytes.
 pub const QUERY_BYTES_MAX: usize = 1_024;
 
-/// What a query asks for.
+/// A parsed query, with the conditions that a transaction or block must meet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Filter {
     /// Whether the query asks for blocks instead of transactions.
     pub blocks: bool,
     /// The accounts that must all be involved.
     pub accounts: Vec<AccountId>,
-    /// As in the query.
+    /// The value of the `type` condition, as written in the query.
     kind: Option<String>,
     event: Option<String>,
     asset: Option<AssetId>,
@@ -62,13 +62,14 @@ impl Default for Filter {
 }
 
 impl Filter {
-    /// Whether a height may hold something that matches.
+    /// Returns whether a height lies within the query's range of heights.
     #[must_use]
     pub fn covers(&self, height: Height) -> bool {
         (self.first..=self.last).contains(&height)
     }
 
-    /// Whether a transaction of a covered height matches.
+    /// Returns whether a transaction meets all conditions except those on the height, which [`Self::covers`]
+    /// checks.
     #[must_use]
     pub fn matches(&self, transaction: &Transaction, receipt: &quorate_types::receipt::Receipt) -> bool {
         if self.success.is_some_and(|success| success != (receipt.status == ReceiptStatus::Success)) {
@@ -114,7 +115,7 @@ impl Filter {
             ));
         }
         let said = |error: &dyn std::fmt::Display| format!("the value of {name} is invalid: {error}");
-        // Whatever has an event is a transaction.
+        // `type = transaction` can be combined with an event type, because only transactions have events.
         if name == "type" && value != "transaction" {
             once(name, &mut self.kind, value.to_owned())?;
         }
@@ -187,7 +188,7 @@ const fn private_ids(event: &Event) -> Option<(Digest, Option<Digest>)> {
     }
 }
 
-/// A condition that has one value.
+/// Stores the value of a condition that may have only one, and fails if it already has a different value.
 fn once<T: PartialEq>(name: &str, known: &mut Option<T>, value: T) -> Result<(), String> {
     if known.as_ref().is_some_and(|known| *known != value) {
         return Err(format!("{name} is given twice with different values, so nothing can match"));

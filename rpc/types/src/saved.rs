@@ -24,7 +24,7 @@ use quorate_types::{AccountId, Epoch};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-/// The only form of the file so far.
+/// The format version of proof files, of which there is only one.
 const FORMAT: u32 = 1;
 
 /// The maximum size of a proof file or fork evidence file, in bytes (64 MiB). A disclosure file can be larger.
@@ -37,21 +37,22 @@ pub const SAVED_BYTES_MAX: usize = 64 * 1024 * 1024;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SavedProof {
-    /// The form of the file.
+    /// The format version. The field's name also identifies the file as a proof file.
     quorate_proof: u32,
     /// The name of the API method that was called.
     pub method: String,
     /// The parameters of the request.
     pub params: Value,
-    /// What the node answered.
+    /// The node's response with its proof, if the request succeeded.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     result: Option<Value>,
-    /// With what the node refused: there is no such thing.
+    /// The node's `not_found` error with its proof of absence, if the item does not exist.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     error: Option<RpcError>,
-    /// The ends of all epochs before the answer's.
+    /// The last block of each epoch before that of the response, which proves the validator set changes since
+    /// genesis.
     light: Vec<EpochEnd>,
-    /// Of a file: the transaction that wrote it.
+    /// The proof of the transaction that wrote the file, if the response is about a file in a shared folder.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     signed: Option<Proof>,
     /// The path of the Solidity variable for which storage slots were requested. Nothing proves it.
@@ -63,7 +64,7 @@ pub struct SavedProof {
     disclosure: Option<Disclosure>,
 }
 
-/// Reads the value of one kind of answer off its proof.
+/// A function that derives one method's result from the proof in a proof file.
 type Read = fn(&SavedProof, &Proof) -> Result<Value, Unproven>;
 
 impl SavedProof {
@@ -350,8 +351,8 @@ impl SavedProof {
         serde_json::to_value(self.call::<C>()?.replay(proof)?).map_err(unsound)
     }
 
-    /// Whoever reads the file reads nothing that is not proven: its answer is, to the letter, the proven value, and for one
-    /// `of_state` when it was so.
+    /// Checks that the readable response in the file equals the proven value exactly, so that nobody who
+    /// reads the file sees unproven data. If `of_state` is set, the height and timestamp must match too.
     fn agreed(&self, proven: Verified<Value>, of_state: bool) -> Result<Verified<Value>, Unproven> {
         let mut said = self.result.clone().unwrap_or_default();
         let mut expected = proven.value.clone();
@@ -360,7 +361,7 @@ impl SavedProof {
             if self.method == StatementOf::METHOD {
                 said.remove("evidence");
             }
-            // By the node's clock, which proves nothing.
+            // The age comes from the node's clock, so it cannot be proven.
             said.remove("age_ms");
             if of_state {
                 expected.insert("height".to_owned(), proven.height.0.into());
@@ -371,7 +372,7 @@ impl SavedProof {
     }
 }
 
-/// The JSON of a file.
+/// Parses the text of a proof file or fork evidence file as JSON, within the size limit.
 pub(crate) fn parse(text: &str) -> Result<Value, Unproven> {
     #[cfg(feature = "v0_5")]
     let bytes_max = if resembles_disclosure(text) { DISCLOSURE_BYTES_MAX } else { SAVED_BYTES_MAX };

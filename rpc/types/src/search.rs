@@ -142,7 +142,8 @@ impl Serialize for Cursor {
 }
 
 impl<'de> Deserialize<'de> for Cursor {
-    /// A height may be a number; 12.3 must be a text, as 12.30 is another place.
+    /// Accepts a plain height as a JSON number. A cursor with an index must be a string, because 12.3 and
+    /// 12.30 are equal as numbers but are different positions.
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         match <Value as Deserialize>::deserialize(deserializer)? {
             Value::String(text) => text.parse().map_err(serde::de::Error::custom),

@@ -73,7 +73,7 @@ pub struct WorkView {
     pub seconds_left: Option<u64>,
 }
 
-/// Bytes for people.
+/// A number of bytes that is displayed in KiB or MiB.
 struct Size(u64);
 
 impl fmt::Display for Size {
@@ -137,7 +137,7 @@ impl<C: Call> Call for Search<C> {
     type Answer = Searched<C::Answer>;
 }
 
-/// The parameters, and what the call is said to do, are those of the search itself.
+/// Uses the parameters and the description of the wrapped search request.
 #[cfg(feature = "schema")]
 impl<C: schemars::JsonSchema> schemars::JsonSchema for Search<C> {
     fn schema_name() -> std::borrow::Cow<'static, str> {

@@ -31,7 +31,7 @@ pub struct Time {
 }
 
 impl Time {
-    /// Returns the first millisecond.
+    /// Returns the instant itself, or the first millisecond of a year, month or day.
     #[must_use]
     pub const fn start(self) -> TimestampMs {
         TimestampMs(self.start_ms)

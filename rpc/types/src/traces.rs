@@ -40,7 +40,7 @@ pub struct TraceView {
     pub height: Height,
     /// The transaction's position in its block, starting at 0.
     pub index: u32,
-    /// The party that you must trust for this response.
+    /// Always `node`, because this response has no proof and you must trust the node.
     pub trust: Trust,
     /// The cause of the transaction's failure, or `null` if it succeeded. A failure undoes all steps, including those
     /// whose frames succeeded.
@@ -104,7 +104,8 @@ pub struct Frame {
     pub kind: FrameKind,
     /// The address that executed the operation.
     pub from: Address,
-    /// The address whose code ran, the new contract, or the heir of a self-destruction. It is `null` for a failed creation.
+    /// The address whose code ran, the new contract, or the beneficiary of a self-destruction. It is `null`
+    /// for a failed creation.
     pub to: Option<Address>,
     /// The value of `CALLVALUE`, or the balance that a self-destruction moved, as a 256-bit word.
     pub value: Word,
@@ -127,9 +128,9 @@ pub struct Frame {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct FrameLog {
-    /// The number of frames that the log's frame had started before it.
+    /// The number of inner calls that the frame had started before it emitted this log.
     pub position: u32,
-    /// The log.
+    /// The log's address, topics and data.
     pub log: Log,
 }
 

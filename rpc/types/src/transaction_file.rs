@@ -197,7 +197,7 @@ impl TransactionFile {
     /// Checks that all signatures are valid and that a transaction can hold them.
     ///
     /// # Errors
-    /// Names the first key whose signature is invalid.
+    /// Fails if there are too many signatures, or names the first key whose signature is invalid.
     pub fn check_signatures(&self) -> Result<(), String> {
         if self.keys().len() > WITNESSES_MAX {
             return Err(format!("a transaction can have at most {WITNESSES_MAX} signatures"));

@@ -9,7 +9,8 @@ use quorate_types::{Instruction, PublicKey, TransactionBody};
 /// The size of a transaction's list of witnesses if only its sender signs it with Ed25519, in bytes.
 const ONE_WITNESS_BYTES: usize = 4 + 65;
 
-/// Returns the first thing in a transaction that needs protocol version 3, in words.
+/// Describes the first feature of a transaction that needs protocol version 3, or returns `None` if it has
+/// none.
 ///
 /// This includes naming an ECDSA key. Earlier versions accept some such names as Ed25519 keys for which nobody can sign,
 /// which would lock an account or its funds until the chain is upgraded.

@@ -1,7 +1,8 @@
 //! The Ethereum hashes and key kinds of transactions, from protocol version 3.
 //!
-//! [`TransactionView`] cannot get new fields, so its JSON form derives them. Transactions of earlier versions have neither
-//! field, because released verifiers compare the JSON exactly.
+//! [`TransactionView`] cannot get new fields without breaking its users, so its JSON form derives
+//! `signer_kinds` and `ethereum_hash`. Transactions of earlier versions have neither field, because released
+//! verifiers compare the JSON exactly.
 
 use super::TransactionView;
 use quorate_types::crypto::KeyKind;

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 /// The maximum number of components in a [`FolderPath`].
 pub const PATH_DEPTH_MAX: usize = 40;
 
-// The longest way fits into one proof: a long value is two entries.
+// The longest path must fit into one proof. A long value takes two proof entries.
 const _: () = assert!(PATH_DEPTH_MAX * (BUCKET_DEPTH_MAX as usize + 2) + 4 <= ENTRIES_MAX);
 
 /// A path from the root of a shared folder, written as names separated by slashes.
@@ -100,7 +100,7 @@ fn file<S: StateReader>(call: &FileAt, state: &S, _: After) -> Result<Option<Fil
         let Some(number) = number else { return Ok(None) };
         Ok(entries.inode(number)?.map(|(inode, written)| FileView::new(number, &inode, written)))
     })?;
-    // No reader gets a file out of a damaged directory.
+    // A path through a damaged directory counts as absent, because no reader can resolve it.
     Ok(found.unwrap_or_default())
 }
 
@@ -134,7 +134,8 @@ impl FileView {
             .map(|one| one.committed.id)
     }
 
-    /// Whether these steps write these very contents into this inode. Who only changes its mode does not.
+    /// Returns whether these steps write exactly this file's contents to its inode. A step that only changes
+    /// the file's mode does not count.
     fn is_written_by(&self, folder: AccountId, steps: &[Step]) -> bool {
         steps.iter().any(|step| match &step.instruction {
             Instruction::PutData { namespace, key, value } if *namespace == folder => {

@@ -16,9 +16,10 @@ pub const PIECES_DIRECT: usize = 32;
 pub const PIECES_IN_LIST: usize = 350;
 /// The maximum total size of an inode's WebDAV properties, in bytes.
 pub const PROPERTIES_BYTES_MAX: usize = 4 * 1024;
-/// What encryption may add to a file, bytes.
+/// The maximum number of bytes that encryption may add to a file.
 const SEAL_BYTES: u64 = 1024 * 1024;
-/// The number of the first list, among those of chunks.
+/// The index of a file's first chunk list. Lists and chunks share one key space, so list indexes start far
+/// above those of chunks.
 const FIRST_LIST: u32 = 1 << 31;
 
 /// The permanent identifier of an inode. Writers choose it at random, so that they need no shared counter.

@@ -44,7 +44,7 @@ impl PrivateExport {
 }
 
 impl PrivateImport {
-    /// Creates a request.
+    /// Creates a request to import these records into a collection.
     #[must_use]
     pub const fn new(collection: CollectionId, records: List<ExportedRecord, 1, IMPORT_RECORDS_MAX>) -> Self {
         Self { collection, records }
@@ -117,7 +117,7 @@ pub enum ImportOutcome {
     Invalid,
     /// The record was not stored, because its writer has reached the vault's storage limit or the disk is nearly full.
     NoSpace,
-    /// The record was not stored, because the node has unsigned terms, or older terms or descriptors than the exporting
-    /// vault had.
+    /// The record was not stored, because this node's collection terms are unsigned, or its terms or vault
+    /// descriptors are older than those of the exporting vault.
     Behind,
 }

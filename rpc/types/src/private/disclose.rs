@@ -1,4 +1,4 @@
-//! The methods with which a vault opens chosen fields of its records for an outsider (P26).
+//! The methods with which a vault reveals chosen fields of its private records to a non-member (P26).
 
 use super::disclosure::OpenedRecord;
 use super::records::RecordState;
@@ -166,11 +166,11 @@ pub struct PrivateDiscloseView {
 pub struct PrivateOpenView {
     /// The opened records, in the order of the request.
     pub records: Vec<OpenedRecord>,
-    /// The records of which nothing was opened.
+    /// The requested records for which the vault revealed no field.
     pub unopened: Vec<UnopenedRecord>,
 }
 
-/// A record of which `private_open` has opened nothing.
+/// A record for which `private_open` revealed no field.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]

@@ -217,7 +217,7 @@ fn withheld(entry: RecordView, proof: &Proof) -> DisclosedRecord {
 }
 
 impl Disclosure {
-    /// Returns the latest epoch of the further pages, without verifying them.
+    /// Returns the latest epoch among the proofs in [`Self::pages`], without verifying them.
     pub(crate) fn epoch(&self) -> Epoch {
         self.pages.iter().fold(Epoch::ZERO, |latest, page| latest.max(page.block.header.epoch))
     }
@@ -250,7 +250,7 @@ impl Disclosure {
         for page in &self.pages {
             page.verify(trusted)?;
             trusted.compare(&proof.block, &page.block)?;
-            // An older state could show a record as current that no longer was.
+            // An older state could show a record as current although it has since been replaced or erased.
             if page.block.header.height < proof.block.header.height {
                 return Err(other("a page of records that is older than the collection's head"));
             }

@@ -68,7 +68,7 @@ impl Fields {
         self.0.get(name)?.text()
     }
 
-    /// Combines the fields with a seed.
+    /// Converts the fields into a record's contents, with `seed` as the source of their salts.
     ///
     /// # Errors
     /// Fails if a name is invalid, or if there are too few or too many fields or bytes.

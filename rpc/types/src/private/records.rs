@@ -137,7 +137,7 @@ pub struct PrivatePutView {
 }
 
 impl PrivatePutView {
-    /// Creates a response.
+    /// Creates the response for a stored record and the step that commits it.
     #[must_use]
     pub const fn new(commitment: Commitment, step: Step) -> Self {
         Self { commitment, step }
@@ -282,7 +282,7 @@ pub struct PrivateEraseView {
     /// The `erase_private` step, once enough members have agreed. Any account can send it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub step: Option<Step>,
-    /// The members that could not be told.
+    /// The members whose vaults could not be sent this consent, each with the reason.
     pub silent: Vec<SilentMember>,
 }
 

@@ -136,7 +136,7 @@ fn validators<S: StateReader>(
     };
     let seats = set.seats();
     let seats = seats.map(|(index, validator)| Seat { index, validator: validator.clone() });
-    // A set has at most 128 seats.
+    // A validator set has at most 128 members.
     let count = |n: usize| u32::try_from(n).unwrap_or(u32::MAX);
     Ok(Some(ValidatorsView {
         epoch,

@@ -68,7 +68,7 @@ pub trait StateCall: Call<Answer = StateAnswer<Self::Value>> {
     }
 }
 
-// These two are the same for all calls, and browsers load them once.
+// These two functions are not generic or inlined, so the WebAssembly verifier contains them only once.
 #[inline(never)]
 fn state_at(at: At, proof: &Proof) -> Result<ProvenState<'_>, ProofError> {
     at.check(proof)?;
@@ -107,7 +107,8 @@ impl<T: PartialEq> Provable for StateAnswer<T> {
     }
 }
 
-/// A call that reads the state, with what it is called, and the parameters that all of these take.
+/// Defines a state query. It adds the parameters that all state queries share, and implements [`StateCall`]
+/// with the given item name and read function.
 macro_rules! state_call {
     ($(#[$doc:meta])* $name:ident = $method:literal -> $value:ty { $($(#[$field_doc:meta])* $field:ident: $kind:ty,)* }
      named |$this:ident| $text:expr;

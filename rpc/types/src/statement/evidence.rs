@@ -141,7 +141,7 @@ impl Boundary {
     }
 }
 
-/// The limit of every proof that covers a block from before protocol version 3.
+/// The caveat that applies to every statement proof which covers a block from before protocol version 3.
 const UNCOUNTED_DEBITS: &str = "A debit in a transaction that this account co-signed but did not send could be missing, \
                                 but only together with credits of exactly the same total.";
 
