@@ -8,22 +8,22 @@
 
 use std::sync::OnceLock;
 
-/// A guarantee broken on purpose.
+/// A bug that a test can inject into the engine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Mistake {
-    /// `cluster/machine.rs`: records are said to be durable before they are.
+    /// `cluster/machine.rs`: vote log records are reported as durable before they are synced.
     VotesNotDurable,
-    /// `vote_log_writer.rs`: a failed disk is passed over.
+    /// `vote_log_writer.rs`: a disk failure is ignored.
     FailedDiskIgnored,
-    /// `service/jobs.rs`: ingest's place in the mempool's queue is not given back.
+    /// `service/jobs.rs`: the intake thread's slot in the mempool's queue is never released.
     PlaceNotGivenBack,
-    /// `service/jobs.rs`: some transactions that a client was told are taken are forgotten.
+    /// `service/jobs.rs`: the mempool drops some transactions after telling the client that it accepted them.
     PoolForgets,
-    /// `request_server.rs`: an answer's place is not given back.
+    /// `request_server.rs`: the slot of a response is never released.
     AnswerKeepsPlace,
-    /// `peer_status.rs`: the highest word of anybody counts.
+    /// `peer_status.rs`: the highest height that any single peer reports is trusted.
     HighestWordCounts,
-    /// `block_sync/requests.rs`: fetched blocks are taken without a look at their certificates.
+    /// `block_sync/requests.rs`: fetched blocks are accepted without verifying their certificates.
     UnprovenBlocks,
     /// `message_verifier.rs`: signatures of votes are not checked.
     UnsignedVotes,
@@ -49,7 +49,7 @@ pub(crate) enum Mistake {
     ResultsOutOfOrder,
 }
 
-/// Whether this process makes the mistake.
+/// Checks whether this bug is injected into the current process.
 pub(crate) fn makes(mistake: Mistake) -> bool {
     static MADE: OnceLock<Option<String>> = OnceLock::new();
     let made = MADE.get_or_init(|| std::env::var("QUORATE_MISTAKE").ok());

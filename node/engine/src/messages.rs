@@ -19,26 +19,26 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::oneshot;
 
-/// A job for the executor. The core's jobs are bounded by what it has in flight, the others by the
-/// channels that they wait in before.
+/// A job for the executor thread. The consensus core's jobs are bounded by its blocks in flight, and other
+/// jobs by the channels that they pass through first.
 pub(crate) enum Job {
-    /// Make a body durable.
+    /// Make a block body durable.
     Store(SealedBlock),
-    /// Check a fresh block by R6.
+    /// Validate a newly proposed block (R6).
     Validate(SealedBlock),
-    /// Execute on its parent's state.
+    /// Execute a block on its parent's state.
     Execute(SealedBlock),
-    /// Forget an execution that the view has dropped (R23).
+    /// Discard the execution result of a block that a view change has dropped (R23).
     Discard(BlockHash),
     /// Make a block final.
     Commit(SealedBlock, CommitCertificate, Vec<Header>),
-    /// The same for one of a run of fetched blocks, which was not stored before.
+    /// Commit a block from a run of fetched blocks, whose body was not stored beforehand.
     CommitFetched(SealedBlock, CommitCertificate, Vec<Header>),
     /// Select the transactions for a proposal.
     Batch(BatchRequest),
-    /// The body of a block, committed or not.
+    /// Return the body of a block, whether it is committed or not.
     Body(BlockHash, oneshot::Sender<Option<Block>>),
-    /// Stop: everything durable, then end; with what waits in this file, if that is to be kept.
+    /// Make everything durable and end the thread. If a path is given, the mempool is saved there.
     Stop(Option<PathBuf>),
 }
 
@@ -70,7 +70,7 @@ pub(crate) enum MempoolJob {
 /// The block on which a proposal builds.
 pub(crate) struct BatchParent {
     pub(crate) state: BlockState,
-    /// Whether it holds a governance proposal.
+    /// Whether the parent block holds a governance proposal.
     pub(crate) has_decision: bool,
 }
 
@@ -101,19 +101,21 @@ pub(crate) struct BatchRequest {
     pub(crate) bytes: usize,
 }
 
-/// The mempool's news of a transaction by which the consensus core may time the primary (R60).
+/// An update from the mempool about a probe, which is a transaction by which the consensus core measures the
+/// primary's speed (R60).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Probe {
-    /// It has just arrived, and the next block could hold it after these earlier transactions of its account.
+    /// The transaction has just arrived, and the next block could hold it after these earlier transactions of
+    /// its account.
     Ready(TransactionId, Vec<TransactionId>),
-    /// The next block could no longer hold it.
+    /// The next block could no longer hold the transaction.
     Blocked(TransactionId),
 }
 
-/// An authentic transaction for the pool.
+/// A transaction with verified signatures that is to be inserted into the mempool.
 pub(crate) struct Insertion {
     pub(crate) transaction: Transaction,
-    /// Who hears what became of it, if a client brought it to this node.
+    /// The channel for the result, if a client submitted the transaction to this node.
     pub(crate) client: Option<oneshot::Sender<Result<(), Rejection>>>,
 }
 
@@ -122,9 +124,9 @@ pub(crate) struct Insertion {
 pub(crate) struct Progress {
     /// The committed height.
     pub(crate) height: Height,
-    /// Transactions in the pool.
+    /// The number of transactions in the mempool.
     pub(crate) waiting: usize,
-    /// Whether the next block could hold any of them.
+    /// Whether the next block could hold any of the mempool's transactions.
     pub(crate) is_any_ready: bool,
 }
 
@@ -151,46 +153,49 @@ pub(crate) struct CoreStatus {
 /// A query or request from another task to the replica.
 #[derive(Debug)]
 pub(crate) enum Look {
-    /// Everything, for developers.
+    /// Return a dump of the replica's whole state, for debugging.
     Summary(oneshot::Sender<String>),
-    /// Its tip, and what is being decided on above that.
+    /// Return the replica's committed tip and the blocks above it that are still being voted on.
     InFlight(oneshot::Sender<(CommittedTip, Vec<InFlight>)>),
-    /// Whether it is needed for a hand-over; a primary begins one (R58).
+    /// Return whether this node is needed for a view handover. On a primary, this also starts the handover
+    /// (R58).
     HandOver(oneshot::Sender<bool>),
-    /// Nothing but that a primary's lease is on its way back (R10).
+    /// Make a stopping primary return its lease, and respond once that record is queued for the vote log
+    /// (R10).
     GiveLeaseBack(oneshot::Sender<()>),
 }
 
 /// A message or event from a peer for the consensus core.
 pub(crate) enum PeerNews {
-    /// A message that holds.
+    /// A consensus message that has been verified.
     Message(Verified<Message>),
-    /// A Prepare or Commit from this peer that nobody has verified: it may have come too late to count.
+    /// A Prepare or Commit from this peer that is not verified yet, because it may have arrived too late to
+    /// count.
     Vote(NetworkKey, Box<Message>),
     /// This peer has sent something of another epoch (R46).
     OtherEpoch(NetworkKey, Epoch),
-    /// The wire to this peer is new.
+    /// A connection to this peer was established.
     Connected(NetworkKey),
-    /// The wire to this peer is gone.
+    /// The connection to this peer was lost.
     Disconnected(NetworkKey),
 }
 
 /// A request for data that the consensus core lacks.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum SyncJob {
-    /// Certified blocks up to this height, which the peer says to have.
+    /// Fetch certified blocks up to height `to`, which the peer claims to have.
     Blocks { peer: Option<NetworkKey>, to: Height },
-    /// A body.
+    /// Fetch the body of the block with this hash.
     Body(BlockHash),
 }
 
-/// Something to be taken in that no client of this node brings.
+/// Input for the intake thread that does not come from a local client.
 pub(crate) enum Incoming {
     /// Transactions that this node saved before a restart. They are treated like relayed ones.
     Relayed(Vec<Transaction>),
-    /// Something of a peer waits in its lane.
+    /// A peer's transactions are waiting in that peer's queue.
     Delivered,
 }
 
-/// Why the node does not take part, if so.
+/// The reason why the node is paused, such as low disk space, or `None` if it is running normally.
 pub(crate) type DiskLow = Option<String>;

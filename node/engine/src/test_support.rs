@@ -28,14 +28,14 @@ use tempfile::TempDir;
 use tokio::sync::{mpsc, watch};
 
 pub(crate) const CHAIN: ChainId = ChainId([7; 32]);
-/// Longer than anything that is expected takes.
+/// The timeout for expected events in tests, which is longer than any of them takes.
 pub(crate) const PATIENCE: Duration = Duration::from_secs(60);
 
 fn key() -> SecretKey {
     SecretKey::from_seed(&[1; 32])
 }
 
-/// The only client writes so many bytes.
+/// Returns a transaction in which the fixture's client writes a value of `value_bytes` bytes.
 pub(crate) fn transaction(nonce: u64, value_bytes: usize) -> Transaction {
     let namespace = key().public().into();
     let put = Instruction::PutData {
@@ -59,14 +59,14 @@ pub(crate) fn ethereum(nonce: u64, gas: u64) -> Transaction {
     Transaction::wrap_ethereum(CHAIN, address, &raw).unwrap()
 }
 
-/// One with the signature of another.
+/// Returns a transaction that carries the signature of a different transaction.
 pub(crate) fn forged(nonce: u64) -> Transaction {
     let (body, other) = (transaction(nonce, 1).body().clone(), transaction(nonce, 2));
     let signatures = other.signed_messages(&[]).map(|one| (one.key, one.signature)).collect();
     Transaction::with_signatures(body, signatures).unwrap()
 }
 
-/// Transactions of this length each.
+/// Returns one transaction of `bytes` bytes for each nonce.
 pub(crate) fn transactions(nonces: std::ops::Range<u64>, bytes: usize) -> Vec<Transaction> {
     let rest = transaction(0, 0).bytes().len();
     nonces.map(|nonce| transaction(nonce, bytes - rest)).collect()
@@ -95,7 +95,7 @@ pub(crate) fn genesis() -> GenesisState {
     GenesisState { chain: CHAIN, timestamp_ms: TimestampMs(1), validators, entries }
 }
 
-/// A ledger in a folder of its own.
+/// A test ledger in its own temporary directory.
 pub(crate) struct Chain {
     pub(crate) ledger: Ledger,
     pub(crate) reader: Reader,
@@ -117,7 +117,7 @@ impl Chain {
         commit(&mut self.ledger, &block, &[0, 1, 2]).unwrap();
     }
 
-    /// Commits a block of these.
+    /// Commits a block with these transactions.
     pub(crate) fn commit(&mut self, transactions: Vec<Transaction>) {
         let block = next_block(&self.ledger, transactions);
         commit(&mut self.ledger, &block, &[0, 1, 2]).unwrap();
@@ -147,17 +147,17 @@ pub(crate) fn proposal_at(height: Height, transactions: Vec<Transaction>) -> (Me
     (unsigned.sign(CHAIN, ValidatorIndex(0), &consensus_key(0)), block)
 }
 
-/// Peers of which nobody has said anything.
+/// Returns a `Readers` for which no peer has reported its version.
 pub(crate) fn readers() -> Readers {
     Readers::new(watch::channel(Neighbours::new()).1)
 }
 
-/// Through which transactions leave a node.
+/// Returns the handle through which a node sends transactions on this network.
 pub(crate) fn outlet(network: &Network) -> Outlet {
     Outlet::new(network.clone(), readers())
 }
 
-/// What others see of the core of a validator that votes, with this one as its view's primary.
+/// Returns the status of a voting validator's consensus core, in a view whose primary has this key.
 pub(crate) fn primary(key: NetworkKey) -> CoreStatus {
     CoreStatus {
         epoch: Epoch(0),
@@ -171,7 +171,7 @@ pub(crate) fn primary(key: NetworkKey) -> CoreStatus {
     }
 }
 
-/// A network of this node and what comes in on it.
+/// A node's network handle and its channel of incoming events.
 pub(crate) type Wire = (Network, mpsc::Receiver<Event>);
 
 async fn wire(seed: u8) -> Wire {
@@ -185,12 +185,12 @@ async fn wire(seed: u8) -> Wire {
     start(config).await.unwrap()
 }
 
-/// A network that nobody is connected to.
+/// Starts a network without any peers.
 pub(crate) async fn lone() -> Wire {
     wire(1).await
 }
 
-/// A node, and so many others that are connected with it and not with each other.
+/// Starts a node's network and `others` peers, which are connected to that node but not to each other.
 pub(crate) async fn star(others: u8) -> (Wire, Vec<Wire>) {
     let centre = wire(1).await;
     let mut all = Vec::new();
@@ -212,13 +212,13 @@ pub(crate) async fn star(others: u8) -> (Wire, Vec<Wire>) {
     (centre, all)
 }
 
-/// Two that are connected with each other.
+/// Starts two networks that are connected to each other.
 pub(crate) async fn pair() -> [Wire; 2] {
     let (one, mut others) = star(1).await;
     [one, others.remove(0)]
 }
 
-/// Says to everybody who asks that it is at this height, until it is aborted; then it has gone.
+/// Responds to every status request with `height`. Aborting the task disconnects the peer.
 pub(crate) async fn hello((_network, mut events): Wire, height: Height) {
     while let Some(event) = events.recv().await {
         if let Event::Request { request, responder, .. } = event
@@ -242,7 +242,7 @@ pub(crate) async fn request(
     }
 }
 
-/// Waits for a condition that nothing tells of.
+/// Polls until a condition holds, for conditions that have no notification.
 pub(crate) async fn until(what: &str, mut holds: impl FnMut() -> bool) {
     let begun = Instant::now();
     while !holds() {

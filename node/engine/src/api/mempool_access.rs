@@ -1,4 +1,4 @@
-//! Passes the API's questions about single transactions and accounts to the mempool, which owns the mempool.
+//! Passes the API's queries about single transactions and accounts to the thread that owns the mempool.
 
 use crate::messages::{DiskLow, MempoolJob, MempoolQuery};
 use crate::runtime::mailbox::Mailbox;
@@ -30,7 +30,7 @@ impl MempoolQueries {
         let (answer, answered) = oneshot::channel();
         let (query, mempool, places) = (query(answer), self.mempool.clone(), Arc::clone(&self.places));
         Box::pin(async move {
-            // The job holds the place, so a client that disconnects does not free it early.
+            // The job holds the permit, so a client that disconnects does not free it early.
             mempool.send(MempoolJob::Query(query, places.acquire_owned().await.ok()?)).ok()?;
             answered.await.ok()
         })

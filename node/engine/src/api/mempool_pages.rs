@@ -11,14 +11,16 @@ use std::time::Duration;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, timeout_at};
 
-/// Who asks sooner after the last pages waits for so long, and is then told what is there then.
+/// The minimum interval between two batches of page requests. A request that arrives sooner waits, and then
+/// gets the mempool's contents at that later time.
 const EVERY: Duration = Duration::from_millis(100);
-/// Readers that are answered together.
+/// The maximum number of page requests that are served in one batch.
 pub(crate) const READERS_MAX: usize = 1_024;
-/// Transactions that the mempool gives at a time, and as many as a page has: its other jobs come between.
+/// The number of transactions that one mempool job returns, which is also the largest page size. The mempool
+/// runs its other jobs in between.
 const TOGETHER: usize = 1_000;
 
-/// So many transactions, after so many that have waited longer.
+/// A request for one page of the mempool, as an offset and a count. Transactions are ordered oldest first.
 #[derive(Debug)]
 pub(crate) struct Page {
     pub(crate) skip: usize,
@@ -26,7 +28,7 @@ pub(crate) struct Page {
     pub(crate) answer: oneshot::Sender<Vec<Transaction>>,
 }
 
-/// Works until nobody can ask any more, or the mempool is gone.
+/// Serves page requests until all senders are dropped or the mempool stops.
 pub(crate) async fn run(mut asked: mpsc::Receiver<Page>, mempool: Mailbox<MempoolJob>) {
     let mut next = Instant::now();
     loop {
@@ -35,7 +37,7 @@ pub(crate) async fn run(mut asked: mpsc::Receiver<Page>, mempool: Mailbox<Mempoo
             return;
         }
         loop {
-            // With none left nothing comes, at once.
+            // If the batch is already full, receiving returns at once with nothing.
             let places = READERS_MAX - pages.len();
             if !matches!(timeout_at(next, asked.recv_many(&mut pages, places)).await, Ok(1..)) {
                 break;
@@ -48,7 +50,7 @@ pub(crate) async fn run(mut asked: mpsc::Receiver<Page>, mempool: Mailbox<Mempoo
     }
 }
 
-/// Gives everybody their page; those that begin near each other are of one look at the pool.
+/// Responds to a batch of page requests. Pages with nearby offsets share one mempool query.
 async fn answer(pages: Vec<Page>, mempool: &Mailbox<MempoolJob>) -> Option<()> {
     let mut near = BTreeMap::<usize, Vec<Page>>::new();
     for page in pages {
@@ -73,7 +75,7 @@ mod tests {
     use super::*;
     use crate::test_support::transactions;
 
-    /// As many as are answered together have asked before anybody is answered.
+    /// A full batch of requests is queued before the first one is served.
     #[tokio::test]
     async fn many_readers_cost_the_executor_one_look_a_thousand() {
         let all = transactions(0..40, 200);
@@ -86,7 +88,7 @@ mod tests {
             readers.push((skip, page));
         }
         let waiting = all.clone();
-        // What the mempool is asked for.
+        // Records the queries that the mempool receives.
         let looks = std::thread::spawn(move || {
             let look = |job| {
                 let MempoolJob::Page(skip, take, answer) = job else { panic!("another job") };

@@ -20,24 +20,25 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use tokio::sync::{mpsc, oneshot, watch};
 
-/// Questions that wait; more are refused at the door.
+/// The maximum number of queued API queries. Further ones are rejected.
 const WAITING_MAX: usize = 64;
 
-/// Answers questions, one after the other: each takes microseconds, or is answered by another task.
+/// The task that responds to API queries in order. Each query takes microseconds or is passed to another
+/// task.
 pub(crate) struct Questions {
     pub(crate) reader: Reader,
-    /// Signs attestations.
+    /// The handle to the signer, which signs attestations.
     pub(crate) votes: Votes,
     pub(crate) status: watch::Receiver<CoreStatus>,
     pub(crate) mempool: Mailbox<MempoolJob>,
     pub(crate) looks: mpsc::Sender<Look>,
-    /// Where evidence is kept.
+    /// The directory that holds evidence of double signing.
     pub(crate) evidence: PathBuf,
     pub(crate) set_log: SetLog,
 }
 
 impl Questions {
-    /// Starts answering; gives where questions go.
+    /// Starts the task and returns the sender for queries.
     pub(crate) fn start(self, fatal: &Fatal) -> mpsc::Sender<Question> {
         let (ask, asked) = mpsc::channel(WAITING_MAX);
         let (pages, readers) = mpsc::channel(READERS_MAX);
@@ -46,7 +47,7 @@ impl Questions {
         ask
     }
 
-    /// Works until nobody can ask any more.
+    /// Responds to queries until all senders are dropped.
     async fn run(self, mut questions: mpsc::Receiver<Question>, pages: mpsc::Sender<Page>) {
         while let Some(question) = questions.recv().await {
             match question {
@@ -95,7 +96,8 @@ impl Questions {
         }
     }
 
-    /// The core's tip, while the ledger lacks it: for clients it is still in flight.
+    /// Returns the consensus core's tip if the ledger has not stored it yet. Clients see such a block as
+    /// still in flight.
     fn unstored(&self, tip: &CommittedTip) -> Option<InFlight> {
         let signatures = tip.certificate.iter().flat_map(|certificate| certificate.signatures.iter());
         let committed = signatures.map(|one| one.validator).collect();
@@ -103,7 +105,8 @@ impl Questions {
         (tip.height > self.reader.tip().height).then_some(in_flight)
     }
 
-    /// Only a validator whose record is whole signs anything (R47).
+    /// Signs an attestation for `challenge`. Returns `None` unless this node is a validator with an intact
+    /// vote log (R47).
     async fn attest(&self, challenge: Digest) -> Option<SignedAttestation> {
         let tip = self.reader.tip();
         let validator = {
@@ -131,7 +134,7 @@ fn view(seen: InFlight) -> InFlightView {
     InFlightView { height, block, prepared, committed }
 }
 
-/// Whom the bytes convict.
+/// Decodes and verifies evidence of double signing, and identifies the validator that it accuses.
 fn judge(reader: &Reader, bytes: &[u8]) -> Result<(Evidence, EvidenceView), String> {
     let evidence: Evidence = decode(bytes).map_err(|error| error.to_string())?;
     let epoch = evidence.epoch();

@@ -6,7 +6,7 @@ use std::time::Duration;
 use tokio::sync::watch;
 use tokio::time::timeout;
 
-/// The interval between two looks at the file. A change takes effect at the second look.
+/// The interval at which `tokens.toml` is polled. A change takes effect at the second poll that sees it.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 
 /// Applies the changes that were made while the ledger was being opened. Returns the task that applies later changes until

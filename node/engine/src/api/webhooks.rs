@@ -10,7 +10,7 @@ use std::sync::mpsc::Sender;
 use std::thread::JoinHandle;
 use std::time::Duration;
 
-/// The interval between two looks at the file. A change takes effect at the second look.
+/// The interval at which `webhooks.toml` is polled. A change takes effect at the second poll that sees it.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 
 /// The running thread. It also ends when this is dropped.

@@ -13,22 +13,22 @@ use std::time::Duration;
 use tokio::sync::oneshot;
 use tokio::time::sleep;
 
-/// What a client does.
+/// The abusive behaviour of a test client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Greed {
-    /// Some large transactions behind a nonce that never comes.
+    /// Submits a few large transactions behind a nonce gap that is never filled.
     Gap,
-    /// A pool full of them.
+    /// Fills the mempool with large transactions behind a nonce gap.
     Fill,
-    /// Many payments at once.
+    /// Submits many payments at once.
     Flood,
-    /// Different transactions of one nonce, each to another node.
+    /// Submits conflicting transactions with the same nonce, each to a different node.
     Rivals,
-    /// Long entries, given away again and again.
+    /// Repeatedly transfers the ownership of large data entries, which makes nodes rewrite them.
     Rewrite,
-    /// Payments from the first client's account, which it has no key of.
+    /// Submits payments from the first client's account without having its key.
     Theft,
-    /// Asks for all that waits, and does not read the answers.
+    /// Requests the whole mempool and never reads the responses.
     Curious,
 }
 
@@ -37,27 +37,27 @@ impl Greed {
         [Self::Gap, Self::Fill, Self::Flood, Self::Rivals, Self::Rewrite, Self::Theft, Self::Curious];
 }
 
-/// Number of the first account of such clients.
+/// The account number of the first abusive client.
 const ACCOUNTS_FROM: u8 = 100;
-/// Entries that are given away.
+/// The number of data entries whose ownership is transferred repeatedly.
 const ENTRIES: u16 = 24 * MUCH as u16;
-/// Of these in a transaction.
+/// The number of data entries that one transaction transfers.
 const GIVEN_AT_ONCE: usize = 64;
 
-/// A client of that kind.
+/// A test client that tries to use more than its fair share of a node.
 pub(super) struct Greedy {
     doors: Doors,
     chain: ChainId,
     key: SecretKey,
 }
 
-/// The numbers of the accounts of all such clients.
+/// Returns the account numbers of all abusive clients.
 pub(super) fn accounts() -> impl Iterator<Item = u8> {
     (ACCOUNTS_FROM..).take(Greed::ALL.len())
 }
 
 impl Greedy {
-    /// Does it until it is aborted, or has done enough.
+    /// Runs one abusive behaviour until it is complete or the task is aborted.
     pub(super) async fn run(doors: Doors, chain: ChainId, greed: Greed) {
         let key = members::client(ACCOUNTS_FROM + greed as u8);
         let this = Self { doors, chain, key };
@@ -91,7 +91,7 @@ impl Greedy {
         vec![Instruction::Transfer { to, asset, amount: Amount(amount), memo }]
     }
 
-    /// To a node that is on; nobody waits for the answer.
+    /// Submits a transaction to a running node without waiting for the result.
     async fn submit(&self, node: usize, transaction: Transaction) {
         loop {
             let open = self.doors.all();

@@ -16,7 +16,7 @@ use tokio::time::{sleep, timeout};
 
 /// How long a client waits for one node before it turns to the next.
 const TURN_AFTER: Duration = Duration::from_millis(600);
-/// Refusals that are told when a payment fails.
+/// The maximum number of rejections that are reported when a payment fails.
 const TOLD_MAX: usize = 8;
 
 /// A payment that a client has seen in a block.
@@ -30,7 +30,7 @@ pub(super) struct Paid {
 pub(super) struct Payer {
     pub(super) doors: Doors,
     pub(super) chain: ChainId,
-    /// Of its account.
+    /// The number of the client's account.
     pub(super) number: u8,
     pub(super) seed: u64,
 }
@@ -48,7 +48,7 @@ impl Payer {
         Transaction::sign(body, self.chain, &[&key]).unwrap()
     }
 
-    /// Makes so many payments; or says what became of the first that is in no block.
+    /// Makes `count` payments. The error describes the first payment that was not committed.
     pub(super) async fn pay(self, count: u64) -> Result<Vec<Paid>, String> {
         let mut random = StdRng::seed_from_u64(self.seed ^ u64::from(self.number));
         let mut all = Vec::new();
@@ -69,7 +69,7 @@ impl Payer {
                 match taken.unwrap_or_else(|_| Err("no answer in time".to_owned())) {
                     Ok(()) => match timeout(patience(), committed(&view, payment.id())).await {
                         Ok(Some(paid)) => return Ok(paid),
-                        // Whatever waited only there is gone.
+                        // The node has stopped, so a payment that was only in its mempool is lost.
                         Ok(None) => {}
                         Err(_) => return Err(format!("node {node} took {} and forgot it", payment.id())),
                     },
@@ -84,20 +84,20 @@ impl Payer {
     }
 }
 
-/// Hands a payment to a node; says why it does not take it.
+/// Submits a payment to a node. The error is the node's reason for rejecting it.
 pub(super) async fn submit(node: &NodeView, payment: &Transaction) -> Result<(), String> {
     let (answer, answered) = oneshot::channel();
     let submission = Submission { transaction: payment.clone(), answer };
     node.submit.try_send(submission).map_err(|error| error.to_string())?;
     match answered.await.map_err(|_| "the node ended".to_owned())? {
         Ok(()) | Err(Rejection::Duplicate) => Ok(()),
-        // Another node may have been told before, and it is in a block.
+        // An earlier submission to another node may already have been committed.
         Err(_) if node.reader.transaction(payment.id()).is_ok_and(|found| found.is_some()) => Ok(()),
         Err(refused) => Err(refused.to_string()),
     }
 }
 
-/// Waits until a node shows the payment in a block; nothing if the node ends before.
+/// Waits until a node has committed the payment. Returns `None` if the node stops first.
 async fn committed(node: &NodeView, id: TransactionId) -> Option<Paid> {
     let (mut committed, mut status) = (node.committed.clone(), node.status.clone());
     loop {

@@ -14,8 +14,8 @@ use std::time::{Duration, Instant};
 use tokio::sync::oneshot;
 use tokio::time::{sleep, timeout};
 
-/// Waits until all nodes have come to where the first of them is, and gives that height. No two have different blocks or
-/// results, and all have what was paid.
+/// Waits until all nodes have reached the leading node's height, and returns that height. Asserts that all
+/// nodes have the same blocks and results, and that these include every payment.
 pub(super) async fn agree(doors: &Doors, paid: &[Paid]) -> u64 {
     let views = doors.all();
     let readers: Vec<_> = views.iter().map(|(_, view)| &view.reader).collect();
@@ -29,7 +29,7 @@ pub(super) async fn agree(doors: &Doors, paid: &[Paid]) -> u64 {
     let set = readers[0].tip().validators.clone();
     let block = |reader: &Reader, height| {
         let found = reader.block(Height(height)).unwrap().expect("a committed block");
-        // What a node shows proves itself.
+        // Every block that a node serves must have a valid certificate.
         found.certified().verify(Epoch(0), &set, reader.chain()).unwrap();
         (found.block.hash(), found.result)
     };
@@ -45,7 +45,7 @@ pub(super) async fn agree(doors: &Doors, paid: &[Paid]) -> u64 {
     highest.0
 }
 
-/// Waits until it holds; whether it does in time.
+/// Waits until a condition holds. Returns `false` on a timeout.
 pub(super) async fn comes(mut holds: impl FnMut() -> bool) -> bool {
     let begun = Instant::now();
     while !holds() && begun.elapsed() < patience() {
@@ -54,7 +54,7 @@ pub(super) async fn comes(mut holds: impl FnMut() -> bool) -> bool {
     holds()
 }
 
-/// Looks at nodes until it is aborted: what waits in them is within its bounds.
+/// Repeatedly asserts that the nodes' queues are within their limits, until the task is aborted.
 pub(super) async fn stay_within_bounds(doors: Doors) {
     let bounds =
         [("quorate_p2p_waiting_bytes ", PEER_BYTES_MAX), ("quorate_mempool_bytes ", pool_limits().bytes_max)];
@@ -71,7 +71,8 @@ pub(super) async fn stay_within_bounds(doors: Doors) {
     }
 }
 
-/// No honest node has stopped voting, lost its votes, is accused of anything, or takes itself to be behind.
+/// Asserts that no honest node has stopped voting, lost its vote log, been accused of misbehaviour, or
+/// considers itself behind.
 pub(super) async fn is_whole(doors: &Doors, traitor: Option<usize>) {
     let there = |view: &NodeView| {
         let status = view.status.borrow();
@@ -91,7 +92,7 @@ pub(super) async fn is_whole(doors: &Doors, traitor: Option<usize>) {
     }
 }
 
-/// Where all nodes are, as they see it themselves.
+/// Describes each node's own view of its progress, for failure messages.
 pub(super) async fn describe(doors: &Doors) -> String {
     let mut text = String::new();
     for (node, view) in doors.all() {

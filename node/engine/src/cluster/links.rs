@@ -11,17 +11,17 @@ use quorate_types::{ChainId, ValidatorSet};
 use std::net::{Ipv4Addr, SocketAddr};
 use tokio::sync::mpsc;
 
-/// The address of a seat's machine.
+/// Returns the network address of a validator's machine.
 pub(super) fn address(seat: usize) -> SocketAddr {
     (Ipv4Addr::LOCALHOST, seat as u16 + 1).into()
 }
 
-/// All wires of a world. A clone shares them.
+/// All simulated network links of a test cluster. Clones share them.
 #[derive(Clone, Default)]
 pub(super) struct Wires(Memory);
 
 impl Wires {
-    /// Starts the real network of a seat.
+    /// Starts a validator's real peer-to-peer stack on the simulated links.
     pub(super) async fn plug_in(
         &self,
         seat: usize,
@@ -35,12 +35,12 @@ impl Wires {
         quorate_p2p::start_on_each(config, move || memory.transport(listen)).await.unwrap()
     }
 
-    /// From now on the wires between a seat and these are like this.
+    /// Sets the behaviour of the links between one validator and the `others`.
     pub(super) fn set(&self, seat: usize, others: &[usize], link: Link) {
         others.iter().for_each(|other| self.0.set(address(seat), address(*other), link));
     }
 
-    /// Ends the wires between a seat and these. Only the others are told.
+    /// Breaks the connections between one validator and the `others`. Only the others notice.
     pub(super) fn lose(&self, seat: usize, others: &[usize]) {
         others.iter().for_each(|other| self.0.break_for(address(*other), address(seat)));
     }

@@ -40,10 +40,11 @@ struct Disks {
     store: MemoryStore,
 }
 
-/// A machine, off or on.
+/// A simulated machine whose node is either running or stopped.
 pub(super) struct Machine {
     seat: usize,
-    /// Keys and genesis document, and all that the node writes unless it has disks in memory.
+    /// The home directory, with the keys and the genesis document. The node also stores its data there unless
+    /// it has in-memory disks.
     pub(super) home: TempDir,
     disks: Option<Disks>,
     wires: Wires,
@@ -60,7 +61,7 @@ struct Running {
     started: Started,
 }
 
-/// What a node's runtime gives of it.
+/// The handles that a node's runtime returns once the node has started.
 struct Started {
     node: Tasks,
     view: NodeView,
@@ -69,7 +70,7 @@ struct Started {
 }
 
 impl Machine {
-    /// One that is off.
+    /// Creates a machine whose node is not running yet.
     pub(super) fn new(seat: usize, home: TempDir, (in_folder, seed): (bool, u64), wires: Wires) -> Self {
         let journals = MemDisk::new(seed + seat as u64);
         let disks = (!in_folder).then(|| Disks { journals, store: MemoryStore::default() });
@@ -85,7 +86,7 @@ impl Machine {
         }
     }
 
-    /// Starts the node from what is in its folder; gives what its clients see.
+    /// Starts the node from its home directory and returns its client endpoint.
     pub(super) async fn start(&mut self) -> NodeView {
         assert!(self.running.is_none(), "it runs");
         let (mut threads, clock) = (Builder::new_multi_thread(), self.clock.clone());
@@ -116,7 +117,7 @@ impl Machine {
         self.running.as_ref().is_some_and(|running| running.started.fatal.begins_anew())
     }
 
-    /// Asks the node to end as an operator does, and waits until all of it has.
+    /// Stops the node gracefully, as an operator does, and waits until all its threads have ended.
     pub(super) async fn stop(&mut self) {
         let Some(running) = self.running.take() else { return };
         let Started { node, view, fatal, mut reasons } = running.started;
@@ -140,19 +141,20 @@ impl Machine {
         is_frozen.await.ok().map(|()| release)
     }
 
-    /// Its tasks stand still for so long.
+    /// Blocks the node's async tasks for the given time.
     pub(super) fn pause(&self, time: Duration) {
         if let Some(running) = &self.running {
             running.runtime.spawn(async move { std::thread::sleep(time) });
         }
     }
 
-    /// Turns the power off. The seed says what is left of what was not synced; from a real folder nothing is lost.
+    /// Simulates a power loss. The seed determines which unsynced data survives. A machine that uses the real
+    /// disk loses nothing.
     pub(super) async fn lose_power(&mut self, seed: u64) {
         let Some(disks) = self.disks.clone() else { return self.kill().await };
         disks.journals.cut_power_after(Some(seed % 3));
         if let Some(running) = &mut self.running {
-            // It may notice before it is gone.
+            // The node may notice the failure before it is killed.
             let _ = timeout(Duration::from_millis(seed % 20), running.started.reasons.recv()).await;
         }
         self.end().await;
@@ -161,7 +163,8 @@ impl Machine {
         if all { disks.store.lose_power() } else { disks.store.tear(seed) }
     }
 
-    /// From the n-th sync on the disk fails. The node ends by itself; if nothing is to be written it goes on, and is ended.
+    /// Makes the disk fail after `syncs` more syncs, which should stop the node. A node that has nothing to
+    /// write keeps running, and is killed after `lasts`.
     pub(super) async fn fail_disk(&mut self, syncs: u64, lasts: Duration) {
         let Some(disks) = self.disks.clone() else { return self.kill().await };
         disks.journals.fail_syncs_after(Some(syncs));
@@ -173,7 +176,7 @@ impl Machine {
         disks.store.lose_power();
     }
 
-    /// Ends the node in the middle of whatever it does.
+    /// Kills the node without a graceful shutdown.
     pub(super) async fn kill(&mut self) {
         if let Some(running) = &mut self.running {
             let Started { reasons, fatal, .. } = &mut running.started;
@@ -197,7 +200,7 @@ impl Machine {
 }
 
 impl Disks {
-    /// As `startup::open` does it in a folder.
+    /// Opens the node's storage on the in-memory disks, as `startup::open` does in a real directory.
     fn open(self, config: &NodeConfig) -> Result<Stored, EngineError> {
         let journals: Arc<dyn Disk> = Arc::new(self.journals);
         let (folder, store) = (Path::new("chain"), Box::new(self.store));
@@ -219,7 +222,8 @@ impl Disks {
     }
 }
 
-/// Without its tasks each thread ends too, and with the last of them whoever could tell a reason.
+/// Waits until all threads of a node have ended. They end once the node's tasks are gone, and the last one
+/// closes `reasons`.
 async fn ended(fatal: Fatal, mut reasons: mpsc::Receiver<String>) {
     drop(fatal);
     let all = async { while reasons.recv().await.is_some() {} };

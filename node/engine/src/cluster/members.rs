@@ -9,10 +9,11 @@ use quorate_types::parameters::Parameters;
 use quorate_types::{Amount, ChainId};
 use tempfile::TempDir;
 
-/// What each client's account holds at first.
+/// The initial balance of each client account.
 const BALANCE: Amount = Amount(1_000_000);
 
-/// A short time-out: a run takes seconds. It grows as far as a busy machine needs it.
+/// Returns chain parameters with a short view timeout, so that a run takes seconds. The timeout grows as
+/// needed on a busy machine.
 pub(super) fn parameters() -> Parameters {
     Parameters { timeout_base_ms: 250, timeout_max_ms: 30_000, status_ms: 50, ..Parameters::default() }
 }
@@ -22,7 +23,7 @@ pub(super) fn client(number: u8) -> SecretKey {
     SecretKey::from_seed(&[number; 32])
 }
 
-/// The validators' machines, each with its keys and the genesis document, and the chain's id.
+/// Creates the validators' machines, each with its keys and the genesis document. Also returns the chain id.
 pub(super) fn found(
     clients: impl Iterator<Item = u8>,
     parameters: Parameters,

@@ -33,26 +33,26 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Instant;
 
-/// Seeds of every test run.
+/// The number of seeds that a test run uses by default.
 const SEEDS: u64 = 4;
-/// Runs at once.
+/// The number of seeds that run concurrently.
 const AT_ONCE: u64 = 2;
 
-/// Shows what the nodes log, if `QUORATE_LOG` says what.
+/// Prints the nodes' logs if `QUORATE_LOG` contains a log filter.
 fn show_log() {
     if let Ok(filter) = std::env::var("QUORATE_LOG") {
         let _ = tracing_subscriber::fmt().with_env_filter(filter).with_thread_names(true).try_init();
     }
 }
 
-/// The most memory that this process ever had, MiB; 0 where the system does not say.
+/// Returns the peak memory of this process in MiB, or 0 if the system does not report it.
 fn memory_mib() -> u64 {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     let peak = status.lines().find_map(|line| line.strip_prefix("VmHWM:")).unwrap_or_default();
     peak.trim().trim_end_matches(" kB").parse::<u64>().unwrap_or(0) / 1024
 }
 
-/// A mistake made on purpose need not be found twice.
+/// Checks whether a seed has already exposed the injected bug, in which case no more seeds need to run.
 fn found_mistake(failed: &Mutex<Vec<u64>>) -> bool {
     std::env::var_os("QUORATE_MISTAKE").is_some() && !failed.lock().unwrap().is_empty()
 }

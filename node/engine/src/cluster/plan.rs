@@ -7,37 +7,37 @@ use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
 use std::ops::Range;
 
-/// Validators of a world.
+/// The number of validators in a test cluster.
 pub(super) const VALIDATORS: u16 = 4;
-/// When the first fault begins, and the last, milliseconds after the nodes have started.
+/// The range in which faults begin, in milliseconds after the nodes have started.
 const FAULTS_MS: Range<u64> = 0..1000;
-/// How long a fault lasts.
+/// The range of fault durations, in milliseconds.
 const LASTS_MS: Range<u64> = 20..700;
 
-/// Something that happens to an honest node.
+/// A fault that is injected into an honest node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Fault {
-    /// It is stopped as operators do, and started again later.
+    /// The node is stopped gracefully and restarted later.
     Stop,
-    /// It is ended in the middle, and started again later.
+    /// The node is killed and restarted later.
     Kill,
-    /// The same, and what was not synced is gone, or half of it: the seed says what.
+    /// The node loses power and is restarted later. The seed determines how much unsynced data is lost.
     PowerLoss(u64),
-    /// So many syncs of its disk work, and none after them, until it is started again.
+    /// The node's disk completes this many more syncs, and then fails until the node is restarted.
     DiskFails(u64),
-    /// Its tasks stand still; its threads go on until they wait for them.
+    /// The node's async tasks are paused. Its threads run on until they block on those tasks.
     Pause,
-    /// Nobody can reach it.
+    /// The node is partitioned from all others.
     CutOff,
-    /// Whatever it sends and is sent takes so many milliseconds more.
+    /// All messages to and from the node are delayed by this many milliseconds.
     Late(u64),
-    /// So many bytes a second pass, at most.
+    /// The node's links are limited to this many bytes per second.
     Slow(u32),
-    /// Its connections end, and it is not told.
+    /// The node's connections break without the node being notified.
     Lost,
 }
 
-/// A fault, of whom, and from when to when.
+/// A scheduled fault, with the affected node and its start and end times.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Mishap {
     pub(super) node: usize,
@@ -45,20 +45,21 @@ pub(super) struct Mishap {
     pub(super) ms: Range<u64>,
 }
 
-/// A run.
+/// The faults, attacks and client load of one run of the cluster test.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Plan {
     pub(super) seed: u64,
-    /// The validator that means harm, how it answers, and what else it does.
+    /// The Byzantine validator's index, its way of responding to requests, and its attacks.
     pub(super) traitor: Option<(usize, Manner, Vec<Misdeed>)>,
     /// Clients that want more than their share.
     pub(super) greedy: Vec<Greed>,
     pub(super) mishaps: Vec<Mishap>,
-    /// Whether the nodes have folders on the real disk, as in production, or disks that can lose power.
+    /// Whether the nodes store their data on the real disk, as in production, instead of on simulated disks
+    /// that can lose power.
     pub(super) in_folders: bool,
     /// The delay in milliseconds and the bytes per second of all links, for the whole run.
     pub(super) distance: Option<(u64, u32)>,
-    /// Honest clients, and how often each pays.
+    /// The number of honest clients, each of which makes the same number of payments.
     pub(super) payers: u8,
     pub(super) payments: u64,
 }

@@ -19,7 +19,7 @@ use tokio::sync::Mutex;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
-/// All that there is in a run.
+/// The machines, links and client endpoints of one run of the cluster test.
 #[derive(Clone)]
 pub(super) struct World {
     wires: Wires,
@@ -29,7 +29,7 @@ pub(super) struct World {
     machines: Arc<Vec<Mutex<Machine>>>,
 }
 
-/// Plays it to the end; gives the height that the chain has come to.
+/// Runs the plan to its end and returns the final chain height.
 pub(super) async fn play(plan: &Plan) -> u64 {
     let wires = Wires::default();
     let accounts = (1..=plan.payers).chain(greedy_client::accounts());
@@ -97,7 +97,7 @@ impl World {
         left(view).await;
     }
 
-    /// What all clients have paid, once they have.
+    /// Waits until all honest clients have finished, and returns their committed payments.
     async fn all_paid(&self, paying: JoinSet<Result<Vec<Paid>, String>>) -> Vec<Paid> {
         let paid: Result<Vec<_>, _> = paying.join_all().await.into_iter().collect();
         match paid {
@@ -136,7 +136,8 @@ impl World {
     }
 }
 
-/// Waits until nobody reads the ledger of a node that has ended: as with a process, no other can open it before.
+/// Waits until no client uses the ledger of a stopped node, because the ledger cannot be reopened before
+/// that.
 pub(super) async fn left(view: Weak<NodeView>) {
     let ended = invariants::comes(|| view.strong_count() == 0).await;
     assert!(ended, "a client does not notice that its node has ended");

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-/// How much there is of what is there in numbers: a debug build takes long for each.
+/// The scale factor for the amount of test traffic. It is smaller in debug builds, which are slow.
 pub(crate) const MUCH: u64 = if cfg!(debug_assertions) { 1 } else { 10 };
 
-/// How long anything may take that has to happen: on a busy machine all of it takes longer.
+/// Returns the timeout for any event that must eventually happen. It allows for a busy machine.
 pub(crate) fn patience() -> Duration {
     Duration::from_secs(number("QUORATE_PATIENCE").unwrap_or(120))
 }

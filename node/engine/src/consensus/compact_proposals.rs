@@ -33,27 +33,31 @@ use std::time::Duration;
 use tokio::runtime::Handle;
 use tokio::sync::{Semaphore, mpsc};
 
-/// Transactions with no more bytes are sent with their proposal: a look for them costs more.
+/// If a block's transactions total at most this many bytes, they are sent in full with the proposal, because
+/// looking them up would cost more.
 const WHOLE_BYTES_MAX: usize = 2_048;
-/// The same while transactions come to the primary alone: everybody would have to ask for them.
+/// Replaces `WHOLE_BYTES_MAX` while transactions are sent only to the primary and not gossiped, because every
+/// backup would have to request them.
 const UNTOLD_BYTES_MAX: usize = 256 * 1024;
-/// Proposals of one peer that are being made whole, beside the thread that reads them; it has no more in flight, and
-/// further ones are dropped.
+/// The maximum number of one peer's proposals that are being reconstructed in the background. An honest peer
+/// has no more in flight, so further ones are dropped.
 const ASKED_MAX: usize = 16;
 /// Heights above the tip for which the core keeps a proposal, whatever the window is.
 const REACH: u64 = WINDOW_MAX as u64 + AHEAD_MAX;
-/// Transactions of a proposal whose signatures that thread verifies itself: others wait for it.
+/// The maximum number of a proposal's transactions whose signatures the verifier thread checks itself. It is
+/// small because other messages wait for that thread.
 const VERIFIED_HERE_MAX: usize = 256;
-/// How long a proposal that can't be made whole takes up its peer's place.
+/// How long a proposal that cannot be reconstructed keeps occupying one of its sender's slots.
 const GIVEN_UP_FOR: Duration = Duration::from_secs(1);
 /// The time that an earlier sender of a proposal gets to complete it, before a validator that has relayed it is asked.
 const RELAY_PATIENCE: Duration = Duration::from_secs(1);
 /// The interval at which missing transactions are looked up again while they are probably on their way.
 const LOOK_EVERY: Duration = Duration::from_millis(2);
-/// What no honest primary does.
+/// The reason for banning a peer that proposes transactions with invalid signatures, which no honest primary
+/// does.
 const FORGED: &str = "it sent a block proposal that contains transactions with invalid signatures";
 
-/// What goes to all validators for an own message that is sent for the first time.
+/// Returns the frame to broadcast when one of this node's consensus messages is sent for the first time.
 pub(crate) fn first(message: Message, known: &VerifiedTransactions, tempo: &Tempo) -> Frame {
     if let Message::Proposal(proposal) = &message
         && let Some(compact) = compact_of(proposal, known.has_untold(tempo.untold_for()))
@@ -71,30 +75,30 @@ pub(crate) fn again(proposal: &Proposal, known: &VerifiedTransactions) -> Option
     Some(Frame::Proposal(compact))
 }
 
-/// `None` for what is better sent whole.
+/// Returns the compact form of a proposal, or `None` if it is small enough to be sent in full.
 fn compact_of(proposal: &Proposal, has_untold: bool) -> Option<CompactProposal> {
     let bytes: usize = proposal.block.block().transactions.iter().map(|one| one.bytes().len()).sum();
     let whole_max = if has_untold { UNTOLD_BYTES_MAX } else { WHOLE_BYTES_MAX };
     (bytes > whole_max).then(|| CompactProposal::of(proposal)).flatten()
 }
 
-/// Makes proposals whole.
+/// Reconstructs full proposals from compact ones.
 pub(crate) struct Filler {
     runtime: Handle,
     sources: Sources,
     tempo: Tempo,
     core: mpsc::Sender<PeerNews>,
-    /// Of each peer; only peers on the allow-list get through, so these are few.
+    /// The resource limits of each peer. The map is small because only allowlisted peers can connect.
     shares: HashMap<NetworkKey, Share>,
-    /// The blocks that are being completed, and the same for each sender.
+    /// The blocks that are being reconstructed, tracked by hash and by sender and hash.
     claims: (Claims<BlockHash>, Claims<(NetworkKey, BlockHash)>),
 }
 
-/// What one peer's proposals may take up.
+/// The limits on the resources that one peer's proposals may use.
 #[derive(Clone)]
 struct Share {
     asked: Arc<Semaphore>,
-    /// One is verified at a time.
+    /// Allows only one of the peer's proposals to be verified at a time.
     verified: Arc<Semaphore>,
 }
 
@@ -104,17 +108,17 @@ impl Default for Share {
     }
 }
 
-/// Why a proposal is not whole with some transactions.
+/// The reason why a list of transactions does not complete a compact proposal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Lacking {
-    /// It is of others.
+    /// The proposal's header commits to different transactions.
     Others,
-    /// A signature does not hold: no honest primary proposes that.
+    /// A transaction has an invalid signature, which no honest primary proposes.
     Signatures,
 }
 
 impl Filler {
-    /// On the async runtime that asks others.
+    /// Creates a filler. Call it on the async runtime that will request missing transactions from peers.
     pub(crate) fn new(
         sources: Sources,
         tempo: Tempo,
@@ -129,7 +133,8 @@ impl Filler {
         &self.sources.network
     }
 
-    /// The proposal, if all of its transactions are known; else the core hears of it when others have sent the rest.
+    /// Returns the full proposal if all its transactions are cached. Otherwise fetches the missing ones in
+    /// the background, and then passes the proposal to the consensus core.
     pub(crate) fn fill(
         &mut self,
         from: NetworkKey,
@@ -137,7 +142,8 @@ impl Filler {
         is_relayed: bool,
     ) -> Option<Verified<Message>> {
         let Sources { known, metrics, .. } = &self.sources;
-        // A node that catches up would fetch and verify all that is committed meanwhile, for nothing. The votes tell it how far it is.
+        // A node that is catching up would needlessly fetch and verify every new proposal. It learns how far
+        // behind it is from the votes.
         if proposal.get().header.height.0.saturating_sub(self.tempo.tip().0) > REACH {
             return None;
         }
@@ -203,8 +209,8 @@ pub(crate) struct Sources {
 }
 
 impl Sources {
-    /// The proposal with these transactions, if it is of them. Whatever signatures nobody has verified yet are verified
-    /// here, so that the executor, behind which the next block waits, finds them known.
+    /// Builds the full proposal from these transactions if they match its header. Unverified signatures are
+    /// verified here, so that the executor does not delay the next block by verifying them.
     fn whole(
         &self,
         from: NetworkKey,
@@ -240,7 +246,7 @@ impl Sources {
         }
     }
 
-    /// A proposal with what was found of its transactions, and what others have of the rest.
+    /// Completes a proposal from the cached transactions, and requests the missing ones from peers.
     async fn complete(
         &self,
         from: NetworkKey,
@@ -274,11 +280,11 @@ impl Sources {
         if is_relayed {
             return None;
         }
-        // It was long ago for the sender, or what is known here is another transaction with that short id.
+        // Either the sender no longer has the proposal or a short id has collided, so fetch the whole block.
         proposal.of_block(block_sync::body(&self.network, Some(from), block).await?)
     }
 
-    /// A proposal with what was found, and what its sender gave for the rest.
+    /// Builds the full proposal from the cached transactions and the sender's response with the missing ones.
     fn with_answer(
         &self,
         from: NetworkKey,
@@ -298,7 +304,7 @@ impl Sources {
         self.whole(from, proposal, transactions.ok_or(Lacking::Others)?)
     }
 
-    /// The sender's answer for the transactions at these places.
+    /// Requests the transactions at the given positions in a block from the proposal's sender.
     async fn ask(&self, from: NetworkKey, block: BlockHash, places: Places) -> Option<Bytes> {
         let request = encode(&Request::Transactions(block, places)).into();
         let answer = self.network.request(from, request).await.inspect_err(|error| {

@@ -4,14 +4,14 @@ use crate::messages::PeerNews;
 use tokio::sync::mpsc;
 use tokio::sync::mpsc::error::SendError;
 
-/// Messages that wait for the core.
+/// The maximum number of peer messages that are queued for the consensus core.
 pub(crate) const MESSAGES_WAITING_MAX: usize = 4_096;
 
-/// Those among them that may be as long as a block.
+/// The maximum number of queued messages that may be as large as a block.
 pub(crate) const LONG_WAITING_MAX: usize = 16;
 
-/// Hands the core a message that may be as long as a block, when it has taken nearly all that came before: it may stand
-/// still for long.
+/// Queues a message that may be as large as a block for the consensus core. Waits until the queue is nearly
+/// empty first, to bound memory while the core is paused.
 pub(crate) async fn hand_over(core: &mpsc::Sender<PeerNews>, message: PeerNews) -> Result<(), SendError<()>> {
     let free = (core.max_capacity() + 1).saturating_sub(LONG_WAITING_MAX).max(1);
     let place = core.reserve_many(free).await?.next();

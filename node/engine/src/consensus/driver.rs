@@ -78,7 +78,8 @@ impl CoreStatus {
     }
 }
 
-/// The wall clock, and the monotonic clock of the core's timers. The latter stands still while contracts execute.
+/// The wall clock, and the monotonic clock of the core's timers. The latter is paused while contracts
+/// execute.
 #[derive(Clone, Debug)]
 pub(crate) struct Clock {
     origin: Instant,
@@ -106,23 +107,23 @@ impl Clock {
     }
 }
 
-/// The core with everything that its effects go to.
+/// The consensus core, together with the handles that carry out its effects.
 pub(crate) struct Core {
     pub(crate) replica: Replica,
     pub(crate) clock: Clock,
-    /// What the chain must have in one of its epochs.
+    /// The trusted checkpoint, which the chain must match in the checkpoint's epoch.
     pub(crate) trust: Option<Pin>,
     pub(crate) fatal: Fatal,
     pub(crate) seats: Seats,
-    /// The epoch, for whoever verifies.
+    /// Publishes the current epoch to the tasks that verify messages.
     pub(crate) context: watch::Sender<Arc<EpochContext>>,
-    /// Peers that have sent something of another epoch, by the number that the core knows them by. Only
-    /// peers on the allow-list get through, so these are few.
+    /// The peers that have sent a message of another epoch, indexed by the number that identifies them to the
+    /// core. The list is short because only allowlisted peers can connect.
     pub(crate) peers: Vec<NetworkKey>,
     pub(crate) judge: Judge,
     pub(crate) tempo: Tempo,
     pub(crate) reader: Reader,
-    /// Where evidence is kept.
+    /// The directory that holds evidence of double signing.
     pub(crate) evidence: PathBuf,
     pub(crate) outlet: Outlet,
     pub(crate) known: VerifiedTransactions,
@@ -131,19 +132,19 @@ pub(crate) struct Core {
     pub(crate) mempool: Mailbox<MempoolJob>,
     pub(crate) sync: mpsc::Sender<SyncJob>,
     pub(crate) status: watch::Sender<CoreStatus>,
-    /// Who wants to see what the replica does.
+    /// Queries and requests from other tasks to the replica.
     pub(crate) looks: mpsc::Receiver<Look>,
     pub(crate) probes: mpsc::Receiver<Probe>,
     /// When the links were last measured.
     pub(crate) measured_at: Option<Instant>,
-    /// Own messages, signed, on their way back in.
+    /// This node's own signed messages, queued to be fed back into the core.
     pub(crate) own: VecDeque<Input>,
     pub(crate) fetched: fetched_blocks::Fetched,
     /// The requests for batches that the mempool has not answered yet, the oldest first.
     pub(crate) batches: VecDeque<BatchRequest>,
     pub(crate) gate: StartGate,
     pub(crate) tracker: VoteTracker,
-    /// While it says why, the core stands still.
+    /// The reason why the node is paused, such as low disk space. The core does not run while it is set.
     pub(crate) disk_low: watch::Receiver<DiskLow>,
 }
 
@@ -158,9 +159,9 @@ impl Look {
     }
 }
 
-/// What others hold of the core while it runs; it stops when this is dropped.
+/// The handle to the running consensus core. The core stops when this is dropped.
 pub(crate) struct RunningCore {
-    /// Its epoch.
+    /// The consensus core's current epoch.
     pub(crate) context: watch::Receiver<Arc<EpochContext>>,
     pub(crate) status: watch::Receiver<CoreStatus>,
     pub(crate) looks: mpsc::Sender<Look>,
@@ -177,8 +178,9 @@ impl RunningCore {
 }
 
 impl Core {
-    /// Starts its task. `answers` come from this node's own threads, each to an effect, so they are bounded by what is in
-    /// flight; `messages` from the network are bounded by their channel.
+    /// Starts the driver's task. `answers` carries the responses of this node's own threads to the core's
+    /// effects, so the effects in flight bound it. `messages` comes from the network and is a bounded
+    /// channel.
     pub(crate) fn start(
         self,
         first: Vec<Effect>,
@@ -283,13 +285,14 @@ impl Core {
         self.carry_out(effects).await;
     }
 
-    /// A channel that is closed belongs to a thread that has ended; the node is stopping then.
+    /// Carries out the consensus core's effects. Closed channels are ignored, because they mean that the node
+    /// is stopping.
     async fn carry_out(&mut self, effects: Vec<Effect>) {
         for effect in effects {
             transaction_trace::tell_effect(&effect);
             match effect {
                 Effect::Persist(id, record) => self.votes.persist(id, record),
-                // Its commit stores it, and the core waits for nothing else of it.
+                // The commit will store this body, and the core needs no separate confirmation.
                 Effect::StoreBody(block) if self.fetched.is_within(&block) => {}
                 Effect::StoreBody(block) => drop(self.executor.send(Job::Store(block))),
                 Effect::Validate(block) => drop(self.executor.send(Job::Validate(block))),
@@ -355,7 +358,7 @@ impl Core {
         }
     }
 
-    /// R46: the certificate that ended an epoch, for a peer that is still in it.
+    /// Sends the certificate that ended an epoch to a peer that is still in that epoch (R46).
     fn show_epoch_end(&self, peer: u64, epoch: Epoch) {
         let Some(peer) = self.peers.get(peer as usize).copied() else { return };
         let (reader, network) = (self.reader.clone(), self.outlet.network.clone());
@@ -373,7 +376,8 @@ impl Core {
         });
     }
 
-    /// Signs; a copy goes back into the core, which hears nothing else while a signer in another process is asked.
+    /// Signs a message and queues a copy as input for the core. The core receives no other input while a
+    /// remote signer is being called.
     async fn sign(&mut self, unsigned: Unsigned) -> Option<Message> {
         let me = self.replica.seat()?;
         let signature = self.votes.sign(unsigned.signable()).await?;

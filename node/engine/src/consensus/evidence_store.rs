@@ -10,10 +10,10 @@ use std::fs::File;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
-/// Most files of evidence that are kept: one for each epoch, validator and kind.
+/// The maximum number of evidence files. There is at most one per epoch, validator and kind of message.
 const FILES_MAX: usize = 1_024;
 
-/// Writes evidence beside the ledger, off the async threads.
+/// Writes evidence to its directory next to the ledger, on a blocking thread.
 pub(crate) fn keep(folder: PathBuf, evidence: Evidence) {
     tokio::task::spawn_blocking(move || match write(&folder, &evidence) {
         Ok(Some(path)) => {
@@ -26,20 +26,21 @@ pub(crate) fn keep(folder: PathBuf, evidence: Evidence) {
     });
 }
 
-/// What was signed twice, in a word.
+/// Returns a one-word name for the kind of message that was signed twice.
 fn kind(evidence: &Evidence) -> String {
     format!("{:?}", evidence.kind()).to_lowercase()
 }
 
-/// Whom it convicts, once it has been verified.
+/// Summarises verified evidence for the API, including the accused validator.
 pub(crate) fn view(evidence: &Evidence) -> EvidenceView {
     EvidenceView { validator: evidence.accused(), epoch: evidence.epoch(), kind: kind(evidence) }
 }
 
-/// The evidence in a file. `None` where there is none: what a loss of power left may be empty.
+/// Reads the evidence in a file. Returns `None` if the file holds none, for example because a power loss left
+/// it empty.
 ///
 /// # Errors
-/// When it can't be read, which says nothing about it.
+/// Fails if the file cannot be read, which does not mean that its content is invalid.
 fn read(path: &Path) -> io::Result<Option<Evidence>> {
     match std::fs::read(path) {
         Ok(bytes) => Ok(decode(&bytes).ok()),
@@ -48,12 +49,13 @@ fn read(path: &Path) -> io::Result<Option<Evidence>> {
     }
 }
 
-/// Every file of the folder.
+/// Lists all files in the evidence directory.
 fn files(folder: &Path) -> io::Result<Vec<PathBuf>> {
     std::fs::read_dir(folder)?.map(|entry| entry.map(|entry| entry.path())).collect()
 }
 
-/// Whom the files convict, oldest epoch first. It was verified when it was kept.
+/// Returns summaries of the stored evidence, oldest epoch first. The evidence was verified before it was
+/// stored.
 pub(crate) fn kept(folder: &Path) -> Vec<EvidenceView> {
     let files = files(folder).unwrap_or_default().into_iter();
     let found = files.filter_map(|path| read(&path).ok()?).take(FILES_MAX);
@@ -62,7 +64,8 @@ pub(crate) fn kept(folder: &Path) -> Vec<EvidenceView> {
     kept
 }
 
-/// Writes evidence, durably, unless it is known or there is no room; what is no evidence makes room.
+/// Writes evidence durably, unless it is already stored or the directory is full. Files without valid
+/// evidence are removed to make room.
 fn write(folder: &Path, evidence: &Evidence) -> Result<Option<PathBuf>, EngineError> {
     let failed = |action| EngineError::file(action, folder);
     std::fs::create_dir_all(folder).map_err(failed("create"))?;
@@ -109,14 +112,14 @@ mod tests {
         }
         assert!(write(folder.path(), &two_prepares(1)).unwrap().is_some(), "the last place");
         assert!(write(folder.path(), &two_prepares(2)).unwrap().is_none());
-        // What is no evidence takes nobody's place.
+        // A file without valid evidence does not count towards the limit.
         std::fs::write(folder.path().join("7"), "").unwrap();
         assert_eq!(kept(folder.path()).len(), FILES_MAX - 1);
         assert!(write(folder.path(), &two_prepares(2)).unwrap().is_some());
         assert_eq!(std::fs::read_dir(folder.path()).unwrap().count(), FILES_MAX);
     }
 
-    /// A loss of power may leave a name without content.
+    /// A power loss can leave an empty file behind.
     #[test]
     fn an_empty_file_is_no_evidence_and_is_replaced() {
         let folder = tempfile::tempdir().unwrap();

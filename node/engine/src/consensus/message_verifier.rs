@@ -27,21 +27,23 @@ use tokio::runtime::Handle;
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{mpsc, watch};
 
-/// Longest frame of transactions that a node sends: a batch, its length, and what kind of frame it is.
+/// The maximum size of a frame of relayed transactions, which consists of a batch, its length and the frame
+/// tag.
 const RELAYED_BYTES_MAX: usize = BATCH_BYTES_MAX + 5;
 
-/// Why the core hears nothing of a frame.
+/// The reason why a frame is not passed to the consensus core.
 pub(crate) enum Dismissal {
-    /// It was for somebody else, or is of no use.
+    /// The frame was meant for another task, or is irrelevant.
     Useless,
-    /// It can't be read, or does not hold. Its sender may be newer than this program, or have passed on what others signed.
+    /// The frame cannot be decoded or is invalid. The sender is not blamed, because it may run a newer
+    /// release or have relayed another node's message.
     Odd(String),
-    /// Its sender must have known better.
+    /// The frame is one that no honest peer sends.
     Lie(&'static str),
 }
 
 impl Dismissal {
-    /// What its sender has to hear of it.
+    /// Bans the sender of a provably bad frame, and logs a warning for one that is merely invalid.
     pub(crate) fn blame(self, peer: NetworkKey, network: &Network) {
         match self {
             Self::Useless => {}
@@ -51,7 +53,7 @@ impl Dismissal {
     }
 }
 
-/// Checks what is for the core.
+/// Verifies peers' messages before they reach the consensus core.
 #[derive(Clone)]
 pub(crate) struct Judge {
     /// The core's epoch.
@@ -60,7 +62,7 @@ pub(crate) struct Judge {
 }
 
 impl Judge {
-    /// What the core is to hear of a short message, if it holds.
+    /// Decodes and verifies a short message, and returns the event for the consensus core.
     pub(crate) fn short(&self, from: NetworkKey, frame: &[u8]) -> Result<PeerNews, Dismissal> {
         let began = Instant::now();
         match decode::<Frame>(frame) {
@@ -73,7 +75,7 @@ impl Judge {
         }
     }
 
-    /// The same of any message.
+    /// Verifies a consensus message of any size, and returns the event for the consensus core.
     pub(crate) fn message(
         &self,
         from: NetworkKey,
@@ -109,7 +111,7 @@ impl Judge {
     }
 }
 
-/// Frames that wait for the verifying thread: a lane for each peer.
+/// The frames that wait for the verifier thread, in one queue per peer.
 pub(crate) struct Frames {
     lanes: Arc<Mutex<Lanes<Bytes>>>,
     /// Wakes the thread.
@@ -117,10 +119,10 @@ pub(crate) struct Frames {
 }
 
 impl Frames {
-    /// False when the thread has ended.
+    /// Queues a frame for verification. Returns `false` if the verifier thread has ended.
     pub(crate) fn push(&self, from: NetworkKey, signatures: u32, frame: Bytes) -> bool {
         let load = Load { bytes: frame.len(), what: frame, work: signatures.into() };
-        // It has room: the network reads no more of a peer than that.
+        // The queue cannot be full, because the network layer stops reading from a peer before that.
         let _ = self.lanes.lock().unwrap_or_else(PoisonError::into_inner).push(from, load);
         !matches!(self.come.try_send(()), Err(TrySendError::Closed(())))
     }
@@ -136,7 +138,7 @@ pub(crate) struct Verifier {
 }
 
 impl Verifier {
-    /// Starts its thread; gives where frames go.
+    /// Starts the verifier thread and returns its input queues.
     pub(crate) fn start(self, inlet: Inlet, fatal: &Fatal) -> Result<Frames, EngineError> {
         let (come, waiting) = mpsc::channel(1);
         let lanes = Arc::new(Mutex::new(Lanes::new(PEER_BYTES_MAX)));
@@ -145,7 +147,7 @@ impl Verifier {
         Ok(frames)
     }
 
-    /// Works until the network is gone.
+    /// Verifies queued frames until the network shuts down.
     fn run(
         mut self,
         lanes: &Mutex<Lanes<Bytes>>,
@@ -192,7 +194,7 @@ impl Verifier {
         match decode::<Frame>(frame) {
             Ok(Frame::Consensus(message)) => self.judge.message(from, message, began),
             Ok(Frame::Proposal(proposal)) => self.proposal(from, proposal, began),
-            // With a full lane they are dropped: whoever waits for them sends them again.
+            // If the peer's queue is full, the transactions are dropped. Their origin sends them again.
             Ok(Frame::Transactions(batch)) => {
                 inlet.bring_untold(from, batch, frame.clone());
                 Err(Dismissal::Useless)

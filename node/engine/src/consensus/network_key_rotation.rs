@@ -26,25 +26,27 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::sync::watch;
 
-/// How long nobody may be connected before another key is tried: longer than either side waits between two dials.
+/// How long the node may have no connected peer before it tries another network key. It is longer than either
+/// side's interval between two dials.
 const ALONE_FOR: Duration = Duration::from_secs(6);
-/// The first pause between two looks at the peers, which doubles; the epoch may wait for this node meanwhile.
+/// The initial interval between two checks of the peers' heights, which then doubles. It is short because the
+/// new epoch may be waiting for this node.
 const FIRST_PAUSE: Duration = Duration::from_millis(5);
-/// The longest.
+/// The maximum interval between two checks of the peers' heights.
 const LAST_PAUSE: Duration = Duration::from_secs(1);
-/// How long a due key waits for observers that have not committed the rotation.
+/// How long the switch to a new network key waits for observers that have not committed the key rotation.
 const OBSERVER_PATIENCE: Duration = Duration::from_secs(2);
-/// Validators that are asked at once.
+/// The maximum number of validators that are asked for their height concurrently.
 const ASKED_AT_ONCE: usize = 16;
 
-/// Changes the network's key when it is time.
+/// The task that switches the node's network key during a key rotation.
 pub(crate) struct KeyChanger {
     pub(crate) network: Network,
     pub(crate) context: watch::Receiver<Arc<EpochContext>>,
     pub(crate) reader: Reader,
     pub(crate) votes: Votes,
     pub(crate) held: HeldKeys,
-    /// Where the supervisor's notice is.
+    /// The directory that holds the supervisor's notice file, if the node is supervised.
     pub(crate) clean: Option<PathBuf>,
 }
 
@@ -53,7 +55,7 @@ fn public(key: &SecretKey) -> NetworkKey {
 }
 
 impl KeyChanger {
-    /// Works until the core is gone, or the network cannot go on.
+    /// Switches keys as needed until the consensus core stops or the network fails.
     pub(crate) async fn run(mut self) -> Result<(), quorate_p2p::Error> {
         let (mut pause, mut heard, mut tried) = (FIRST_PAUSE, Instant::now(), None);
         loop {
@@ -87,7 +89,8 @@ impl KeyChanger {
         }
     }
 
-    /// The key that the supervisor names, unless it is in use or was tried: that may be on a liar's word.
+    /// Returns the network key that the supervisor names, unless it is in use or was already tried. It is
+    /// tried only once, because the supervisor may have been misled by a Byzantine validator.
     async fn named(&mut self, tried: &mut Option<PublicKey>) -> Option<SecretKey> {
         let named = Notice::read(self.clean.as_deref()?).ok()?.network.filter(|key| Some(*key) != *tried)?;
         (self.held, *tried) = (self.votes.keys().await?, Some(named));
@@ -95,14 +98,15 @@ impl KeyChanger {
         (public(key) != self.network.present_key()).then(|| key.clone())
     }
 
-    /// The key after the one in use, if there is another.
+    /// Returns the next network key that this node holds, if it has one besides the key in use.
     fn another(&self) -> Option<SecretKey> {
         let (keys, in_use) = (&self.held.network, self.network.present_key());
         let later = keys.iter().skip_while(|key| public(key) != in_use);
         later.chain(keys).find(|key| public(key) != in_use).cloned()
     }
 
-    /// The key that the set names, if it is not in use and the others expect it.
+    /// Returns this node's network key in the current validator set, if it is not in use yet and the other
+    /// validators expect it.
     async fn due(&self) -> Option<SecretKey> {
         let (epoch, in_use) = (Arc::clone(&self.context.borrow()), self.network.present_key());
         let named = self.held.network_in(&epoch.set).filter(|key| public(key) != in_use)?;
@@ -134,7 +138,7 @@ impl KeyChanger {
         is_erased || before.is_some_and(|set| Seats::of(&set).seat_of(key).is_some())
     }
 
-    /// Whether the validators that say to be at these heights make a quorum with this one.
+    /// Checks whether this validator and those that report a height within `heights` form a quorum.
     async fn is_quorum_at(&self, epoch: &EpochContext, heights: RangeInclusive<Height>) -> bool {
         let seats = Seats::of(&epoch.set).keys().to_vec();
         let asks = futures::stream::iter(seats).map(|peer| peer_status::ask(self.network.clone(), peer));

@@ -15,31 +15,32 @@ use std::sync::Arc;
 use std::time::Instant;
 use tokio::sync::{mpsc, oneshot, watch};
 
-/// Most records of one sync.
+/// The maximum number of vote log records that share one disk sync.
 const GROUP_MAX: usize = 256;
 
 type Call = Box<dyn FnOnce(&mut dyn Signer) -> Result<(), SignerError> + Send>;
 
-/// What the thread does, in this order.
+/// A job for the vote log writer. Jobs run in the order in which they are sent.
 #[allow(clippy::large_enum_variant, reason = "nearly all are records")]
 enum VoteJob {
-    /// Make a record of the key that votes durable.
+    /// Make a record durable in the vote log of the active consensus key.
     Record(PersistId, Record),
-    /// Anything else, once the records before it are durable.
+    /// Run another signer operation, once all earlier records are durable.
     Call(Call),
 }
 
-/// The way to the signer. `None` from any call: it has failed, and the thread has said so. A clone is another handle.
+/// A cloneable handle to the thread that owns the signer. A call returns `None` if the signer has failed,
+/// which the thread has then already reported.
 #[derive(Clone)]
 pub(crate) struct Votes {
     chain: ChainId,
     jobs: mpsc::UnboundedSender<VoteJob>,
-    /// The key that votes, with its secret if that is in this process.
+    /// The active consensus key, with its secret key if the signer runs in this process.
     key: watch::Sender<Option<(PublicKey, Option<SecretKey>)>>,
 }
 
 impl Votes {
-    /// Starts the thread, with the key that the signer has taken up.
+    /// Starts the vote log writer thread with the signer's active consensus key.
     pub(crate) fn start(
         thread: VoteThread,
         chain: ChainId,
@@ -51,7 +52,7 @@ impl Votes {
         Ok(Self { chain, jobs, key: watch::Sender::new(voter.map(|voter| (voter.key, voter.secret))) })
     }
 
-    /// The core hears when it is durable.
+    /// Queues a record for the vote log. The consensus core is notified once it is durable.
     pub(crate) fn persist(&self, id: PersistId, record: Record) {
         let _ = self.jobs.send(VoteJob::Record(id, record));
     }
@@ -74,7 +75,7 @@ impl Votes {
         self.ask(|_| Ok(())).await;
     }
 
-    /// The key that votes.
+    /// Returns the active consensus key, if there is one.
     pub(crate) fn key(&self) -> Option<PublicKey> {
         self.key.borrow().as_ref().map(|(key, _)| *key)
     }
@@ -83,7 +84,8 @@ impl Votes {
         self.ask(|signer| signer.keys()).await
     }
 
-    /// Votes with the key that has a seat in this set, or with none; gives the seat, and what the key has signed.
+    /// Activates whichever of this node's consensus keys is in `set`, or none. Returns its validator index
+    /// and the contents of its vote log.
     pub(crate) async fn take_seat(&self, set: Arc<ValidatorSet>) -> Option<(ValidatorIndex, DurableState)> {
         self.key.send_replace(None);
         let seats = Arc::clone(&set);
@@ -93,7 +95,7 @@ impl Votes {
         Some((set.index_of(key)?, record))
     }
 
-    /// Ready at once where the key is in this process.
+    /// Signs with the active consensus key. Completes immediately if the key is in this process.
     pub(crate) async fn sign(&self, what: Signable) -> Option<Signature> {
         if let (_, Some(secret)) = self.key.borrow().as_ref()? {
             return Some(what.sign(self.chain, secret));
@@ -105,7 +107,7 @@ impl Votes {
         self.call(move |signer| signer.erase(key));
     }
 
-    /// Tells a signer in another process that this node is still there, until that fails.
+    /// Sends keep-alive pings to a remote signer until one fails.
     pub(crate) async fn ping(self) {
         while self.ask(|signer| signer.write(Vec::new())).await.is_some() {
             tokio::time::sleep(PING_EVERY).await;
@@ -113,7 +115,7 @@ impl Votes {
     }
 }
 
-/// What the thread owns.
+/// The state of the vote log writer thread.
 pub(crate) struct VoteThread {
     pub(crate) signer: Box<dyn Signer>,
     pub(crate) core: mpsc::UnboundedSender<Input>,
@@ -121,7 +123,7 @@ pub(crate) struct VoteThread {
 }
 
 impl VoteThread {
-    /// Works until the node is gone, or the vote record.
+    /// Processes jobs until the node stops or the vote log fails.
     fn run(mut self, mut jobs: mpsc::UnboundedReceiver<VoteJob>, fatal: &Fatal) {
         let mut group = Vec::with_capacity(GROUP_MAX);
         while jobs.blocking_recv_many(&mut group, GROUP_MAX) > 0 {
@@ -133,7 +135,7 @@ impl VoteThread {
         }
     }
 
-    /// Records in a row take one sync.
+    /// Processes a group of jobs. Consecutive records share one disk sync.
     fn work(&mut self, jobs: impl Iterator<Item = VoteJob>) -> Result<(), SignerError> {
         let mut records = Vec::new();
         for job in jobs {
@@ -205,7 +207,7 @@ mod tests {
         assert_eq!(again.state().starts, GROUP_MAX as u64 + 1, "all are there");
     }
 
-    /// Nothing is said to be durable that is not, and the node waits for what it lacks.
+    /// On a full disk, no record is reported as durable, and the node waits for free space.
     #[test]
     fn votes_that_do_not_fit_on_the_disk_are_never_said_to_be_durable() {
         let disk = MemDisk::new(1);

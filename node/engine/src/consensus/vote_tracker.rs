@@ -19,7 +19,7 @@ const SILENT_AFTER_STATUS_PERIODS: u32 = 12;
 /// A validator whose tip is more than this many blocks behind is catching up, and cannot vote on current proposals.
 const LAG_BLOCKS: u64 = 8;
 
-/// A message can arrive this long before the notice of the connection that carried it.
+/// The maximum time by which a message can arrive before the event that announces its connection.
 const OVERTAKES_WITHIN: Duration = Duration::from_millis(200);
 
 /// A handle to the tracker, which the consensus driver writes and the status task reads.
@@ -45,11 +45,12 @@ struct Seat {
     voted: Option<(View, Height)>,
     view_change: View,
     missed: Option<Missed>,
-    /// Whether it was behind or silent, which excuses the proposals that it missed until it has caught up.
+    /// Whether the validator was behind or silent, which excuses the proposals that it missed until it has
+    /// caught up.
     was_away: bool,
-    /// The reason to doubt that it can vote, until a new vote or a current Status removes it.
+    /// The reason to doubt that the validator can vote, until a new vote or a current Status removes it.
     doubt: Option<NotVoting>,
-    /// The time of its last new vote or Status.
+    /// The time of the validator's last new vote or Status message.
     signed_at: Option<Instant>,
 }
 
@@ -185,7 +186,7 @@ impl VoteTracker {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Starts afresh, because validator indices change with the epoch.
+    /// Resets the tracker, because validator indices change with the epoch.
     pub(super) fn begin_epoch(&self, context: &EpochContext) {
         let mut tracked = self.lock();
         *tracked = Tracked::new(context, tracked.status_ms, Instant::now());

@@ -35,7 +35,8 @@ impl Job {
 
 /// A commit is synced with the next block's body, or when no job has arrived for this long.
 const SYNC_AFTER: Duration = Duration::from_millis(10);
-/// After this long without a commit, a checkpoint is cheap.
+/// The idle time after the last commit at which the executor writes a checkpoint, because it then delays
+/// nothing.
 const IDLE: Duration = Duration::from_secs(2);
 
 /// The executor's channels to other tasks, and the handles that it shares with them.
@@ -45,11 +46,11 @@ pub(crate) struct Links {
     pub(crate) mempool: Mailbox<MempoolJob>,
     /// The mempool's queue of commits.
     pub(crate) commits: SyncSender<Committed>,
-    /// For syncs on the executor's own thread.
+    /// Runs journal syncs on the executor's own thread.
     pub(crate) syncer: JournalSyncer,
-    /// For syncs on the journal's thread.
+    /// Requests journal syncs from the journal's thread.
     pub(crate) syncs: SyncSender<SyncRequest>,
-    /// Nothing in it is verified again.
+    /// The cache of transactions whose signatures are already verified.
     pub(crate) known: VerifiedTransactions,
     pub(crate) workers: Workers,
     pub(crate) contract_time: ContractTime,
@@ -164,7 +165,7 @@ impl Executor {
         self.links.syncer.sync(&[(self.ledger.prepare_sync(), stored)])
     }
 
-    /// Has the journal's thread do the same.
+    /// Asks the journal's thread to sync, and then to tell the core that the body of `stored` is durable.
     fn sync_later(&self, stored: Option<BlockHash>) {
         // If that thread has failed, the node is stopping.
         let _ = self.links.syncs.send((self.ledger.prepare_sync(), stored));

@@ -48,7 +48,8 @@ fn expiries(files: &[(&'static str, PathBuf, Bundle)]) -> BTreeMap<String, Times
 }
 
 impl ConfigurationChecks {
-    /// `signer_expiry` is the expiry time of the certificate that the remote signer has presented.
+    /// Creates the configuration checks. `signer_expiry` is the expiry time of the certificate that the
+    /// remote signer has presented.
     pub(crate) fn new(
         config: &NodeConfig,
         network: Network,

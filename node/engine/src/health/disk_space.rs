@@ -11,11 +11,12 @@ use prometheus_client::metrics::gauge::Gauge;
 use std::time::Duration;
 use tokio::sync::watch;
 
-/// How often the free space is looked at.
+/// The interval at which the free disk space is measured.
 const EVERY: Duration = Duration::from_secs(1);
 
-/// Watches the free space and shows it in the metrics; a reserve of 0 never looks. Tells as well when the node lacks
-/// something so that it has to begin anew, and when it can.
+/// Starts the task that monitors free disk space and publishes it as a metric. A reserve of 0 disables the
+/// monitoring. The task also pauses the node during a resource shortage that requires a restart, and signals
+/// when that shortage is over.
 pub(crate) fn watch_disk(
     source: impl FreeSpace,
     reserve_bytes: u64,
@@ -49,12 +50,12 @@ pub(crate) fn watch_disk(
     seen
 }
 
-/// It takes an eighth more than the reserve to go on, so that a disk at the edge does not make the node come
-/// and go.
+/// Measures the free space, and pauses or resumes the node. Resuming requires an eighth more than the
+/// reserve, so that the node does not flap.
 fn look(source: &impl FreeSpace, reserve_bytes: u64, low: &watch::Sender<DiskLow>, gauge: &Gauge) {
     let free = match source.free_bytes() {
         Ok(free) => free,
-        // Not knowing is no reason to stop: a disk that is really full fails the next sync, which is.
+        // A failed measurement does not pause the node. If the disk is really full, the next sync fails.
         Err(error) => return tracing::warn!(%error, "cannot determine the free disk space"),
     };
     gauge.set(i64::try_from(free).unwrap_or(i64::MAX));

@@ -44,7 +44,7 @@ pub(crate) struct StatusTask {
     /// The epoch of the trusted checkpoint.
     pub(crate) trusted: Option<Epoch>,
     pub(crate) started: Instant,
-    /// See [`Report::instance`].
+    /// The identifier of this run of the node. See [`Report::instance`].
     pub(crate) instance: u64,
 }
 
@@ -288,7 +288,7 @@ impl StatusTask {
             diagnosis.duplicated.extend(own.copied.contains(&key).then_some(index));
             diagnosis.undialable.extend(own.dial_failures.get(&key).map(|why| (index, why.clone())));
         }
-        // Only what f + 1 validators say about this node is believed.
+        // Only what f + 1 validators say about this node is trusted.
         let size = Quorum::of(seats.keys().len().max(1));
         if let Some(index) = snapshot.own {
             let latest = seats.keys().iter().filter_map(|key| snapshot.reports.get(key));
@@ -407,7 +407,8 @@ mod tests {
         assert_eq!(steps.map(is_stuck), [false, false, false, false, true, false]);
     }
 
-    /// Validators 0 to 3, this node and an observer. One validator and the observer say that they are where nobody is.
+    /// The test has validators 0 to 3, this node and an observer. One validator and the observer report false
+    /// heights.
     #[tokio::test]
     async fn nobody_is_believed_alone_where_the_others_are_and_who_has_gone_does_not_count() {
         let ((network, _events), others) = star(5).await;
@@ -443,7 +444,7 @@ mod tests {
         until("the highest honest one has gone", || status.borrow().highest == Height(8)).await;
     }
 
-    /// A second look at a channel while the first is held waits for its writer, who waits for the first.
+    /// Borrowing a watch channel a second time would deadlock with a writer that waits for the first borrow.
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
     async fn gathering_and_the_executor_do_not_wait_for_each_other() {
         let ((network, _events), (executor, progress)) = (lone().await, watch::channel(Progress::default()));

@@ -20,11 +20,11 @@ const CLOCK_SKEW_MS: u64 = 1_000;
 /// The evidence about one validator.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Evidence {
-    /// How far its clock is ahead of this node's. It is `None` if the validator is unreachable.
+    /// How far the validator's clock is ahead of this node's. It is `None` if the validator is unreachable.
     pub(super) clock_ahead_ms: Option<i64>,
-    /// Its own account of its state. It is `None` for an older program.
+    /// The role that the validator reports for itself. It is `None` for an older release.
     pub(super) role: Option<Role>,
-    /// Its report, if it is another node, reachable, and in the same epoch.
+    /// The validator's health report, if it is another node, reachable, and in the same epoch.
     pub(super) report: Option<Report>,
     /// The verdict of this node's vote tracker.
     pub(super) tracked: Option<NotVoting>,
@@ -33,7 +33,7 @@ pub(super) struct Evidence {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Participation {
     Voting,
-    /// It is unreachable from this observer, but votes according to other validators.
+    /// The validator is unreachable from this observer, but votes according to other validators.
     VotingIndirectly,
     NotVoting(NotVoting),
     Unreachable,

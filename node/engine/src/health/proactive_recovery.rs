@@ -25,16 +25,17 @@ use tokio::time::{sleep, timeout};
 
 /// How often the supervisor's notice is read.
 const READ_EVERY: Duration = Duration::from_millis(250);
-/// How often the other validators are asked, and how long each may take.
+/// The interval at which other validators are polled for their recovery status, and the timeout of each
+/// request.
 const ASK_EVERY: Duration = Duration::from_secs(3);
-/// Validators that are asked at once.
+/// The maximum number of validators that are polled concurrently.
 const ASKED_AT_ONCE: usize = 4;
-/// What a validator may say of its supervisor.
+/// The maximum size of a validator's recovery status, in bytes.
 const SAID_BYTES_MAX: usize = 4 * 1024;
-/// Before a check begins again for which the machine lacked something.
+/// The pause before retrying a ledger audit that failed for lack of a system resource.
 const LACKING_PAUSE: Duration = Duration::from_secs(10);
 
-/// What is known of recoveries, and the check while it runs.
+/// The recovery status of all validators, and the thread that audits the ledger while an audit runs.
 pub(crate) struct Recovery {
     pub(crate) heard: watch::Receiver<Recoveries>,
     /// The thread ends when the sender is dropped.
@@ -68,7 +69,7 @@ impl Recovery {
         let genesis = config.genesis_state()?;
         let thread = fatal.thread("check", move || {
             check(&reader, genesis, &shown, &mut rest);
-            // A thread that ends before its node stops it.
+            // A thread that ends early would stop the node, so wait here.
             let _ = rest.sleep(Duration::MAX);
         })?;
         Ok(Self { heard, check: Some((running, thread)) })
@@ -82,7 +83,8 @@ impl Recovery {
     }
 }
 
-/// The recovery waits for the first walk. The later ones take their time, and take the verdict back if they find something.
+/// Audits the ledger. The recovery waits only for the first pass, over blocks and state. The passes over
+/// state changes and older certificates run slowly afterwards, and withdraw the verdict if they find damage.
 fn check(
     reader: &Reader,
     genesis: GenesisState,
@@ -114,7 +116,7 @@ fn check(
     Some(())
 }
 
-/// `None` if the node stops first.
+/// Runs one audit pass and returns whether the data is intact. Returns `None` if the node stops first.
 fn verdict(of: &str, rest: &mut Rest, walk: impl Fn(&mut Rest) -> Result<(), LedgerError>) -> Option<bool> {
     loop {
         match walk(rest) {
@@ -167,7 +169,8 @@ fn understood(answer: &[u8]) -> Option<Supervised> {
     serde_json::from_slice(Some(answer).filter(|answer| answer.len() <= SAID_BYTES_MAX)?).ok()
 }
 
-/// What a validator has said stays while it is silent, and goes with its seat.
+/// Polls the other validators for their recovery status. A validator's last status is kept while it is
+/// unreachable, and dropped when it leaves the validator set.
 async fn ask_others(network: Network, reader: Reader, shown: watch::Sender<Recoveries>) {
     while !shown.is_closed() {
         sleep(ASK_EVERY).await;
@@ -184,7 +187,7 @@ async fn ask_others(network: Network, reader: Reader, shown: watch::Sender<Recov
         let mut answers = futures::stream::iter(seats).map(ask).buffer_unordered(ASKED_AT_ONCE);
         while let Some((identity, answer)) = answers.next().await {
             let Ok(Ok(answer)) = answer else { continue };
-            // Whoever else speaks for the own seat has stolen its key.
+            // A peer that responds as this validator has stolen its key.
             shown.send_modify(|shown| match understood(&answer) {
                 _ if shown.own == Some(identity) => {}
                 Some(said) => drop(shown.seats.insert(identity, said)),

@@ -6,18 +6,18 @@ use std::convert::Infallible;
 use std::time::Duration;
 use tokio::sync::watch;
 
-/// How often it is looked whether there is something new to tell.
+/// The interval at which the node checks for a new status to report to systemd.
 const LOOK_EVERY: Duration = Duration::from_secs(5);
 
-/// Tells it. Without a manager nothing happens.
+/// Sends a notification to systemd. Does nothing without a service manager.
 pub(crate) fn tell(states: &[NotifyState<'_>]) {
     if let Err(error) = sd_notify::notify(states) {
         tracing::warn!(%error, "cannot send a status notification to systemd");
     }
 }
 
-/// Tells it that the node serves peers and clients, and from then on how it is. A node that fetches blocks for hours is
-/// ready as well: nobody is to end it for that.
+/// Notifies systemd that the node is ready, and then reports each change of its status. A node that is
+/// catching up counts as ready, so that systemd does not kill it during a sync that takes hours.
 pub(crate) async fn keep_told(view: &NodeView, diagnosis: &watch::Receiver<Diagnosis>) -> Infallible {
     tell(&[NotifyState::Ready]);
     let mut look = tokio::time::interval(LOOK_EVERY);

@@ -38,7 +38,7 @@ pub(crate) type WantsGossip = Box<dyn Fn() -> bool + Send>;
 pub(crate) struct Dispatcher {
     wants_gossip: WantsGossip,
     judge: Judge,
-    /// What the verifying thread is to look at.
+    /// The input queues of the verifier thread.
     frames: Frames,
     core: mpsc::Sender<PeerNews>,
     inlet: Inlet,
@@ -49,7 +49,8 @@ pub(crate) struct Dispatcher {
 }
 
 impl Dispatcher {
-    /// Starts what stands between the network and the core: this task, and the verifier's thread.
+    /// Starts the dispatcher task and the verifier thread, which sit between the network and the consensus
+    /// core.
     pub(crate) fn start(
         verifier: Verifier,
         events: mpsc::Receiver<Event>,
@@ -69,11 +70,11 @@ impl Dispatcher {
         Ok(())
     }
 
-    /// Works until the network or the core is gone.
+    /// Routes network events until the network or the consensus core stops.
     async fn run(mut self, mut events: mpsc::Receiver<Event>) {
         while let Some(event) = events.recv().await {
             match event {
-                // A hint for the core, which does without if it has enough to do.
+                // This is only a hint for the core, and is dropped if its queue is full.
                 Event::Connected(peer) => {
                     tracing::info!(%peer, "a peer connected");
                     let _ = self.core.try_send(PeerNews::Connected(peer));
@@ -93,7 +94,7 @@ impl Dispatcher {
         }
     }
 
-    /// False when there is nobody left to hear of it.
+    /// Routes a frame that a peer has sent directly. Returns `false` if the receiving task has stopped.
     fn direct(&mut self, from: NetworkKey, frame: Bytes) -> bool {
         let work = peer_rate_limit::signatures(&frame);
         self.spending.committed(self.tempo.tip());
@@ -125,7 +126,8 @@ impl Dispatcher {
         self.frames.push(from, work, frame)
     }
 
-    /// With a full lane the batch is dropped: it is not passed on, and comes again by other ways.
+    /// Queues a gossiped batch for validation. If the peer's queue is full, the batch is dropped and not
+    /// propagated. Its transactions arrive again by another route.
     fn gossip(&self, from: NetworkKey, bytes: Bytes, verdict: GossipVerdict) {
         if !(self.wants_gossip)() || !self.inlet.has_room(from) {
             return;

@@ -9,22 +9,23 @@ use quorate_types::Height;
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
 
-/// Time in which a peer may make this node verify a signature, or do something else that takes 50 µs.
+/// The interval at which a peer earns credit for one signature verification, or for 50 µs of other work.
 const EACH: Duration = Duration::from_micros(500);
-/// So far ahead of its time a peer may be and its messages are verified where they are read.
+/// How far a peer may run ahead of its rate limit while its messages are still verified immediately.
 const AHEAD_MAX: Duration = Duration::from_millis(250);
-/// So far ahead of its time a peer may be at all: the work of ten seconds.
+/// How far a peer may run ahead of its rate limit before it is refused. This equals ten seconds of work.
 const AHEAD_AT_ALL_MAX: Duration = Duration::from_secs(100);
 
-/// What an honest validator sends for a block: two votes, and the primary its proposal.
+/// The number of signatures that an honest validator sends per block: two votes, and a proposal if it is the
+/// primary.
 const SIGNATURES_A_BLOCK: u32 = 3;
 
-/// What looking at a frame takes, in signatures: those that it has, or the decoding of as much.
+/// Estimates the cost of decoding and verifying a frame, as a number of signature verifications.
 pub(crate) fn signatures(frame: &[u8]) -> u32 {
-    /// The first bytes of the frames that are no votes.
+    /// The prefix of a frame that holds a full proposal.
     const PROPOSAL: [u8; 2] = [1, 1];
     const COMPACT_PROPOSAL: u8 = 3;
-    /// Bytes that surround the signatures of a message: those of most votes.
+    /// The size of a typical vote in bytes. Every 64 bytes beyond it count as one more signature.
     const SURROUNDING: usize = 160;
     let more = match frame {
         [Frame::TRANSACTIONS | Frame::ANNOUNCEMENT | Frame::PROBE, ..] => frame.len() / 512,
@@ -35,19 +36,19 @@ pub(crate) fn signatures(frame: &[u8]) -> u32 {
     u32::try_from(more + 1).unwrap_or(u32::MAX)
 }
 
-/// How what a peer has sent is looked at.
+/// The treatment that a peer's frame gets under the rate limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Credit {
-    /// At once.
+    /// The peer is within its limit, so the frame is verified immediately.
     Good,
-    /// In turn with what others have sent.
+    /// The peer is over its limit, so the frame is queued fairly with those of other peers.
     Spent,
-    /// Not at all.
+    /// The peer is far over its limit, so the frame is not processed.
     Lost,
 }
 
-/// When each peer will have made up for what it has used (GCRA, ITU-T I.371). Only peers on the allow-list get through,
-/// so these are few.
+/// The rate limiter's state, which is the time at which each peer will have paid off its usage (GCRA, ITU-T
+/// I.371). There are few entries, because only allowlisted peers can connect.
 #[derive(Debug, Default)]
 pub(crate) struct Spending {
     even_at: HashMap<NetworkKey, Instant>,
@@ -55,7 +56,8 @@ pub(crate) struct Spending {
 }
 
 impl Spending {
-    /// Gives everybody back what the blocks up to this height have cost. Nobody saves any up: [`Self::charge`] begins now.
+    /// Refunds to every peer the cost of the messages for the blocks up to `tip`. Refunds do not accumulate,
+    /// because [`Self::charge`] counts from the current time.
     pub(crate) fn committed(&mut self, tip: Height) {
         let blocks = tip.0.saturating_sub(std::mem::replace(&mut self.tip, tip).0);
         if blocks > 0 {
@@ -64,7 +66,7 @@ impl Spending {
         }
     }
 
-    /// Charges a peer for what came now.
+    /// Charges a peer for a frame that has just arrived, and returns how the frame is to be treated.
     pub(crate) fn charge(&mut self, peer: NetworkKey, signatures: u32, now: Instant) -> Credit {
         let even = self.even_at.entry(peer).or_insert(now);
         let after = (*even).max(now) + EACH * signatures;
@@ -97,7 +99,7 @@ mod tests {
         assert_eq!(spending.charge(PEER, 1, now + AHEAD_AT_ALL_MAX), Credit::Good, "it has made up for it");
     }
 
-    /// On good hardware a block takes less than its three signatures are charged.
+    /// On fast hardware, a block takes less time than the rate limit charges for its three signatures.
     #[test]
     fn a_primary_is_not_refused_for_a_fast_chain() {
         let (mut spending, start) = (Spending::default(), Instant::now());

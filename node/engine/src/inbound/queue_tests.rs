@@ -33,14 +33,14 @@ fn from(from: NetworkKey, frame: &Frame) -> Event {
     Event::Direct { from, frame: encode(frame).into() }
 }
 
-/// A short message. The core hears at once of which epoch its sender is.
+/// Builds a short message of the given epoch. The core is notified of the sender's epoch immediately.
 fn short(epoch: u64) -> Frame {
     let (tip_block, tip) = (CHAIN.genesis_block(), Height::ZERO);
     let status = Status { epoch: Epoch(epoch), view: View(0), tip, tip_block, prepared: tip };
     Frame::Consensus(Unsigned::Status(status).sign(CHAIN, ValidatorIndex(0), &consensus_key(0)))
 }
 
-/// The same by a proposal of a mebibyte, which the verifying thread looks at.
+/// Builds a 1 MiB proposal of the given epoch, which goes through the verifier thread.
 fn long(epoch: u64) -> Frame {
     let (message, _) = proposal(transactions(0..64, 16_384));
     let Message::Proposal(proposal) = message else { panic!("no proposal") };
@@ -48,7 +48,7 @@ fn long(epoch: u64) -> Frame {
     Frame::Consensus(Message::Proposal(Arc::new(of_epoch)))
 }
 
-/// The verifier between two queues.
+/// A test fixture with the message verifier between its input and output queues.
 struct Between {
     events: mpsc::Sender<Event>,
     messages: mpsc::Receiver<PeerNews>,
@@ -101,7 +101,7 @@ impl Between {
         assert!(timeout(PATIENCE, self.events.send(event)).await.unwrap().is_ok());
     }
 
-    /// Whose epoch the core hears of next, and which it is.
+    /// Returns the peer and the epoch of the next notification that the core receives.
     async fn heard(&mut self) -> (NetworkKey, u64) {
         match timeout(PATIENCE, self.messages.recv()).await.unwrap() {
             Some(PeerNews::OtherEpoch(from, epoch)) => (from, epoch.0),
@@ -109,17 +109,17 @@ impl Between {
         }
     }
 
-    /// All that was sent before has been put where it waits.
+    /// Waits until the dispatcher has queued all frames that were sent before.
     async fn sorted(&self) {
         for _ in 0..2 {
-            // Of the epoch, and not from its signer: nobody hears of it.
+            // This message is of the current epoch but not from its signer, so it is dropped.
             self.send(from(OTHER, &short(0))).await;
         }
     }
 }
 
-/// While the core stands still, what peers send waits in a lane for each, and the network goes on. Then they are heard in
-/// turn, and nothing is lost.
+/// While the core is paused, each peer's frames wait in their own queue and the network keeps running.
+/// Afterwards the peers are served in turn, and no frame is lost.
 #[tokio::test]
 async fn what_one_peer_has_waiting_makes_nobody_else_wait() {
     let (mut between, all) = (Between::start().await, 12);
@@ -143,7 +143,7 @@ async fn what_one_peer_has_waiting_makes_nobody_else_wait() {
     assert_eq!(heard, (1..=all).map(|epoch| (PEER, epoch)).collect::<Vec<_>>());
 }
 
-/// A core that stands still is not handed blocks without end.
+/// The number of block-sized messages that are queued for a paused core is bounded.
 #[tokio::test]
 async fn so_many_long_messages_wait_for_the_core() {
     let mut between = Between::start().await;
@@ -159,7 +159,8 @@ async fn so_many_long_messages_wait_for_the_core() {
     }
 }
 
-/// Whoever says more than a moment's worth is verified in turn with others, and loses nothing.
+/// A peer that exceeds its burst allowance has its messages verified in turn with other peers, and none is
+/// dropped.
 #[tokio::test]
 async fn all_that_a_peer_says_is_heard() {
     let mut between = Between::start().await;
@@ -174,7 +175,7 @@ async fn all_that_a_peer_says_is_heard() {
     assert_eq!(heard, (1..=2_000).collect::<Vec<_>>());
 }
 
-/// A proposal that names its transactions is looked into if it comes from its primary, and not from anybody else.
+/// A compact proposal is processed if it comes from its primary, and not if another peer sends it.
 #[tokio::test]
 async fn nobody_but_its_primary_sends_a_proposal_for_the_first_time() {
     let mut between = Between::start().await;
@@ -194,7 +195,8 @@ async fn nobody_but_its_primary_sends_a_proposal_for_the_first_time() {
     assert_eq!(between.heard().await, (primary, 5));
 }
 
-/// What a peer relays waits in its lane, of which the checks are told. A full one drops the next.
+/// Relayed transactions wait in their peer's queue, and the intake thread is notified. A full queue drops
+/// further ones.
 #[tokio::test]
 async fn what_a_peer_relays_waits_until_its_lane_is_full() {
     let mut between = Between::start().await;
@@ -211,7 +213,7 @@ async fn what_a_peer_relays_waits_until_its_lane_is_full() {
     assert!(matches!(timeout(PATIENCE, between.ingest.recv()).await.unwrap(), Some(Incoming::Delivered)));
 }
 
-/// No node relays more at once than a batch of gossip has, so nobody's longer ones are decoded.
+/// No honest node relays more than one gossip batch at once, so larger batches are not decoded.
 #[tokio::test]
 async fn a_longer_batch_than_anybody_relays_is_not_looked_at() {
     let mut between = Between::start().await;

@@ -27,16 +27,16 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 use tokio::sync::{oneshot, watch};
 
-/// Bodies and transactions looked for at once: consensus waits for them.
+/// The maximum number of concurrent lookups of block bodies and transactions, which consensus waits for.
 const REQUESTS_MAX: usize = 8;
-/// Requests for them that one peer may have waiting.
+/// The maximum number of one peer's pending requests for block bodies and transactions.
 const REQUESTS_OF_PEER_MAX: usize = 12;
-/// Ranges of blocks read at once.
+/// The maximum number of block ranges that are read concurrently.
 const RANGES_MAX: usize = 4;
-/// Requests for them that one peer may have waiting. An honest one has at most eight.
+/// The maximum number of one peer's pending requests for block ranges. An honest peer has at most eight.
 const RANGES_OF_PEER_MAX: usize = 10;
 
-/// Of bodies and transactions.
+/// The limits for serving block bodies and transactions that consensus waits for.
 const URGENT: Share = Share {
     at_once: REQUESTS_MAX,
     of_peer: REQUESTS_MAX / 4,
@@ -44,7 +44,7 @@ const URGENT: Share = Share {
     bytes_a_second: 64 * 1024 * 1024,
     rests: 0,
 };
-/// Of the past: to read it may take much more than to send it.
+/// The limits for serving old blocks, which can take much longer to read than to send.
 const PAST: Share = Share {
     at_once: RANGES_MAX,
     of_peer: 1,
@@ -53,10 +53,11 @@ const PAST: Share = Share {
     rests: 3,
 };
 
-/// Of bases: each range is verified before it is sent, for which a peer gets a third of a core at most.
+/// The limits for serving state snapshots. Each range is verified before it is sent, and a peer gets at most
+/// a third of a core for that.
 const BASES: Share =
     Share { at_once: 2, of_peer: 1, waiting_of_peer: 8, bytes_a_second: TRANSFER_BYTES_PER_SECOND, rests: 3 };
-/// How often the log names one peer that asks for what is pruned.
+/// The minimum interval between two log messages about the same peer requesting pruned blocks.
 const NAMED_EVERY: Duration = Duration::from_secs(600);
 
 /// Serves what the ledger holds.
@@ -72,7 +73,7 @@ pub(crate) struct Server {
     recoveries: watch::Receiver<Recoveries>,
     /// This node's report. It is `None` until the status task has gathered one.
     report: watch::Receiver<Option<OwnReport>>,
-    /// Who was named lately, and when.
+    /// The peers that were recently logged for requesting pruned blocks, with the time of each message.
     named: Arc<Mutex<BTreeMap<NetworkKey, Instant>>>,
 }
 
@@ -99,12 +100,12 @@ impl Server {
         }
     }
 
-    /// With another share of the wire for each peer that takes a base.
+    /// Sets the maximum snapshot upload rate per peer, in bytes per second.
     pub(crate) fn sending(self, bytes_a_second: u32) -> Self {
         Self { bases: Turns::new(Share { bytes_a_second, ..BASES }), ..self }
     }
 
-    /// Of a node that may have a supervisor.
+    /// Sets the source of the proactive recovery status that peers can request.
     pub(crate) fn telling(self, recoveries: watch::Receiver<Recoveries>) -> Self {
         Self { recoveries, ..self }
     }
@@ -114,7 +115,8 @@ impl Server {
         Self { report, ..self }
     }
 
-    /// It gets an empty answer. An older program takes that for ever, and says nothing itself.
+    /// Logs a peer that requests a pruned block. The peer gets an empty response, which an older release
+    /// accepts forever without logging anything.
     fn name_if_pruned(&self, peer: NetworkKey, height: Height) {
         let first = self.reader.first_block();
         if !(Height(1)..first).contains(&height) {
@@ -142,7 +144,8 @@ impl Server {
         });
     }
 
-    /// Answers when it is the peer's turn. What is dropped here goes unanswered, and the asker turns to another.
+    /// Responds to a request when it is the peer's turn. A dropped request gets no response, and the
+    /// requester tries another peer.
     pub(crate) fn answer(&self, from: NetworkKey, request: &[u8], responder: Responder) {
         let request = match decode::<Request>(request) {
             Ok(request) => request,
@@ -247,7 +250,8 @@ impl Server {
     }
 }
 
-/// Blocks of a range, encoded as [`Blocks`](super::wire::Blocks), until they have so many bytes.
+/// Reads the blocks of a range until they reach `bytes` in size, and encodes them as
+/// [`Blocks`](super::wire::Blocks).
 fn collect(reader: &Reader, from: Height, to: Height, bytes: usize) -> Bytes {
     let (mut count, mut height, mut blocks) = (0_u32, from, Vec::new());
     while (count as usize) < ANSWER_BLOCKS_MAX && blocks.len() < bytes.max(1) && height <= to {
@@ -278,7 +282,7 @@ mod tests {
     use quorate_p2p::Error;
     use tokio::time::timeout;
 
-    /// The heights of an answer, and its bytes without their number.
+    /// Returns the block heights in the response to a range request, and its size without the length prefix.
     fn heights(reader: &Reader, from: u64, to: u64, bytes: usize) -> (Vec<u64>, usize) {
         let answer = collect(reader, Height(from), Height(to), bytes);
         let blocks = decode::<Blocks>(&answer).unwrap();
@@ -350,7 +354,7 @@ mod tests {
         }
     }
 
-    /// Whoever reads the past keeps nobody from what consensus waits for.
+    /// Requests for old blocks do not delay the requests that consensus waits for.
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
     async fn of_one_peer_so_many_ranges_wait_and_the_next_is_refused() {
         let chain = Chain::open();

@@ -13,7 +13,7 @@ use std::path::PathBuf;
 use std::process::Command;
 use std::time::Duration;
 
-/// For the thread that writes the log.
+/// The pause before a restart, which lets the logging thread flush its lines.
 const LOG_PAUSE: Duration = Duration::from_millis(300);
 
 /// Replaces this process with a new one of the same program and arguments. It returns only if that fails.
@@ -27,12 +27,12 @@ pub fn restart_process() -> EngineError {
     )
 }
 
-/// This very program: at its path there may be another one by now.
+/// Returns a path to the running executable, even if the file at its original path has been replaced.
 fn program() -> PathBuf {
     let running = PathBuf::from("/proc/self/exe");
     let identity = |path: &PathBuf| metadata(path).map(|file| (file.dev(), file.ino())).ok();
     match std::env::current_exe() {
-        // Under its own name it is found in lists of processes.
+        // Prefer the real path, so that process listings show the program's name.
         Ok(path) if identity(&path) == identity(&running) => path,
         // Only Linux can execute a program whose file has been replaced. Elsewhere the file at its path is started.
         Ok(path) if !cfg!(target_os = "linux") => path,

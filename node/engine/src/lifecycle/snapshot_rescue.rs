@@ -24,7 +24,8 @@ use std::sync::Arc;
 use tokio::runtime::Handle;
 use tokio::sync::mpsc::Receiver;
 
-/// Blocks until a base is whole, and begins anew then. Comes back at once if the bases are not what is wrong.
+/// Blocks until a state snapshot has been repaired from peers, and then restarts the node. Returns
+/// immediately if damaged snapshots are not the problem.
 pub(crate) fn rescue(config: &NodeConfig, host: &Host) -> Result<(), EngineError> {
     let (data, genesis) = (config.home.join("data"), config.genesis_state()?);
     if !Shelf::open(&data, &genesis)?.is_pruned() {
@@ -84,7 +85,8 @@ pub(crate) fn rescue(config: &NodeConfig, host: &Host) -> Result<(), EngineError
     }
 }
 
-/// Those who joined later have their addresses in the state; they dial this node themselves.
+/// Returns the peers to contact for the repair. The addresses of validators that joined after genesis are in
+/// the unreadable state, so those validators must dial this node.
 fn peers(config: &NodeConfig, validators: &ValidatorSet) -> Vec<PeerAddress> {
     let mut peers = config.configured.clone();
     for seat in validators.validators() {

@@ -29,19 +29,23 @@ use std::time::Duration;
 use tokio::runtime::Handle;
 use tokio::sync::mpsc;
 
-/// Committed heights below the tip that the core is told at start, for anchors there (R17).
+/// The number of committed blocks below the tip that the consensus core is given at startup, so that it can
+/// check anchors at those heights (R17).
 const ANCESTORS: u64 = 64;
 
-/// How far a clock may be behind the chain's beginning: less than what a block's time may be ahead.
+/// How far the clock may be before the genesis time when the node starts, in milliseconds. It is less than
+/// the time by which a block may be dated ahead.
 const BEHIND_MS: u64 = 1_000;
-/// How often it is looked whether the chain may begin: the clock may be set meanwhile.
+/// The interval at which the node rechecks whether the genesis time has come, because the clock may be
+/// adjusted meanwhile.
 const LOOK_EVERY: Duration = Duration::from_secs(10);
-/// How often a signer is asked that is not to be had.
+/// The interval between attempts to connect to an unreachable remote signer.
 const ASK_EVERY: Duration = Duration::from_secs(1);
-/// Files that have to be left for clients once everything is open.
+/// The number of file descriptors that must remain for clients once the node has opened everything.
 const SPARE_FILES: usize = 16;
 
-/// Waits for the chain's beginning: each block's time is later, and no validator takes one of a time that has not come.
+/// Waits until the genesis time. Every block is dated after it, and validators reject blocks that are dated
+/// in the future.
 pub(crate) async fn wait_for_genesis(begins: TimestampMs, host: &Host) {
     let mut told = false;
     loop {
@@ -63,31 +67,32 @@ pub(crate) async fn wait_for_genesis(begins: TimestampMs, host: &Host) {
     }
 }
 
-/// Whether this process may open a file for each client and peer that comes: one that may not would run and answer nobody.
+/// Checks that the file descriptor limit leaves room for clients and peers. Otherwise the node would run but
+/// could accept no connections.
 pub(crate) fn check_files(peers: usize) -> Result<(), EngineError> {
     let nothing = Path::new("/dev/null");
     let files = (0..SPARE_FILES + 2 * peers).map(|_| File::open(nothing)).collect::<Result<Vec<_>, _>>();
     files.map(drop).map_err(EngineError::file("open", nothing))
 }
 
-/// What is opened before the network is.
+/// The ledger, keys and other stored state that the node opens before it joins the network.
 pub(crate) struct Stored {
     pub(crate) opened: Opened,
-    /// The state at height 0, for the first base.
+    /// The state at height 0, from which the first state snapshot is written.
     pub(crate) genesis: Arc<GenesisState>,
     /// The epoch of the next height.
     pub(crate) context: EpochContext,
     pub(crate) signer: Box<dyn Signer>,
-    /// The keys that it has.
+    /// The keys that the signer holds.
     pub(crate) held: HeldKeys,
-    /// The key that has a seat in the ledger's epoch, and its record.
+    /// This node's consensus key in the ledger's current validator set, with its vote log.
     pub(crate) voter: Option<Voter>,
-    /// What waited in the pool at the last stop.
+    /// The transactions that were in the mempool when the node last stopped.
     pub(crate) kept: Vec<Transaction>,
 }
 
-/// Opens what is on disk. Without space for that it waits for some, and then the process begins anew: what a store left
-/// behind that did not open may be in the way of the next try. An embedded node returns the error instead.
+/// Opens the node's storage. If the disk is full, waits for free space and then restarts the process, because
+/// a store that failed to open may block a second attempt. An embedded node returns the error instead.
 pub(crate) fn open_when_possible(
     config: &NodeConfig,
     options: &Options,
@@ -114,13 +119,13 @@ pub(crate) fn open(config: &NodeConfig, options: &Options, host: &Host) -> Resul
     let data = config.home.join("data");
     let genesis = config.genesis_state()?;
     let new = !data.join("chain").exists();
-    // A new folder is bound to a chain only if its validator can vote there.
+    // A new data directory is bound to a chain only if its validator can vote there.
     if new && config.signer.is_none() {
         LocalSigner::new(&config.home, genesis.chain).take_seat(config.genesis.validator_set(), new)?;
     }
     let ledger = host.ledger_options(&config.ledger).with_executor(Arc::clone(&options.executor));
     let mut opened = ledger.open(&data, &genesis)?;
-    // A chain that goes on by rules of a later program is for that one.
+    // Refuse a chain whose protocol version needs a newer release.
     opened.ledger.rules().map_err(LedgerError::from)?;
     let tip = opened.ledger.tip();
     check_trust(config.trust, &opened.reader)?;
@@ -152,7 +157,7 @@ pub(crate) fn open(config: &NodeConfig, options: &Options, host: &Host) -> Resul
     })
 }
 
-/// Joins the network by the key that these validators know.
+/// Joins the peer-to-peer network with the network key by which the given validators know this node.
 pub(crate) async fn network(
     config: &NodeConfig,
     held: &HeldKeys,
@@ -180,7 +185,7 @@ pub(crate) async fn network(
     Ok((network, events))
 }
 
-/// Who has this node's keys.
+/// Opens the local signer, or connects to the remote one.
 pub(crate) fn signer(config: &NodeConfig, host: &Host) -> Result<Box<dyn Signer>, EngineError> {
     let chain = config.genesis.chain_id();
     Ok(match &config.signer {
@@ -189,7 +194,8 @@ pub(crate) fn signer(config: &NodeConfig, host: &Host) -> Result<Box<dyn Signer>
     })
 }
 
-/// A second node of one signer stays here until the first one is gone.
+/// Waits until the remote signer accepts this node. A second node that uses the same signer waits here until
+/// the first one is gone.
 fn wait_for_signer(link: &SignerAddress, chain: ChainId, host: &Host) -> Result<RemoteSigner, EngineError> {
     let mut told = String::new();
     loop {
@@ -207,7 +213,7 @@ fn wait_for_signer(link: &SignerAddress, chain: ChainId, host: &Host) -> Result<
     }
 }
 
-/// The core, made from what is on disk and nothing else (R14), and its first effects.
+/// Restores the consensus core only from the state on disk (R14), and returns it with its first effects.
 pub(crate) fn replica(stored: &Stored, clock: &Clock) -> (Replica, Vec<quorate_consensus::Effect>) {
     let Stored { opened, voter, .. } = stored;
     let context = stored.context.clone();

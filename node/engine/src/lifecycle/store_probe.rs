@@ -16,15 +16,16 @@ use std::time::{Duration, Instant};
 
 /// The subcommand with which a node in a dedicated process runs its own program to probe a store.
 pub const COMMAND: &str = "probe-store";
-/// Memory for its pages, bytes.
+/// The size of the store's page cache during the probe, in bytes.
 const CACHE_BYTES: u64 = 64 * 1024 * 1024;
-/// How long it may take at least.
+/// The minimum time limit for the probe.
 const PATIENCE: Duration = Duration::from_secs(600);
-/// A store is read at least this fast, bytes a second; most of it is not read at all.
+/// The read rate, in bytes per second, from which the probe's time limit is derived. Most of a store is not
+/// read at all.
 const BYTES_PER_SECOND: u64 = 4 * 1024 * 1024;
-/// How often it is looked whether it has ended.
+/// The interval at which the node checks whether the probe process has exited.
 const POLL: Duration = Duration::from_millis(10);
-/// How often the log says that the node waits for it.
+/// The interval between two log messages while the node waits for the probe.
 const TELL_EVERY: Duration = Duration::from_secs(5);
 
 /// Opens the store in `folder` in this process, whose exit status is the result of the probe.
@@ -32,7 +33,7 @@ const TELL_EVERY: Duration = Duration::from_secs(5);
 /// # Errors
 /// Returns the reason why the store must be rebuilt.
 pub fn look(folder: &Path) -> Result<(), String> {
-    // Should memory run out, this process is to go, and no other. Where that can't be said it is as with any other.
+    // If memory runs out, the kernel should kill this process first. A failure to request that is harmless.
     let _ = fs::write("/proc/self/oom_score_adj", "1000");
     // A node that is killed meanwhile and started again must not find the store in use.
     #[cfg(target_os = "linux")]
@@ -40,12 +41,12 @@ pub fn look(folder: &Path) -> Result<(), String> {
     SledStore::probe(folder, CACHE_BYTES).map_err(|error| error.to_string())
 }
 
-/// Has another process look.
+/// Probes the store in a child process.
 ///
 /// # Errors
-/// Why the store must be made again.
+/// Returns the reason why the store must be rebuilt.
 pub(crate) fn probe(folder: &Path) -> Result<(), String> {
-    // Without a process there is nobody to look, which says nothing about the store.
+    // A failure to start the child process is no evidence of damage.
     let nobody = |error: io::Error| {
         tracing::warn!(
             %error,
@@ -74,30 +75,31 @@ pub(crate) fn probe(folder: &Path) -> Result<(), String> {
     }
 }
 
-/// What a process that looks may take.
+/// The time and memory limits of the probe process.
 #[derive(Clone, Copy, Debug)]
 struct Limits {
     patience: Duration,
     memory_bytes: u64,
 }
 
-/// How it ended.
+/// The way in which the probe process ended.
 #[derive(Debug)]
 enum Ended {
-    /// By itself, or by somebody else.
+    /// The process exited, or something other than this node killed it.
     By(ExitStatus),
-    /// It took too long.
+    /// The process exceeded its time limit.
     Time,
-    /// It took too much.
+    /// The process exceeded its memory limit.
     Memory,
-    /// Nobody knows.
+    /// The process's exit status could not be determined.
     Unknown,
 }
 
-/// Whether an end says that the store is damaged. Somebody else may have killed the process, for want of memory for instance;
-/// and where memory is rationed, a process without any ends as one that found nonsense does.
+/// Checks whether the probe's exit status is evidence of a damaged store. It is not if something else killed
+/// the process, such as the out-of-memory killer. If the system limits allocations (`rationed`), running out
+/// of memory also looks the same as reading corrupt data.
 fn is_telling(status: ExitStatus, rationed: bool) -> bool {
-    /// What a program that panicked ends with.
+    /// The exit code of a Rust program that has panicked.
     const PANICKED: i32 = 101;
     let killed = status.signal() == Some(Signal::KILL.as_raw());
     let out_of_memory = status.signal() == Some(Signal::ABORT.as_raw()) || status.code() == Some(PANICKED);
@@ -105,14 +107,15 @@ fn is_telling(status: ExitStatus, rationed: bool) -> bool {
     !may_be_good
 }
 
-/// Whether the system may refuse memory that it has.
+/// Checks whether the system may refuse an allocation although it has free memory.
 fn memory_is_rationed() -> bool {
     let strict = fs::read_to_string("/proc/sys/vm/overcommit_memory").is_ok_and(|mode| mode.trim() == "2");
     strict || getrlimit(Resource::As).current.is_some()
 }
 
 impl Limits {
-    /// By the size of the store, and the memory that the machine could give now: three quarters of it.
+    /// Derives the limits from the size of the store and from three quarters of the machine's available
+    /// memory.
     fn of(folder: &Path) -> Self {
         let bytes = fs::metadata(folder.join("sled/db")).map_or(0, |file| file.len());
         let patience = PATIENCE + Duration::from_secs(bytes / BYTES_PER_SECOND);
@@ -123,7 +126,7 @@ impl Limits {
         Self { patience, memory_bytes: memory.map_or(u64::MAX, |kib| kib * 1024 / 4 * 3) }
     }
 
-    /// Waits for its end, and ends it if it takes more.
+    /// Waits for the child process to exit, and kills it if it exceeds a limit.
     fn wait(self, mut child: Child) -> Ended {
         let (began, mut told) = (Instant::now(), Duration::ZERO);
         let ended = loop {
@@ -159,7 +162,7 @@ impl Limits {
     }
 }
 
-/// Memory that a process has, in bytes; 0 if that is not told.
+/// Returns a child process's memory use in bytes, or 0 if the system does not report it.
 fn memory_of(child: &Child) -> u64 {
     let pages = fs::read_to_string(format!("/proc/{}/statm", child.id())).ok();
     let resident = pages.and_then(|pages| pages.split(' ').nth(1)?.parse::<u64>().ok());

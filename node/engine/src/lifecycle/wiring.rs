@@ -60,7 +60,7 @@ use std::time::Instant;
 use tokio::runtime::Handle;
 use tokio::sync::{mpsc, watch};
 
-/// Where evidence is kept, in the node's folder.
+/// The directory for evidence of double signing, relative to the node's home directory.
 const EVIDENCE: &str = "data/evidence";
 
 /// The engine's running tasks and threads.
@@ -78,7 +78,7 @@ pub(crate) struct Tasks {
     mempool_jobs: Mailbox<MempoolJob>,
     pub(super) core: RunningCore,
     pub(super) executor: std::sync::mpsc::Sender<Job>,
-    /// Those that hold the ledger: the bases', and the executor's.
+    /// The threads that keep the ledger open: the snapshot thread and the executor.
     pub(super) threads: (RunningBases, JoinHandle<()>),
     pub(super) recovery: Recovery,
     pub(super) webhooks: WebhookThread,
@@ -279,7 +279,8 @@ impl Tasks {
         }
     }
 
-    /// Keeps the network as the seats are: who is let in, and by which key this node is known.
+    /// Starts the tasks that update the peer allowlist and this node's network key when the validator set
+    /// changes.
     pub(crate) fn follow_seats(
         &self,
         config: &NodeConfig,
@@ -304,7 +305,7 @@ impl Tasks {
         }));
     }
 
-    /// What clients see, and what answers their questions.
+    /// Starts the task that responds to API queries, and returns the API's view of the node.
     pub(crate) fn view(&self, config: &NodeConfig, options: &Options, fatal: &Fatal) -> NodeView {
         let questions = Questions {
             reader: self.reader.clone(),
@@ -339,8 +340,8 @@ impl Tasks {
     }
 }
 
-/// Starts everything that takes in what comes from clients and from the network; gives where clients submit, and what
-/// the core is to hear.
+/// Starts the tasks that receive input from clients and peers. Returns the channel for client submissions and
+/// the consensus core's queue of peer messages.
 fn start_intake(
     server: Server,
     ingest: Ingest,

@@ -28,7 +28,7 @@ const PULLS_MAX: usize = 2;
 /// The time that an earlier source gets to deliver a transaction, in addition to this source's round trip.
 const PATIENCE: Duration = Duration::from_millis(100);
 
-/// Where announced transactions come from, and where they go.
+/// The handles for fetching announced transactions and for passing them to the mempool.
 #[derive(Clone)]
 pub(crate) struct Sources {
     pub(crate) network: Network,
@@ -40,9 +40,11 @@ pub(crate) struct Sources {
 /// Why a peer has announced transactions.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Urgency {
-    /// They have waited for a while, so one more round trip matters less than a second copy.
+    /// The transactions have been pending for a while, so one more round trip matters less than downloading a
+    /// second copy.
     Repetition,
-    /// The peer times this node (R60). Waiting for another source would let that source make this node look slow.
+    /// The peer is measuring how fast this primary proposes (R60). Waiting for another source would let that
+    /// source make this node look slow.
     Probe,
 }
 
@@ -50,7 +52,8 @@ pub(crate) struct Puller {
     runtime: Handle,
     sources: Sources,
     claims: Claims<TransactionId>,
-    /// The places for each peer's announcements and requests. Only admitted peers get here, so there are few.
+    /// The semaphores that limit each peer's announcements and requests. The map is small because only
+    /// allowlisted peers can connect.
     places: HashMap<NetworkKey, [Arc<Semaphore>; 2]>,
 }
 

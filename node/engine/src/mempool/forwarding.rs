@@ -27,39 +27,41 @@ use std::time::Duration;
 use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep_until};
 
-/// Batches that may be on their way to the primary alone.
+/// The maximum number of pending batches that were sent only to the primary and not gossiped.
 const ALONE_MAX: usize = 512;
-/// What a batch counts for, and as much again for each [`SHARE_BYTES`]: less than half of what the primary lets a peer send
-/// (`inbound/peer_rate_limit.rs`). Beyond some 500 transfers a second batches are large enough for gossip to be quicker.
+/// The rate limiter's charge for a batch, which is charged again for every [`SHARE_BYTES`]. The resulting
+/// rate is less than half of what the primary allows a peer (`inbound/peer_rate_limit.rs`). Above about 500
+/// transfers per second, batches are large enough for gossip to be faster.
 const SHARE: Duration = Duration::from_micros(1_250);
 const SHARE_BYTES: usize = 256;
-/// So much of that may come at once.
+/// The burst allowance of the rate limit on sending directly to the primary.
 const BURST: Duration = Duration::from_millis(100);
-/// So long after a flood, at most, batches go to the primary alone again.
+/// The maximum time after a burst of load until batches are sent directly to the primary again.
 const REMEMBERED_FOR: Duration = Duration::from_secs(1);
 
-/// Sent to the primary alone, until then.
+/// A batch that was sent only to the primary, with the deadline after which it is gossiped.
 type Alone = (Instant, Vec<Transaction>);
 
-/// When what clients have brought would all be sent, at the rate that the primary takes (GCRA, ITU-T I.371). What is gossiped counts
-/// too, so that a steady load goes all one way.
+/// A rate limiter that decides whether clients' transactions go directly to the primary or are gossiped
+/// (GCRA, ITU-T I.371). Gossiped batches are charged too, so that a steady load always takes the same path.
 #[derive(Debug, Default)]
 struct Load(Option<Instant>);
 
 impl Load {
-    /// Whether with this batch it is still little.
+    /// Charges for a batch, and returns whether the load is still low enough to send it directly to the
+    /// primary.
     fn add(&mut self, bytes: usize, now: Instant) -> bool {
         let shares = u32::try_from(1 + bytes / SHARE_BYTES).unwrap_or(u32::MAX);
         let before = self.0.map_or(Duration::ZERO, |until| until - now);
         let ahead = before + SHARE * shares;
-        // A load at the border would else change its way with every batch.
+        // Without this hysteresis, a load near the threshold would switch paths with every batch.
         let crosses = before <= BURST && ahead > BURST;
         self.0 = Some(now + if crosses { REMEMBERED_FOR } else { ahead.min(REMEMBERED_FOR) });
         ahead <= BURST
     }
 }
 
-/// Sends what this node's clients bring. A clone is another handle.
+/// A cloneable handle that forwards local clients' transactions to other nodes.
 #[derive(Clone)]
 pub(crate) struct Courier {
     outlet: Outlet,
@@ -85,7 +87,8 @@ impl Drop for Reservation {
 }
 
 impl Courier {
-    /// Starts the task that watches what was sent to the primary alone.
+    /// Starts the task that gossips the transactions that were sent only to the primary and are not committed
+    /// in time.
     pub(crate) fn start(
         outlet: Outlet,
         core: watch::Receiver<CoreStatus>,
@@ -120,7 +123,7 @@ impl Courier {
         Reservation { courier: Arc::clone(self), bytes }
     }
 
-    /// Sends transactions that this node's clients brought and its pool has taken.
+    /// Forwards transactions from local clients that the mempool has accepted.
     pub(crate) fn send(&self, transactions: Vec<Transaction>) {
         if transactions.is_empty() {
             return;
@@ -139,10 +142,10 @@ impl Courier {
         }
     }
 
-    /// Whether there is a primary that is told of them.
+    /// Sends transactions directly to the primary. Returns `false` if there is no primary to send them to.
     fn to_primary(&self, transactions: &[Transaction]) -> bool {
         let core = self.core.borrow();
-        // A validator that does not vote is between two views, or stands still.
+        // A validator that does not vote is in a view change or is paused.
         let Some(primary) = core.seats.key(core.primary).filter(|_| core.voting) else { return false };
         if primary == self.network().present_key() {
             self.known.note_untold();
@@ -175,12 +178,12 @@ mod tests {
     use quorate_types::codec::decode;
     use tokio::time::timeout;
 
-    /// Batches that were gossiped, whether anybody listened or not.
+    /// Returns the number of batches that were gossiped, whether or not a peer received them.
     fn gossiped(network: &Network) -> u64 {
         network.stats().publish_failed + network.stats().gossip_published
     }
 
-    /// The next transactions that the primary hears of by itself.
+    /// Returns the next transactions that are sent directly to the primary.
     async fn told(primary: &mut Wire) -> Vec<Transaction> {
         loop {
             if let Some(Event::Direct { frame, .. }) = timeout(PATIENCE, primary.1.recv()).await.unwrap() {
@@ -190,7 +193,7 @@ mod tests {
         }
     }
 
-    /// What is committed soon is never gossiped; of the rest everybody hears.
+    /// Transactions that are committed quickly are never gossiped, and all others are.
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
     async fn few_go_to_the_primary_and_to_all_if_they_are_not_committed_soon() {
         let [own, mut other] = pair().await;
@@ -206,13 +209,13 @@ mod tests {
         }
         until("the second is gossiped", || gossiped(&own.0) > 0).await;
         assert_eq!(gossiped(&own.0), 1, "the first is in a block");
-        // Between two views there is nobody to tell.
+        // During a view change there is no primary to send to.
         core.0.send_modify(|core| core.voting = false);
         courier.send(all[..1].to_vec());
         until("at once", || gossiped(&own.0) == 2).await;
     }
 
-    /// One of the primary itself, for which nobody looks at what was sent alone.
+    /// Returns a courier for the primary itself, without the task that gossips uncommitted batches later.
     fn unwatched(own: &Wire) -> (Courier, mpsc::Receiver<Alone>) {
         let (core, (alone, sent)) = (watch::channel(primary(own.0.local_key())).1, mpsc::channel(ALONE_MAX));
         let (known, tempo, load, reserved) = Default::default();

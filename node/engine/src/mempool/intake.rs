@@ -35,12 +35,15 @@ use tokio::sync::{mpsc, watch};
 
 /// The number of signatures at which a group is closed. A larger batch is cheaper per signature, but delays the next group.
 const TOGETHER_MAX: usize = 1_024;
-/// Batches that this node kept over a restart and that wait to be checked, and signs that peers have brought something.
+/// The capacity of the intake thread's queue for batches restored after a restart and for notifications of
+/// peers' deliveries.
 pub(crate) const WAITING_MAX: usize = 4;
-/// Submissions of clients that wait to be checked; more are refused at the door. At their longest they are 59 MiB.
+/// The maximum number of client submissions that wait for validation. Further ones are rejected. At the
+/// maximum transaction size they take 59 MiB.
 pub(crate) const SUBMISSIONS_WAITING_MAX: usize = 1_024;
-/// Of those that are checked together, so many are of clients if they have brought as many. The others may all be of
-/// other nodes: what they have taken, a client was told is taken, and a block of theirs waits for those who lack it.
+/// The part of each verification group that is reserved for clients' submissions. Peers may fill the rest,
+/// because their transactions have already been acknowledged to a client, and a proposal may be waiting for
+/// them.
 const CLIENTS_SHARE: usize = TOGETHER_MAX / 8;
 
 /// Fewer signatures than this are verified on the intake thread, if the workers are idle. That saves waking one.
@@ -49,7 +52,7 @@ const ON_WORKERS_FROM: usize = if cfg!(test) { 2 } else { 16 };
 /// The interval at which the links are checked for room while submissions are held, and the queues while the workers are busy.
 const LOOK_EVERY: Duration = Duration::from_millis(2);
 
-/// Where peers' transactions come in.
+/// The handle through which peers' transactions enter the intake.
 #[derive(Clone)]
 pub(crate) struct Inlet {
     pub(crate) known: VerifiedTransactions,
@@ -58,7 +61,7 @@ pub(crate) struct Inlet {
 }
 
 impl Inlet {
-    /// Whether it is worth while to decode what this peer has sent.
+    /// Checks whether this peer's queue has room, so that decoding its transactions is worthwhile.
     pub(crate) fn has_room(&self, from: NetworkKey) -> bool {
         let room = self.known.has_room(from);
         if !room {
@@ -67,16 +70,16 @@ impl Inlet {
         room
     }
 
-    /// Transactions that did not come by gossip, so that others may lack them.
+    /// Queues transactions that did not arrive by gossip, and notes that other nodes may not have them.
     pub(crate) fn bring_untold(&self, from: NetworkKey, batch: Batch, bytes: Bytes) {
         self.known.note_untold();
         self.bring(Delivery { from, transactions: batch.into_inner(), verdict: None, bytes });
     }
 
-    /// Drops them if the peer's lane is full.
+    /// Queues a peer's transactions for validation, or drops them if the peer's queue is full.
     pub(crate) fn bring(&self, delivery: Delivery) {
         if self.known.arrived(delivery) {
-            // With a full queue the checks are about to look anyway.
+            // If the queue is full, the intake thread is about to wake anyway.
             let _ = self.ingest.try_send(Incoming::Delivered);
         } else {
             self.metrics.unseen.inc();
@@ -84,7 +87,7 @@ impl Inlet {
     }
 }
 
-/// The checks, on a thread of their own.
+/// The thread that validates incoming transactions.
 #[cfg_attr(test, derive(Clone))]
 pub(crate) struct Ingest {
     pub(crate) reader: Reader,
@@ -93,29 +96,30 @@ pub(crate) struct Ingest {
     pub(crate) mempool: Mailbox<MempoolJob>,
     /// The number of threads that verify signatures.
     pub(crate) workers: usize,
-    /// Full while the mempool has enough to insert.
+    /// A bounded channel that applies back-pressure. Sending blocks while the mempool has enough batches to
+    /// insert.
     pub(crate) inserting: std::sync::mpsc::SyncSender<()>,
-    /// While it says why, clients are refused.
+    /// The reason why the node is paused, such as low disk space. Submissions are rejected while it is set.
     pub(crate) disk_low: watch::Receiver<DiskLow>,
     pub(crate) known: VerifiedTransactions,
     pub(crate) tempo: Tempo,
     pub(crate) metrics: Metrics,
 }
 
-/// Where the checks wait for something to come, beside the lanes of the peers.
+/// The input channels of the intake thread, apart from the queues of the peers.
 struct Doors {
     incoming: mpsc::Receiver<Incoming>,
     clients: mpsc::Receiver<Submission>,
-    /// Taken from the first already.
+    /// Transactions from before a restart that have been received but not validated yet.
     kept: Vec<Transaction>,
-    /// Taken from the second already.
+    /// Client submissions that have been received and are held until the links have room.
     held: Held,
     /// The bytes of submissions that the links can still take. The last submission may exceed it.
     room: usize,
 }
 
 impl Doors {
-    /// Waits until something has come; false when nothing can any more.
+    /// Waits for input. Returns `false` once the channels are closed.
     async fn wait(&mut self) -> bool {
         tokio::select! {
             Some(incoming) = self.incoming.recv() => self.open(incoming),
@@ -143,7 +147,7 @@ impl Doors {
         std::mem::take(&mut self.kept)
     }
 
-    /// Submissions that wait and may be taken now.
+    /// Returns the number of waiting submissions that may be processed now.
     fn submissions(&self) -> usize {
         if self.room > 0 { self.held.len() + self.clients.len() } else { 0 }
     }
@@ -165,7 +169,7 @@ impl Doors {
 }
 
 impl Ingest {
-    /// Starts its thread; gives where that hears of what other nodes have brought.
+    /// Starts the intake thread, and returns the handle through which peers' transactions reach it.
     pub(crate) fn start(
         self,
         clients: mpsc::Receiver<Submission>,
@@ -229,7 +233,8 @@ impl Ingest {
         }
     }
 
-    /// Has a group verified and delivered. It waits while all workers are busy.
+    /// Verifies a group's signatures and passes the valid transactions to the mempool. Blocks while all
+    /// workers are busy.
     fn verify(&self, together: Together, verification: &Arc<Verification>, workers: &mut WorkerPool) {
         let of_clients = together.candidates.iter().filter(|candidate| candidate.client.is_some());
         let room =
@@ -246,12 +251,12 @@ impl Ingest {
         self.known.unchecked().1 + doors.submissions() as u64 >= TOGETHER_MAX as u64
     }
 
-    /// Whether several things have come, and more would be checked with them.
+    /// Checks whether enough input is arriving that a short wait would yield a larger verification batch.
     fn is_worth_waiting(&self, doors: &Doors) -> bool {
         self.known.unchecked().0 + doors.submissions() > 1 && !self.has_full_batch(doors)
     }
 
-    /// What is checked next: of the peers in turn, and of clients.
+    /// Collects the next group to validate, from the peers in turn and from clients.
     fn gather(&self, doors: &mut Doors) -> Together {
         let mut together = Together::default();
         for transaction in doors.kept() {
@@ -290,7 +295,7 @@ impl Ingest {
         let mut checked = Vec::with_capacity(candidates.len());
         for candidate in candidates {
             match self.check(&candidate.transaction, height, &laid_down) {
-                // Others may be ahead of this node, and nobody is to blame for that.
+                // A peer may be ahead of this node, so it is not blamed for that.
                 Ok(next) if candidate.client.is_some() => {
                     match pool_limits().check_nonce(next, candidate.transaction.body().nonce) {
                         Ok(_) => checked.push(candidate),

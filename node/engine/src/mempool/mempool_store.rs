@@ -15,14 +15,14 @@ use std::io::{self, ErrorKind, Read};
 use std::path::Path;
 use tokio::sync::mpsc;
 
-/// Most transactions of the file: as many as a pool holds.
+/// The maximum number of transactions in the file, which equals the mempool's capacity.
 const KEPT_MAX: usize = 100_000;
-/// Longest file: as many bytes as a pool holds, and the transactions' lengths.
+/// The maximum file size, which covers a full mempool and the length prefixes of its transactions.
 const KEPT_BYTES_MAX: u64 = 65 * 1024 * 1024;
 /// Bytes of the checksum at the end.
 const CHECKSUM_BYTES: usize = blake3::OUT_LEN;
 
-/// Writes what waits; the file is there as a whole or not at all.
+/// Writes the pending transactions to a file atomically.
 pub(crate) fn write<'a>(
     path: &Path,
     waiting: impl Iterator<Item = &'a Transaction>,
@@ -38,7 +38,7 @@ pub(crate) fn write<'a>(
     Ok(count)
 }
 
-/// Reads what the last run kept, and removes it: a second start has nothing to do with it.
+/// Reads the saved transactions and deletes the file, so that a later start does not restore them again.
 pub(crate) fn take(path: &Path) -> io::Result<Vec<Transaction>> {
     let mut bytes = Vec::new();
     match File::open(path) {
@@ -63,7 +63,8 @@ pub(crate) fn take(path: &Path) -> io::Result<Vec<Transaction>> {
     Ok(all.into_inner())
 }
 
-/// What the last run of this node kept of its pool. What an older one kept goes if nothing is to be kept any more.
+/// Returns the transactions that the node saved when it last stopped. If saving the mempool is disabled, a
+/// leftover file is deleted.
 pub(crate) fn read(config: &NodeConfig) -> Vec<Transaction> {
     let path = config.pool_file();
     let read = if config.keep_pool {
@@ -85,7 +86,7 @@ pub(crate) fn read(config: &NodeConfig) -> Vec<Transaction> {
     })
 }
 
-/// Brings them to the checks.
+/// Sends the restored transactions to the intake thread for validation.
 pub(crate) async fn bring(kept: Vec<Transaction>, ingest: mpsc::Sender<Incoming>) {
     if !kept.is_empty() {
         tracing::info!(

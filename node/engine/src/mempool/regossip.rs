@@ -11,18 +11,18 @@ use std::time::Duration;
 use tokio::sync::oneshot;
 use tokio::time::{MissedTickBehavior, interval};
 
-/// How often the own clients' transactions are looked at.
+/// The interval at which local clients' uncommitted transactions are checked for re-announcement.
 const OWN_EVERY: Duration = Duration::from_secs(1);
-/// How long ago they were sent.
+/// The time since a local client's transaction was last sent after which it is announced again.
 const OWN_AFTER: Duration = Duration::from_secs(2);
-/// Batches of them at once.
+/// The maximum number of batches of local clients' transactions that are announced per round.
 const OWN_BATCHES_MAX: usize = 8;
-/// How often one batch of what waits for long is sent.
+/// The interval at which one batch of long-pending transactions is announced.
 const EVERY: Duration = Duration::from_secs(5);
-/// How long that has waited.
+/// The time in the mempool after which a transaction counts as long-pending.
 const AFTER: Duration = Duration::from_secs(5);
 
-/// Goes on until the mempool is gone.
+/// Announces uncommitted transactions periodically until the mempool stops.
 pub(crate) async fn run(mempool: Mailbox<MempoolJob>, outlet: Outlet) {
     let [mut own, mut all] = [OWN_EVERY, EVERY].map(|every| {
         let mut ticks = interval(every);

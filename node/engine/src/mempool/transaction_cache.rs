@@ -25,20 +25,21 @@ use unverified::Arrived;
 use verified::By;
 use verified::Verified;
 
-/// Own proposals that others may ask about: the window, and those that a slow one is still at.
+/// The number of this node's recent proposals that are kept for peers' requests. It covers the consensus
+/// window and peers that lag behind.
 const PROPOSED_MAX: usize = 16;
 
 /// The fewest transactions of a block that one worker verifies. Smaller batches cost more per signature.
 const SHARE_MIN: usize = 128;
 
-/// What became of a transaction's signatures.
+/// The result of verifying a transaction's signatures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Verdict {
-    /// Some does not hold.
+    /// At least one signature is invalid.
     Forged,
-    /// They were found to hold before, or by somebody else meanwhile.
+    /// The signatures were already found valid, earlier or by another thread.
     Known,
-    /// They hold.
+    /// This call has verified the signatures and found them valid.
     New,
 }
 
@@ -52,14 +53,14 @@ impl Verdict {
     }
 }
 
-/// Shared by those who verify and those who look for what was verified. A clone is another handle.
+/// A cloneable handle to the cache of transactions whose signatures are verified or wait for verification.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct VerifiedTransactions(Arc<Shared>);
 
 #[derive(Debug, Default)]
 struct Shared {
     inner: Mutex<Inner>,
-    /// Signalled when some have been verified.
+    /// Signalled when a thread has finished verifying some transactions.
     ready: Condvar,
     arrived: Mutex<Arrived>,
 }
@@ -67,17 +68,17 @@ struct Shared {
 #[derive(Debug, Default)]
 struct Inner {
     verified: Verified,
-    /// What some thread is verifying now.
+    /// The transactions that a thread is currently verifying.
     verifying: HashSet<TransactionId>,
     proposed: VecDeque<(BlockHash, Arc<Block>)>,
     /// When this node last got a transaction that was not gossiped.
     untold_at: Option<Instant>,
 }
 
-/// What is known of the transactions that a proposal names.
+/// The result of looking up a compact proposal's transactions in the cache.
 pub(crate) struct Named {
     pub(crate) transactions: Vec<Option<Transaction>>,
-    /// How many of them nobody has verified yet.
+    /// The number of found transactions whose signatures are not verified yet.
     pub(crate) unverified: usize,
 }
 
@@ -90,7 +91,8 @@ impl VerifiedTransactions {
         self.0.arrived.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The verdict on each transaction's signatures. Whoever asks for one that another thread is verifying waits for that.
+    /// Verifies each transaction's signatures. If another thread is already verifying a transaction, waits
+    /// for its result.
     pub(crate) fn verify(
         &self,
         chain: ChainId,
@@ -122,7 +124,7 @@ impl VerifiedTransactions {
         forged.map(|(transaction, _)| transaction.id()).collect()
     }
 
-    /// The same as [`Self::verify`], with the peer that brought each transaction.
+    /// Verifies signatures like [`Self::verify`], and records which peer sent each transaction.
     pub(crate) fn verify_brought(
         &self,
         chain: ChainId,
@@ -148,7 +150,7 @@ impl VerifiedTransactions {
             others.iter().any(|place| inner.verifying.contains(&transactions[*place].0.id()))
         };
         let inner = self.0.ready.wait_while(inner, busy).unwrap_or_else(PoisonError::into_inner);
-        // Forged, or so long ago that they were forgotten again.
+        // These were invalid, or have already been evicted from the cache again.
         let left = others.into_iter().filter(|place| !inner.verified.has(transactions[*place].0));
         let left: Vec<_> = left.collect();
         drop(inner);
@@ -159,7 +161,8 @@ impl VerifiedTransactions {
         verdicts
     }
 
-    /// The places of those that the caller must verify now, and of those that somebody is verifying.
+    /// Claims transactions for verification. Returns the indices that the caller must verify, and those that
+    /// another thread is verifying.
     fn claim(&self, transactions: &[(&Transaction, By)]) -> (Vec<usize>, Vec<usize>) {
         let mut inner = self.inner();
         let unknown = (0..transactions.len()).filter(|place| !inner.verified.has(transactions[*place].0));
@@ -183,7 +186,8 @@ impl VerifiedTransactions {
         self.waiting().has_room(from)
     }
 
-    /// These wait to be checked, and a proposal that names them need not ask for them. False if their peer's lane is full.
+    /// Queues a peer's transactions for verification, where compact proposals can already find them. Returns
+    /// `false` if the peer's queue is full.
     pub(crate) fn arrived(&self, delivery: Delivery) -> bool {
         self.waiting().add(delivery)
     }
@@ -193,23 +197,24 @@ impl VerifiedTransactions {
         self.waiting().waiting()
     }
 
-    /// What is to be checked next: of the peers in turn. It is found until it is [`Self::checked`].
+    /// Takes the next delivery to verify, from the peers in turn. Lookups still find its transactions until
+    /// [`Self::checked`] is called.
     pub(crate) fn next(&self) -> Option<Delivery> {
         self.waiting().next()
     }
 
-    /// These do not wait to be checked any more.
+    /// Removes transactions from the set that waits for verification.
     pub(crate) fn checked<'a>(&self, transactions: impl IntoIterator<Item = &'a Transaction>) {
         let mut waiting = self.waiting();
         transactions.into_iter().for_each(|transaction| waiting.remove(transaction));
     }
 
-    /// Drops what waits of a peer that is not believed any more.
+    /// Drops the queued transactions of a peer that is no longer trusted.
     pub(crate) fn forget(&self, from: NetworkKey) {
         self.waiting().forget(from);
     }
 
-    /// Those with these short ids, verified or not.
+    /// Looks up transactions by their short ids, whether they are verified or not.
     pub(crate) fn find(&self, ids: &[ShortId]) -> Named {
         let mut transactions: Vec<_> = {
             let inner = self.inner();
@@ -238,24 +243,25 @@ impl VerifiedTransactions {
         (verified.cloned().collect(), unverified)
     }
 
-    /// These are of no use any more: their nonces are used.
+    /// Removes committed transactions from the cache.
     pub(crate) fn committed(&self, transactions: &[Transaction]) {
         let mut inner = self.inner();
         transactions.iter().for_each(|transaction| inner.verified.remove(transaction.id().short()));
     }
 
-    /// Those that no block had since they were verified.
+    /// Returns those of the transactions that have not been committed since they were verified.
     pub(crate) fn uncommitted(&self, transactions: Vec<Transaction>) -> Vec<Transaction> {
         let inner = self.inner();
         transactions.into_iter().filter(|transaction| inner.verified.has(transaction)).collect()
     }
 
-    /// This node has just got a transaction of which the others have not been told.
+    /// Records that this node has just received a transaction that was not gossiped, so other nodes may lack
+    /// it.
     pub(crate) fn note_untold(&self) {
         self.inner().untold_at = Some(Instant::now());
     }
 
-    /// Whether it has got any such within so long.
+    /// Checks whether this node has received a transaction that was not gossiped within the given time.
     pub(crate) fn has_untold(&self, within: Duration) -> bool {
         self.inner().untold_at.is_some_and(|at| at.elapsed() < within)
     }
@@ -288,7 +294,8 @@ impl VerifiedTransactions {
         kept
     }
 
-    /// Transactions of an own proposal by their places; `None` if it is another's or was long ago.
+    /// Returns the transactions at the given positions in one of this node's proposals. Returns `None` if the
+    /// proposal is another node's or has been evicted.
     pub(crate) fn of_proposal(&self, hash: BlockHash, places: &[u16]) -> Option<Vec<Transaction>> {
         let inner = self.inner();
         let (_, block) = inner.proposed.iter().rev().find(|(proposed, _)| *proposed == hash)?;
@@ -296,7 +303,7 @@ impl VerifiedTransactions {
     }
 }
 
-/// Whether all signatures of each hold.
+/// Returns for each transaction whether all its signatures are valid.
 fn judge(chain: ChainId, transactions: &[&Transaction], metrics: &Metrics) -> Vec<bool> {
     if transactions.is_empty() {
         return Vec::new();
@@ -352,7 +359,8 @@ mod tests {
         assert_eq!(found(&known), (vec![true, false, true, false], 0));
     }
 
-    /// One peer sends more than is checked: it is told apart from the others, whose transactions come in turn.
+    /// One peer sends faster than the node verifies. Only its own queue fills, and other peers' transactions
+    /// are still served in turn.
     #[test]
     fn so_much_of_a_peer_waits_and_nobody_else_notices() {
         let (known, long) = (VerifiedTransactions::default(), transactions(0..100, 16_384));
@@ -370,7 +378,8 @@ mod tests {
         assert!(deliver(PEERS[0], &long));
     }
 
-    /// Several threads ask for the same at once: one of them verifies each, and all hear the same.
+    /// When several threads verify the same transactions at once, each transaction is verified once and all
+    /// threads get the same result.
     #[test]
     fn what_several_ask_for_is_verified_once() {
         let (known, all, metrics) =
@@ -386,8 +395,8 @@ mod tests {
         assert_eq!([Verdict::New, Verdict::Known, Verdict::Forged].map(count), [300, 7 * 300, 0]);
     }
 
-    /// A transaction of which the first of two signatures does not hold takes both verdicts with it: what comes after it
-    /// is judged by its own.
+    /// If the first of a transaction's two signatures is invalid, both results are consumed, so that the next
+    /// transaction is judged by its own signatures.
     #[test]
     fn each_transaction_is_judged_by_its_own_signatures() {
         let signed = |nonce: u64, seeds: &[u8], wrong: Option<usize>| {
@@ -414,7 +423,7 @@ mod tests {
         for seen in [Verdict::New, Verdict::Known] {
             assert_eq!(verify(&known, &all), right.map(|right| if right { seen } else { Verdict::Forged }));
         }
-        // The same twice at once: the second waits for nobody but itself.
+        // A duplicate within one call must not wait for another thread.
         let twice = [signed(6, &[1], None), signed(6, &[1], None), all[0].clone(), all[0].clone()];
         let expected = [Verdict::New, Verdict::Known, Verdict::Forged, Verdict::Forged];
         assert_eq!(verify(&known, &twice), expected);

@@ -13,11 +13,11 @@ use quorate_types::{ChainId, Transaction};
 use std::sync::Arc;
 use tokio::sync::oneshot;
 
-/// A transaction and whoever waits for its verdict.
+/// A transaction under validation, with the client or peer delivery that it came from.
 pub(super) struct Candidate {
     pub(super) transaction: Transaction,
     pub(super) client: Option<oneshot::Sender<Result<(), Rejection>>>,
-    /// The delivery that it came in.
+    /// The index of the peer delivery that contained the transaction.
     delivery: Option<usize>,
 }
 
@@ -33,7 +33,7 @@ impl Candidate {
 #[derive(Default)]
 pub(super) struct Together {
     pub(super) candidates: Vec<Candidate>,
-    /// The cost of verifying them, as a number of Ed25519 signatures.
+    /// The cost of verifying the group, as a number of Ed25519 signatures.
     pub(super) signatures: usize,
     /// The peers' deliveries that contained some of the candidates.
     pub(super) deliveries: Vec<Checked>,
@@ -42,9 +42,11 @@ pub(super) struct Together {
 /// A delivery whose transactions are being checked.
 pub(super) struct Checked {
     delivery: Delivery,
-    /// Whether an honest peer can have sent it, whatever this node's state says of it: it may be ahead or behind.
+    /// Whether an honest peer could have sent the delivery. Checks against the state do not count, because
+    /// the peer may be ahead or behind.
     pub(super) sound: bool,
-    /// Whether it has a transaction that older peers cannot decode yet, so that they would blame this node for passing it on (C1).
+    /// Whether the delivery has a transaction that older peers cannot decode yet, so that they would blame
+    /// this node for passing it on (C1).
     pub(super) is_premature: bool,
 }
 
@@ -91,7 +93,8 @@ pub(super) struct Verification {
     pub(super) chain: ChainId,
     pub(super) courier: Arc<Courier>,
     pub(super) mempool: Mailbox<MempoolJob>,
-    /// Full while the mempool has enough to insert.
+    /// A bounded channel that applies back-pressure. Sending blocks while the mempool has enough batches to
+    /// insert.
     pub(super) inserting: std::sync::mpsc::SyncSender<()>,
     pub(super) known: VerifiedTransactions,
     pub(super) metrics: Metrics,
@@ -130,7 +133,8 @@ impl Verification {
         deliveries.into_iter().for_each(|checked| self.settle(checked));
     }
 
-    /// Honest nodes verify before they pass anything on.
+    /// Propagates a validated delivery or penalises its sender, since honest nodes verify transactions before
+    /// relaying them.
     fn settle(&self, Checked { delivery, sound, is_premature }: Checked) {
         match (delivery.verdict, sound) {
             (Some(verdict), true) if !is_premature => verdict.accept(),
@@ -138,7 +142,7 @@ impl Verification {
             (verdict, false) => {
                 self.known.forget(delivery.from);
                 match verdict {
-                    // After a few of these it is not heard in gossip for a while.
+                    // After a few rejections, the peer's gossip is ignored for a while.
                     Some(verdict) => verdict.reject(),
                     None => self.courier.network().refuse(
                         delivery.from,

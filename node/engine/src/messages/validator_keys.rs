@@ -4,7 +4,7 @@ use quorate_p2p::NetworkKey;
 use quorate_types::{ValidatorIndex, ValidatorSet};
 use std::sync::Arc;
 
-/// The network keys of an epoch's seats, by index. A clone is another handle.
+/// The network keys of an epoch's validators, by validator index. Cloning is cheap.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Seats(Arc<[NetworkKey]>);
 

@@ -20,23 +20,24 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 use tokio::sync::watch;
 
-/// How long validators are let in whose seat or network key is gone, milliseconds: they may not know of it yet.
+/// How long a former validator's network key stays on the allowlist, in milliseconds. The validator may not
+/// have learned of the change yet.
 const FORMER_MS: u64 = 600_000;
 /// The maximum number of files in `HOME/peers/` that are read.
 const CARDS_MAX: usize = 64;
-/// How often the folder is looked into.
+/// The interval at which `HOME/peers/` is checked for changes.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
-/// Knows who is let in.
+/// The state from which the peer allowlist is computed.
 pub(crate) struct Admission {
     configured: Vec<PeerConfig>,
     watcher: Option<PeerWatcher>,
-    /// Where the supervisor's notice is.
+    /// The directory that holds the supervisor's notice file, if the node is supervised.
     clean: Option<PathBuf>,
-    /// Where genesis says that its members are, by identity.
+    /// The validators' addresses in the genesis document, by identity key.
     genesis: BTreeMap<PublicKey, String>,
     reader: Reader,
-    /// Whose validators `present` has.
+    /// The epoch whose validators are in `present`.
     epoch: Option<Epoch>,
     present: Vec<PeerConfig>,
     /// Network keys of earlier epochs, and when their last one ended.
@@ -67,12 +68,13 @@ impl Admission {
         }
     }
 
-    /// Everybody who is let in at this time.
+    /// Returns all peers that may connect at the time `now`.
     pub(crate) fn admitted(&mut self, now: TimestampMs) -> Vec<PeerAddress> {
         if let Some(configured) = self.watcher.as_mut().and_then(PeerWatcher::poll) {
             self.configured = configured;
         }
-        // The cards before the tip: one that is seated meanwhile is in one of the two.
+        // Read the descriptors before the tip, so that a validator that joins in between is found in one of
+        // them.
         let cards: Vec<_> = self.newcomers.look(&self.reader).collect();
         let tip = self.reader.tip();
         if self.epoch != Some(tip.epoch) {
@@ -97,7 +99,8 @@ impl Admission {
         peers.into_iter().map(address).collect()
     }
 
-    /// Epochs end by the chain's time: who catches up does not admit the keys of years ago.
+    /// Updates the current and former validators for the tip's epoch. Epochs end by block time, so a node
+    /// that is catching up does not admit keys that expired long ago.
     fn enter(&mut self, tip: &Tip, now: TimestampMs) {
         let peer = |seat: &Validator| {
             let entry = self.reader.seat_entry(seat.identity).ok().flatten();
@@ -124,7 +127,7 @@ impl Admission {
         }
     }
 
-    /// Tells the network whenever it changes, until the core is gone.
+    /// Sends each change of the allowlist to the network layer, until the consensus core stops.
     pub(crate) async fn run(mut self, network: Network, mut context: watch::Receiver<Arc<EpochContext>>) {
         let mut told = Vec::new();
         loop {
@@ -217,7 +220,7 @@ impl Newcomers {
 
     fn look(&mut self, reader: &Reader) -> impl Iterator<Item = PeerConfig> {
         self.refresh();
-        // A card that has had its seat has served its purpose: it would let its keys in for ever.
+        // Ignore a descriptor once its validator has joined. It would otherwise admit those keys forever.
         self.admitted.retain(|path, file| {
             let seated =
                 file.consensus.is_some_and(|key| matches!(reader.get(&StateKey::Seated(key)), Ok(Some(_))));

@@ -5,7 +5,7 @@ use quorate_p2p::{Link, Network, NetworkKey};
 use quorate_types::quorum::Quorum;
 use std::time::Duration;
 
-/// From this round trip on, a peer counts as distant.
+/// The round-trip time from which a peer counts as distant.
 pub(crate) const DISTANT: Duration = Duration::from_millis(4);
 /// The block size that is allowed however little the links have carried.
 pub(crate) const SMALL_BLOCK_BYTES: usize = 256 * 1024;

@@ -14,11 +14,12 @@ pub(crate) type Reports = BTreeMap<NetworkKey, PeerReport>;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct PeerReport {
-    /// The report in the peer's latest response. It is `None` if that came from an older program.
+    /// The report in the peer's latest response. It is `None` if the peer runs an older release.
     pub(crate) latest: Option<Report>,
     /// The last three different instance numbers, the newest first.
     instances: [Option<u64>; 3],
-    /// When an earlier instance last came back.
+    /// When an earlier instance number was last seen again, which shows that two copies of the peer are
+    /// running.
     returned_at: Option<Instant>,
     updated_at: Option<Instant>,
 }

@@ -16,19 +16,21 @@ use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::timeout;
 
-/// How often each peer is asked.
+/// The interval at which each peer is polled for its status.
 const ASK_EVERY: Duration = Duration::from_millis(500);
-/// How long an answer may take.
+/// The timeout of a status request.
 const PATIENCE: Duration = Duration::from_secs(2);
-/// Peers asked at once. More than may be silent, and fewer than the requests that a node may have under way.
+/// The maximum number of concurrent status requests. It is more than the number of peers that may be
+/// unresponsive, and less than the node's limit on open requests.
 const ASKED_MAX: usize = 48;
-/// A peer that has said nothing for so long counts as absent.
+/// The time without a response after which a peer counts as absent, in milliseconds.
 const SILENT_AFTER_MS: u64 = 2_300;
 
-/// What each peer said last; who has gone is remembered.
+/// The latest status of each peer, including peers that have disconnected.
 pub(crate) type Neighbours = BTreeMap<NetworkKey, PeerSaid>;
 
-/// Starts asking; ends when nobody reads what was said.
+/// Starts the task that polls peers for their status. The task ends when all receivers of the results are
+/// dropped.
 pub(crate) fn start(
     network: Network,
     fatal: &Fatal,
@@ -50,8 +52,9 @@ pub(crate) fn is_recent(said: &PeerSaid) -> bool {
     crate::runtime::clock::now().0.abs_diff(said.at_ms.0) <= SILENT_AFTER_MS
 }
 
-/// The height that an honest validator has come to: the (f+1)-th highest word of those that are there now. `None` when fewer
-/// have said anything. No f of them, and nobody who only observes, can make it higher than it is.
+/// Returns a height that at least one honest validator has reached, which is the (f+1)-th highest that the
+/// connected validators report. Returns `None` if fewer have reported. Neither f Byzantine validators nor any
+/// observer can inflate it.
 pub(crate) fn reached(words: impl Iterator<Item = Height>, seats: usize) -> Option<Height> {
     let mut words: Vec<_> = words.collect();
     words.sort_unstable_by(|one, other| other.cmp(one));
@@ -62,16 +65,17 @@ pub(crate) fn reached(words: impl Iterator<Item = Height>, seats: usize) -> Opti
     words.get(Quorum::of(seats.max(1)).f()).copied()
 }
 
-/// Whom to ask next.
+/// The order in which peers are polled for their status.
 #[derive(Debug, Default)]
 struct Round {
     due: VecDeque<NetworkKey>,
-    /// Whose answers are awaited.
+    /// The peers whose responses are outstanding.
     asked: BTreeSet<NetworkKey>,
 }
 
 impl Round {
-    /// Everybody is due who has not been asked and not answered; whom the last round has not come to is first.
+    /// Starts a polling round over all connected peers without an outstanding request. Peers that the
+    /// previous round did not reach go first.
     fn begin(&mut self, connected: &[NetworkKey]) {
         self.due.retain(|peer| connected.contains(peer));
         self.add(connected.iter().copied());
@@ -131,7 +135,7 @@ async fn poll(network: Network, peer: NetworkKey) -> (NetworkKey, Option<(PeerSa
     }
 }
 
-/// Where a peer is, if it answers.
+/// Requests a peer's status. The status is `None` if the peer does not respond.
 pub(crate) async fn ask(network: Network, peer: NetworkKey) -> (NetworkKey, Option<PeerSaid>) {
     let (began, sent) = (Instant::now(), crate::runtime::clock::now());
     let answer = timeout(PATIENCE, network.request(peer, encode(&Request::Hello).into())).await;
@@ -140,7 +144,8 @@ pub(crate) async fn ask(network: Network, peer: NetworkKey) -> (NetworkKey, Opti
     (peer, said.map(|said| judge(said, sent, round_trip)))
 }
 
-/// The peer looked at its clock half a round trip after it was asked, as far as anybody can tell.
+/// Converts a status response into the peer's recorded status. The clock offset assumes that the peer read
+/// its clock half a round trip after the request was sent.
 fn judge(said: Said, sent: TimestampMs, round_trip: Duration) -> PeerSaid {
     let round_trip_us = u64::try_from(round_trip.as_micros()).unwrap_or(u64::MAX);
     let middle = sent.0.saturating_add(round_trip_us / 2_000);
@@ -171,7 +176,7 @@ mod tests {
         assert_eq!(reached(&[], 1), None);
     }
 
-    /// Silent peers take places until they are given up; the others have their turn all the same.
+    /// Unresponsive peers occupy request slots until they time out, but the other peers are still polled.
     #[test]
     fn so_many_are_asked_at_once_and_the_rest_is_first_in_the_next_round() {
         let peers: Vec<_> = (0..ASKED_MAX as u8 + 2).map(|number| NetworkKey([number; 32])).collect();

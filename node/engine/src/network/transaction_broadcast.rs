@@ -16,7 +16,7 @@ use tokio::sync::watch;
 
 /// Repeated transactions up to this size are sent in full, because a request for them would cost more.
 const WHOLE_BYTES: usize = 1_024;
-/// Nothing is repeated to a peer for which more than this waits to be sent.
+/// The size of a peer's send backlog, in bytes, above which no transactions are repeated to it.
 const BACKLOG_BYTES: usize = 256 * 1024;
 
 // The largest transaction fits a batch, with its own length prefix and that of the list (C6).
@@ -30,7 +30,7 @@ pub(crate) fn is_common(transaction: &Transaction) -> bool {
     transaction.readable_since() <= 1 || transaction.protocol_version() >= 3
 }
 
-/// What the programs of the peers can read, by what they say themselves.
+/// Determines which transactions each peer can decode, from the program version that it reports.
 #[derive(Clone)]
 pub(crate) struct Readers(watch::Receiver<Neighbours>);
 
@@ -43,14 +43,15 @@ impl Readers {
         self.0.borrow().get(&peer).is_some_and(|said| can_decode(&said.version, since))
     }
 
-    /// Whether those of these validators who can read it make a quorum with this node, which is one of them.
+    /// Checks whether this validator and those that can decode transactions of protocol version `since` form
+    /// a quorum.
     pub(crate) fn make_quorum(&self, set: &ValidatorSet, since: u16) -> bool {
         let others = set.validators().iter().map(|seat| NetworkKey(seat.network.0));
         1 + others.filter(|key| self.can(*key, since)).count() >= set.quorum().q()
     }
 }
 
-/// Sends transactions. A clone is another handle.
+/// A cloneable handle that sends transactions to peers.
 #[derive(Clone)]
 pub(crate) struct Outlet {
     pub(crate) network: Network,
@@ -62,7 +63,7 @@ impl Outlet {
         Self { network, readers }
     }
 
-    /// Gossips them, as many a batch as it takes.
+    /// Gossips transactions in as few batches as possible.
     pub(crate) fn publish(&self, transactions: Vec<Transaction>) {
         let common = self.send_late(transactions, &self.network.connected());
         for batch in batches(common) {
@@ -92,7 +93,7 @@ impl Outlet {
         }
     }
 
-    /// Tells each validator of these transactions directly (R33).
+    /// Sends these transactions directly to every validator (R33).
     pub(crate) fn relay(&self, seats: &Seats, transactions: Vec<Transaction>) {
         let Ok(batch) = Batch::new(self.send_late(transactions, seats.keys())) else { return };
         let (ids, own): (Vec<_>, _) =
@@ -133,7 +134,8 @@ impl Outlet {
         }
     }
 
-    /// Sends what not everybody can read to those of `peers` who can; gives the rest.
+    /// Sends the transactions that older releases cannot decode to those of `peers` that can. Returns the
+    /// other transactions.
     fn send_late(&self, transactions: Vec<Transaction>, peers: &[NetworkKey]) -> Vec<Transaction> {
         let (common, late): (Vec<_>, Vec<_>) = transactions.into_iter().partition(is_common);
         for transaction in late {
@@ -148,7 +150,7 @@ impl Outlet {
     }
 }
 
-/// As few as their bytes allow.
+/// Splits transactions into as few batches as the size limit allows.
 fn batches(transactions: Vec<Transaction>) -> Vec<Batch> {
     let (mut all, mut next, mut bytes) = (Vec::new(), Vec::new(), 0);
     for transaction in transactions {
@@ -171,7 +173,7 @@ mod tests {
     use quorate_types::validator::fixture::validator_set;
     use quorate_types::{Height, TimestampMs};
 
-    /// With so long transactions fifteen fill a batch to the last byte.
+    /// The transactions are sized so that fifteen fill a batch exactly.
     #[test]
     fn a_batch_takes_so_many_bytes_and_what_is_left_is_another() {
         let each = BATCH_BYTES_MAX / 15 - 4;
@@ -214,7 +216,7 @@ mod tests {
         assert!(!readers.can(key(2), 2) && readers.can(key(2), 1));
         sender.send_modify(|all| drop(all.insert(key(2), said("0.2.0"))));
         assert!(able());
-        // Without a word from anybody it is kept back, not gossiped.
+        // While no peer has reported its version, the transaction is held back and not gossiped.
         let network = lone().await.0;
         assert_eq!(outlet(&network).send_late(transactions(0..2, 200), &[]).len(), 2);
     }

@@ -13,31 +13,32 @@ use quorate_types::{
     ValidatorIndex,
 };
 
-/// Most transactions of a gossip batch or relay frame; their bytes bound it long before.
+/// The maximum number of transactions in a gossip batch or relay frame. The byte limit is normally reached
+/// first.
 pub(crate) const BATCH_TRANSACTIONS_MAX: usize = 1_024;
-/// Most bytes of a gossip batch.
+/// The maximum size of a gossip batch, in bytes.
 pub(crate) const BATCH_BYTES_MAX: usize = 60 * 1024;
-/// Most blocks of an answer.
+/// The maximum number of blocks in one response.
 pub(crate) const ANSWER_BLOCKS_MAX: usize = 64;
-/// Bytes after which an answer holds no more blocks.
+/// The size in bytes after which no more blocks are added to a response.
 pub(crate) const ANSWER_BYTES_MAX: usize = 4 * 1024 * 1024;
 
-/// Transactions on their way from pool to pool.
+/// A batch of transactions that one node's mempool sends to another's.
 pub(crate) type Batch = List<Transaction, 1, BATCH_TRANSACTIONS_MAX>;
 
 /// The ids of at most one batch of transactions.
 pub(crate) type Ids = List<TransactionId, 1, BATCH_TRANSACTIONS_MAX>;
 
-/// What goes over a direct stream.
+/// A message that one node sends to another over a direct stream.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 #[borsh(use_discriminant = true)]
 #[repr(u8)]
 pub(crate) enum Frame {
-    /// For the consensus core.
+    /// A message for the consensus core.
     Consensus(Message) = 1,
-    /// For the pool: what a validator waits for (R33).
+    /// Transactions for the mempool, which the sending validator is waiting to see committed (R33).
     Transactions(Batch) = 2,
-    /// For the consensus core, once its transactions are found.
+    /// A compact proposal, which goes to the consensus core once its transactions have been found.
     Proposal(CompactProposal) = 3,
     /// Transactions in the sender's mempool, which the receiver requests if it lacks them. It is sent only on a measured link,
     /// because the releases that do not acknowledge data cannot decode it either.
@@ -57,44 +58,46 @@ impl Frame {
     /// The first byte of [`Self::Probe`].
     pub(crate) const PROBE: u8 = 5;
 
-    /// Whether this frame is a message for the core that takes no longer than a few signatures.
+    /// Checks whether a frame is a consensus message that costs at most a few signature verifications.
     pub(crate) fn is_short_message(frame: &[u8]) -> bool {
         const CONSENSUS: u8 = 1;
         frame.len() <= SHORT_BYTES_MAX && frame.first() == Some(&CONSENSUS)
     }
 
-    /// Whether it has transactions, and so few that decoding them takes less than waking a thread for it.
+    /// Checks whether a frame holds so few transactions that decoding them is cheaper than waking another
+    /// thread.
     pub(crate) fn is_short_batch(frame: &[u8]) -> bool {
         frame.len() <= SHORT_BYTES_MAX && frame.first() == Some(&Self::TRANSACTIONS)
     }
 }
 
-/// What one node asks another.
+/// A request from one node to another.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 #[borsh(use_discriminant = true)]
 #[repr(u8)]
 pub(crate) enum Request {
-    /// Certified blocks from this height on.
+    /// Requests certified blocks, starting at this height.
     Blocks(Height) = 1,
-    /// The body of a block, committed or not.
+    /// Requests the body of a block, whether it is committed or not.
     Body(BlockHash) = 2,
-    /// Transactions of a block that the other has proposed, by their places in it.
+    /// Requests transactions of a block that the peer has proposed, by their positions in the block.
     Transactions(BlockHash, Places) = 3,
-    /// Where the other is.
+    /// Requests the peer's status: its committed height, clock and program version.
     Hello = 4,
-    /// Certified blocks of a range: those that fit into so many bytes, and one more. Nodes of the first release refuse
-    /// this; they are asked for [`Request::Blocks`] then.
+    /// Requests a range of certified blocks. The response ends with the block that exceeds `bytes`. Release
+    /// 0.1.0 rejects this request, and is then sent [`Request::Blocks`].
     Range {
         /// The first height.
         from: Height,
-        /// The last one.
+        /// The last height, inclusive.
         to: Height,
-        /// Bytes after which the answer should end.
+        /// The size in bytes after which the response should end.
         bytes: u32,
     } = 5,
-    /// Something of a base. Programs before 0.4.0 refuse this.
+    /// Requests information about a state snapshot, or a part of one. Releases before 0.4.0 reject this.
     Base(Ask) = 6,
-    /// What its supervisor does, as JSON; `null` without one. Older programs refuse this.
+    /// Requests the peer's proactive recovery status as JSON, which is `null` without a supervisor. Older
+    /// releases reject this.
     Recovery = 7,
     /// The response to [`Request::Hello`], followed by a [`Report`]. Programs up to 0.4.0 refuse this.
     Report = 8,
@@ -129,37 +132,37 @@ pub(crate) const DIAL_FAILURE_BYTES_MAX: usize = 512;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 #[borsh(use_discriminant = true)]
 pub(crate) enum Role {
-    /// It has no consensus key of the current validator set.
+    /// The node has no consensus key of the current validator set.
     #[default]
     Observer = 0,
     Voting = 1,
     VoteLogLost = 2,
-    /// It has halted or paused.
+    /// The node has halted or paused.
     Halted = 3,
     CatchingUp = 4,
 }
 
-/// Answer to [`Request::Hello`].
+/// A node's status, which is the response to [`Request::Hello`].
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(crate) struct Said {
-    /// Its clock.
+    /// The responding node's wall clock.
     pub(crate) clock: TimestampMs,
-    /// Its committed height.
+    /// The responding node's committed height.
     pub(crate) height: Height,
     /// The program's version.
     pub(crate) version: Text<VERSION_BYTES_MAX>,
 }
 
-/// Longest version, bytes.
+/// The maximum length of a version string, in bytes.
 pub(crate) const VERSION_BYTES_MAX: usize = 64;
 
-/// Places of a block, from 0.
+/// Zero-based positions of transactions in a block.
 pub(crate) type Places = List<u16, 1, BLOCK_TRANSACTIONS_MAX>;
 
-/// Answer to [`Request::Transactions`]: all of them, in the order of the places.
+/// The response to [`Request::Transactions`], with all requested transactions in the requested order.
 pub(crate) type Found = Option<List<Transaction, 1, BLOCK_TRANSACTIONS_MAX>>;
 
-/// A block that proves itself.
+/// A block with the certificate that proves that it was committed.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(crate) struct CertifiedBlock {
     pub(crate) block: Block,

@@ -7,10 +7,12 @@ use std::time::Duration;
 use tokio::sync::Notify;
 use tokio::time::{Instant, timeout_at};
 
-/// The number of earlier claims for which a task waits at most, so that many faulty sources cannot add up their delays.
+/// The maximum number of earlier claims for which a task waits, so that the delays of many faulty sources
+/// cannot add up.
 const TURNS: u32 = 3;
 
-/// The claims on data that is identified by keys of type `K`. A clone is another handle. Callers bound the number of claims.
+/// A cloneable registry of which tasks are fetching which data, by keys of type `K`. Callers bound the number
+/// of claims.
 #[derive(Clone)]
 pub(crate) struct Claims<K>(Arc<Shared<K>>);
 
@@ -29,7 +31,7 @@ impl<K> Default for Claims<K> {
     }
 }
 
-/// A place in the queues of some keys, until it is dropped.
+/// A task's position in the queues for some keys. Dropping it lets the next task fetch the data.
 pub(crate) struct Claim<K: Eq + Hash> {
     shared: Arc<Shared<K>>,
     ticket: u64,

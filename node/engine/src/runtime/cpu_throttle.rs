@@ -8,7 +8,7 @@ use std::ops::ControlFlow;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::time::Duration;
 
-/// Work between two rests.
+/// The CPU time for which a throttled thread works between two sleeps.
 const SLICE: Duration = Duration::from_millis(1);
 
 /// The part of a core that a thread may use.
@@ -23,7 +23,7 @@ pub(crate) enum CoreShare {
 }
 
 impl CoreShare {
-    /// Returns the length of a rest as a multiple of the work before it.
+    /// Returns the length of a sleep as a multiple of the work time before it.
     const fn rests(self) -> u32 {
         match self {
             Self::ThirtySecond => 31,
@@ -37,7 +37,7 @@ impl CoreShare {
 
 pub(crate) struct Rest {
     stop: Receiver<()>,
-    /// The thread's time at the last rest.
+    /// The thread's CPU time at its last sleep.
     worked: Duration,
 }
 
@@ -46,7 +46,8 @@ fn worked() -> Duration {
 }
 
 impl Rest {
-    /// All rests end the work once the sender is dropped.
+    /// Creates a throttle and its stop handle. Once the sender is dropped, every call on the throttle tells
+    /// the thread to stop.
     pub(crate) fn new() -> (Sender<()>, Self) {
         let (running, stop) = channel();
         (running, Self { stop, worked: Duration::ZERO })
@@ -59,7 +60,7 @@ impl Rest {
         }
     }
 
-    /// For work that the node waits for.
+    /// Checks for a stop request without sleeping. Use it for urgent work that the node is waiting for.
     pub(crate) fn none(&self) -> ControlFlow<()> {
         self.wait(Duration::ZERO)
     }

@@ -12,25 +12,25 @@ use std::sync::{Arc, OnceLock};
 use std::thread::JoinHandle;
 use tokio::sync::{mpsc, watch};
 
-/// Stops the node for a reason. The first reason counts. A clone is another handle.
+/// A cloneable handle that stops the node with a reason. Only the first reason is reported.
 #[derive(Clone, Debug)]
 pub(crate) struct Fatal(Arc<Shared>);
 
 #[derive(Debug)]
 struct Shared {
     reasons: mpsc::Sender<String>,
-    /// Whatever ends now ends because the node does.
+    /// Whether the node is stopping, so that a task that ends is not reported as a failure.
     stopping: AtomicBool,
-    /// The process is to begin anew once the node has stopped.
+    /// Whether the process must restart once the node has stopped.
     anew: AtomicBool,
-    /// What the node lacks, if it waits for that.
+    /// The resource shortage for which the node has paused, if any.
     shortage: watch::Sender<Option<Shortage>>,
     /// The first storage error, even if it only paused the node or came during its shutdown.
     storage_error: OnceLock<String>,
 }
 
 impl Fatal {
-    /// The handle, and where the reason comes out.
+    /// Creates the handle and the channel on which the reason for a stop arrives.
     pub(crate) fn new() -> (Self, mpsc::Receiver<String>) {
         let (reasons, reason) = mpsc::channel(1);
         let (stopping, shortage) = (AtomicBool::new(false), watch::Sender::new(None));
@@ -54,7 +54,7 @@ impl Fatal {
         }
     }
 
-    /// Stops the node, so that its ledger is opened again.
+    /// Stops the node and requests a restart, so that its ledger is reopened.
     pub(crate) fn begin_anew(&self, reason: &str) {
         if !self.0.stopping.swap(true, Ordering::SeqCst) {
             tracing::info!(reason, "the node is restarting to reopen its ledger");
@@ -67,8 +67,9 @@ impl Fatal {
         self.0.anew.load(Ordering::SeqCst)
     }
 
-    /// A part of the node has failed. That stops the node, unless it was for want of something that comes back: then the node
-    /// stands still until it can begin anew (`shortage.rs`), and whatever ends meanwhile ends because of that.
+    /// Reports a storage failure in a part of the node, which stops the node. If the cause is a temporary
+    /// resource shortage, the node pauses instead until it can restart (`shortage.rs`). Tasks that end during
+    /// that pause are not reported as further failures.
     pub(crate) fn failed(&self, part: &str, error: &LedgerError) {
         let reason = format!("{part} failed: {error}");
         let _ = self.0.storage_error.set(reason.clone());
@@ -83,7 +84,7 @@ impl Fatal {
         self.0.storage_error.get().cloned()
     }
 
-    /// The same of a signer in another process, which may come back.
+    /// Pauses the node because the connection to its remote signer is lost. The signer may come back.
     pub(crate) fn lost_signer(&self, error: &SignerError) {
         self.stand_still(Shortage::of_signer(error));
     }
@@ -98,7 +99,7 @@ impl Fatal {
         }
     }
 
-    /// What the node lacks, as soon as it does.
+    /// Subscribes to the resource shortage for which the node has paused, if any.
     pub(crate) fn shortage(&self) -> watch::Receiver<Option<Shortage>> {
         self.0.shortage.subscribe()
     }
@@ -115,12 +116,12 @@ impl Fatal {
         }
     }
 
-    /// There is again what the node lacked.
+    /// Records that the missing resource is available again.
     pub(crate) fn shortage_passed(&self) {
         self.0.shortage.send_modify(|shortage| *shortage = shortage.take().map(Shortage::passed));
     }
 
-    /// The node is stopping: from now on whatever ends was asked to.
+    /// Records that the node is stopping, so that tasks that end from now on are not reported as failures.
     pub(crate) fn stopping(&self) {
         self.0.stopping.store(true, Ordering::SeqCst);
     }
@@ -146,7 +147,7 @@ impl Fatal {
             .map_err(EngineError::system("cannot start a thread"))
     }
 
-    /// The same of a task, for whoever spawns it.
+    /// Wraps a task that must live as long as the node, so that its end stops the node. The caller spawns it.
     pub(crate) fn task<F: Future>(
         &self,
         name: &'static str,
@@ -160,7 +161,7 @@ impl Fatal {
     }
 }
 
-/// Dropped when its thread or task ends, by a panic too.
+/// A guard that stops the node when its thread or task ends, including by a panic.
 struct Watched {
     name: &'static str,
     fatal: Fatal,

@@ -5,13 +5,13 @@
 use quorate_p2p::NetworkKey;
 use std::collections::{BTreeMap, VecDeque};
 
-/// One thing that waits.
+/// An item in the fair queue, with its size and cost.
 #[derive(Debug)]
 pub(crate) struct Load<T> {
     pub(crate) what: T,
-    /// What it takes in memory.
+    /// The item's memory use, in bytes.
     pub(crate) bytes: usize,
-    /// What looking at it costs, in any unit: each lane gets as much as the others.
+    /// The cost of processing the item, in any unit. Each peer gets an equal share of the total.
     pub(crate) work: u64,
 }
 
@@ -19,7 +19,7 @@ pub(crate) struct Load<T> {
 struct Lane<T> {
     waiting: VecDeque<Load<T>>,
     bytes: usize,
-    /// What it was served so far; less than others had meanwhile is not made up for.
+    /// The total work that this peer has been served. A peer gets no credit for time in which it was idle.
     served: u64,
 }
 
@@ -29,13 +29,13 @@ impl<T> Default for Lane<T> {
     }
 }
 
-/// Lanes of so many bytes each.
+/// A fair queue with one lane per peer, in which each lane has the same byte limit.
 #[derive(Debug)]
 pub(crate) struct Lanes<T> {
-    /// Only peers on the allow-list get through, so these are few.
+    /// The lane of each peer. The map is small because only allowlisted peers can connect.
     lanes: BTreeMap<NetworkKey, Lane<T>>,
     bytes_max: usize,
-    /// What the lane had been served that was served last.
+    /// The queue's virtual time, which is the `served` value of the lane that was served last.
     now: u64,
     count: usize,
     work: u64,
@@ -46,12 +46,12 @@ impl<T> Lanes<T> {
         Self { lanes: BTreeMap::new(), bytes_max, now: 0, count: 0, work: 0 }
     }
 
-    /// Things that wait, in all lanes.
+    /// Returns the number of items in all lanes.
     pub(crate) const fn len(&self) -> usize {
         self.count
     }
 
-    /// What looking at all of them costs.
+    /// Returns the total processing cost of all queued items.
     pub(crate) const fn work(&self) -> u64 {
         self.work
     }
@@ -66,12 +66,12 @@ impl<T> Lanes<T> {
         self.bytes_max = bytes_max;
     }
 
-    /// Whether this peer's lane takes so many bytes more.
+    /// Checks whether this peer's lane has room for `bytes` more bytes.
     pub(crate) fn has_room(&self, peer: NetworkKey, bytes: usize) -> bool {
         self.lanes.get(&peer).map_or(0, |lane| lane.bytes) + bytes <= self.bytes_max
     }
 
-    /// Puts it at the end of its peer's lane, or gives it back.
+    /// Appends an item to a peer's lane, or returns the item if the lane is full.
     pub(crate) fn push(&mut self, peer: NetworkKey, load: Load<T>) -> Result<(), T> {
         if !self.has_room(peer, load.bytes) {
             return Err(load.what);
@@ -87,7 +87,7 @@ impl<T> Lanes<T> {
         Ok(())
     }
 
-    /// The next of the lane that was served least.
+    /// Removes the next item from the lane that has been served least.
     pub(crate) fn pop(&mut self) -> Option<(NetworkKey, T)> {
         let waiting = self.lanes.iter_mut().filter(|(_, lane)| !lane.waiting.is_empty());
         let (peer, lane) = waiting.min_by_key(|(_, lane)| lane.served)?;
@@ -123,7 +123,7 @@ mod tests {
         Load { what: work, bytes: 10, work }
     }
 
-    /// Who of the three is served, as a letter.
+    /// Returns the order in which the three peers are served, as one letter per item.
     fn order(lanes: &mut Lanes<u64>) -> String {
         let served = std::iter::from_fn(|| lanes.pop());
         served.map(|(peer, _)| ['a', 'b', 'c'][PEERS.iter().position(|one| *one == peer).unwrap()]).collect()
@@ -139,7 +139,7 @@ mod tests {
         lanes.push(PEERS[2], load(1)).unwrap();
         assert_eq!((lanes.len(), lanes.work()), (8, 8));
         assert_eq!(order(&mut lanes), "abcaaaaa");
-        // Who was quiet until now has its turn next, and no more than that.
+        // A peer that was idle is served next, but gets no extra share.
         for _ in 0..4 {
             lanes.push(PEERS[0], load(1)).unwrap();
             lanes.push(PEERS[2], load(1)).unwrap();

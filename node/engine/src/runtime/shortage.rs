@@ -12,25 +12,25 @@ use std::io;
 use std::path::PathBuf;
 use std::time::Duration;
 
-/// Shortest time before a node begins anew: what was missing may be missing again at once.
+/// The minimum pause before a restart, because the resource may run out again immediately.
 const REST: Duration = Duration::from_millis(if cfg!(test) { 1 } else { 3_000 });
 
-/// How often it is looked whether there is space.
+/// The interval at which a paused node checks for free disk space.
 const LOOK_EVERY: Duration = Duration::from_millis(if cfg!(test) { 1 } else { 1_000 });
 
-/// Free bytes that opening takes at least, where nothing is reserved.
+/// The minimum free disk space for reopening the ledger if no reserve is configured, in bytes.
 const OPENING_BYTES: u64 = 8 * 1024 * 1024;
 
-/// Tells the free bytes of a disk.
+/// A source of the amount of free disk space.
 pub(crate) trait FreeSpace: Send + Sync + 'static {
-    /// Bytes that can still be written.
+    /// Returns the number of bytes that can still be written.
     ///
     /// # Errors
-    /// Those of the file system.
+    /// Fails if the file system cannot be queried.
     fn free_bytes(&self) -> io::Result<u64>;
 }
 
-/// The disk of a folder.
+/// The file system that holds a directory.
 #[derive(Debug)]
 pub(crate) struct FolderDisk(pub(crate) PathBuf);
 
@@ -40,21 +40,22 @@ impl FreeSpace for FolderDisk {
     }
 }
 
-/// What a node lacks so that it can't go on, but may be able to begin anew.
+/// A missing resource that keeps the node from continuing, although it may restart once the resource is back.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Shortage {
-    /// `None`: its signer.
+    /// The missing system resource, or `None` if the remote signer is missing.
     lack: Option<Lack>,
-    /// For people.
+    /// A human-readable description of the shortage.
     pub(crate) why: String,
-    /// Free space that it takes to begin anew.
+    /// The free disk space that a restart needs, in bytes.
     bytes: u64,
-    /// Whether there is what was missing.
+    /// Whether the missing resource is available again.
     pub(crate) over: bool,
 }
 
 impl Shortage {
-    /// What a part of the node lacks, by its error; `None` if waiting does not help.
+    /// Derives the shortage from an error in a part of the node. Returns `None` if waiting cannot resolve the
+    /// error.
     pub(crate) fn of(part: &str, error: &LedgerError) -> Option<Self> {
         let lack = error.lack().filter(|lack| lack.passes())?;
         let why = format!(
@@ -65,7 +66,7 @@ impl Shortage {
         Some(Self { lack: Some(lack), why, bytes: needed.saturating_add(OPENING_BYTES), over: false })
     }
 
-    /// The node waits for its signer once it has begun anew.
+    /// Describes the loss of the remote signer. The node restarts and then waits for the signer.
     pub(crate) fn of_signer(error: &SignerError) -> Self {
         Self {
             lack: None,
@@ -75,13 +76,13 @@ impl Shortage {
         }
     }
 
-    /// Whether it is worth a try.
+    /// Checks whether the resource may be available again, so that a restart is worth trying.
     fn is_over(&self, source: &impl FreeSpace, reserve_bytes: u64) -> bool {
         let enough = self.bytes.max(reserve_bytes.saturating_add(reserve_bytes / 8));
         self.lack != Some(Lack::Space) || source.free_bytes().is_ok_and(|free| free >= enough)
     }
 
-    /// Waits until it is.
+    /// Waits until the resource may be available again.
     pub(crate) async fn pass(&self, source: &impl FreeSpace, reserve_bytes: u64) {
         tokio::time::sleep(REST).await;
         while !self.is_over(source, reserve_bytes) {
@@ -89,13 +90,14 @@ impl Shortage {
         }
     }
 
-    /// The same, once it has passed.
+    /// Returns this shortage, marked as over.
     pub(crate) fn passed(self) -> Self {
         Self { over: true, ..self }
     }
 }
 
-/// Of the segment that could not be made, if it is that: a journal reserves all of it.
+/// Returns the size of the journal segment whose creation failed, or 0 for any other error. A journal
+/// preallocates the whole segment.
 fn segment_bytes(error: &LedgerError) -> u64 {
     match error {
         LedgerError::Journal(quorate_journal::Error::Io { operation: "create", path, .. }) => {

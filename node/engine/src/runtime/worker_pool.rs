@@ -13,7 +13,7 @@ type Ended = Receiver<Infallible>;
 
 /// The owner's end of the pool. The threads end when it is dropped.
 pub(crate) struct WorkerPool {
-    /// It has no buffer, so there are never more tasks than threads.
+    /// The channel to the worker threads. It has no buffer, so there are never more tasks than threads.
     tasks: Sender<Box<dyn FnOnce() + Send>>,
     last: Ended,
 }

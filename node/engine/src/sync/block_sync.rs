@@ -32,16 +32,17 @@ use std::time::{Duration, Instant};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::JoinSet;
 
-/// Jobs that wait; more are dropped, as the core asks again.
+/// The maximum number of queued sync jobs. Further ones are dropped, and the consensus core repeats them.
 const JOBS_WAITING_MAX: usize = 64;
-/// Bodies fetched at once.
+/// The maximum number of block bodies that are fetched concurrently.
 const BODIES_MAX: usize = 8;
-/// How often it is looked whether an answer is late, or a peer may be asked again, while something is lacking.
+/// The interval at which block sync checks for overdue responses and for peers that may be retried, while
+/// blocks are missing.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
-/// How often a node that nobody tells anything looks what the others have.
+/// The interval at which a node that receives no consensus messages checks its peers' heights.
 const FOLLOW_EVERY: Duration = Duration::from_millis(250);
 
-/// The task that fetches.
+/// The block sync task, which fetches missing blocks and bodies from peers.
 #[derive(Clone)]
 pub(crate) struct Fetcher {
     /// The core's epoch.
@@ -50,19 +51,23 @@ pub(crate) struct Fetcher {
     pub(crate) core: mpsc::UnboundedSender<Input>,
     pub(crate) committed: watch::Receiver<Height>,
     pub(crate) catching_up: Arc<watch::Sender<bool>>,
-    /// Nobody tells an observer how far the others are.
+    /// The consensus core's status. It shows whether this node is an observer, which learns no heights from
+    /// consensus messages.
     pub(crate) status: watch::Receiver<CoreStatus>,
     /// The heights that the peers report.
     pub(crate) neighbours: watch::Receiver<Neighbours>,
-    /// The executor, which reads bodies from the own journal.
+    /// The executor, which reads bodies from the local journal.
     pub(crate) executor: std::sync::mpsc::Sender<Job>,
-    /// Below the epoch that it was told to trust the node is behind, whatever its peers say (R50).
+    /// The epoch of the trusted checkpoint. Before that epoch, the node counts as behind whatever its peers
+    /// report (R50).
     pub(crate) trusted: Option<Epoch>,
-    /// While a base is taken from peers, the blocks below it are of no use.
+    /// Whether a state snapshot is being downloaded, in which case the blocks below it are not needed.
     pub(crate) leaping: watch::Sender<bool>,
-    /// Whether the signatures of transactions are verified, though a quorum has done so.
+    /// Whether transaction signatures in fetched blocks are verified, although a quorum has already verified
+    /// them.
     pub(crate) verify_all: bool,
-    /// Such a node may be recovering from a thief, who has its network key and gets what validators tell it.
+    /// Whether the node has a supervisor. It may then be recovering from an attacker who has its network key
+    /// and receives the validators' messages in its place.
     pub(crate) is_supervised: bool,
     /// The blocks whose compact proposals are being completed.
     pub(crate) completing: Claims<BlockHash>,
@@ -73,7 +78,7 @@ pub(crate) struct Fetcher {
 /// A compact proposal that is incomplete after this time has probably lost its sender, so the body is not left to it.
 const COMPLETED_WITHIN: Duration = Duration::from_millis(800);
 
-/// Bodies that are fetched.
+/// The block bodies that are currently being fetched.
 #[derive(Default)]
 struct Bodies {
     wanted: BTreeSet<BlockHash>,
@@ -83,7 +88,8 @@ struct Bodies {
 }
 
 impl Bodies {
-    /// Reads a body from the own journal, or else fetches it from peers. Without a free place the core requests it again.
+    /// Reads a body from the local journal, or else fetches it from peers. If no slot is free, does nothing,
+    /// and the core requests it again.
     fn fetch(&mut self, fetcher: &Fetcher, hash: BlockHash) {
         if self.wanted.len() < BODIES_MAX && self.wanted.insert(hash) {
             // A compact proposal that is being completed needs fewer bytes than the whole body.
@@ -137,14 +143,14 @@ impl Fetcher {
         }
     }
 
-    /// Starts fetching; gives where it is told what.
+    /// Starts the block sync task and returns the sender for its jobs.
     pub(crate) fn start(self, fatal: &Fatal) -> mpsc::Sender<SyncJob> {
         let (jobs, queue) = mpsc::channel(JOBS_WAITING_MAX);
         tokio::spawn(fatal.task("sync", self.run(queue)));
         jobs
     }
 
-    /// Works until the core is gone. Nothing here waits for a peer, nor for the core.
+    /// Runs block sync until the consensus core stops. The loop never blocks on a peer or on the core.
     async fn run(mut self, mut jobs: mpsc::Receiver<SyncJob>) {
         let (mut asking, mut bodies) = (JoinSet::new(), Bodies::default());
         let mut look = tokio::time::interval(LOOK_EVERY);
@@ -172,7 +178,7 @@ impl Fetcher {
                         let _ = self.core.send(Input::Block(block));
                     }
                 }
-                // Who lacks nothing is not woken for each block.
+                // A node that is up to date is not woken for each block.
                 Ok(()) = self.committed.changed(), if plan.wants() || self.is_supervised => {}
                 Ok(()) = self.context.changed() => plan.epoch_began(),
                 _ = look.tick(), if plan.wants() => {}
@@ -181,8 +187,9 @@ impl Fetcher {
         }
     }
 
-    /// A node that catches up has no use for gossip: it would verify what it gets in certified blocks anyway,
-    /// fill its pool with what others have committed, and gossip that again to all.
+    /// Returns a function that says whether to accept gossip. A node that is catching up ignores it, because
+    /// it would verify transactions that arrive in certified blocks anyway, fill its mempool with committed
+    /// ones, and gossip them again.
     pub(crate) fn wants_gossip(&self) -> impl Fn() -> bool + Send + use<> {
         let catching_up = self.catching_up.subscribe();
         move || !*catching_up.borrow()
@@ -205,7 +212,8 @@ impl Fetcher {
         }
     }
 
-    /// Asks whoever can be asked, and hands the core what it has room for.
+    /// Sends requests to all available peers, and passes the consensus core as many blocks as it has room
+    /// for.
     fn go_on(&self, plan: &mut Plan<Certified>, asking: &mut JoinSet<scheduler::Answer<Certified>>) {
         let now = Instant::now();
         plan.connected(&self.network.connected(), now);
@@ -239,7 +247,8 @@ mod tests {
     use quorate_types::codec::{decode, encode};
     use tokio::time::timeout;
 
-    /// A node that syncs from others, which the test plays or a server does.
+    /// A test fixture with a node that syncs from peers, which either the test or a real request server
+    /// plays.
     struct Bench {
         jobs: mpsc::Sender<SyncJob>,
         core: mpsc::UnboundedReceiver<Input>,
@@ -275,13 +284,13 @@ mod tests {
             Self { jobs: sync.start(&Fatal::new().0), core, committed, catching_up, peers, _own: own }
         }
 
-        /// A peer has so much.
+        /// Tells block sync that a peer has blocks up to height `to`.
         async fn says(&self, peer: usize, to: u64) {
             let peer = Some(self.peers[peer].0.local_key());
             self.jobs.send(SyncJob::Blocks { peer, to: Height(to) }).await.unwrap();
         }
 
-        /// The next request to a peer that is not about where it is.
+        /// Returns the next request to a peer, skipping status requests.
         async fn asked(&mut self, peer: usize) -> (Request, Responder) {
             loop {
                 let (_, bytes, responder) = request(&mut self.peers[peer].1).await;
@@ -300,7 +309,7 @@ mod tests {
             }
         }
 
-        /// Commits whatever comes, up to a height.
+        /// Commits the blocks that block sync delivers, up to `height`.
         async fn commit_up_to(&mut self, height: u64) {
             for expected in 1..=height {
                 assert_eq!(self.handed().await, expected);
@@ -309,7 +318,7 @@ mod tests {
         }
     }
 
-    /// So many blocks.
+    /// Builds a chain of `height` blocks.
     fn chain(height: u64) -> Chain {
         let mut chain = Chain::open();
         (0..height).for_each(|nonce| chain.commit(vec![transaction(nonce, 1)]));
@@ -334,7 +343,8 @@ mod tests {
         })
     }
 
-    /// The core, which does not wait for room, asks again for what is refused.
+    /// A job that finds the queue full is dropped. The core does not wait for room, and repeats the job
+    /// later.
     #[tokio::test]
     async fn so_many_jobs_wait_and_the_next_is_refused() {
         let bench = Bench::start(1).await;
@@ -347,7 +357,7 @@ mod tests {
         timeout(PATIENCE, bench.jobs.send(job)).await.unwrap().unwrap();
     }
 
-    /// The next body is not asked for, and none twice: the core asks again.
+    /// A body beyond the limit is not requested, and none is requested twice. The core asks again later.
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
     async fn so_many_bodies_are_fetched_at_once_and_the_next_is_left() {
         let mut bench = Bench::start(1).await;
@@ -381,7 +391,7 @@ mod tests {
         }
     }
 
-    /// The core gets the next only when it has committed one; all come, in order.
+    /// At the limit, the core gets another block only after it has committed one. All blocks arrive in order.
     #[tokio::test]
     async fn so_many_blocks_are_handed_over_ahead_of_the_tip() {
         let mut bench = Bench::start(1).await;
@@ -399,7 +409,8 @@ mod tests {
         assert!(bench.core.is_empty());
     }
 
-    /// The first one says that it has everything and never answers; others have what it was asked for.
+    /// The first peer claims to have every block but never responds. Its range is fetched from the other
+    /// peers.
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
     async fn nobody_holds_up_the_others() {
         let mut bench = Bench::start(3).await;
@@ -411,7 +422,8 @@ mod tests {
         assert!(!*bench.catching_up.borrow(), "one alone is not believed");
     }
 
-    /// It drops what it can't read. It is asked in its way then, at once.
+    /// A peer on release 0.1.0 drops a request that it cannot decode. It is immediately sent the older kind
+    /// of request.
     #[tokio::test]
     async fn a_peer_of_the_first_release_is_asked_as_it_understands() {
         let mut bench = Bench::start(1).await;
@@ -441,7 +453,8 @@ mod tests {
         assert_eq!(refused, 1, "it is remembered");
     }
 
-    /// Its blocks are signed by validators that this node has left behind meanwhile.
+    /// The peer's blocks are signed by the validators of an epoch that this node has left since it sent the
+    /// request.
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
     async fn nobody_is_blamed_for_blocks_of_an_epoch_that_has_ended_since() {
         let ((own, _events), mut peers) = star(1).await;
@@ -483,7 +496,7 @@ mod tests {
         }
     }
 
-    /// Blocks that another has signed, or none, or of another height: the next peer is asked.
+    /// If a peer's blocks have the wrong signers, no signatures or the wrong height, the next peer is asked.
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
     async fn what_proves_nothing_is_not_used() {
         let mut bench = Bench::start(2).await;

@@ -28,7 +28,7 @@ pub(crate) struct Situation {
     pub(crate) is_joining: bool,
 }
 
-/// Checks whether the node may give up its blocks.
+/// Checks whether state transfer may delete the node's blocks.
 pub(crate) fn permits(retention: &Retention, situation: Situation) -> bool {
     #[cfg(test)]
     if makes(Mistake::TransferIgnoresRetention) {

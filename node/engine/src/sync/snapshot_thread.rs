@@ -25,29 +25,29 @@ use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 use tokio::sync::watch;
 
-/// Between two looks for something to do.
+/// The interval at which the snapshot thread checks for work.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
-/// Between two questions for what peers offer.
+/// The interval between two requests for the peers' snapshot offers.
 pub(crate) const ASK_EVERY: Duration = Duration::from_secs(1);
-/// Before what has failed is tried again.
+/// The pause before a failed snapshot operation is retried.
 const AGAIN_AFTER: Duration = Duration::from_secs(10);
 
-/// What the thread works with.
+/// The handles and settings that the snapshot thread uses.
 pub(crate) struct Bases {
     upkeep: Upkeep,
     reader: Reader,
     network: Network,
     neighbours: watch::Receiver<Neighbours>,
     core: watch::Receiver<CoreStatus>,
-    /// Whether blocks need not be fetched now.
+    /// Tells block sync to pause while a state snapshot is being downloaded.
     leaping: watch::Sender<bool>,
 }
 
-/// The thread ends when this is dropped.
+/// The handle to the running snapshot thread. The thread ends when this is dropped.
 pub(crate) struct RunningBases(Sender<()>, JoinHandle<()>);
 
 impl RunningBases {
-    /// Waits until it has let go of the ledger.
+    /// Stops the snapshot thread and waits until it has released the ledger.
     pub(crate) async fn stop(self) {
         drop(self.0);
         let _ = tokio::task::spawn_blocking(move || self.1.join()).await;
@@ -63,19 +63,19 @@ struct Thread {
     /// Whether the node started with an empty ledger and has not caught up since.
     is_joining: bool,
     scrub_interval: Duration,
-    /// Since when the tip is this one, though peers are ahead.
+    /// The current tip, and the time since which it has not advanced although peers are ahead.
     behind: Option<(Height, Instant)>,
-    /// When peers may be asked again for a base above the tip, when for what is damaged, when one may be made, and when all
-    /// are to be read.
+    /// The earliest time for the next attempt at state transfer. The following fields are the next times to
+    /// repair, create and scrub snapshots.
     leap_at: Instant,
     mend_at: Instant,
     make_at: Instant,
     scrub_at: Option<Instant>,
-    /// The tip when the log heard of it last.
+    /// The tip and the time at the last progress message in the log.
     told: (Height, Instant),
     /// Why the node does not catch up.
     stuck: Option<String>,
-    /// Why no base is made.
+    /// The reason why no state snapshot can be created, if any.
     failed: Option<String>,
 }
 
@@ -114,7 +114,7 @@ impl Bases {
     }
 }
 
-/// Whether it is time; if so, it is again after a pause.
+/// Checks whether the time `at` has come, and if so moves it `pause` into the future.
 fn is_due(at: &mut Instant, pause: Duration) -> bool {
     let now = Instant::now();
     let is_due = *at <= now;
@@ -124,7 +124,7 @@ fn is_due(at: &mut Instant, pause: Duration) -> bool {
     is_due
 }
 
-/// For clients as well, who are not told where the node's files are.
+/// Logs a snapshot error, and returns a description for clients that omits the node's file paths.
 fn reason(error: &LedgerError) -> String {
     if !matches!(error, LedgerError::Interrupted) {
         tracing::warn!(%error, "a state snapshot operation failed and will be retried");
@@ -139,14 +139,14 @@ impl Thread {
     fn run(mut self, fatal: &Fatal) {
         let mut is_busy = false;
         while self.pause(is_busy).is_continue() {
-            // Work that a stop has ended has not failed.
+            // Work that was interrupted by a shutdown has not failed.
             if self.rest.none().is_break() {
                 return;
             }
             let waits =
                 self.stuck.clone().filter(|_| self.is_surely_behind()).or_else(|| self.failed.clone());
             self.with.reader.shelf().wait(waits);
-            // On a chain that stands still nobody else would notice.
+            // On an idle chain, no other task would notice the damage.
             if self.with.reader.is_store_damaged() {
                 return fatal.failed(
                     "the ledger",
@@ -166,7 +166,8 @@ impl Thread {
         if is_busy { self.rest.share(|| CoreShare::ThirtySecond) } else { self.rest.sleep(LOOK_EVERY) }
     }
 
-    /// What no peer can mend is made again from the base before.
+    /// Repairs damaged snapshots from peers. A snapshot that no peer can repair is rebuilt from the previous
+    /// one.
     fn mend(&mut self) {
         let (shelf, tip) = (self.with.reader.shelf(), self.with.reader.tip());
         let is_damaged = shelf.is_bare() || shelf.status().bases.iter().any(|(_, damage)| damage.is_some());

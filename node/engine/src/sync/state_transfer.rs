@@ -17,11 +17,11 @@ use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
 use std::time::{Duration, Instant};
 use tokio::runtime::Handle;
 
-/// How long offers are waited for.
+/// The timeout for peers' snapshot offers.
 const PATIENCE: Duration = Duration::from_secs(5);
-/// The same once so many have come that one is honest.
+/// The remaining wait for snapshot offers once enough have arrived that one must be from an honest peer.
 const GRACE: Duration = Duration::from_millis(300);
-/// Between two looks at what is late.
+/// The interval at which a download checks for overdue requests.
 const LOOK_EVERY: Duration = Duration::from_millis(50);
 /// The interval at which a running download is checked for whether it is still needed.
 const REVIEW_EVERY: Duration = Duration::from_secs(10);
@@ -35,13 +35,13 @@ const IGNORED_FOR: Duration = Duration::from_secs(300);
 
 pub(crate) type Choice = quorate_ledger::transfer::Choice<NetworkKey>;
 pub(crate) type Offers = BTreeMap<NetworkKey, Offer>;
-/// The channel holds no more than was asked for.
+/// The channel for responses to snapshot requests. It is bounded by the number of open requests.
 type Answers = Sender<((NetworkKey, Ask), Option<Bytes>)>;
 
 /// The peers whose offers count as evidence.
 pub(crate) struct Witnesses {
     peers: BTreeSet<NetworkKey>,
-    /// The number of them that includes an honest one.
+    /// The number of witnesses that must include at least one honest peer.
     enough: usize,
     /// Whether this node is a validator. An observer may be connected to fewer than `enough` by design.
     is_validator: bool,
@@ -106,7 +106,7 @@ impl Sources {
         });
     }
 
-    /// Returns the peers whose offers count as evidence: the validators, of which at most f lie.
+    /// Returns the peers whose offers count as evidence: the validators, of which at most f are Byzantine.
     ///
     /// The peers that the operator has named with an address also count if this node is an observer, or has not reached the
     /// trusted epoch. It may then know none of the current validators.

@@ -7,15 +7,17 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-/// Longest wait for more transactions to be checked together; a longer one saves little more.
+/// The maximum wait for more transactions to verify in one batch. A longer wait would save little.
 const GATHER_MAX: Duration = Duration::from_millis(10);
-/// So long a transaction may be the primary's alone, however quick commits are: one of them may be slow.
+/// The minimum time for which a transaction is left to the primary before it is gossiped. It allows for one
+/// slow commit among fast ones.
 const ALONE_FOR_MIN: Duration = Duration::from_millis(50);
-/// And no longer: a primary that is dead or censors gains that before the time-out runs for all.
+/// The maximum time for which a transaction is left to the primary before it is gossiped. A failed or
+/// censoring primary gains this time before the backups' timers start.
 const ALONE_FOR_MAX: Duration = Duration::from_millis(400);
 const UNKNOWN: u64 = u64::MAX;
 
-/// A clone is another handle.
+/// A cloneable handle to the current committed height, commit latency and round-trip time.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Tempo(Arc<Said>);
 
@@ -28,12 +30,13 @@ struct Said {
 }
 
 impl Tempo {
-    /// Until the core says something.
+    /// Creates the initial value, which holds until the consensus driver first updates it.
     pub(crate) fn at(tip: Height) -> Self {
         Self(Arc::new(Said { tip: tip.0.into(), ..Said::default() }))
     }
 
-    /// `commit_ms` is `None` on a node that does not vote, and so cannot tell.
+    /// Records the tip and the latest commit latency. `commit_ms` is `None` on a node that does not vote and
+    /// so cannot measure it.
     pub(crate) fn set(&self, tip: Height, commit_ms: Option<u64>) {
         self.0.tip.store(tip.0, Ordering::Relaxed);
         self.0.commit_ms.store(commit_ms.unwrap_or(UNKNOWN), Ordering::Relaxed);
@@ -55,21 +58,26 @@ impl Tempo {
         Height(self.0.tip.load(Ordering::Relaxed))
     }
 
-    /// What the last block took from its proposal to its commit.
+    /// Returns the time that the last block took from its proposal to its commit.
     fn commit(&self) -> Option<Duration> {
         Some(self.0.commit_ms.load(Ordering::Relaxed)).filter(|ms| *ms != UNKNOWN).map(Duration::from_millis)
     }
 
-    /// How long transactions are gathered to be checked, while one group follows the other. They would wait for the block in flight
-    /// anyway, half a commit on average; a quarter adds little to that. And where commits are slow because the processor is busy,
-    /// groups grow, and each transaction in them costs less. The time on the wire does not count, because blocks are pipelined over it.
+    /// Returns how long the intake collects transactions before verifying them as a batch, under continuous
+    /// load.
+    ///
+    /// Transactions wait for the block in flight anyway, on average for half the commit latency, so another
+    /// quarter adds little. If commits are slow because the CPU is busy, batches grow and each transaction
+    /// costs less. Network time does not count, because blocks are pipelined.
     pub(crate) fn gather_for(&self) -> Duration {
         self.commit()
             .map_or(GATHER_MAX, |commit| (commit.saturating_sub(self.distance() * 3 / 2) / 4).min(GATHER_MAX))
     }
 
-    /// How long the primary alone may know of a transaction, which waits for the block in flight and then for its own. `None` where
-    /// that would delay the others' timers too much, or where the validators are distant and the primary's link would carry everything.
+    /// Returns how long a transaction is left to the primary before it is gossiped, which covers the block in
+    /// flight and the next one. Returns `None` if it should be gossiped at once, because the wait would delay
+    /// the backups' timers too much, or because the validators are distant and the primary's link would carry
+    /// everything.
     pub(crate) fn alone_for(&self) -> Option<Duration> {
         let commit = self.commit().filter(|commit| *commit <= ALONE_FOR_MAX / 2 && !self.is_distant())?;
         Some((4 * commit).clamp(ALONE_FOR_MIN, ALONE_FOR_MAX))

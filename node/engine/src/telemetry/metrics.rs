@@ -22,14 +22,14 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Instant;
 
-/// A stage of a transaction's or a block's way.
+/// A stage in the processing of a transaction or a block, whose duration is measured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, EncodeLabelValue)]
 pub(crate) enum Stage {
-    /// Checks of a batch of transactions against the state.
+    /// Checking a batch of transactions against the state.
     Check,
-    /// Its signatures.
+    /// Verifying the signatures of a batch of transactions.
     Verify,
-    /// Taking it into the pool.
+    /// Inserting a batch of transactions into the mempool.
     Insert,
     /// Choosing a block's transactions.
     Batch,
@@ -37,13 +37,13 @@ pub(crate) enum Stage {
     Store,
     /// A sync of the journal.
     Sync,
-    /// R6.
+    /// Validating a proposed block (R6).
     Validate,
-    /// Execution, with state root.
+    /// Executing a block and computing its state root.
     Execute,
-    /// Certificate, result and changes into the journal; then shown.
+    /// Writing a block's certificate, result and state changes to the journal, and publishing the block.
     Commit,
-    /// A group of votes into the vote journal, synced.
+    /// Writing a group of records to the vote log and syncing it.
     Persist,
     /// Decoding and verifying a frame.
     Frame,
@@ -54,14 +54,14 @@ struct OfStage {
     stage: Stage,
 }
 
-/// What became of a transaction that came in.
+/// The outcome of an incoming transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, EncodeLabelValue)]
 pub(crate) enum Outcome {
-    /// It is in the pool.
+    /// The transaction was added to the mempool.
     Taken,
-    /// Refused, by state or pool.
+    /// The transaction was rejected by a check against the state or by the mempool.
     Refused,
-    /// A signature does not hold.
+    /// The transaction has an invalid signature.
     Forged,
 }
 
@@ -70,14 +70,15 @@ struct Incoming {
     outcome: Outcome,
 }
 
-/// What became of a proposal that names its transactions.
+/// The outcome of reconstructing a compact proposal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, EncodeLabelValue)]
 pub(crate) enum Arrived {
-    /// All of them were in the pool.
+    /// All of the proposal's transactions were available locally.
     Filled,
-    /// Others had the rest.
+    /// The missing transactions were fetched from peers.
     Fetched,
-    /// Nobody had the rest, or too many proposals came from one peer.
+    /// The proposal was dropped, because no peer had the missing transactions or its sender had too many
+    /// proposals pending.
     Dropped,
 }
 
@@ -94,12 +95,12 @@ pub(crate) struct Metrics {
     incoming: Family<Incoming, Counter>,
     /// Signatures that were verified.
     pub(crate) verified: Counter,
-    /// Batches of gossip that were dropped, as enough waited to be checked.
+    /// The number of gossip batches that were dropped because the verification queue was full.
     pub(crate) unseen: Counter,
-    /// Transactions whose signatures were known to hold.
+    /// The number of transactions whose signatures had already been verified.
     pub(crate) known: Counter,
     proposals: Family<Proposals, Counter>,
-    /// Transactions that proposals named and this node did not know.
+    /// The number of transactions in compact proposals that this node did not have.
     pub(crate) missing: Counter,
     /// Transactions that this node requested after their announcement.
     pub(crate) pulled: Counter,
@@ -115,15 +116,15 @@ pub(crate) struct Metrics {
     committed_bytes: Counter,
     /// Proposals that this node has rejected as invalid.
     pub(crate) invalid_proposals: Counter,
-    /// Bytes that wait in the pool.
+    /// The total size of the transactions in the mempool, in bytes.
     pub(crate) pool_bytes: Gauge,
-    /// Transactions in the pool that wait for a nonce that is missing.
+    /// The number of transactions in the mempool that wait behind a nonce gap.
     pub(crate) pool_gapped: Gauge,
-    /// Transactions that others have displaced from the pool.
+    /// The number of transactions that were evicted from the mempool to make room for others.
     pub(crate) pool_displaced: Counter,
     /// Free bytes of the disk.
     pub(crate) disk_free: Gauge,
-    /// Free bytes of the disk below which the node stops taking part.
+    /// The free disk space below which the node pauses, in bytes.
     pub(crate) disk_reserve: Gauge,
     consumer_lag: Family<OfConsumer, Gauge>,
     pub(crate) memory: MemoryMetrics,
@@ -138,12 +139,12 @@ struct OfConsumer {
     consumer: String,
 }
 
-/// From 16 µs to 8 s.
+/// Creates a histogram for durations from 16 µs to 8 s.
 fn seconds() -> Histogram {
     Histogram::new(exponential_buckets(16e-6, 2.0, 20))
 }
 
-/// From 1 to 32,768.
+/// Creates a histogram for counts from 1 to 32,768.
 fn counts() -> Histogram {
     Histogram::new(exponential_buckets(1.0, 2.0, 16))
 }
@@ -258,27 +259,27 @@ impl Metrics {
         registry.register("congestion_rejections", busy, self.busy.clone());
     }
 
-    /// Notes how long a stage took that began at an instant.
+    /// Records the duration of a stage that started at `began` and has just ended.
     pub(crate) fn stage(&self, stage: Stage, began: Instant) {
         self.stages.get_or_create(&OfStage { stage }).observe(began.elapsed().as_secs_f64());
     }
 
-    /// Notes what became of so many transactions.
+    /// Counts incoming transactions with the given outcome.
     pub(crate) fn incoming(&self, outcome: Outcome, count: usize) {
         self.incoming.get_or_create(&Incoming { outcome }).inc_by(count as u64);
     }
 
-    /// Notes what became of a proposal that names its transactions.
+    /// Counts a compact proposal with the given outcome.
     pub(crate) fn proposal(&self, outcome: Arrived) {
         self.proposals.get_or_create(&Proposals { outcome }).inc();
     }
 
-    /// Notes a batch of signatures.
+    /// Records the number of transactions in a signature verification batch.
     pub(crate) fn verify_batch(&self, transactions: usize) {
         self.verify_batch.observe(transactions as f64);
     }
 
-    /// Notes a committed block.
+    /// Records the number and size of the transactions in a committed block.
     pub(crate) fn block(&self, transactions: &[Transaction]) {
         self.block.observe(transactions.len() as f64);
         self.committed.inc_by(transactions.len() as u64);
@@ -294,7 +295,7 @@ impl Metrics {
         }
     }
 
-    /// All of them, and those of the network and the process, in the text format of OpenMetrics.
+    /// Renders the engine's, the network's and the process's metrics in the OpenMetrics text format.
     pub(crate) fn text(&self, network: Option<&Network>) -> String {
         let mut text = String::new();
         // Writing to a String cannot fail.
@@ -314,7 +315,7 @@ impl Metrics {
 /// The name, description, unit and value of a counter.
 type NetworkCounter = (&'static str, &'static str, Option<Unit>, u64);
 
-/// What is counted elsewhere.
+/// A collector for the metrics that are counted outside the engine, such as those of the network layer.
 #[derive(Debug, Default)]
 struct Beside {
     stats: Stats,
@@ -457,7 +458,8 @@ impl Collector for Beside {
 mod tests {
     use super::*;
 
-    /// The rows of the table in docs/reference/metrics.md: name, type, unit, what.
+    /// Renders the rows of the table in `docs/reference/metrics.md`, with each metric's name, type, unit and
+    /// description.
     fn table(text: &str) -> String {
         let of =
             |kind: &'static str| move |line: &str| line.strip_prefix(kind).map(|rest| rest.trim().to_owned());

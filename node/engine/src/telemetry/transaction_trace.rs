@@ -7,14 +7,15 @@ use quorate_consensus::{Effect, Input, Message, Outgoing, Record, Unsigned};
 use quorate_types::{Height, Transaction, TransactionId};
 use tracing::{Level, Span};
 
-/// The time that a stage takes, of a block of this height if it is of one: for who collects spans. What is told meanwhile
-/// lies in it.
+/// Creates a tracing span for a stage, with the block's height if the stage concerns a block. Events that are
+/// emitted during the stage belong to the span.
 pub(crate) fn span(stage: Stage, height: Option<Height>) -> Span {
     let height = height.map(|height| height.0);
     tracing::debug_span!(target: "quorate::way", "stage", otel.name = ?stage, height)
 }
 
-/// All of these have come so far, in a block of this height if it is one.
+/// Records that these transactions have reached the given stage. `height` is that of their block, if they are
+/// in one.
 pub(crate) fn tell<'a>(
     transactions: impl IntoIterator<Item = &'a Transaction>,
     stage: &'static str,
@@ -27,13 +28,13 @@ pub(crate) fn tell<'a>(
     }
 }
 
-/// The same of one.
+/// Records that one transaction has reached the given stage.
 pub(crate) fn tell_one(id: TransactionId, stage: &'static str, height: Option<Height>) {
     let height = height.map(|height| height.0);
     tracing::trace!(target: "quorate::way", transaction = %id, stage, height);
 }
 
-/// What the core hears on a block's way.
+/// Emits a trace event for an input of the consensus core that concerns a block.
 pub(crate) fn tell_input(input: &Input) {
     let stage = match input {
         Input::Batch { .. } => "batch made",
@@ -46,7 +47,7 @@ pub(crate) fn tell_input(input: &Input) {
     tracing::trace!(target: "quorate::way", stage);
 }
 
-/// What it does for a block.
+/// Emits a trace event for an effect of the consensus core that concerns a block.
 pub(crate) fn tell_effect(effect: &Effect) {
     let (stage, height) = match effect {
         Effect::RequestBatch { height, .. } => ("batch wanted", *height),

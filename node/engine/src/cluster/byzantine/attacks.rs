@@ -19,20 +19,20 @@ use rand::RngExt;
 use std::time::Duration;
 use tokio::time::sleep;
 
-/// Between two of the small ones.
+/// The pause between two rounds of small attack messages.
 const PAUSE: Duration = Duration::from_millis(5);
-/// Between two of the long ones.
+/// The pause between two large attack messages.
 const LONG_PAUSE: Duration = Duration::from_millis(60);
-/// Bytes that it sends of the long ones.
+/// The maximum total size of the large attack messages, in bytes.
 const LONG_BYTES_MAX: usize = MUCH as usize * 24 * 1024 * 1024;
-/// Small frames at once.
+/// The number of small frames that are sent in one burst.
 const MANY: usize = MUCH as usize * 20;
 
 /// Epoch, view, height and hash of a proposed block.
 type Proposed = (Epoch, View, Height, BlockHash);
 
 impl Means {
-    /// Goes on until the runtime ends, or it has done enough.
+    /// Runs one attack until it is complete or the runtime shuts down.
     pub(super) async fn commit(self, misdeed: Misdeed) {
         match misdeed {
             Misdeed::TinyFrames => self.tiny_frames().await,
@@ -76,7 +76,7 @@ impl Means {
         }
     }
 
-    /// Transactions of an account that there is, in its order, with signatures that do not hold.
+    /// Builds transactions of an existing account with consecutive nonces and invalid signatures.
     fn forged(&self, count: u64, value_bytes: usize) -> Batch {
         let key = crate::cluster::members::client(1);
         let account = key.public().into();
@@ -100,7 +100,7 @@ impl Means {
         }
     }
 
-    /// Says that it is where the others are, as an honest validator does.
+    /// Keeps reporting the same height as the other nodes, as an honest validator does.
     pub(super) async fn keep_up(self) {
         loop {
             if let Some(tip) = self.doors.furthest().map(|view| view.reader.tip()) {
@@ -123,7 +123,7 @@ impl Means {
         }
     }
 
-    /// Each half of the others hears another vote first.
+    /// Sends two conflicting votes, so that each half of the other validators receives a different one first.
     async fn two_votes(&self) {
         let mut random = self.random();
         let mut last = None;
@@ -144,7 +144,8 @@ impl Means {
         }
     }
 
-    /// As many votes as it takes for a result that nobody has computed.
+    /// Forges Prepare and Commit votes in the name of every validator, for an execution result that no node
+    /// has computed.
     async fn impostor(&self) {
         let (mut last, result) = (None, ResultHash([9; 32]));
         loop {
@@ -160,7 +161,7 @@ impl Means {
         }
     }
 
-    /// What was proposed since the last time.
+    /// Waits for a block proposal other than `last` and returns it.
     async fn proposed(&self, last: &mut Option<Proposed>) -> Proposed {
         loop {
             sleep(PAUSE).await;
@@ -178,7 +179,7 @@ impl Means {
         }
     }
 
-    /// Two sound blocks of the first view, each for half of the others.
+    /// Proposes two valid blocks in the first view, each to one half of the other validators.
     async fn two_blocks(&self) {
         loop {
             sleep(PAUSE).await;

@@ -21,27 +21,27 @@ use std::sync::{Arc, Mutex};
 use tokio::runtime::{Builder, Runtime};
 use tokio::sync::mpsc;
 
-/// Frames that it remembers, to send them again.
+/// The maximum number of received frames that the Byzantine validator keeps in order to replay them.
 const HEARD_MAX: usize = 64;
 
-/// How it answers requests.
+/// The way in which the Byzantine validator responds to requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Manner {
-    /// As an honest node does.
+    /// Responds correctly, as an honest node does.
     Truth,
-    /// Not at all, and it says so.
+    /// Explicitly refuses every request.
     Refusal,
-    /// Not at all.
+    /// Never responds.
     Silence,
-    /// With the truth, shortly before it is given up.
+    /// Responds correctly, but only just before the requester times out.
     Late,
-    /// With one block at a time, and each takes a while.
+    /// Returns one block per response, each after a delay.
     Drip,
-    /// With other things than it was asked for.
+    /// Responds with data other than what was requested.
     Nonsense,
-    /// It is the furthest of all.
+    /// Claims to have the highest possible block height.
     Boast,
-    /// It reads nothing of what it is sent.
+    /// Never reads the messages that it is sent.
     Deaf,
 }
 
@@ -58,30 +58,30 @@ impl Manner {
     ];
 }
 
-/// What it does unasked.
+/// An attack that the Byzantine validator starts on its own initiative.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Misdeed {
-    /// Frames of one byte and of none.
+    /// Sends frames of zero bytes and of one byte.
     TinyFrames,
-    /// The longest frames that there are, of nothing.
+    /// Sends frames of the maximum length without meaningful content.
     LongFrames,
-    /// Relays transactions whose signatures do not hold.
+    /// Relays transactions with invalid signatures.
     ForgedRelay,
-    /// The same by gossip.
+    /// Gossips transactions with invalid signatures.
     ForgedGossip,
-    /// Says that it is far ahead.
+    /// Reports heights far ahead of the chain.
     FalseHeights,
-    /// Votes for what is proposed, and for something else.
+    /// Votes both for the proposed block and for a conflicting one.
     TwoVotes,
-    /// Votes in the names of all others.
+    /// Forges votes of all other validators.
     Impostor,
-    /// As a primary it proposes two blocks.
+    /// Proposes two conflicting blocks when it is the primary.
     TwoBlocks,
-    /// Sends what it has heard, again and again.
+    /// Replays received frames repeatedly.
     Echo,
-    /// Sound messages that are of no use: wishes for views, suspicions, questions.
+    /// Sends valid but useless consensus messages, such as view change requests, suspicions and queries.
     Chatter,
-    /// Asks for everything, all the time.
+    /// Floods its peers with requests of every kind.
     Questions,
 }
 
@@ -101,7 +101,7 @@ impl Misdeed {
     ];
 }
 
-/// A traitor at work. It ends when this is dropped.
+/// A running Byzantine validator, which stops when this value is dropped.
 pub(super) struct Traitor(Option<Runtime>);
 
 impl Drop for Traitor {
@@ -110,7 +110,7 @@ impl Drop for Traitor {
     }
 }
 
-/// All that it has to work with.
+/// The keys, network handle and chain data that the Byzantine validator's attacks use.
 #[derive(Clone)]
 struct Means {
     network: Network,
@@ -120,14 +120,14 @@ struct Means {
     set: ValidatorSet,
     /// The other validators.
     others: Vec<NetworkKey>,
-    /// It reads the chain from an honest node, as anybody can.
+    /// The endpoints of the honest nodes, from which the attacker reads the chain as any client can.
     doors: Doors,
     heard: Arc<Mutex<VecDeque<Bytes>>>,
     seed: u64,
 }
 
 impl Traitor {
-    /// Takes the place of the node whose folder this is.
+    /// Starts a Byzantine validator in place of the node that owns the given home directory.
     pub(super) async fn start(
         (seat, home): (usize, &Path),
         (wires, doors): (&Wires, &Doors),
@@ -152,7 +152,7 @@ impl Traitor {
             let key = keys.consensus().secret().clone();
             let means =
                 Means { network, chain, seat: index, key, set, others, doors, heard: Arc::default(), seed };
-            // Or nobody would ask it.
+            // Peers send requests only to a node that appears to be up to date.
             tokio::spawn(means.clone().keep_up());
             for misdeed in misdeeds {
                 tokio::spawn(means.clone().commit(misdeed));
@@ -194,7 +194,7 @@ impl Means {
         }
     }
 
-    /// The last frames that it heard, decoded.
+    /// Returns the most recently received frames, decoded.
     fn last_heard(&self) -> Vec<Frame> {
         let heard: Vec<_> = self.heard.lock().unwrap().iter().cloned().collect();
         heard.iter().filter_map(|frame| decode(frame).ok()).collect()

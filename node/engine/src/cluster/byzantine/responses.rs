@@ -13,9 +13,9 @@ use rand::RngExt;
 use std::time::Duration;
 use tokio::time::sleep;
 
-/// How much earlier than it is given up a late answer comes.
+/// How long before the requester's timeout a late response is sent.
 const EARLIER: Duration = Duration::from_secs(1);
-/// How long each block takes.
+/// The delay per block when blocks are served slowly on purpose.
 const DRIP: Duration = Duration::from_millis(1_500);
 
 impl Means {
@@ -54,14 +54,15 @@ fn hello(height: Height) -> Bytes {
     encode(&(crate::runtime::clock::now(), height, "0.1.0".to_owned())).into()
 }
 
-/// Something sound that was not asked for, or as much of nothing as there may be.
+/// Returns a wrong response, which is either well-formed data that was not requested or the maximum number of
+/// zero bytes.
 fn nonsense(reader: &Reader, asked: &Request) -> Bytes {
     if rand::rng().random_bool(0.1) {
         return vec![0; RESPONSE_BYTES_MAX].into();
     }
     let tip = || -> Option<Block> { Some(reader.block(reader.tip().height).ok()??.block.clone()) };
     match asked {
-        // From another height on, or one that nobody has voted for.
+        // Returns blocks from the wrong height, or a block that no validator has voted for.
         Request::Blocks(from) | Request::Range { from, .. } if rand::rng().random_bool(0.2) => {
             blocks(reader, Height(from.0.saturating_sub(1).max(1)), 8)
         }
@@ -75,7 +76,7 @@ fn nonsense(reader: &Reader, asked: &Request) -> Bytes {
     }
 }
 
-/// Another block than the one at this height, with its certificate changed accordingly.
+/// Returns a block that differs from the real one at this height, with its certificate changed to match.
 fn forged_block(reader: &Reader, height: Height) -> Bytes {
     let found = reader.block(height).ok().flatten().map(|found| {
         let mut header = found.block.header.clone();
@@ -87,7 +88,7 @@ fn forged_block(reader: &Reader, height: Height) -> Bytes {
     encode(&Blocks::new(found.into_iter().collect()).unwrap()).into()
 }
 
-/// So many certified blocks, if there are.
+/// Encodes up to `count` certified blocks, starting at height `from`.
 fn blocks(reader: &Reader, from: Height, count: u64) -> Bytes {
     let mut bytes = 0;
     let found = (from.0..from.0.saturating_add(count)).map_while(|height| {

@@ -9,7 +9,7 @@ use quorate_rpc_client::types::node::{Health, HealthStatus};
 use quorate_types::Height;
 use std::time::{Duration, Instant};
 
-/// How long the verdicts get to agree before the validators are given another block to vote on.
+/// How long the nodes' health verdicts get to agree before the validators are given another block to vote on.
 const VERDICT_PATIENCE: Duration = Duration::from_secs(2);
 
 impl Consortium {
@@ -69,7 +69,8 @@ impl Consortium {
         text.lines().find_map(|line| line.strip_prefix(name)?.trim().parse().ok()).unwrap_or(0)
     }
 
-    /// The attacker proposes nothing, so every invalid proposal is that of an honest primary.
+    /// Asserts that a node has seen no invalid proposal. The attacker proposes nothing, so an invalid one
+    /// would come from an honest primary.
     pub(super) fn check_proposals(&self, node: usize) {
         let invalid = self.metric(node, "quorate_invalid_proposals_total");
         assert_eq!(
@@ -79,7 +80,7 @@ impl Consortium {
         );
     }
 
-    /// A block that a node once had stays for as long as its retention settings cover it.
+    /// Asserts that a node still has every block that it once had and that its retention settings cover.
     fn check_retention(&mut self, node: usize) {
         let reader = self.doors.get(node).unwrap().reader.clone();
         let (first, tip) = (reader.first_block(), reader.tip().height);
@@ -99,7 +100,7 @@ impl Consortium {
         }
     }
 
-    /// Checks that all nodes have one chain and are whole, and stops them. Returns the chain's height.
+    /// Checks that all nodes have one chain and are healthy, and stops them. Returns the chain's height.
     pub(super) async fn finish(mut self) -> u64 {
         let tips =
             |this: &Self| this.doors.all().iter().map(|(_, view)| view.reader.tip()).collect::<Vec<_>>();

@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 /// The highest speed of the timers, at which a view of one second lasts four milliseconds.
 const TOP_SPEED: f64 = 250.0;
 const ADJUST_EVERY: Duration = Duration::from_millis(500);
-/// The number of views that fail after the bodies have reached [`BODIES_MAX`].
+/// The number of views that fail after the number of stored block bodies has reached [`BODIES_MAX`].
 const FURTHER_VIEWS: u64 = 200;
 
 impl Consortium {
@@ -38,7 +38,8 @@ impl Consortium {
             self.machines.iter().for_each(|machine| machine.clock.set_speed(speed));
             let (bodies, views) = (stored(self), view(self));
             self.within(ADJUST_EVERY, |_| false).await;
-            // Half of the views can leave a body. If far fewer do, the time-out is too short for this machine.
+            // Half of the views can leave a block body behind. If far fewer do, the timeout is too short for
+            // this machine.
             let (bodies, views) = (stored(self) - bodies, view(self) - views);
             speed = if 3 * bodies >= views { (1.25 * speed).min(TOP_SPEED) } else { (speed / 1.5).max(4.0) };
             if last_view.is_none() && stored(self) >= enough {

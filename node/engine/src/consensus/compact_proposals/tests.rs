@@ -20,7 +20,7 @@ fn compact(message: &Message) -> Verified<CompactProposal> {
     read.verify(&context()).unwrap()
 }
 
-/// A filler, and the peer that it asks.
+/// A test fixture with a `Filler` and the peer from which it requests transactions.
 struct Bench {
     filler: Filler,
     heard: mpsc::Receiver<PeerNews>,
@@ -29,7 +29,7 @@ struct Bench {
 }
 
 impl Bench {
-    /// Of a node that knows these.
+    /// Starts a fixture whose node has the `known` transactions in its cache.
     async fn start(known: &[Transaction]) -> Self {
         let [own, peer] = pair().await;
         let (core, heard) = mpsc::channel(100);
@@ -48,7 +48,7 @@ impl Bench {
         self.filler.fill(self.peer.0.local_key(), compact(message), false).map(Verified::into_inner)
     }
 
-    /// The next request to the peer, answered so.
+    /// Waits for the next request to the peer, responds with `answer`, and returns the request.
     async fn asked<T: borsh::BorshSerialize>(&mut self, answer: &T) -> Request {
         let (_, bytes, responder) = request(&mut self.peer.1).await;
         responder.respond(encode(answer).into());
@@ -138,7 +138,7 @@ async fn what_is_known_makes_a_proposal_whole() {
     assert_eq!((bench.counted("Filled"), bench.filler.sources.metrics.missing.get()), (1, 0));
 }
 
-/// They have come, and nobody has verified them yet.
+/// Covers a proposal whose transactions have arrived but have not been verified yet.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn so_many_signatures_are_verified_where_proposals_are_read() {
     for more in [0, 1] {
@@ -168,7 +168,8 @@ async fn what_is_missing_is_asked_of_the_sender() {
     assert_eq!((bench.counted("Fetched"), bench.filler.sources.metrics.missing.get()), (1, 2));
 }
 
-/// The sender may have let them go meanwhile; and nobody is believed what the header does not bind.
+/// The sender may have discarded the transactions already. A response is accepted only if it matches the
+/// block header.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn what_the_sender_does_not_give_comes_with_the_block_or_not_at_all() {
     let all = transactions(0..20, 200);

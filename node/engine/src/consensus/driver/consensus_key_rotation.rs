@@ -7,7 +7,8 @@ use quorate_types::state::{StateKey, StateValue};
 use std::sync::Arc;
 
 impl Core {
-    /// An epoch begins: tells the core whether this node has a seat in it, and if another key has that, what it has signed.
+    /// Returns the core's input for a new epoch. It says whether this node is a validator in that epoch, and
+    /// includes the new key's vote log if the consensus key has changed.
     pub(super) async fn enter(&mut self, context: EpochContext) -> Input {
         if let Some(me) = self.votes.key().and_then(|key| context.set.index_of(key)) {
             return Input::EpochStarted { context, me: Some(me) };
@@ -29,8 +30,8 @@ impl Core {
         }
     }
 
-    /// R46: keys that had a seat and have none now are erased with their records. One that stays for an error is tried again
-    /// with the next start or epoch.
+    /// Erases the keys that have left the validator set, together with their vote logs (R46). A failed
+    /// erasure is retried at the next start or epoch.
     pub(super) async fn erase_old_keys(&self) {
         let Some(held) = self.votes.keys().await else { return };
         for key in held.consensus {

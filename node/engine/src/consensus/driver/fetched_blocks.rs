@@ -6,7 +6,8 @@ use quorate_consensus::{Input, SealedBlock};
 use quorate_types::{BlockHash, Height};
 use std::collections::BTreeMap;
 
-/// Those that are not committed yet; sync hands the core only a few ahead.
+/// The fetched blocks that are not committed yet. There are few, because block sync stays only slightly ahead
+/// of the core.
 #[derive(Default)]
 pub(crate) struct Fetched(BTreeMap<Height, BlockHash>);
 
@@ -20,7 +21,8 @@ impl Fetched {
         }
     }
 
-    /// Whether it is one of them, and so is its child. The last of a run is stored as any block, and syncs all before it.
+    /// Checks whether both this block and its child were fetched. The last block of a fetched run is stored
+    /// normally, which also syncs all blocks before it.
     pub(super) fn is_within(&self, block: &SealedBlock) -> bool {
         self.0.get(&block.height()) == Some(&block.hash()) && self.0.contains_key(&block.height().next())
     }

@@ -35,7 +35,8 @@ impl Core {
         self.step(Input::Tick).await;
     }
 
-    /// R60: a probe counts only if the primary is told of it. An older release cannot decode a probe.
+    /// Passes a probe transaction to the core, but only if the primary can be notified of it (R60). An older
+    /// release cannot decode a probe.
     pub(super) fn probe(&mut self, probe: Probe) {
         match probe {
             Probe::Ready(id, earlier) => {

@@ -25,7 +25,8 @@ impl Core {
         verdict.map_err(|unheard| unheard.blame(from, &self.outlet.network)).ok()
     }
 
-    /// `None` for what concerns no validator, and for a vote that is set aside or does not hold.
+    /// Converts a peer's message into an input for the core. Returns `None` if it concerns no validator, or
+    /// if it is a vote that is deferred or invalid.
     fn input(&mut self, heard: PeerNews) -> Option<Input> {
         Some(match heard {
             PeerNews::Vote(from, vote) => {

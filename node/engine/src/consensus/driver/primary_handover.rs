@@ -8,17 +8,18 @@ use std::time::Duration;
 use tokio::sync::oneshot;
 use tokio::time::{sleep, timeout};
 
-/// How long a node stays for the next view to begin.
+/// How long a stopping node waits for the next view to begin.
 const PATIENCE: Duration = Duration::from_secs(1);
-/// How often it looks.
+/// The interval at which a stopping node checks whether the handover is complete.
 const LOOK_EVERY: Duration = Duration::from_millis(5);
-/// How long a primary goes on first. Where all are stopped together, the others are past listening by then; and what its last
-/// clients brought is in a block.
+/// How long a stopping primary keeps working before it starts the handover. Its clients' last transactions
+/// get into a block meanwhile, and validators that are stopped at the same time have disconnected by then.
 const GRACE: Duration = Duration::from_millis(100);
 
 impl RunningCore {
-    /// A primary gives its view up, if there are enough left to go on. Whoever takes part in that stays until it is done: one
-    /// ViewChange without the others would leave its sender mute.
+    /// Makes a primary give up its view if enough validators remain to continue. A node that takes part in
+    /// the handover waits until it is complete, because a validator whose ViewChange is not joined by others
+    /// cannot vote.
     pub(crate) async fn hand_over(&self, network: &Network) {
         let status = self.status.borrow().clone();
         if status.me == Some(status.primary) {
@@ -42,7 +43,8 @@ impl RunningCore {
         let _ = timeout(PATIENCE, stay).await;
     }
 
-    /// Where nobody has taken its view over, a primary goes on in it after the start.
+    /// Returns a stopping primary's lease and waits until that is durable. If no validator has taken over,
+    /// the primary can then continue in the same view after its restart.
     pub(crate) async fn give_lease_back(&self) {
         let (answer, answered) = oneshot::channel();
         let give = async {

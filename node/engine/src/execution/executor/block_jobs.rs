@@ -67,7 +67,8 @@ impl Executor {
         unknown
     }
 
-    /// Whether the block may be prepared; says so to the core.
+    /// Checks whether this validator may vote Prepare for the block, and sends the verdict to the consensus
+    /// core.
     pub(crate) fn validate(&self, block: &SealedBlock) -> bool {
         let verdict = self.check(block);
         if let Err(error) = &verdict {
@@ -118,7 +119,8 @@ impl Executor {
                     ends_epoch: executed.ends_epoch,
                 });
             }
-            // Its parent was dropped by a commit or a view meanwhile, or ended the epoch: nobody waits for it.
+            // The parent was dropped by a commit or a view change, or it ended the epoch. Nothing waits for
+            // this result.
             Err(error) if !error.is_fatal() => {
                 tracing::debug!(
                     block = %block.hash(),
@@ -141,7 +143,7 @@ impl Executor {
         let path = Path::new(path)
             .map_err(|error| LedgerError::Damaged { height: block.height(), what: error.0 })?;
         self.execute_timed(block)?;
-        // R47b: q Commits are enough to say so; the journal follows.
+        // R47b: a quorum of Commits is enough to publish the block. The journal is synced afterwards.
         let committed = settle(&mut self.ledger, block.hash(), path, certificate)?;
         // R62: the mempool may already be waiting for this. If its thread has ended, the node is stopping.
         let (state, written) = (self.ledger.tip_state(), self.ledger.written());
@@ -157,7 +159,7 @@ impl Executor {
             self.begin_epoch();
         }
         if let Err(error) = self.ledger.rules() {
-            // What was committed is good, and another program goes on from here.
+            // The committed blocks are valid, and a newer release continues from this checkpoint.
             self.checkpoint()?;
             return Err(error.into());
         }
@@ -165,7 +167,8 @@ impl Executor {
         Ok(())
     }
 
-    /// R45: the certificate of the block that ended the epoch is durable; the core may vote in the next one.
+    /// Tells the consensus core that it may vote in the next epoch. The certificate of the block that ended
+    /// the previous epoch must be durable first (R45).
     fn begin_epoch(&self) {
         let context = epoch_at_tip(&self.ledger);
         tracing::info!(
@@ -173,7 +176,7 @@ impl Executor {
             validators = context.set.quorum().n(),
             "a new epoch has started with a changed validator set"
         );
-        // The core's task knows which key has a seat.
+        // The driver fills in which of this node's keys is in the validator set.
         self.answer(Input::EpochStarted { context, me: None });
     }
 }
@@ -182,7 +185,8 @@ fn calls_contracts(block: &SealedBlock) -> bool {
     block.block().transactions.iter().any(|transaction| transaction.gas_limit() > 0)
 }
 
-/// The epoch that begins with the child of the tip, which ended the one before.
+/// Returns the epoch that begins after the ledger's tip. The tip must be the last block of the previous
+/// epoch.
 fn epoch_at_tip(ledger: &Ledger) -> EpochContext {
     let tip = ledger.tip();
     EpochContext {

@@ -33,7 +33,7 @@ struct Node {
 }
 
 impl Node {
-    /// With two peers.
+    /// Starts the node under test and two peers.
     async fn start() -> (Self, [Wire; 2]) {
         let ((own, events), peers) = star(2).await;
         (Self::wire(own, events, Box::new(|| true)), peers.try_into().ok().unwrap())
@@ -87,7 +87,7 @@ impl Node {
         Self { network, clients, jobs, inserted, metrics, _messages: messages, _low: low, _chain: chain }
     }
 
-    /// Waits until these have come to the pool.
+    /// Waits until the expected transactions have reached the mempool.
     async fn takes(&self, mut expected: Vec<u64>) {
         until("all are in the pool", || {
             while let Ok(job) = self.jobs.try_recv() {
@@ -107,7 +107,8 @@ fn batch(transactions: Vec<Transaction>) -> Bytes {
     encode(&Frame::Transactions(Batch::new(transactions).unwrap())).into()
 }
 
-/// A peer relays transactions whose signatures do not hold, as fast as it can. It is refused, and others pay meanwhile.
+/// A peer floods the node with transactions that have invalid signatures. It is banned, and other senders'
+/// payments still get through.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn who_relays_forged_transactions_is_refused_and_nobody_else_waits() {
     let (node, [(liar, _events), (honest, _more)]) = Node::start().await;
@@ -125,7 +126,7 @@ async fn who_relays_forged_transactions_is_refused_and_nobody_else_waits() {
     assert!(verified < 10_000, "{verified} of 51,200 signatures were looked at");
 }
 
-/// Frames that say nothing cost little each; who sends them without end is refused.
+/// Meaningless frames are cheap to process, but a peer that sends them endlessly is banned.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn who_sends_frames_without_end_is_refused() {
     let (node, [(liar, _events), (honest, _more)]) = Node::start().await;

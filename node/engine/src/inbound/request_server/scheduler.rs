@@ -7,31 +7,32 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-/// What one kind of answers may take.
+/// The concurrency and rate limits for one class of peer requests.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Share {
-    /// Answers made at once; observers have half of these places.
+    /// The maximum number of responses that are built concurrently. Observers may use half of these slots.
     pub(super) at_once: usize,
-    /// Of these, answers for one peer.
+    /// The maximum number of responses that are built concurrently for one peer.
     pub(super) of_peer: usize,
-    /// Requests of one peer that are answered or wait for that; more are refused.
+    /// The maximum number of one peer's requests that are queued or being served. Further ones are rejected.
     pub(super) waiting_of_peer: usize,
-    /// Bytes of answers that a peer gets, in the long run.
+    /// The maximum average response rate per peer, in bytes per second.
     pub(super) bytes_a_second: u32,
-    /// For how many times as long as an answer took to make the peer waits for the next.
+    /// The pause before a peer's next response, as a multiple of the time that its last response took to
+    /// build.
     pub(super) rests: u32,
 }
 
-/// The least that an answer counts for: asking for nothing costs something, too.
+/// The minimum size that a response is charged as, because even an empty one has a cost.
 const ANSWER_BYTES_MIN: usize = 64 * 1024;
 
-/// One kind of answers. A clone shares the places.
+/// The scheduler for one class of peer requests. Clones share its slots.
 #[derive(Clone, Debug)]
 pub(super) struct Turns {
     share: Share,
     places: Arc<Semaphore>,
     of_observers: Arc<Semaphore>,
-    /// Only peers on the allow-list get through, so these are few.
+    /// The state of each peer. The map is small because only allowlisted peers can connect.
     peers: Arc<Mutex<BTreeMap<NetworkKey, OfPeer>>>,
 }
 
@@ -39,11 +40,11 @@ pub(super) struct Turns {
 struct OfPeer {
     waiting: Arc<Semaphore>,
     places: Arc<Semaphore>,
-    /// When it may have its next answer.
+    /// The earliest time at which the peer may get its next response.
     free: Arc<Mutex<Instant>>,
 }
 
-/// A request that may wait.
+/// A request that has been admitted to the queue.
 #[derive(Debug)]
 pub(super) struct Waiting {
     turns: Turns,
@@ -51,7 +52,7 @@ pub(super) struct Waiting {
     _place: OwnedSemaphorePermit,
 }
 
-/// The turn of a request; it ends when this is dropped.
+/// The permission to serve one request. Its slots are released when it is dropped.
 #[derive(Debug)]
 pub(super) struct Turn {
     share: Share,
@@ -67,7 +68,7 @@ impl Turns {
         Self { share, places: all, of_observers, peers: Arc::default() }
     }
 
-    /// Lets a request of this peer wait, unless enough of its requests do.
+    /// Admits a peer's request to the queue. Returns `None` if the peer already has too many pending.
     pub(super) fn enter(&self, from: NetworkKey) -> Option<Waiting> {
         let mut peers = self.peers.lock().unwrap_or_else(PoisonError::into_inner);
         let peer = peers.entry(from).or_insert_with(|| OfPeer {
@@ -81,7 +82,7 @@ impl Turns {
 }
 
 impl Waiting {
-    /// Waits for the turn.
+    /// Waits until the request may be served.
     pub(super) async fn turn(&self, is_validator: bool) -> Option<Turn> {
         let place = |places: &Arc<Semaphore>| Arc::clone(places).acquire_owned();
         let mut places = vec![place(&self.peer.places).await.ok()?];
@@ -99,7 +100,7 @@ impl Waiting {
 }
 
 impl Turn {
-    /// An answer of so many bytes was made.
+    /// Ends the turn and charges the peer for a response of `bytes` bytes.
     pub(super) fn end(self, bytes: usize) {
         let pause = self.share.pause(bytes, self.began.elapsed());
         let mut free = self.free.lock().unwrap_or_else(PoisonError::into_inner);
@@ -108,7 +109,7 @@ impl Turn {
 }
 
 impl Share {
-    /// How long a peer waits from the beginning of an answer on.
+    /// Returns the minimum time from the start of one response to the start of the same peer's next one.
     fn pause(self, bytes: usize, took: Duration) -> Duration {
         let sent = bytes.max(ANSWER_BYTES_MIN) as f64 / f64::from(self.bytes_a_second);
         Duration::from_secs_f64(sent).max(took * self.rests)
@@ -125,7 +126,7 @@ mod tests {
     const PEERS: [NetworkKey; 4] =
         [NetworkKey([1; 32]), NetworkKey([2; 32]), NetworkKey([3; 32]), NetworkKey([4; 32])];
 
-    /// Whether it is its turn now.
+    /// Returns the request's turn if it may be served without waiting.
     fn turn(waiting: &Waiting, is_validator: bool) -> Option<Turn> {
         waiting.turn(is_validator).now_or_never().flatten()
     }

@@ -9,7 +9,7 @@ use std::sync::mpsc::{Receiver, SyncSender, TrySendError};
 use std::time::Duration;
 use tokio::sync::oneshot;
 
-/// The checks, the mempool's end of their queue, and the places in it.
+/// A test fixture with the transaction intake and the mempool's ends of its channels.
 struct Bench {
     ingest: Ingest,
     jobs: Receiver<MempoolJob>,
@@ -57,25 +57,25 @@ fn submitted(nonce: u64) -> Submission {
     Submission { transaction: transaction(nonce, 1), answer: oneshot::channel().0 }
 }
 
-/// The queue of clients, with nothing at the other door.
+/// Creates the channel for client submissions, together with an empty channel for other input.
 fn clients() -> (mpsc::Sender<Submission>, mpsc::Receiver<Submission>, mpsc::Receiver<Incoming>) {
     let (clients, queue) = mpsc::channel(SUBMISSIONS_WAITING_MAX);
     (clients, queue, mpsc::channel(1).1)
 }
 
-/// A door that nobody comes in by.
+/// Returns the receiver of a closed channel.
 fn closed<T>() -> mpsc::Receiver<T> {
     mpsc::channel(1).1
 }
 
 impl Bench {
-    /// A peer has sent these.
+    /// Delivers transactions as if the peer `from` had sent them.
     fn deliver(&self, from: NetworkKey, transactions: Vec<Transaction>) {
         let bytes = bytes::Bytes::new();
         assert!(self.ingest.known.arrived(Delivery { from, transactions, verdict: None, bytes }));
     }
 
-    /// Checks what has come, until nothing is left.
+    /// Runs the intake until all queued input is processed.
     fn check(&self, others: mpsc::Receiver<Incoming>, clients: mpsc::Receiver<Submission>) {
         let ingest = self.ingest.clone();
         let checking = std::thread::spawn(move || ingest.run(workers(), others, clients));
@@ -123,7 +123,7 @@ async fn deliveries_are_checked_together_up_to_so_many_signatures() {
     assert_eq!(inserted(&bench.jobs).len() as u64, half);
 }
 
-/// What was kept over a restart comes in by a small queue, and its sender waits.
+/// Transactions restored after a restart pass through a small queue that makes their sender wait.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn what_was_kept_comes_in_batch_by_batch() {
     let bench = Bench::start().await;
@@ -155,7 +155,7 @@ async fn clients_are_refused_while_the_disk_is_nearly_full() {
     assert_eq!(inserted(&bench.jobs), [0]);
 }
 
-/// A mempool that inserts nothing makes the checks wait, and nothing is lost.
+/// A stalled mempool blocks the intake, and no transaction is lost.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn so_many_insertions_wait_and_then_the_checks_do() {
     let Bench { ingest, jobs, places, taken, low: _low, wire: _wire, _chain } = Bench::start().await;
@@ -186,7 +186,7 @@ async fn so_many_insertions_wait_and_then_the_checks_do() {
     checking.join().unwrap();
 }
 
-/// Of each group most is for what others have taken, and a share for clients, however much others send.
+/// Peers' transactions get most of each group, but clients keep their share however much the peers send.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn other_nodes_go_first_and_clients_have_their_share() {
     let bench = Bench::start().await;
@@ -220,7 +220,8 @@ async fn a_peer_that_sends_much_makes_nobody_else_wait() {
     assert!(inserted(&bench.jobs).contains(&5_000));
 }
 
-/// Honest nodes verify what they pass on. Whoever brings a forged transaction has nothing else looked at.
+/// Honest nodes verify transactions before relaying them, so all further transactions from a peer that relays
+/// a forged one are dropped.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn who_brings_a_forged_transaction_is_not_heard_any_more() {
     let bench = Bench::start().await;

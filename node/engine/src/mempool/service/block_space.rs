@@ -24,9 +24,9 @@ const EXCUSED_BLOCKS: u32 = 256;
 #[derive(Debug, Default)]
 pub(super) struct GasExcuse {
     oldest: Option<TransactionId>,
-    /// The blocks that were committed since it became the oldest.
+    /// The number of blocks committed since the longest-waiting transaction became the oldest.
     omitted_by: u32,
-    /// The blocks until the excuse returns.
+    /// The number of blocks until gas limits excuse the primary again.
     withdrawn_for: u32,
 }
 

@@ -8,11 +8,12 @@ use quorate_types::codec::encode;
 use quorate_types::decision::Decision;
 use quorate_types::{Transaction, TransactionId, ValidatorSet};
 
-/// Maximum number of waiting transactions for one subject that have their account's next nonce. As many again may wait for
-/// earlier nonces.
+/// The maximum number of pending transactions with the same governance proposal that have their account's
+/// next nonce. As many again may wait for earlier nonces.
 pub(super) const COPIES_MAX: usize = 4;
 
-/// The class of transactions that share [`COPIES_MAX`] places.
+/// The key by which copies of one governance proposal are grouped. Each group has [`COPIES_MAX`] slots in the
+/// mempool.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Subject {
     /// A hash of the proposal without its approvals. All key rotations of one validator have the same.

@@ -24,29 +24,30 @@ use std::time::{Duration, Instant};
 /// No primary is suspected for leaving out a governance proposal that expires within this many milliseconds.
 const EXPIRY_MARGIN_MS: u64 = 10_000;
 
-/// From when the pool reckons.
+/// The origin of the mempool's monotonic clock.
 static BEGAN: LazyLock<Instant> = LazyLock::new(Instant::now);
 
 fn millis(time: Duration) -> u64 {
     u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
 }
 
-/// The pool's time, for ages. Nobody can set it: a step of the wall clock gives up nothing.
+/// Returns the monotonic time by which the mempool measures ages, so that a jump of the wall clock expires no
+/// transaction.
 fn pool_time() -> TimestampMs {
     TimestampMs(millis(BEGAN.elapsed()))
 }
 
 impl MempoolService {
-    /// What of the pool the next block could hold.
+    /// Determines which pending transactions the next block could include.
     pub(super) fn waiting(&mut self) -> Upcoming {
         let (state, parameters) = (&self.tip, self.tip.chain_parameters());
         let (height, at) = (self.height().next(), quota_time(&self.tip));
-        // Looked up once: there may be many who wait. Without it the node is about to stop.
+        // Read once, because many transactions may be pending. If the read fails, the node is about to stop.
         let Ok(rules) = self.tip.rules() else { return Upcoming::default() };
         let unreadable = self.decisions.waiting(&self.pool).filter(|one| !self.is_readable(one));
         let unreadable: Vec<_> = unreadable.map(Transaction::id).collect();
         let mut is_any_early = self.decisions.waiting(&self.pool).any(|one| earliest_block_time(one) > at);
-        // What nobody could put into a block now must not make the others wait for its primary (R33).
+        // A transaction that no primary could include now must not start the backups' timers (R33).
         let (mut allowance, clock) = (self.pace.allowance(), now().max(at));
         let chance = |transaction: &Transaction| {
             let earliest = earliest_block_time(transaction);
@@ -100,13 +101,13 @@ impl MempoolService {
         BlockSpace::of(rules, counted.chain([oldest])).fits(self.tip.chain_parameters())
     }
 
-    /// Tells the core and others where the pool and the chain are.
+    /// Publishes the current state of the mempool and the chain to the consensus core and other tasks.
     pub(super) fn show(&mut self) {
         let waiting = self.waiting();
         self.tell(waiting);
     }
 
-    /// The same, of what was looked up before.
+    /// Publishes the mempool's state like `show`, using an earlier result of `waiting`.
     pub(super) fn tell(&mut self, Upcoming { any, oldest, .. }: Upcoming) {
         let oldest = oldest.as_ref().map(Transaction::id);
         // Told again after each commit: the core forgets it when a batch turns out empty.
@@ -126,7 +127,7 @@ impl MempoolService {
         self.links.progress.send_replace(Progress { height, waiting, is_any_ready: any });
     }
 
-    /// Gives what clients brought and the pool has taken.
+    /// Inserts transactions into the mempool, and returns the accepted ones that came from local clients.
     pub(super) fn insert(&mut self, insertions: Vec<Insertion>) -> Vec<Transaction> {
         let count = insertions.len();
         let (mut taken, mut newest, mut clients) = (0, None, Vec::new());
@@ -162,7 +163,7 @@ impl MempoolService {
         clients
     }
 
-    /// The signatures hold; the rest is checked against the tip of now.
+    /// Inserts a transaction whose signatures are verified, after checking it against the current state.
     pub(super) fn insert_one(&mut self, transaction: Transaction) -> Result<(), Rejection> {
         #[cfg(test)]
         if makes(Mistake::PoolForgets) && transaction.id().0[0] < 32 {
@@ -184,7 +185,7 @@ impl MempoolService {
         }
         self.links.metrics.pool_displaced.inc_by(displaced.len() as u64);
         transaction_trace::tell(&displaced, "displaced", None);
-        // Said at the first, the second, the fourth…: a flood fills no log.
+        // Logged only at powers of two, so that a flood does not fill the log.
         let displaced = self.pool.displaced();
         if before.checked_ilog2() != displaced.checked_ilog2() {
             tracing::warn!(
@@ -237,7 +238,7 @@ impl MempoolService {
     }
 
     pub(super) fn sent_before(&mut self, age: Duration, batches: usize) -> Vec<Vec<Transaction>> {
-        // Quotas come back with time, and nobody says so where nothing else happens.
+        // Quotas refill over time, and on an idle chain no other event would report that.
         self.show();
         let (now, age_ms) = (pool_time(), millis(age));
         let mut all = Vec::new();
@@ -251,7 +252,7 @@ impl MempoolService {
         all
     }
 
-    /// Writes what waits, for the next start.
+    /// Saves the pending transactions to a file for the next start.
     pub(super) fn keep(&self, path: &Path) {
         match mempool_store::write(path, self.pool.oldest().map(|(_, transaction)| transaction)) {
             Ok(0) => {}
@@ -266,7 +267,7 @@ impl MempoolService {
         }
     }
 
-    /// Gives up what has waited too long.
+    /// Removes the transactions that have been pending for too long.
     pub(super) fn expire(&mut self) {
         let expired = self.pool.expire(pool_time());
         expired.iter().for_each(|transaction| self.gas_excuse.expired(transaction.id()));

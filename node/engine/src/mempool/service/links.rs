@@ -8,7 +8,8 @@ use quorate_consensus::Input;
 use std::sync::mpsc::{SyncSender, sync_channel};
 use tokio::sync::{mpsc, watch};
 
-/// Insertions of ingest that wait for the mempool; ingest then waits too.
+/// The maximum number of batches from the intake thread that are queued for the mempool. The intake thread
+/// then blocks.
 pub(crate) const INSERTS_WAITING_MAX: usize = 4;
 
 /// The mempool's sending ends of its channels, and the handles that it shares with other tasks.
@@ -16,7 +17,7 @@ pub(crate) struct Links {
     pub(crate) core: mpsc::UnboundedSender<Input>,
     pub(crate) progress: watch::Sender<Progress>,
     pub(crate) probes: mpsc::Sender<Probe>,
-    /// For each batch of insertions that ingest has sent.
+    /// Holds one token for each batch that the intake thread has queued. Receiving one frees a slot.
     pub(crate) inserted: std::sync::mpsc::Receiver<()>,
     /// Tracks which peers run a release that can decode a transaction, such as a governance proposal.
     pub(crate) readers: Readers,

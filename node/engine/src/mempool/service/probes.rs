@@ -15,11 +15,12 @@ use quorate_types::execution::Admission;
 use quorate_types::{Block, Nonce, TimestampMs, TransactionId};
 use std::time::{Duration, Instant};
 
-/// The number of an account's uncommitted transactions that may precede a probe.
+/// The maximum number of an account's uncommitted transactions that may precede a probe transaction.
 const EARLIER_MAX: u64 = 64;
-/// The shortest interval between two offers.
+/// The minimum interval between two probe transactions that are offered to the consensus core.
 const OFFER_EVERY: Duration = Duration::from_millis(50);
-/// The time without offers after a block that was half full, because transactions may then wait for a place.
+/// How long no probe is offered after a block that was half full, because transactions may then be waiting
+/// for block space.
 const CROWDED_FOR: Duration = Duration::from_secs(1);
 
 impl MempoolService {

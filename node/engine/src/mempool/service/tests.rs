@@ -9,7 +9,7 @@ use quorate_ledger::fixture::next_block;
 use quorate_types::codec::encode;
 use tokio::sync::oneshot;
 
-/// With so long transactions fifteen fill a batch to the last byte.
+/// The transactions are sized so that fifteen fill a batch exactly.
 #[test]
 fn what_others_are_told_of_fits_into_a_batch() {
     let each = BATCH_BYTES_MAX / 15 - 4;
@@ -44,7 +44,8 @@ fn what_clients_brought_is_sent_again_and_what_others_sent_is_not() {
     assert!(mempool.sent_before(Duration::from_secs(3_600), 2).is_empty());
 }
 
-/// Its client may pay by another transaction then, and must not pay twice.
+/// A rejected transaction must not be forwarded, because its client may pay with another one and would then
+/// pay twice.
 #[test]
 fn what_the_pool_refuses_goes_to_nobody() {
     let mut mempool = Pipeline::open().mempool;

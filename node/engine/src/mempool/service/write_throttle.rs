@@ -37,11 +37,12 @@ use quorate_types::{Block, Height, Transaction, TransactionId};
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-/// Bytes that come back to the bucket in a second.
+/// The refill rate of the token bucket for write amplification, in bytes per second.
 const EXCESS_PER_SECOND: u64 = 1024 * 1024;
-/// A fresh block with more excess is not prepared. Twice what an honest primary takes.
+/// The maximum write amplification, in bytes, of a new block for which a backup votes Prepare. It is twice
+/// what an honest primary proposes.
 const EXCESS_PREPARED_MAX: u64 = 2 * EXCESS_MAX;
-/// How soon is looked again whether there is enough for those that wait.
+/// The interval at which the bucket is rechecked while throttled transactions wait.
 pub(super) const LOOK_AGAIN: Duration = Duration::from_millis(100);
 
 /// The time in which an empty bucket fills.
@@ -76,7 +77,7 @@ struct Uncovered {
     since: Instant,
 }
 
-/// What is left of the bucket.
+/// The fill level of the token bucket for write amplification.
 #[derive(Clone, Copy, Debug)]
 struct Bucket {
     spent: u64,
@@ -90,19 +91,21 @@ impl Bucket {
         self.spent.saturating_sub(u64::try_from(back).unwrap_or(u64::MAX))
     }
 
-    /// No debt is kept beyond an empty bucket: a block that others made may have any excess.
+    /// Takes `bytes` from the bucket. The bucket never goes into debt, because another node's block may have
+    /// any write amplification.
     fn spend(&mut self, now: Instant, bytes: u64) {
         *self = Self { spent: self.spent(now).saturating_add(bytes).min(EXCESS_MAX), at: now };
     }
 }
 
-/// What blocks have used, and what waits for more.
+/// The state of the write throttle, which tracks the writes of recent blocks and the transactions that wait
+/// for the bucket to refill.
 #[derive(Debug)]
 pub(super) struct Pace {
     bucket: Bucket,
-    /// Excess of own proposals that are not committed.
+    /// The write amplification of this node's uncommitted proposals, in bytes by height.
     proposed: BTreeMap<Height, u64>,
-    /// When there was not enough for a transaction that waits.
+    /// When the bucket was found too low for a pending transaction.
     short_since: Option<Instant>,
     /// The call whose turn it is to get a reservation. It has one from one to two [`REFILL`] periods after it was found.
     uncovered: Option<Uncovered>,
@@ -120,7 +123,7 @@ impl Pace {
         }
     }
 
-    /// What there is for the next block now.
+    /// Returns the write allowance that is currently available for the next block.
     pub(super) fn allowance(&self) -> Allowance {
         let (spent, proposed) = (self.bucket.spent(Instant::now()), self.proposed.values().sum());
         let left = (EXCESS_MAX - spent).saturating_sub(proposed);
@@ -139,19 +142,19 @@ impl Pace {
         }
     }
 
-    /// This node proposes a block, for which it took so much.
+    /// Records how much of the allowance this node's proposal at `height` has taken.
     pub(super) fn proposed(&mut self, height: Height, after: &Allowance) {
         self.proposed.insert(height, after.expected);
     }
 
-    /// All that waits has been looked at.
+    /// Records the outcome of checking all pending transactions against the allowance.
     pub(super) fn looked(&mut self, allowance: &Allowance) {
         self.short_since = allowance.is_short.then(Instant::now);
         self.uncovered =
             self.uncovered.filter(|call| call.since.elapsed() < 2 * REFILL).or(allowance.uncovered);
     }
 
-    /// A block was committed, which made this node write so many bytes.
+    /// Charges the bucket for a committed block that made this node write `written` bytes.
     pub(super) fn committed(&mut self, block: &Block, written: u64) {
         self.proposed = self.proposed.split_off(&block.header.height.next());
         self.uncovered
@@ -175,31 +178,31 @@ impl Pace {
         }
     }
 
-    /// Whether something waits for more.
+    /// Checks whether a transaction is waiting for the bucket to refill.
     pub(super) const fn is_short(&self) -> bool {
         self.short_since.is_some()
     }
 
-    /// Whether there may be enough by now.
+    /// Checks whether it is time to test again if the bucket covers the throttled transactions.
     pub(super) fn is_time_to_look(&self) -> bool {
         self.short_since.is_some_and(|since| since.elapsed() >= LOOK_AGAIN)
     }
 }
 
-/// Bytes that transactions may make a node write above their share, at one moment.
+/// A snapshot of how many bytes transactions may make a node write beyond what their size entitles them to.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Allowance {
     left: u64,
     /// The call for which other transactions must leave enough.
     reserved: Option<Uncovered>,
-    /// Empty while the bucket is full.
+    /// The senders whose recent calls wrote more than their share. It is empty while the bucket is full.
     heavy_writers: HeavyWriters,
-    /// The first contract call for which it was too little.
+    /// The first contract call that the allowance did not cover.
     uncovered: Option<Uncovered>,
     /// The excess that was taken by native transactions and heavy writers, whose estimates are close to what they write.
     expected: u64,
     is_full: bool,
-    /// Whether it was too little for one.
+    /// Whether the allowance was too small for at least one transaction.
     is_short: bool,
 }
 
@@ -211,7 +214,8 @@ impl Allowance {
         self.left.saturating_sub(reserved.map_or(0, |call| call.excess).max(for_others))
     }
 
-    /// Whether it is enough for a transaction that waits.
+    /// Decides whether the allowance covers a pending transaction, and whether a primary is expected to
+    /// include it.
     pub(super) fn chance<R: StateReader>(&mut self, state: &R, transaction: &Transaction) -> Chance {
         match excess(state, transaction, self.left) {
             Ok(0) => Chance::Due,
@@ -235,7 +239,7 @@ impl Allowance {
         }
     }
 
-    /// What is left after a transaction, if it is enough.
+    /// Returns the allowance that remains after a transaction, or `None` if the transaction exceeds it.
     pub(super) fn after<R: StateReader>(self, state: &R, transaction: &Transaction) -> Option<Self> {
         let excess = excess(state, transaction, self.left)
             .ok()
@@ -247,8 +251,8 @@ impl Allowance {
     }
 }
 
-/// Whether a fresh block has more excess than any that an honest primary makes. It must not be asked of one that is
-/// certified, or prepared in an earlier view.
+/// Checks whether a new block has more write amplification than any honest primary proposes. Do not apply
+/// this check to a block that is certified or was prepared in an earlier view.
 pub(crate) fn is_too_heavy<R: StateReader>(parent_state: &R, block: &Block) -> bool {
     let mut left = EXCESS_PREPARED_MAX;
     !block.transactions.iter().all(|transaction| {

@@ -8,7 +8,7 @@ use hashbrown::HashMap;
 use quorate_p2p::{GossipVerdict, NetworkKey};
 use quorate_types::{ShortId, Transaction};
 
-/// What a peer's transactions that wait to be checked may take in memory; more are dropped.
+/// The maximum memory for one peer's transactions that wait for verification. Further ones are dropped.
 pub(crate) const ARRIVED_BYTES_MAX: usize = 32 * 1024 * 1024;
 /// The room that each peer has whatever the memory budget. It holds the largest response to a request for transactions.
 const ARRIVED_BYTES_MIN: usize = 16 * 1024 * 1024;
@@ -18,16 +18,17 @@ const ARRIVED_BYTES_MIN: usize = 16 * 1024 * 1024;
 pub(crate) struct Delivery {
     pub(crate) from: NetworkKey,
     pub(crate) transactions: Vec<Transaction>,
-    /// Of gossip: decides whether they are passed on.
+    /// For a gossiped batch, the handle that decides whether it is propagated.
     pub(crate) verdict: Option<GossipVerdict>,
-    /// What they were read from. It counts for its peer until it is dropped.
+    /// The frame from which the transactions were decoded. It counts against the peer's receive limit until
+    /// it is dropped.
     pub(crate) bytes: Bytes,
 }
 
 #[derive(Debug)]
 pub(super) struct Arrived {
     lanes: Lanes<Delivery>,
-    /// Of all lanes, and of what is being checked.
+    /// An index of the transactions that are queued for any peer or are being verified.
     by_id: HashMap<ShortId, Transaction>,
 }
 
@@ -57,12 +58,12 @@ impl Arrived {
         bytes
     }
 
-    /// Deliveries that wait, and the weight of their signatures.
+    /// Returns the number of queued deliveries and the total verification cost of their signatures.
     pub(super) const fn waiting(&self) -> (usize, u64) {
         (self.lanes.len(), self.lanes.work())
     }
 
-    /// Puts it into its peer's lane, if there is room.
+    /// Adds a delivery to its peer's queue. Returns `false` if the queue has no room.
     pub(super) fn add(&mut self, delivery: Delivery) -> bool {
         let (from, transactions) = (delivery.from, &delivery.transactions);
         let bytes = delivery.bytes.len() + transactions.iter().map(Transaction::footprint).sum::<usize>();
@@ -82,7 +83,7 @@ impl Arrived {
         self.by_id.remove(&transaction.id().short());
     }
 
-    /// Nobody will check what this peer has sent.
+    /// Drops all queued transactions of a peer.
     pub(super) fn forget(&mut self, from: NetworkKey) {
         for delivery in self.lanes.clear(from) {
             for transaction in &delivery.transactions {

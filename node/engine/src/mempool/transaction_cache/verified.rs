@@ -5,24 +5,25 @@ use quorate_p2p::NetworkKey;
 use quorate_types::{ShortId, Transaction};
 use std::collections::VecDeque;
 
-/// Which peer has brought a transaction; `None` is this node, for a client.
+/// The peer that sent a transaction, or `None` for a local client.
 pub(crate) type By = Option<NetworkKey>;
 
-/// The last transactions of each, of which those that are not committed are remembered: more than a pool holds.
+/// The number of each source's most recent transactions that stay cached until they are committed. It exceeds
+/// the mempool's capacity.
 const EACH_MAX: usize = 131_072;
-/// What they may take in memory.
+/// The maximum memory for one source's cached transactions, in bytes.
 const EACH_BYTES_MAX: usize = 32 * 1024 * 1024;
 
 #[derive(Debug, Default)]
 pub(super) struct Verified {
     all: HashMap<ShortId, (By, Transaction)>,
-    /// Only peers on the allow-list bring any, so these are few.
+    /// The cached transactions of each source. The map is small because only allowlisted peers can connect.
     shares: HashMap<By, Share>,
 }
 
 #[derive(Debug, Default)]
 struct Share {
-    /// As they came; some have been removed since.
+    /// The ids in order of arrival, including some whose transactions have since been removed.
     order: VecDeque<ShortId>,
     bytes: usize,
 }
@@ -36,7 +37,8 @@ impl Verified {
         self.shares.values().map(|share| share.bytes).sum()
     }
 
-    /// An id is the hash of all bytes, signatures included.
+    /// Checks whether this exact transaction is cached. Its id is the hash of all its bytes, including the
+    /// signatures.
     pub(super) fn has(&self, transaction: &Transaction) -> bool {
         self.get(transaction.id().short()).is_some_and(|known| known.id() == transaction.id())
     }

@@ -4,13 +4,14 @@ use super::*;
 use crate::test_support::Chain;
 use quorate_types::validator::fixture::{card, network_key};
 
-/// Which of the fixture's keys are let in at a time.
+/// Returns which of the fixture's keys are on the allowlist at the given time.
 fn admitted(admission: &mut Admission, at_ms: u64) -> Vec<u16> {
     let peers = admission.admitted(TimestampMs(at_ms));
     (0..100).filter(|number| peers.iter().any(|peer| peer.key.0 == network_key(*number).public().0)).collect()
 }
 
-/// Two epochs in a second: who renews its keys and is a moment behind must still be heard.
+/// Two epochs pass within a second. A validator that rotates its keys and lags slightly must still be
+/// admitted.
 #[test]
 fn r50_the_sets_of_the_last_ten_minutes_are_let_in() {
     let (mut chain, later) = (Chain::open(), FORMER_MS + 100);

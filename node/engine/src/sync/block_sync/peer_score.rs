@@ -4,39 +4,44 @@ use crate::network::wire_format::ANSWER_BYTES_MAX;
 use quorate_types::Height;
 use std::time::{Duration, Instant};
 
-/// Bytes that a peer is asked for first. Four peers together bring as much over a megabit a second in a second.
+/// The size of the first block request to a peer, in bytes. Four such responses take one second on a 1 Mbit/s
+/// link.
 pub(super) const START_BYTES: usize = 32 * 1024;
-/// The same for the very first request to a distant peer, where a small one would cost a whole round trip.
+/// The size of the first block request to a distant peer, in bytes. It is larger because a small request
+/// would waste a whole round trip.
 const DISTANT_START_BYTES: usize = 256 * 1024;
 /// A near peer whose answer came within this time is next asked for twice as much.
 const FAST: Duration = Duration::from_millis(500);
-/// One that took longer than this, by an ask for half.
+/// A peer whose response took longer than this is next asked for half as much.
 const SLOW: Duration = Duration::from_secs(2);
-/// What a peer gives at least, bytes a second, once an answer takes longer than [`SLOW`].
+/// The minimum rate, in bytes per second, of a response that takes longer than [`SLOW`]. A slower peer gets a
+/// strike.
 const BYTES_A_SECOND_MIN: f64 = 8.0 * 1024.0;
-/// How long a peer is not asked for what it just had nothing of, unless it says that it has more.
+/// How long a peer is not asked again for blocks that it did not have, unless it reports a greater height.
 const PAUSE: Duration = Duration::from_secs(2);
-/// How long a peer rests after a strike; doubled for each further one.
+/// How long a peer is not asked after its first strike, which is a failed request. The time doubles with each
+/// further strike.
 const REST: Duration = Duration::from_secs(1);
-/// Strikes that count: so many make nine minutes.
+/// The maximum number of strikes (failed requests) that count against a peer. It gives a backoff of about
+/// nine minutes.
 const STRIKES_MAX: u32 = 9;
-/// Half of the strikes are forgotten after so long without another.
+/// The time without a failed request after which a peer's strike count is halved.
 const FORGOTTEN_AFTER: Duration = Duration::from_secs(60);
-/// For how long a peer is asked as one of the first release.
+/// How long a peer that rejected a range request is sent only the requests that release 0.1.0 understands.
 const FIRST_RELEASE_FOR: Duration = Duration::from_secs(60);
 
-/// One peer.
+/// The record of one peer's speed and failures as a source of blocks.
 #[derive(Debug)]
 pub(super) struct Peer {
     pub(super) connected: bool,
-    /// Whether it is distant, and runs a release that accepts several requests for ranges at once.
+    /// Whether the peer is distant, and runs a release that accepts several range requests at once.
     pub(super) is_distant: bool,
-    /// Up to where it says to have blocks.
+    /// The height up to which the peer claims to have blocks.
     pub(super) says: Option<Height>,
-    /// It is not asked for this height and those above until then.
+    /// The height from which the peer had no blocks, and the time until which it is not asked for them again.
     lacks: (Height, Instant),
     strikes: u32,
-    /// When it had the last one.
+    /// The time of the peer's last strike.
     struck: Instant,
     rests: Instant,
     bytes: usize,
@@ -60,13 +65,13 @@ impl Peer {
         }
     }
 
-    /// How often it was of no use lately.
+    /// Returns the peer's current number of strikes (failed requests), which decays over time.
     pub(super) fn strikes(&self, now: Instant) -> u32 {
         let halves = now.duration_since(self.struck).as_secs() / FORGOTTEN_AFTER.as_secs();
         self.strikes >> halves.min(31)
     }
 
-    /// It was of no use.
+    /// Records a failed request as `weight` strikes, which delay the next request to the peer.
     pub(super) fn strike(&mut self, now: Instant, weight: u32) {
         self.strikes = (self.strikes(now) + weight).min(STRIKES_MAX);
         (self.struck, self.rests) = (now, now + REST * (1 << self.strikes));
@@ -74,12 +79,12 @@ impl Peer {
         self.lacks(Height::ZERO, now);
     }
 
-    /// It has nothing from this height on that is of use now.
+    /// Records that the peer currently has no usable blocks from height `from` on.
     pub(super) fn lacks(&mut self, from: Height, now: Instant) {
         self.lacks = (from, now + PAUSE);
     }
 
-    /// It says that it has blocks up to a height.
+    /// Records that the peer claims to have blocks up to `height`.
     pub(super) fn says(&mut self, height: Height) {
         self.says = Some(height);
         if height >= self.lacks.0 {
@@ -87,7 +92,7 @@ impl Peer {
         }
     }
 
-    /// What it had was of no use, but may be now.
+    /// Allows the peer to be asked again for blocks that were missing or unusable before.
     pub(super) const fn may_have_more(&mut self) {
         self.lacks.0 = Height(u64::MAX);
     }
@@ -100,12 +105,14 @@ impl Peer {
         self.rests > now
     }
 
-    /// The best is the least: who was of use, then who says to have it, then who was asked longest ago.
+    /// Returns a sort key in which the best source for `height` is lowest. It prefers peers with few strikes,
+    /// then those that claim to have the block, then the one that was asked longest ago.
     pub(super) fn rank(&self, height: Height, now: Instant) -> impl Ord + use<> {
         (self.strikes(now), self.says < Some(height), self.asked)
     }
 
-    /// It is asked: for how many bytes, and whether in the way of the first release, where nobody could say so.
+    /// Records a request to the peer. Returns the response size to ask for, and whether to use the request of
+    /// release 0.1.0, which has no size limit.
     pub(super) fn ask(&mut self, now: Instant) -> (usize, bool) {
         if self.asked.replace(now).is_none() && self.is_distant {
             self.bytes = DISTANT_START_BYTES;
@@ -114,7 +121,7 @@ impl Peer {
         (if first_release { ANSWER_BYTES_MAX } else { self.bytes }, first_release)
     }
 
-    /// Takes the measure of an answer: the next is to take about a second, too.
+    /// Adapts the request size to the speed of a response, so that the next response takes about a second.
     pub(super) fn answered(&mut self, now: Instant, bytes: usize, took: Duration, filled: bool, late: bool) {
         if took > SLOW {
             self.bytes = (self.bytes / 2).max(START_BYTES / 2);
@@ -130,7 +137,7 @@ impl Peer {
         }
     }
 
-    /// It has refused what only later releases know.
+    /// Records that the peer has rejected a request that release 0.1.0 does not know.
     pub(super) fn refused(&mut self, now: Instant) {
         self.first_release = Some(now + FIRST_RELEASE_FOR);
     }

@@ -16,13 +16,14 @@ use std::time::{Duration, Instant};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 
-/// How long the first peer that is asked for a body is the only one; each further one has twice as long.
+/// How long the first peer gets to deliver a block body before the next peer is asked too. The time doubles
+/// with each further peer.
 const NEXT_AFTER: Duration = Duration::from_millis(500);
-/// The longest time until the next peer is asked, too.
+/// The maximum wait before another peer is asked for a block body too.
 const NEXT_AFTER_AT_MOST: Duration = Duration::from_secs(4);
 
-/// The size after which a stripe is cut short at the latest. A stripe may exceed its share of the range, because
-/// filling the gap costs another round trip.
+/// The maximum size of the response for one stripe, which is one of the concurrent requests for a block
+/// range. A stripe may exceed its share of the range, because filling the gap costs another round trip.
 const STRIPE_CUT_BYTES: usize = 1024 * 1024;
 
 /// Asks a peer for a range, in as many concurrent requests as `ask` says, and verifies what it sends.
@@ -55,7 +56,7 @@ pub(super) async fn range(
     Answer { took: answer.took.saturating_sub(round_trip), ..answer }
 }
 
-/// Joins the answers for the stripes of a range.
+/// Merges the responses to the concurrent requests (stripes) for one block range.
 pub(super) fn join<B>(ask: Ask, stripes: Vec<Answer<B>>) -> Answer<B> {
     let took = stripes.iter().map(|stripe| stripe.took).max().unwrap_or_default();
     let first_release = stripes.iter().any(|stripe| stripe.first_release);
@@ -108,7 +109,7 @@ async fn stripe(
     if !first_release {
         let bytes = u32::try_from(ask.bytes).unwrap_or(u32::MAX);
         answer = request(Request::Range { from: ask.from, to: ask.to, bytes }).await;
-        // Who does not know this request drops it at once.
+        // A peer that does not know this request drops it at once.
         first_release = ask.stripes.is_empty()
             && matches!(answer, Err(Error::NoAnswer { .. }))
             && began.elapsed() < LATE_AFTER;
@@ -141,9 +142,10 @@ async fn stripe(
         Err(_) => return failed(Fault::None),
     };
     let bytes = answer.len();
-    // Of now: another may have begun while the peer was asked.
+    // Read the epoch again, because a new one may have begun during the request.
     let context = Arc::clone(&context.borrow());
-    // Then the answer begins with blocks that this node has, which other validators have signed: nobody is to blame.
+    // The response then starts with blocks that this node already has, signed by an earlier validator set.
+    // The peer is not at fault.
     if ask.from <= context.start_height {
         return failed(Fault::None);
     }
@@ -152,7 +154,7 @@ async fn stripe(
             Answer { blocks: Ok(blocks), bytes, later_epoch, ..failed(Fault::None) }
         }
         Ok(Err(error)) => {
-            // It rests after that, for longer each time.
+            // The peer is then backed off, for longer each time.
             tracing::warn!(
                 peer = %ask.peer,
                 %error,
@@ -165,7 +167,8 @@ async fn stripe(
     }
 }
 
-/// Decodes an answer and checks each certificate; tells as well whether what is left is of a later epoch.
+/// Decodes a response and verifies each block's certificate. Also returns whether the remaining blocks belong
+/// to a later epoch.
 fn verified(
     answer: &Bytes,
     ask: Ask,
@@ -190,7 +193,8 @@ fn verified(
     Ok((blocks, later_epoch))
 }
 
-/// Under a certificate this fails only if more than f validators are faulty.
+/// Verifies the transaction signatures of a certified block. This fails only if more than f validators are
+/// Byzantine.
 fn audit(block: &SealedBlock, context: &EpochContext) -> Result<(), String> {
     match block.block().transactions.iter().find(|one| !one.verify_signatures(context.chain)) {
         Some(forged) => Err(format!(
@@ -203,7 +207,7 @@ fn audit(block: &SealedBlock, context: &EpochContext) -> Result<(), String> {
     }
 }
 
-/// Asks for a body, the named peer first. Who takes long is not waited for: the next is asked as well.
+/// Fetches a block body, asking the given peer first. If a peer is slow, the next one is asked in parallel.
 pub(crate) async fn body(
     network: &Network,
     first: Option<NetworkKey>,
@@ -239,7 +243,7 @@ async fn body_of(network: Network, peer: NetworkKey, hash: BlockHash) -> Option<
     tokio::task::spawn_blocking(found).await.ok()?
 }
 
-/// Connected peers, the named one first.
+/// Returns the connected peers, with `first` at the front.
 fn peers(network: &Network, first: Option<NetworkKey>) -> Vec<NetworkKey> {
     let mut peers = network.connected();
     peers.sort_unstable_by_key(|key| Some(*key) != first);

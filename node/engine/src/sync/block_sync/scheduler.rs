@@ -16,25 +16,29 @@ use quorate_types::Height;
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-/// Peers asked at once, not counting those that are late.
+/// The maximum number of peers with an open range request, not counting overdue ones.
 pub(super) const ASKED_MAX: usize = 4;
-/// Blocks handed to the core above the committed tip; it has no room for many more.
+/// The maximum number of blocks above the committed tip that are passed to the consensus core, which has
+/// little room for more.
 pub(super) const AHEAD_MAX: u64 = 8;
-/// Bytes of them, unless a single one has more.
+/// The maximum total size of the uncommitted blocks that are passed to the consensus core. A single block may
+/// exceed it.
 pub(super) const HANDED_BYTES_MAX: usize = 8 * 1024 * 1024;
-/// Heights above the tip that are fetched.
+/// The maximum distance above the tip up to which blocks are fetched.
 pub(super) const HEIGHTS_MAX: u64 = 1_024;
-/// Bytes of blocks that wait for the core, those included that are asked for. Only what it needs next is fetched beyond.
+/// The maximum total size of the blocks that are requested or wait for the consensus core. Beyond it, only
+/// the block that the core needs next is fetched.
 pub(super) const WAITING_BYTES_MAX: usize = 32 * 1024 * 1024;
-/// How long an answer may take. It is asked for as many bytes as come in a second or two.
+/// The usual timeout of a range request. Requests are sized to take one or two seconds.
 pub(super) const LATE_AFTER: Duration = Duration::from_secs(4);
-/// The same for large blocks over a slow link.
+/// The maximum timeout of a range request, which applies to large blocks on a slow link.
 const LATE_AFTER_AT_MOST: Duration = Duration::from_secs(60);
-/// For how long the core may commit nothing of what it has before it is handed the same again; doubled each time.
+/// How long the consensus core may commit none of the fetched blocks before they are passed to it again. The
+/// time doubles with each repetition.
 const AGAIN_AFTER: Duration = Duration::from_secs(10);
-/// A node that lacks so many heights is behind, not just between two looks.
+/// The number of missing blocks at which a node counts as behind immediately.
 const BEHIND_FROM: u64 = 256;
-/// So is one that lacks any for so long.
+/// How long a node may lack any block before it counts as behind.
 const BEHIND_AFTER: Duration = Duration::from_secs(2);
 
 /// The number of requests into which the range of a distant peer is split at most.
@@ -48,11 +52,11 @@ const STRIPE_BYTES: usize = 32 * 1024;
 pub(super) struct Ask {
     pub(super) peer: NetworkKey,
     pub(super) from: Height,
-    /// Inclusive.
+    /// The last height of the range, inclusive.
     pub(super) to: Height,
-    /// After which the answer should end.
+    /// The size in bytes after which the response should end.
     pub(super) bytes: usize,
-    /// Whether the peer is known to take the first release's requests only.
+    /// Whether the peer is known to understand only the requests of release 0.1.0.
     pub(super) first_release: bool,
     pub(super) stripes: Stripes,
 }
@@ -82,29 +86,29 @@ impl Stripes {
     }
 }
 
-/// Why an ask brought nothing.
+/// The reason why a range request returned no blocks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Fault {
-    /// Not the peer's.
+    /// The peer is not at fault.
     None,
-    /// No answer.
+    /// The peer did not respond.
     Silent,
-    /// An answer that no honest peer gives.
+    /// The peer sent a response that no honest peer sends.
     Wrong,
 }
 
-/// What came of an ask.
+/// The result of a range request.
 #[derive(Clone, Debug)]
 pub(super) struct Answer<B> {
     pub(super) ask: Ask,
-    /// The first ones of the range, verified, each a height above the one before.
+    /// The verified blocks from the start of the range, at consecutive heights.
     pub(super) blocks: Result<Vec<B>, Fault>,
     /// Verified blocks of the range that follow a gap, because an earlier stripe was cut short.
     pub(super) beyond: Vec<(Height, B)>,
     pub(super) bytes: usize,
-    /// The rest is of a later epoch, whose validators this node does not know yet.
+    /// Whether the remaining blocks belong to a later epoch, whose validators this node does not know yet.
     pub(super) later_epoch: bool,
-    /// It took the first release's request only.
+    /// Whether the peer accepted only the request of release 0.1.0.
     pub(super) first_release: bool,
     pub(super) took: Duration,
 }
@@ -120,27 +124,29 @@ struct Waiting<B> {
     bytes: usize,
 }
 
-/// What is fetched from whom. A block is a `B`, whose clones share it.
+/// The block sync scheduler, which decides which heights to fetch from which peer. `B` is a block that is
+/// cheap to clone.
 pub(super) struct Plan<B> {
     peers: BTreeMap<NetworkKey, Peer>,
     asked: BTreeMap<NetworkKey, Asked>,
-    /// Of the committed block.
+    /// The height of the last committed block.
     tip: Height,
-    /// Above the tip; those that the core has included.
+    /// The fetched blocks above the tip, including those already passed to the consensus core.
     waiting: BTreeMap<Height, Waiting<B>>,
     /// The last height that the core was handed.
     handed: Height,
-    /// When the core is handed the same again, and after how long.
+    /// When the uncommitted blocks are next passed to the core again, and the current retry interval.
     again: (Instant, Duration),
-    /// What a block took lately.
+    /// The recent size of a block, in bytes.
     block_bytes: usize,
-    /// Bytes a second that somebody gave lately: what the link can do.
+    /// An estimate of the link's capacity in bytes per second, from the fastest recent responses.
     rate: f64,
-    /// Asks in a row that were late.
+    /// The number of consecutive requests that timed out.
     late: u32,
-    /// What comes after the last answer, if that ended because it was full.
+    /// The height after the last response, if that response ended at its size limit and more blocks probably
+    /// follow.
     more: Height,
-    /// Since when others are further.
+    /// The time since which other nodes have been ahead of this one.
     behind: Option<Instant>,
 }
 
@@ -161,7 +167,8 @@ impl<B: Clone> Plan<B> {
         }
     }
 
-    /// Who is connected now. How the others have done is remembered: coming back makes nobody better.
+    /// Records which peers are connected. The record of a disconnected peer is kept, so that reconnecting
+    /// does not clear its failures.
     pub(super) fn connected(&mut self, peers: &[NetworkKey], now: Instant) {
         self.peers.retain(|key, peer| {
             peer.connected = peers.binary_search(key).is_ok();
@@ -177,22 +184,24 @@ impl<B: Clone> Plan<B> {
         self.peers.iter_mut().for_each(|(key, peer)| peer.is_distant = is_distant(*key));
     }
 
-    /// A peer says that it has blocks up to a height; or somebody does.
+    /// Records a claim that blocks exist up to `height`. `peer` is `None` if the source of the claim is
+    /// unknown.
     pub(super) fn says(&mut self, peer: Option<NetworkKey>, height: Height, now: Instant) {
         if let Some(key) = peer {
-            // It may be that new.
+            // The peer may have only just connected.
             self.peers.entry(key).or_insert_with(|| Peer::new(now));
         }
         let these = self.peers.iter_mut().filter(|(key, _)| peer.is_none_or(|peer| peer == **key));
         these.for_each(|(_, peer)| peer.says(height));
     }
 
-    /// The next epoch has begun: what was of no use may be now.
+    /// Records the start of a new epoch, in which blocks that could not be verified before may be requested
+    /// again.
     pub(super) fn epoch_began(&mut self) {
         self.peers.values_mut().for_each(Peer::may_have_more);
     }
 
-    /// Whether that is news.
+    /// Records the committed tip, and returns whether it has advanced.
     pub(super) fn committed(&mut self, tip: Height, now: Instant) -> bool {
         let is_new = tip > self.tip;
         if is_new {
@@ -204,18 +213,18 @@ impl<B: Clone> Plan<B> {
         is_new
     }
 
-    /// Whether there may be more than the tip.
+    /// Checks whether there may be blocks above the tip to fetch.
     pub(super) fn wants(&self) -> bool {
         self.highest() > self.tip
     }
 
-    /// The highest word of anybody: it may be a lie, which costs a few short questions.
+    /// Returns the highest height that any peer claims. A false claim costs only a few small requests.
     fn highest(&self) -> Height {
         let said = self.peers.values().filter(|peer| peer.connected).filter_map(|peer| peer.says);
         said.max().unwrap_or_default().max(self.more)
     }
 
-    /// Whether the node lacks what an honest validator has, and not just for a moment.
+    /// Checks whether the node has been lacking blocks that an honest validator has, for more than a moment.
     pub(super) fn is_behind(&mut self, validators: &[NetworkKey], now: Instant) -> bool {
         let there = validators.iter().filter_map(|key| self.peers.get(key)).filter(|peer| peer.connected);
         let reached = reached(there.filter_map(|peer| peer.says), validators.len()).unwrap_or_default();
@@ -227,7 +236,7 @@ impl<B: Clone> Plan<B> {
         reached.0 - self.tip.0 >= BEHIND_FROM || now.duration_since(since) >= BEHIND_AFTER
     }
 
-    /// Whom to ask for what, if anybody. It counts as asked.
+    /// Chooses the next peer and range to request, if any, and records the request as sent.
     pub(super) fn next(&mut self, now: Instant) -> Option<Ask> {
         self.give_up(now);
         let in_time = self.asked.values().filter(|asked| !asked.late);
@@ -242,7 +251,7 @@ impl<B: Clone> Plan<B> {
             others.filter(|(_, peer)| peer.connected && peer.may_have(from, now))
         };
         let best = free().filter(|(_, peer)| !peer.rests(now)).min_by_key(|(_, peer)| peer.rank(from, now));
-        // With nobody else there, those that should rest are better than none.
+        // If no request is open, a peer in backoff is better than none.
         let last_resort = || free().filter(|_| count == 0).min_by_key(|(_, peer)| peer.rank(from, now));
         let key = *best.or_else(last_resort)?.0;
         let peer = self.peers.get_mut(&key)?;
@@ -281,14 +290,16 @@ impl<B: Clone> Plan<B> {
         free.filter(|height| !is_here(height)).take(count as usize).collect()
     }
 
-    /// How long an answer may take. A block may be longer than what was asked for, and all may be slow, as the own link is.
+    /// Returns the timeout for a request of `bytes` bytes. It allows for a block that is larger than
+    /// requested, and for a slow local link.
     fn patience(&self, bytes: usize) -> Duration {
         let usual = bytes.max(self.block_bytes) as f64 / self.rate;
         let slow = Duration::from_secs_f64(3.0 * usual).min(LATE_AFTER_AT_MOST);
         slow.max(LATE_AFTER * (1 + self.late.min(3)))
     }
 
-    /// Who takes too long loses its range. Its answer is still welcome.
+    /// Releases the ranges of overdue requests, so that other peers can be asked. A late response is still
+    /// accepted.
     fn give_up(&mut self, now: Instant) {
         for (key, asked) in self.asked.iter_mut().filter(|(_, asked)| !asked.late && asked.until <= now) {
             asked.late = true;
@@ -299,7 +310,7 @@ impl<B: Clone> Plan<B> {
         }
     }
 
-    /// The lowest heights that are neither here nor asked for.
+    /// Returns the lowest range of heights that are neither fetched nor requested.
     fn gap(&self) -> Option<(Height, Height)> {
         let end = self.highest().min(Height(self.tip.0.saturating_add(HEIGHTS_MAX)));
         let ranges =
@@ -321,13 +332,13 @@ impl<B: Clone> Plan<B> {
         None
     }
 
-    /// The last of the blocks that follow each other from this height on.
+    /// Returns the last height of the unbroken run of fetched blocks that starts at `from`.
     fn here_up_to(&self, from: Height) -> Option<Height> {
         let heights = self.waiting.range(from..).map(|(height, _)| *height).zip(from.0..);
         heights.take_while(|(height, next)| height.0 == *next).last().map(|(height, _)| height)
     }
 
-    /// Takes in what came of an ask.
+    /// Processes the result of a range request.
     pub(super) fn answered(&mut self, answer: Answer<B>, now: Instant) {
         let Answer { ask, blocks, beyond, bytes, later_epoch, first_release, took } = answer;
         let late = self.asked.remove(&ask.peer).is_some_and(|asked| asked.late);
@@ -335,7 +346,7 @@ impl<B: Clone> Plan<B> {
         let blocks = match blocks {
             Ok(blocks) => blocks,
             Err(Fault::None) => return peer.lacks(Height::ZERO, now),
-            // It was struck for that when it became late.
+            // The peer already got a strike when the request timed out.
             Err(Fault::Silent) if late => return,
             Err(Fault::Silent) => return peer.strike(now, 1),
             Err(Fault::Wrong) => return peer.strike(now, 4),
@@ -355,7 +366,7 @@ impl<B: Clone> Plan<B> {
         }
         if count == 0 {
             if !later_epoch && peer.says >= Some(next) {
-                // It does not have what it says to have.
+                // The peer does not have the blocks that it claimed.
                 peer.says = None;
                 peer.strike(now, 1);
             }
@@ -363,12 +374,12 @@ impl<B: Clone> Plan<B> {
         }
         self.late = 0;
         self.block_bytes = bytes / (count + beyond.len());
-        // Nobody can make the link look slower than the best of them shows.
+        // A slow peer cannot push the estimate below what the fastest peer delivers.
         if filled {
             let rate = bytes as f64 / took.as_secs_f64().max(0.001);
             self.rate = if self.rate.is_finite() { rate.max(self.rate * 0.9) } else { rate };
         }
-        // The first release sends as much as there is.
+        // Release 0.1.0 ignores the end of the range.
         let wanted = self.tip.next()..=if first_release { Height(u64::MAX) } else { ask.to };
         for (height, block) in
             (ask.from.0..).map(Height).zip(blocks).filter(|(height, _)| wanted.contains(height))
@@ -380,14 +391,14 @@ impl<B: Clone> Plan<B> {
         }
     }
 
-    /// Blocks above the tip that are here.
+    /// Returns the number of fetched blocks above the tip.
     #[cfg(test)]
     pub(super) fn fetched(&self) -> usize {
         self.waiting.len()
     }
 
-    /// What the core has room for, in order. What it has, and does not commit for long, it gets again: these are the same
-    /// blocks, and take no more memory.
+    /// Returns the next blocks that the consensus core has room for, in order. Blocks that the core has not
+    /// committed for a long time are returned again, as clones that take no extra memory.
     pub(super) fn hand(&mut self, now: Instant) -> Vec<B> {
         let (at, after) = self.again;
         if self.handed == self.tip {

@@ -9,21 +9,21 @@ use quorate_p2p::NetworkKey;
 use quorate_types::Height;
 use std::time::{Duration, Instant};
 
-/// How far the simulated clock goes at once.
+/// The step by which the simulated clock advances.
 const STEP: Duration = Duration::from_millis(10);
 
-/// What a peer does when it is asked.
+/// The behaviour of a simulated peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Kind {
-    /// Sends what fits, at so many bytes a second.
+    /// Sends the requested blocks at this many bytes per second.
     Honest(usize),
-    /// Says that it has everything, and gives nothing until it is given up after ten seconds.
+    /// Claims to have every block, and sends nothing until the request times out after ten seconds.
     Silent,
-    /// The same, and gives one block after so many milliseconds.
+    /// Claims to have every block, and sends a single one after this many milliseconds.
     Dripping(u64),
-    /// The same, and has nothing after so many milliseconds.
+    /// Claims to have every block, and sends an empty response after this many milliseconds.
     Empty(u64),
-    /// The same, and sends what proves nothing.
+    /// Claims to have every block, and sends blocks without a valid proof.
     Wrong,
 }
 
@@ -46,7 +46,7 @@ struct World {
     chain: u64,
     block_bytes: usize,
     under_way: Vec<(Instant, Answer<u64>)>,
-    /// What the core was handed and has not committed.
+    /// The blocks that were passed to the core and are not committed yet.
     handed: Vec<u64>,
     tip: u64,
     asks: usize,
@@ -70,7 +70,7 @@ impl World {
         }
     }
 
-    /// What comes of an ask, and when.
+    /// Returns the simulated response to a request, with its arrival time.
     fn answer(&self, ask: Ask) -> (Instant, Answer<u64>) {
         let (_, kind) = self.peers.iter().find(|(key, _)| *key == ask.peer).unwrap();
         let there = ask.from.0..=ask.to.0.min(self.chain);
@@ -93,7 +93,7 @@ impl World {
         )
     }
 
-    /// What the node does in a moment; the core commits if it `works`.
+    /// Advances the simulation by one step. The core commits blocks only if `works` is true.
     fn step(&mut self, works: bool) {
         let keys: Vec<_> = self.peers.iter().map(|(key, _)| *key).collect();
         self.plan.connected(&keys, self.now);
@@ -124,7 +124,7 @@ impl World {
         come.into_iter().for_each(|(_, answer)| self.plan.answered(answer, self.now));
     }
 
-    /// Seconds until the node has the whole chain.
+    /// Runs until the node has the whole chain, and returns the simulated time in seconds.
     fn catches_up(&mut self) -> u64 {
         self.began = self.now;
         while self.tip < self.chain {
@@ -135,7 +135,7 @@ impl World {
     }
 }
 
-/// A megabyte a second each.
+/// An honest peer that sends one megabyte per second.
 const FAST: Kind = Kind::Honest(1_000_000);
 
 #[test]
@@ -152,7 +152,7 @@ fn it_catches_up_whatever_f_peers_do() {
     }
 }
 
-/// Nobody else is there.
+/// The honest peer is the only peer.
 #[test]
 fn it_catches_up_from_one_honest_peer() {
     for hostile in HOSTILE {
@@ -161,7 +161,7 @@ fn it_catches_up_from_one_honest_peer() {
     }
 }
 
-/// A megabit a second for all together.
+/// All peers together deliver one megabit per second.
 #[test]
 fn it_catches_up_over_a_slow_link() {
     for block_bytes in [300, 10_000, 200_000] {
@@ -183,7 +183,8 @@ fn so_many_are_asked_at_once_for_different_heights() {
     assert!(ranges.iter().all(|ask| ask.bytes == START_BYTES));
 }
 
-/// As for a node whose disk is full: what it fetches has an end, and the core is not handed the same again and again.
+/// While the core commits nothing, as with a full disk, fetching is bounded and the same blocks are not
+/// passed to it endlessly.
 #[test]
 fn a_core_that_stands_still_is_handed_no_more_than_it_has_room_for() {
     for (block_bytes, heights) in [(100, HEIGHTS_MAX), (1_000_000, WAITING_BYTES_MAX as u64 / 1_000_000)] {
@@ -225,7 +226,7 @@ fn blocks_that_are_larger_than_all_that_may_be_ahead_come_one_by_one() {
     world.catches_up();
 }
 
-/// Nobody knows its validators before.
+/// The validators of a later epoch are unknown until that epoch has begun.
 #[test]
 fn what_is_of_a_later_epoch_is_asked_for_when_that_has_begun() {
     let (now, peer) = (Instant::now(), NetworkKey([1; 32]));

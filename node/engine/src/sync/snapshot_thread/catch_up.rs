@@ -170,8 +170,8 @@ impl Thread {
         ahead >= heights.len().min(tip.validators.quorum().one_honest())
     }
 
-    /// Derives the need for a snapshot from the heights that peers report. Any peer's word suffices, because it only decides
-    /// whether offers are requested.
+    /// Derives the need for a snapshot from the heights that peers report. Any peer's claim suffices, because
+    /// it only decides whether offers are requested.
     fn need(&mut self, tip: Height) -> Option<Need> {
         let highest = self.heights().into_iter().max();
         let lacks = highest.map_or(0, |highest| highest.0.saturating_sub(tip.0));

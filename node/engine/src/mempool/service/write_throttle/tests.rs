@@ -32,7 +32,8 @@ fn name(number: usize) -> Bytes<128> {
     Bytes::new(vec![9, number as u8]).unwrap()
 }
 
-/// Gives away as many entries as a transaction can, others than the one before: 5 KB that make a node write two million.
+/// Builds a transaction that transfers as many data entries as possible, different ones for consecutive
+/// nonces. Its 5 KB make a node write 2 MB.
 fn heaviest(nonce: u64) -> Transaction {
     let owner = client().public().into();
     let give = |number| Instruction::TransferData { namespace: owner, key: name(number), to: owner };
@@ -84,7 +85,7 @@ impl Node {
         self.mempool.pace.allowance().left
     }
 
-    /// Lets time go by for the bucket.
+    /// Advances the token bucket's clock by `time`.
     fn pass(&mut self, time: Duration) {
         self.mempool.pace.bucket.at -= time;
     }
@@ -125,7 +126,8 @@ fn others_go_on_beside_them() {
     assert_eq!(node.next_batch(), [light]);
 }
 
-/// What no honest primary proposes gets no vote, and is committed all the same once others have certified it.
+/// A backup does not vote for a block that writes too much, but still commits it if a quorum has certified
+/// it.
 #[test]
 fn r06_a_fresh_block_that_is_too_heavy_is_not_prepared() {
     for (count, valid) in [(2, true), (5, false)] {

@@ -14,11 +14,13 @@ use quorate_types::transaction::TRANSACTION_BYTES_BEFORE_V3;
 use quorate_types::{AccountId, Amount, AssetId, Digest};
 use std::sync::LazyLock;
 
-/// Transactions of each kind that wait: more than a block takes, but in debug builds, where all of it takes long.
+/// The number of pending transactions of each kind. It exceeds a block's capacity, except in debug builds,
+/// which are slow.
 const WAITING: usize = if cfg!(debug_assertions) { 20 } else { 500 };
-/// Accounts with as many keys as there may be, and organisations with the longest names.
+/// The number of extra accounts, each with the maximum number of keys, and of organisations with the longest
+/// names.
 const OTHERS: usize = 1_024;
-/// Data entries of the greatest length.
+/// The number of data entries, each of the maximum length.
 const ENTRIES: usize = 10 * INSTRUCTIONS_MAX;
 
 fn id(kind: u8, number: usize) -> [u8; 32] {
@@ -51,7 +53,7 @@ static KEYS: LazyLock<List<AccountKey, 0, ACCOUNT_KEYS_MAX>> = LazyLock::new(|| 
     List::new(keys).unwrap()
 });
 
-/// The client may do everything, and has what there is.
+/// Returns a genesis state in which the client has every permission and owns everything.
 fn rich() -> GenesisState {
     let owner: AccountId = client().public().into();
     let (plenty, name) = (Amount(1 << 100), Text::new("n".repeat(64)).unwrap());
@@ -84,11 +86,11 @@ fn rich() -> GenesisState {
     GenesisState::new(CHAIN, TimestampMs(1), validator_set(4), Parameters::default(), all)
 }
 
-/// The n-th of the instructions of a kind; `None` behind the last kind.
+/// Returns instruction number `number` of the given kind, or `None` if `kind` is past the last one.
 fn instruction(kind: usize, number: usize) -> Option<Instruction> {
     let own: AccountId = client().public().into();
     let (to, key, memo, asset) = (account(number), entry_name(number), Bytes::default(), asset());
-    // Registered is only what somebody may have the key of.
+    // Only a valid public key can be registered.
     let new = |kind| SecretKey::from_seed(&id(kind, number)).public().0;
     Some(match kind {
         0 => Instruction::RegisterOrganisation {
