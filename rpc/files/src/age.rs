@@ -1,5 +1,6 @@
-//! Contents that are encrypted before they leave this machine, by the program `age`: with it come SSH keys and hardware
-//! tokens, and no cipher gets into the program that validators run.
+//! Encrypts file contents with the external program `age` before they leave this machine. Using that program
+//! adds support for SSH keys and hardware tokens, and keeps the ciphers out of the binary that validators
+//! run.
 
 use crate::error::{FileError, Result};
 use std::ffi::{OsStr, OsString};
@@ -7,20 +8,20 @@ use std::io::{self, Write};
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 
-/// Who can read what this relay writes.
+/// The `age` keys with which a relay encrypts and decrypts files.
 #[derive(Clone, Debug)]
 pub struct Age {
-    /// As `age-keygen` writes it.
+    /// The path of the identity file, in the format that `age-keygen` writes.
     pub identity: PathBuf,
-    /// Others beside that identity, as in `age1…`.
+    /// The public keys (`age1…`) for which files are encrypted in addition to the identity.
     pub recipients: Vec<String>,
 }
 
 impl Age {
-    /// Tries both ways.
+    /// Checks the keys by encrypting and decrypting an empty message.
     ///
     /// # Errors
-    /// When the program is missing, or refuses the identity or a recipient.
+    /// Fails if `age` is not installed, or if it rejects the identity or a recipient.
     pub fn check(&self) -> Result<()> {
         self.decrypt(&self.encrypt(b"")?).map(drop)
     }

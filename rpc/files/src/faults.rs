@@ -1,4 +1,4 @@
-//! Faults that `tests/files/model.py` puts back, to show that it finds them.
+//! Bugs that `tests/files/model.py` injects, to show that its model check detects them.
 //!
 //! Only a build with debug assertions reads `QUORATE_FILES_FAULT`. In a release build, every check is the constant `false`.
 

@@ -1,5 +1,5 @@
-//! A shared folder on a Quorate chain, after Castro and Liskov's BFS: a relay beside the user believes only what is proven,
-//! and gives it to file managers and programs.
+//! A shared folder on a Quorate chain, modelled on Castro and Liskov's BFS. A *relay* on the user's machine
+//! verifies all data against proofs, and presents it as files to file managers and other programs.
 //!
 //! ```text
 //!  dav ──┐
@@ -8,20 +8,21 @@
 //!            writes gathered each change is whole   signed transactions
 //! ```
 //!
-//! | file | what |
+//! | File | Contents |
 //! | --- | --- |
-//! | `dav/`, `fuse/`, `nfs/` | the ways in |
-//! | `relay/` | [`Relay`]: open files, and what is written but not published |
-//! | `folder/` | [`Folder`]: directories and files as changes of entries; `fsck` |
-//! | `store.rs` | [`Store`]: entries, and changes that take effect whole or not at all |
+//! | `dav/`, `fuse/`, `nfs/` | the WebDAV, FUSE and NFS front ends |
+//! | `relay/` | [`Relay`]: open files and their unpublished writes |
+//! | `folder/` | [`Folder`]: directories and files on top of entries, and `fsck` |
+//! | `store.rs` | [`Store`]: the interface to entries and atomic changes |
 //! | `chain/` | [`Chain`]: the store on a chain |
-//! | `plain.rs` | [`Plain`]: the store on one disk, to measure the other against |
+//! | `plain.rs` | [`Plain`]: a store on one disk, as a baseline for benchmarks |
 //! | `age.rs` | [`Age`]: encrypted contents |
-//! | `faults.rs` | faults that the model test puts back |
-//! | `threads.rs` | threads for what waits |
-//! | `error.rs` | how all of it fails, and how file systems name that |
+//! | `faults.rs` | bugs that the model test injects |
+//! | `threads.rs` | a thread pool for blocking work |
+//! | `error.rs` | the error type and its POSIX error numbers |
 //!
-//! The layout of the entries is in [`quorate_rpc_types::folder`]. All but `dav` and `nfs` blocks.
+//! The layout of the entries is in [`quorate_rpc_types::folder`]. The modules `dav` and `nfs` are async, and
+//! all others block.
 
 mod age;
 mod chain;
@@ -51,7 +52,7 @@ use quorate_types::TimestampMs;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-/// One request's panic must not take the mount with it.
+/// Locks a mutex and ignores poisoning, so that a panic in one request does not break the whole mount.
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
@@ -62,7 +63,8 @@ fn timestamp(time: SystemTime) -> TimestampMs {
     )
 }
 
-/// A writer can set any time; HTTP has none after the year 9999.
+/// Converts a timestamp, capped at the end of the year 9999. A writer can set any time, but HTTP cannot
+/// express later ones.
 fn system_time(time: TimestampMs) -> SystemTime {
     UNIX_EPOCH + Duration::from_millis(time.0.min(253_402_300_799_000))
 }

@@ -1,4 +1,4 @@
-//! A store that replicates and proves nothing: what the same relay costs without a chain.
+//! A store without replication or proofs. Benchmarks use it to measure the relay without a chain.
 
 use crate::error::{FileError, Result};
 use crate::store::{Change, Space, Step, Store};
@@ -11,26 +11,27 @@ use std::fs::File;
 use std::io::Write;
 use std::sync::Mutex;
 
-/// Entries in memory. Each change is appended to a file and synced, as a file server must do; nothing reads that file again.
+/// A [`Store`] that keeps its entries in memory. It can append each change to a file and sync it, as a file
+/// server must, but never reads that file.
 #[derive(Debug, Default)]
 pub struct Plain(Mutex<State>);
 
 #[derive(Debug, Default)]
 struct State {
     entries: BTreeMap<Key, Entry>,
-    /// Of each change.
+    /// The time of each committed change, in order.
     times: Vec<TimestampMs>,
     log: Option<File>,
 }
 
 impl Plain {
-    /// An empty one that syncs each change into this file.
+    /// Creates an empty store that appends each change to `log` and syncs it.
     #[must_use]
     pub fn syncing(log: File) -> Self {
         Self(Mutex::new(State { log: Some(log), ..State::default() }))
     }
 
-    /// All keys that have an entry.
+    /// Returns the keys of all existing entries.
     #[must_use]
     pub fn keys(&self) -> Vec<Key> {
         lock(&self.0).entries.keys().copied().collect()

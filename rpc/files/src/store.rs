@@ -1,4 +1,4 @@
-//! Where a folder's entries are.
+//! The [`Store`] trait, through which a shared folder reads entries and commits atomic changes.
 
 use crate::error::Result;
 use quorate_rpc_types::folder::{Entry, Key};
@@ -6,19 +6,19 @@ use quorate_types::codec::{Bytes, DecodeError};
 use quorate_types::transaction::TRANSACTION_BYTES_BEFORE_V3;
 use quorate_types::{AccountId, Digest, Height, Instruction, TimestampMs};
 
-/// A part of a change.
+/// One condition or write within an atomic change.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Step {
-    /// Fails unless the entry has this digest; without one, unless there is no entry.
+    /// Requires that the entry's value has this digest or, with `None`, that the entry does not exist.
     Require(Key, Option<Digest>),
-    /// Writes it.
+    /// Creates or overwrites the entry with this value.
     Put(Key, Vec<u8>),
-    /// Removes it; fails if it is not there.
+    /// Deletes the entry, and fails if it does not exist.
     Delete(Key),
 }
 
 impl Step {
-    /// The entry that it is about.
+    /// Returns the key of the entry that the step checks or writes.
     #[must_use]
     pub const fn key(&self) -> Key {
         match self {
@@ -26,10 +26,10 @@ impl Step {
         }
     }
 
-    /// As a chain executes it, in a folder's namespace.
+    /// Converts the step into a chain instruction on the folder's namespace.
     ///
     /// # Errors
-    /// When the value is longer than an entry's can be.
+    /// Fails if the value exceeds the maximum size of a data entry.
     pub fn instruction(&self, namespace: AccountId) -> Result<Instruction, DecodeError> {
         let key = self.key().bytes();
         Ok(match self {
@@ -40,10 +40,10 @@ impl Step {
     }
 }
 
-/// Steps that take effect together or not at all; they fit into one transaction.
+/// A list of steps that take effect together or not at all. It must fit into one transaction.
 pub type Change = Vec<Step>;
 
-/// Bytes of state.
+/// The storage usage and quota of a shared folder.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Space {
     /// The bytes in use.
@@ -52,20 +52,22 @@ pub struct Space {
     pub total: u64,
 }
 
-/// The entries of one folder. Whatever fails says why by a [`crate::FileError`].
+/// The key-value storage of one shared folder. All methods report failures as a [`crate::FileError`].
 #[allow(clippy::missing_errors_doc, reason = "said once, above")]
 pub trait Store: Send + Sync + std::fmt::Debug {
-    /// One answer for each key. Each was true once; they may be of different moments.
+    /// Returns the entry for each key, or `None` if it does not exist. The results may come from different
+    /// heights.
     fn entries(&self, keys: &[Key]) -> Result<Vec<Option<Entry>>>;
 
-    /// The bytes that have these digests; `None`: that entry is gone, or is another.
+    /// Returns the chunk for each key and digest, or `None` if the entry is missing or has another digest.
     fn chunks(&self, wanted: &[(Key, Digest)]) -> Result<Vec<Option<Vec<u8>>>>;
 
-    /// The time of a block; `None`: it is pruned, or before the pin.
+    /// Returns the time of a block, or `None` if it is pruned or precedes the trusted checkpoint.
     fn time_of(&self, height: Height) -> Result<Option<TimestampMs>>;
 
-    /// Makes the changes in their order, and returns once the last is committed. Each must require what the one before has
-    /// written: then the last takes effect only if all do. `Stale`: a condition did not hold, or not all came to a block.
+    /// Applies the changes in order, and returns once the last is committed. Each must require what the
+    /// previous one wrote, so that the last takes effect only if all do. Fails with `Stale` if a condition
+    /// did not hold or a change did not reach a block.
     fn commit(&self, changes: &mut dyn Iterator<Item = Change>) -> Result<()>;
 
     /// Commits independent changes in their order, and returns the outcome of each.
@@ -96,24 +98,25 @@ pub trait Store: Send + Sync + std::fmt::Debug {
     /// Fails unless this relay may write, as far as it knows.
     fn may_write(&self) -> Result<()>;
 
-    /// How full the folder is.
+    /// Returns the folder's storage usage and quota.
     fn space(&self) -> Space;
 
-    /// These entries are read anew the next time.
+    /// Evicts these entries from any cache, so that the next read fetches them again.
     fn forget(&self, _keys: &[Key]) {}
 
-    /// Whether [`Self::catch_up`] does something.
+    /// Returns whether reads are strict, which means that [`Self::catch_up`] has an effect.
     fn is_strict(&self) -> bool {
         false
     }
 
-    /// Where reads are strict: from now on they see whatever was committed before this call, anywhere.
+    /// With strict reads, makes later reads see everything that any node had committed before this call.
+    /// Otherwise it does nothing.
     fn catch_up(&self) -> Result<()> {
         Ok(())
     }
 }
 
-/// Fetches the values that are not known.
+/// Fills the gaps in `known` by calling `fetch` once with the keys whose values are missing.
 pub(crate) fn complete<K: Copy, V>(
     known: Vec<Option<Option<V>>>,
     keys: &[K],

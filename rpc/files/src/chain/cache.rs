@@ -5,31 +5,34 @@ use hashlink::LruCache;
 use quorate_rpc_types::folder::{Entry, Key, digest};
 use quorate_types::{Digest, Height, TimestampMs, TransactionId};
 
-/// Inodes and buckets that are kept, of 16 KiB at worst and mostly 200 bytes; as many times of blocks.
+/// The maximum number of cached inodes and directory buckets, and also of cached block times. An entry
+/// typically has 200 bytes, and at most 16 KiB.
 pub(crate) const CACHED_ENTRIES_MAX: usize = 16 * 1024;
-/// Chunks that are kept: 56 MiB.
+/// The maximum number of cached file chunks, which amounts to 56 MiB.
 pub(crate) const CACHED_CHUNKS_MAX: usize = 4 * 1024;
-/// Own transactions whose events may still come.
+/// The maximum number of this relay's transactions that are remembered while their events may still arrive.
 const OWN: usize = 256;
 
 #[derive(Debug)]
 pub(super) struct Cache {
-    /// Each with a height up to which nobody had changed it.
+    /// The cached entries, each with a height at which it is known to have been current.
     entries: LruCache<Key, (Option<Entry>, Height)>,
-    /// By their digests, so they are never out of date.
+    /// The cached chunks by digest. They can never be out of date, because they are addressed by content.
     chunks: LruCache<Digest, Vec<u8>>,
     times: LruCache<Height, Option<TimestampMs>>,
     own: LruCache<TransactionId, ()>,
-    /// The latest own transaction that took effect and causes an event.
+    /// This relay's latest transaction that succeeded and causes an event.
     pub(super) last_own: Option<TransactionId>,
-    /// The highest height that was proven. No read goes back below it.
+    /// The highest height for which a proof was received. No later read uses an older state.
     floor: Height,
-    /// The last change that an event has told of, and the last by somebody else.
+    /// The height of the last change that an event has reported. `heard_of_others` counts only other writers'
+    /// changes.
     heard: Height,
     heard_of_others: Height,
-    /// Entries that are not known to be valid at this height are read again.
+    /// The height at or after which a cached entry must have been current to be used. Older entries are
+    /// fetched again.
     valid_from: Height,
-    /// Nothing has changed from `valid_from` up to here.
+    /// The height up to which the folder is proven not to have changed since `valid_from`.
     checked: Height,
 }
 
@@ -50,7 +53,8 @@ impl Default for Cache {
     }
 }
 
-/// No event tells of the others.
+/// Returns whether entries with this key are cached. Only inodes and buckets are, because changes to other
+/// entries cause no event.
 const fn is_kept(key: Key) -> bool {
     matches!(key, Key::Inode(_) | Key::Bucket(..))
 }
@@ -60,7 +64,8 @@ impl Cache {
         self.floor
     }
 
-    /// `None`: it is not known.
+    /// Returns a cached entry. The outer `None` is a cache miss, and the inner one means that the entry does
+    /// not exist.
     pub(super) fn entry(&mut self, key: Key) -> Option<Option<Entry>> {
         self.entries.get(&key).filter(|(_, holds)| *holds >= self.valid_from).map(|(entry, _)| entry.clone())
     }
@@ -85,7 +90,8 @@ impl Cache {
         keys.for_each(|key| drop(self.entries.remove(&key)));
     }
 
-    /// Entries were proven. A change that came between question and answer has found nothing to forget.
+    /// Caches entries that were proven at `height`. They are ignored if a later change is already known,
+    /// because its event came too early to invalidate them.
     pub(super) fn read<'a>(
         &mut self,
         height: Height,
@@ -99,23 +105,27 @@ impl Cache {
         self.floor = self.floor.max(height);
     }
 
-    /// Its event will say nothing new, unless [`Self::disown`] follows.
+    /// Registers a transaction of this relay, so that its event does not invalidate the cache.
+    /// [`Self::disown`] undoes this.
     pub(super) fn sending(&mut self, id: TransactionId) {
         self.own.insert(id, ());
     }
 
-    /// Checks whether the event of the latest own change has arrived, and with it those of all earlier changes.
+    /// Checks whether the event of this relay's latest change has arrived, and with it those of all earlier
+    /// changes.
     pub(super) fn has_heard_own(&self) -> bool {
         self.last_own.is_none_or(|id| !self.own.contains_key(&id))
     }
 
-    /// Invalidates the entries of own transactions whose outcome is unknown, because their events may have been ignored.
+    /// Invalidates the entries written by this relay's transactions whose outcome is unknown, because their
+    /// events may have been ignored.
     pub(super) fn disown(&mut self, steps: &[Step]) {
         self.own.clear();
         self.forget(steps.iter().map(Step::key));
     }
 
-    /// An own transaction is proven to be in a block, and to have taken effect or not.
+    /// Updates the cache after a transaction of this relay is proven to be in a block. `has_effect` says
+    /// whether it succeeded.
     pub(super) fn committed(&mut self, height: Height, time: TimestampMs, steps: &[Step], has_effect: bool) {
         self.floor = self.floor.max(height);
         self.keep_time(height, Some(time));
@@ -132,13 +142,14 @@ impl Cache {
             };
             self.entries.remove(&step.key());
             if is_current && is_kept(step.key()) {
-                // Somebody else may follow in the same block.
+                // Another writer's transaction may follow in the same block.
                 self.entries.insert(step.key(), (entry, height.previous()));
             }
         }
     }
 
-    /// An event says that a transaction has changed these.
+    /// Handles the event of a transaction that changed `keys`. It invalidates them unless this relay sent the
+    /// transaction.
     pub(super) fn heard(&mut self, id: TransactionId, height: Height, keys: impl Iterator<Item = Key>) {
         self.heard = height;
         if self.own.remove(&id).is_none() {
@@ -147,8 +158,8 @@ impl Cache {
         }
     }
 
-    /// It is proven at `height` that the folder was last changed at `changed`. Unless `trusts_events` and they have told of
-    /// that, all from before is read again.
+    /// Records a proof at `height` that the folder was last changed at height `changed`. All older entries
+    /// are invalidated, unless `trusts_events` is set and events have already reported that change.
     pub(super) fn marked(&mut self, height: Height, changed: Height, trusts_events: bool) {
         if !trusts_events || self.heard < changed {
             self.valid_from = self.valid_from.max(changed);
@@ -156,7 +167,8 @@ impl Cache {
         }
     }
 
-    /// Whether all that is valid holds at a height, whatever events say.
+    /// Returns whether proofs alone, without relying on events, show that the valid cached entries are
+    /// current at `height`.
     pub(super) fn holds_at(&self, height: Height) -> bool {
         self.checked >= height
     }

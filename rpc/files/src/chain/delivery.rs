@@ -14,22 +14,23 @@ use quorate_types::proof::ProofError;
 use std::sync::mpsc;
 use std::time::{Duration, Instant};
 
-/// After so long the log says that a write waits.
+/// The time after which a write that is still uncommitted is logged as a warning.
 const TELL_AFTER: Duration = Duration::from_secs(2);
 /// The size of the transactions in one request, in bytes. It keeps the request below a node's default limit of 1 MiB.
 const BATCH_BYTES: usize = 720 * 1024;
 
 /// The outcome of a transaction.
 pub(super) enum Fate {
-    /// By a proof.
+    /// A proof shows that the transaction is in a block.
     Committed(Box<TransactionAnswer>),
-    /// It will be in no block: its nonce is another's.
+    /// The transaction will never be committed, because another one has taken its nonce.
     Overtaken,
-    /// No node has taken it.
+    /// No node has accepted the transaction.
     Refused(FileError),
 }
 
-/// Returns the final outcome that a refusal implies. Once another node may have the transaction, only a used nonce is final.
+/// Returns the final outcome that a node's rejection implies, if any. Once another node may have the
+/// transaction, only a used nonce is final.
 fn verdict(error: &ClientError, may_be_out: bool) -> Option<Fate> {
     let ClientError::Rpc(said) = error else { return None };
     let is_passed =
@@ -47,7 +48,7 @@ fn verdict(error: &ClientError, may_be_out: bool) -> Option<Fate> {
 }
 
 impl Nodes {
-    /// Hands over transactions of consecutive nonces, and waits for the last.
+    /// Submits transactions with consecutive nonces, and waits for the outcome of the last one.
     ///
     /// `may_be_out` says whether a node may have any of them, and is kept up to date.
     pub(super) fn deliver(
@@ -82,7 +83,7 @@ impl Nodes {
         }
     }
 
-    /// Returns the fate of a transaction that was handed over before one whose fate is known.
+    /// Returns the outcome of a transaction that was submitted before another whose outcome is already known.
     pub(super) fn find(&self, transaction: &Transaction, deadline: Instant) -> Result<Fate> {
         match self.round(|node| Ok(self.prove(node, transaction).ok())) {
             Ok(Some(found)) => Ok(Fate::Committed(found)),
@@ -125,7 +126,8 @@ impl Nodes {
     }
 }
 
-/// Says that it waits, unless what is given is dropped before.
+/// Logs a warning about an uncommitted transaction after `TELL_AFTER`, unless the returned guard is dropped
+/// first.
 fn tell_later(transaction: &Transaction) -> mpsc::Sender<()> {
     let ((done, waits), id) = (mpsc::channel::<()>(), transaction.id());
     apart(move || {

@@ -1,4 +1,5 @@
-//! Making a folder: an account named after a key that is thrown away, once the writers' keys have taken its place.
+//! Creates a shared folder. Its account is derived from a temporary key, which is discarded once the writers'
+//! keys have replaced it.
 
 use super::delivery::Fate;
 use super::nodes::{Node, Nodes};
@@ -13,22 +14,24 @@ use quorate_types::{AccountId, Instruction, OrganisationId, PublicKey, Transacti
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-/// Who may write to a new folder.
+/// The keys that may write to a new shared folder, and the folder's organisation.
 #[derive(Clone, Debug)]
 pub struct Writers {
-    /// At most 16.
+    /// The writers' public keys, at most 16.
     pub keys: BTreeSet<PublicKey>,
-    /// How many of them must sign each change.
+    /// The number of writers' keys that must sign each change.
     pub threshold: u16,
-    /// Whose quota the folder counts against, and whose admins manage it.
+    /// The organisation whose quota the folder counts against, and whose admins manage it.
     pub organisation: Option<OrganisationId>,
 }
 
 impl Writers {
-    /// Makes their folder, registered by `founder`'s account; gives its address.
+    /// Creates a shared folder for these writers and returns its address. The account of `founder` registers
+    /// it.
     ///
     /// # Errors
-    /// When the founder may make no such account, the writers are unsound, or no node answers in time.
+    /// Fails if the founder may not register the account, if the keys or the threshold are invalid, or if no
+    /// node responds in time.
     pub fn found(
         &self,
         founder: &SecretKey,

@@ -1,6 +1,9 @@
-//! Strict reads. A block is committed by the votes of a quorum, and any other quorum has an honest one of these voters. A
-//! validator answers `attest_settled` only once it has committed what it had voted for. So a state that is as high as the
-//! answers of a quorum has every block that anybody was told of before the question.
+//! Strict reads, which see every block that was committed before they began.
+//!
+//! A block is committed by the votes of a quorum, and every other quorum contains an honest one of these
+//! voters. A validator responds to `attest_settled` only once it has committed the blocks that it had voted
+//! for. A state at least as high as the responses of a quorum therefore includes every block that any client
+//! saw before the request.
 
 use super::Chain;
 use super::nodes::{Nodes, PAUSE, named};
@@ -15,7 +18,8 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, mpsc};
 use std::time::Instant;
 
-/// Questions that wait for one node; one that hangs is not asked more.
+/// The maximum number of unanswered attestation requests per node. A node that hangs receives no further
+/// ones.
 const UNANSWERED: usize = 64;
 
 impl Nodes {
@@ -30,7 +34,8 @@ impl Nodes {
         )))
     }
 
-    /// Asks all at once; the answers as they come, each with its node's place.
+    /// Requests an attestation from all nodes in parallel. The channel yields each response with the index of
+    /// its node.
     fn attestations(&self, challenge: Digest) -> mpsc::Receiver<(usize, SignedAttestation)> {
         let (answer, answers) = mpsc::channel();
         for (place, node) in self.all.iter().enumerate() {
@@ -74,13 +79,14 @@ impl Chain {
         for (place, signed) in self.nodes.attestations(challenge) {
             let (node, attested) = (&self.nodes.all[place], signed.attestation);
             if attested.epoch > trusted.epoch() {
-                // For the next try.
+                // Learn the new validator set for the next attempt.
                 let _ = self.nodes.verifying(node, VerifyingClient::learn_all);
             }
             if attested.epoch != trusted.epoch() || signed.verify(challenge, set, trusted.chain()).is_err() {
                 continue;
             }
-            // Who names a height must prove it; else the others make the quorum.
+            // A validator counts only if it proves the height that it attests. Otherwise the quorum must come
+            // from the others.
             let is_known = lock(&self.cache).holds_at(attested.height);
             if is_known
                 || self

@@ -1,14 +1,15 @@
-//! A folder's entries on a chain. Nothing that a node says is believed without its proof, but that it refuses.
+//! Stores a shared folder's entries on a chain. Every response of a node must have a proof, except for
+//! rejections.
 //!
-//! | file | what |
+//! | File | Contents |
 //! | --- | --- |
-//! | `nodes.rs` | asking one node after the other until an answer is proven |
-//! | `cache.rs` | what was proven, until something says that it has changed |
-//! | `watch.rs` | hears of changes; looks once a second for those that it has not heard of |
-//! | `fresh.rs` | strict reads: where a quorum of the validators is now |
-//! | `sender.rs` | transactions, until it is known what became of them |
-//! | `delivery.rs` | hands transactions to nodes until one proves their outcome |
-//! | `found.rs` | making a folder |
+//! | `nodes.rs` | tries one node after another until a response is proven |
+//! | `cache.rs` | caches proven entries until they change |
+//! | `watch.rs` | subscribes to changes, and polls once a second for missed ones |
+//! | `fresh.rs` | strict reads, which first get the current height from a quorum of validators |
+//! | `sender.rs` | turns changes into transactions and determines their outcomes |
+//! | `delivery.rs` | submits transactions to nodes until one proves their outcome |
+//! | `found.rs` | creates a shared folder |
 
 mod cache;
 mod delivery;
@@ -44,27 +45,30 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-/// The time to wait for the event of an own change. After that, the whole cache is read again.
+/// How long to wait for the event of this relay's own change. If it does not arrive, the whole cache is
+/// invalidated.
 const EVENT_PATIENCE: Duration = Duration::from_millis(30);
 
-/// Which folder, by whom, through which nodes.
+/// The settings for opening a shared folder: its account, the nodes to use and the signing keys.
 #[derive(Debug)]
 pub struct Settings {
     /// The folder's account.
     pub folder: AccountId,
-    /// One is asked; the next when that fails.
+    /// The nodes to query. One is used at a time, and the next takes over when it fails.
     pub nodes: Vec<Node>,
-    /// The validators, by the genesis document.
+    /// The light client that verifies proofs, starting from the validators in the genesis document.
     pub trusted: LightClient,
     /// The signing keys. Without any, the folder is read-only.
     pub keys: Vec<SecretKey>,
-    /// Whether opening sees all that was committed before. A quorum of the validators must be among the nodes.
+    /// Whether opening a file sees every change that was committed before. `nodes` must then include a quorum
+    /// of the validators.
     pub strict: bool,
     /// How long an operation waits for a node, or for a quorum.
     pub patience: Duration,
 }
 
-/// The store on a chain.
+/// A [`Store`] that keeps a shared folder's entries on a Quorate chain, and verifies everything that it
+/// reads.
 #[derive(Debug)]
 pub struct Chain {
     folder: AccountId,
@@ -74,23 +78,23 @@ pub struct Chain {
     cache: Mutex<Cache>,
     standing: Mutex<Standing>,
     sender: Sender,
-    /// The size limit of the highest protocol version that a node has proven.
+    /// The transaction size limit of the highest protocol version that a node has proven.
     transaction_bytes_max: AtomicUsize,
 }
 
 /// The permissions and the quota of the folder's account.
 #[derive(Clone, Debug)]
 struct Standing {
-    /// Those of the own keys that count.
+    /// The relay's keys that can sign for the folder, or the reason why it cannot write.
     signers: Result<Vec<PublicKey>>,
     space: Space,
 }
 
 impl Chain {
-    /// Proves that the account is a folder, and follows its changes from now on.
+    /// Verifies that the account is a shared folder, and starts following its changes.
     ///
     /// # Errors
-    /// When it is none, or the nodes cannot give what the settings need.
+    /// Fails if the account is not a shared folder, or if the nodes cannot provide what the settings require.
     pub fn open(settings: Settings) -> Result<Arc<Self>> {
         let Settings { folder, nodes, trusted, keys, strict, patience } = settings;
         let (nodes, cache, sender) =
@@ -124,7 +128,7 @@ impl Chain {
         Ok(DataMany { min_height: Some(lock(&self.cache).floor()), ..DataMany::new(self.folder, keys) })
     }
 
-    /// Some entries from one node, no older than anything that was seen before.
+    /// Reads entries with a proof from one node, at a height no lower than any seen before.
     fn proven(&self, node: &Node, keys: &[Key]) -> Result<(Height, Vec<Option<Entry>>), ClientError> {
         let call = self.call(keys.iter().copied())?;
         let found = self.nodes.verifying(node, |client| client.state(call))?;
@@ -136,7 +140,8 @@ impl Chain {
         Ok((found.height, entries))
     }
 
-    /// Returns the chunks that match their digests, which makes a proof unnecessary.
+    /// Reads chunks without a proof, which their digests make unnecessary. A chunk that does not match its
+    /// digest is returned as `None`.
     fn unproven_chunks(
         &self,
         node: &Node,
@@ -177,7 +182,7 @@ impl Chain {
         Ok(proven)
     }
 
-    /// Learns who may write, and how full the folder is.
+    /// Refreshes the folder's write permissions and quota usage from the chain.
     fn look_at_account(&self) -> Result<()> {
         let (account, parameters) = self.nodes.once(|node| {
             let floor = Some(lock(&self.cache).floor());
@@ -214,7 +219,8 @@ fn fitting(wanted: &[(Key, Digest)], values: Vec<Option<Vec<u8>>>) -> Vec<Option
     wanted.iter().zip(values).map(|((_, one), bytes)| bytes.filter(|bytes| digest(bytes) == *one)).collect()
 }
 
-/// Those of some keys that act for an account, if they are enough.
+/// Returns those of `keys` that can sign for an account. Fails if they do not reach its threshold, or if the
+/// account cannot transact.
 fn signers(account: &AccountView, keys: &[SecretKey]) -> Result<Vec<PublicKey>> {
     if account.status != AccountStatus::Active {
         return Err(FileError::Frozen);

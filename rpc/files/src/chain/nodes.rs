@@ -1,4 +1,4 @@
-//! The nodes that a relay asks. It stays with one until that fails it.
+//! The nodes that a relay queries, with failover. The relay keeps using one node until a request to it fails.
 
 use crate::error::{FileError, Result};
 use crate::lock;
@@ -9,26 +9,27 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-/// For a read: more than a node waits for a height. For a transaction: more than it waits for a block.
+/// The time limit of a read, which exceeds a node's wait for a height. `COMMIT_TIMEOUT` likewise exceeds its
+/// wait for a commit.
 const READ_TIMEOUT: Duration = Duration::from_secs(8);
 const COMMIT_TIMEOUT: Duration = Duration::from_secs(18);
-/// After all nodes have failed.
+/// The pause before retrying after a request has failed on all nodes.
 pub(super) const PAUSE: Duration = Duration::from_millis(100);
 
-/// One node.
+/// The HTTP clients through which a relay reaches one node.
 #[derive(Debug)]
 pub struct Node {
     pub(super) url: String,
     pub(super) client: Client,
     pub(super) for_commits: Client,
-    /// One for each thread that has asked at once.
+    /// A pool of idle verifying clients, which grows to the number of concurrent requests.
     verifiers: Mutex<Vec<VerifyingClient>>,
-    /// Shared with the threads that wait for its attestations.
+    /// A reference count of the threads that are waiting for this node's attestations.
     pub(super) attesting: Arc<()>,
 }
 
 impl Node {
-    /// Nothing is sent yet.
+    /// Creates the clients for the node at `url`, without connecting yet.
     ///
     /// # Errors
     /// As [`Client::with_access`].
@@ -49,7 +50,7 @@ impl Node {
 pub(super) struct Nodes {
     pub(super) all: Vec<Node>,
     current: AtomicUsize,
-    /// The most that any answer has taught.
+    /// The light client with the most recent validator set that any response has proven.
     trusted: Mutex<Arc<LightClient>>,
     pub(super) patience: Duration,
 }
@@ -88,7 +89,8 @@ impl Nodes {
         answer
     }
 
-    /// The first good answer, from each node at most once; else all errors.
+    /// Tries each node at most once, starting with the current one. Returns the first success, or else the
+    /// errors of all nodes.
     pub(super) fn round<T>(
         &self,
         mut call: impl FnMut(&Node) -> Result<T, ClientError>,
@@ -117,7 +119,7 @@ impl Nodes {
         Ok(self.round(call)?)
     }
 
-    /// Round after round, while some node may yet answer.
+    /// Tries all nodes repeatedly until one succeeds, no error is temporary, or the time limit expires.
     pub(super) fn ask<T>(&self, mut call: impl FnMut(&Node) -> Result<T, ClientError>) -> Result<T> {
         let deadline = Instant::now() + self.patience;
         loop {
@@ -130,7 +132,7 @@ impl Nodes {
         }
     }
 
-    /// A commit is proven by the transaction's id.
+    /// Checks that a node can look up transactions by id, which a writer needs to prove its commits.
     pub(super) fn check_index(&self) -> Result<()> {
         self.once(|node| match node.client.tx(TransactionId([0; 32])) {
             Err(error) if error.reason() != Some("not_found") => Err(error),
@@ -139,7 +141,7 @@ impl Nodes {
     }
 }
 
-/// Logs an answer that no honest node gives.
+/// Logs the node's URL if the error is one that no honest node causes, and returns the error.
 pub(super) fn named(node: &Node, error: ClientError) -> ClientError {
     if is_lie(&error) {
         tracing::error!(
@@ -159,7 +161,7 @@ fn is_lie(error: &ClientError) -> bool {
     }
 }
 
-/// Each node's address, and why its answer was none.
+/// The URL and the error of each node, after a request has failed on all of them.
 #[derive(Debug)]
 pub(super) struct Failures(Vec<(String, ClientError)>);
 

@@ -16,8 +16,8 @@ use std::collections::BTreeSet;
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
-/// The number of transactions, of up to 60 kB each, that are in flight at once. They delay other clients' transactions, so
-/// the window is small for a while after another client was seen.
+/// The maximum number of transactions in flight, each of up to 60 kB. They delay other clients' transactions,
+/// so `WINDOW_SHARED` applies for `GIVE_WAY_FOR` after another client was seen.
 const WINDOW_ALONE: usize = 48;
 const WINDOW_SHARED: usize = 3;
 const GIVE_WAY_FOR: Duration = Duration::from_secs(1);
@@ -155,7 +155,8 @@ impl Chain {
         error.map_or(Ok(()), |error| Err(failure(error)))
     }
 
-    /// Notes whether the blocks above a height have more than the own transactions, by a node's word.
+    /// Records that other clients are active if the blocks above a height have more than this relay's `own`
+    /// transactions. The node's response is not verified.
     fn look_for_others(&self, above: Height, own: usize) {
         let blocks = self.nodes.once(|node| node.client.outcomes(above.next(), Duration::ZERO));
         if blocks.iter().flatten().map(|block| block.transactions.len()).sum::<usize>() > own {
@@ -175,7 +176,8 @@ impl Chain {
         signed.collect::<Result<_, _>>().map_err(unsendable)
     }
 
-    /// A writer's own account has its nonces to itself; all share the folder's.
+    /// Chooses the sending account and returns its next nonce. It prefers a writer's own account, because all
+    /// writers would compete for the nonces of the folder's account.
     fn account_to_send(&self, node: &Node, keys: &[&SecretKey]) -> Result<(AccountId, Nonce), ClientError> {
         for key in keys {
             match node.client.account(key.public().into()) {

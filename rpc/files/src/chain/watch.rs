@@ -1,4 +1,5 @@
-//! Keeps the cache up to date. Both threads end with their chain.
+//! Keeps the cache up to date with one thread that follows events and one that polls. Both end when the
+//! `Chain` is dropped.
 
 use super::Chain;
 use crate::error::Result;
@@ -12,7 +13,8 @@ use std::sync::{Arc, Weak};
 use std::thread::{Builder, sleep};
 use std::time::Duration;
 
-/// So long a change goes unnoticed while the first node, whose events are heard, is away.
+/// The polling interval. A change can go unnoticed for this long while the first node, which supplies the
+/// events, is down.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
 pub(super) fn start(chain: &Arc<Chain>, height: Height) -> std::io::Result<()> {
@@ -20,7 +22,7 @@ pub(super) fn start(chain: &Arc<Chain>, height: Height) -> std::io::Result<()> {
     Builder::new().name("events".into()).spawn(move || listen(&listener, height))?;
     let look = move || {
         sleep(LOOK_EVERY);
-        // While no node answers, what is known is all there is.
+        // While no node responds, the cache is used as it is.
         looker.upgrade().map(|chain| chain.look())
     };
     Builder::new().name("look".into()).spawn(move || while look().is_some() {}).map(drop)
@@ -40,7 +42,7 @@ fn listen(chain: &Weak<Chain>, mut height: Height) {
             lock(&chain.cache).heard(found.committed.id, found.committed.height, changed);
         }
         sleep(LOOK_EVERY);
-        // The node cannot go on where it was. What lies between is not heard, and so must go.
+        // The subscription cannot resume at its cursor. Events may have been missed, so invalidate the cache.
         if let Some(chain) = chain.upgrade() {
             let mut cache = lock(&chain.cache);
             height = cache.floor();
@@ -51,7 +53,7 @@ fn listen(chain: &Weak<Chain>, mut height: Height) {
 
 impl Chain {
     fn events(&self, height: Height) -> Result<Events, ClientError> {
-        // The mark's key.
+        // 0x66 is the key of the folder's marker, which every change rewrites.
         let query = format!("account = {} AND data = 66", self.folder);
         Events::new(&self.nodes.all[0].client, &query, Some(Cursor { height, index: None }))
     }
@@ -61,7 +63,7 @@ impl Chain {
         self.look_at_account()
     }
 
-    /// Learns when the folder was last changed; gives the height at which that is proven.
+    /// Reads the folder's marker to learn when the folder last changed. Returns the height of the proof.
     pub(super) fn read_mark(&self, node: &super::Node, trusts_events: bool) -> Result<Height, ClientError> {
         let (height, mark) = self.proven(node, &[Key::Mark])?;
         let changed = mark.into_iter().flatten().next().map_or(height, |mark| mark.written);

@@ -1,4 +1,4 @@
-//! The bytes of one request.
+//! Downloads and uploads of file contents, as the `dav-server` library's `DavFile` objects.
 
 use super::request::{Facts, Request};
 use crate::error::Result;
@@ -13,7 +13,8 @@ use std::io::SeekFrom;
 use std::sync::Arc;
 use std::time::SystemTime;
 
-/// Attributes, and whether their entity tag needs quotes. The library adds those in headers, but not in `getetag`.
+/// A file's attributes, and whether its entity tag needs quotes. `dav-server` adds quotes in headers, but not
+/// in `getetag`.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Meta(Attributes, bool);
 
@@ -58,7 +59,7 @@ fn refused<'a, T: Send + 'a>() -> FsFuture<'a, T> {
     future::err(FsError::Forbidden).boxed()
 }
 
-/// The library seeks from the start only.
+/// Sets the file position. Only seeks from the start are supported, because `dav-server` uses no others.
 fn seek(position: &mut u64, to: SeekFrom) -> FsFuture<'static, u64> {
     let SeekFrom::Start(offset) = to else { return refused() };
     *position = offset;
@@ -74,7 +75,7 @@ pub(super) struct Download {
 }
 
 impl Download {
-    /// Reads a byte, so that most that can fail does before the answer begins.
+    /// Starts a download. It reads one byte first, so that most errors occur before the response begins.
     pub(super) fn begin(request: Request, handle: Handle) -> Result<Box<dyn DavFile>> {
         handle.read(0, 1)?;
         Ok(Box::new(Self {
@@ -125,7 +126,8 @@ pub(super) struct Put {
     upload: Option<Upload>,
     appends: bool,
     position: u64,
-    /// Bytes that the client has announced, and those that have come.
+    /// The body length that the client has announced, in bytes. `received` counts the bytes that have
+    /// arrived.
     announced: Option<u64>,
     received: u64,
     done: Option<Attributes>,
@@ -165,7 +167,8 @@ impl DavFile for Put {
         seek(&mut self.position, to)
     }
 
-    /// The library flushes before it looks whether all has come, and refuses afterwards.
+    /// Publishes the upload only if it is complete, because `dav-server` flushes before it checks the body's
+    /// length.
     fn flush(&mut self) -> FsFuture<'_, ()> {
         async move {
             if let Some(mut upload) =

@@ -1,7 +1,8 @@
-//! The folder by paths, as the library uses it. It shows only committed versions.
+//! Implements the path-based file system interface of `dav-server`. It shows only committed versions of
+//! files.
 //!
-//! For COPY and MOVE, the library would first delete the target. Those calls do nothing here, and the first call that would
-//! create something carries out the whole request.
+//! For COPY and MOVE, `dav-server` would first delete the target. Those calls do nothing here, and the first
+//! call that would create something carries out the whole request.
 
 use super::file::{Download, Meta, Put};
 use super::request::{Request, names};
@@ -53,7 +54,7 @@ impl Request {
     }
 }
 
-/// The names of a directory with their attributes; what goes meanwhile is left out.
+/// Lists a directory's names with their attributes. Entries that are removed in the meantime are left out.
 pub(super) fn listing(relay: &Relay, directory: InodeNumber) -> Result<Vec<(Name, Attributes)>> {
     let (folder, children) = (relay.folder(), relay.folder().list(directory)?);
     let mut all = Vec::new();
@@ -80,7 +81,8 @@ fn property(given: &DavProp) -> Result<Property> {
     })
 }
 
-/// The library writes these into its answer as they are, and any writer can have stored anything.
+/// Checks that a property's name and namespace are safe in XML. `dav-server` writes them unescaped, and any
+/// writer can have stored arbitrary bytes.
 fn is_plain(property: &Property) -> bool {
     !property.name.iter().any(|byte| byte.is_ascii_whitespace() || b"<>&\"'/=".contains(byte))
         && !property.namespace.iter().any(|byte| b"<>\"".contains(byte))
@@ -214,7 +216,7 @@ impl DavFileSystem for Request {
                         all.retain(|one| !is_same(one, changed));
                         all.extend(is_set.then(|| changed.clone()));
                     }
-                    // More than a list holds are too many bytes, too.
+                    // A list that is too long also exceeds the limit in bytes, so the change still fails.
                     all.truncate(quorate_rpc_types::folder::PROPERTIES_BYTES_MAX);
                     inode.properties = List::new(all).unwrap_or_default();
                 },

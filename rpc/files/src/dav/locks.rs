@@ -13,7 +13,7 @@ use quorate_types::TimestampMs;
 use std::time::Duration;
 use xmltree::{Element, XMLNode};
 
-/// The longest time of a lock, which is also the default. A client renews its lock before that.
+/// The maximum duration of a lock, which is also the default. A client must renew its lock before it expires.
 const TIMEOUT_MAX: Duration = Duration::from_secs(600);
 const OWNER_CHARS_MAX: usize = 128;
 const SCHEME: &str = "opaquelocktoken:";
@@ -59,7 +59,8 @@ fn shown(lease: &Lease, asked: &DavPath) -> DavLock {
     }
 }
 
-/// The library needs a lock to refuse with. After an error, the response is replaced anyway.
+/// Returns a placeholder lease, because `dav-server` can refuse a request only by naming a lock. After an
+/// error, the response is replaced anyway.
 fn no_lease() -> Lease {
     Lease {
         token: 0,
@@ -84,7 +85,7 @@ impl Facts {
 }
 
 impl Request {
-    /// Runs `work` with the names of a path. Its error becomes the response.
+    /// Runs `work` with the components of a path. If it fails, its error becomes the HTTP response.
     fn with_names<T: Send + 'static>(
         &self,
         path: &DavPath,
@@ -154,7 +155,8 @@ impl DavLockSystem for Request {
         renewed.map(move |lease| lease.flatten().map(|lease| shown(&lease, &asked)).ok_or(())).boxed()
     }
 
-    /// The library sets `is_condition` when it evaluates a token of an `If` header, and not before a change.
+    /// Checks the locks on a path. `dav-server` sets `is_condition` when it evaluates a token in an `If`
+    /// header, and clears it for the check before a change.
     fn check(
         &self,
         path: &DavPath,
@@ -194,7 +196,8 @@ impl DavLockSystem for Request {
         all.map(move |all| all.iter().flatten().map(|lease| shown(lease, &asked)).collect()).boxed()
     }
 
-    /// Ends the locks of what the request has deleted or moved away. The target of a copy or move keeps its locks.
+    /// Releases the locks on the path that the request has deleted or moved away. The target of a copy or
+    /// move keeps its locks.
     fn delete(&self, path: &DavPath) -> LsFuture<'_, Result<(), ()>> {
         let names = names(path).ok().filter(|names| *names == self.names);
         let released = self.run(move |request| {

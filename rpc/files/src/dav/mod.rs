@@ -1,14 +1,15 @@
-//! The folder by WebDAV, for the file managers of Windows, macOS and Linux, and as pages for a browser.
+//! Serves a shared folder over WebDAV to the file managers of Windows, macOS and Linux, and as web pages to
+//! browsers.
 //!
-//! | file | what |
+//! | File | Contents |
 //! | --- | --- |
-//! | `mod.rs` | who is served, and what an error says |
-//! | `request.rs` | what one request has been shown, which becomes the conditions of its transaction |
+//! | `mod.rs` | the listener, authentication and error responses |
+//! | `request.rs` | the state that a request has seen, which becomes the conditions of its transaction |
 //! | `filesystem.rs` | paths and properties, for `dav-server` |
 //! | `file.rs` | a download or an upload |
 //! | `transfer.rs` | COPY and MOVE |
 //! | `locks.rs` | locks, as leases on the chain |
-//! | `page.rs`, `page.js`, `page.css` | a directory in a browser |
+//! | `page.rs`, `page.js`, `page.css` | the directory listing for browsers |
 
 mod file;
 mod filesystem;
@@ -31,23 +32,25 @@ use std::io;
 use std::net::{IpAddr, SocketAddr};
 use tokio::net::TcpListener;
 
-/// Bytes that are read for a download at once.
+/// The number of bytes that a download reads at a time.
 const READ_BYTES: usize = 256 * 1024;
-/// The largest response that is not a download. It is complete before it is sent, so that an error can replace it.
+/// The maximum size of a response that is not a download. Such a response is buffered, so that a late error
+/// can replace it.
 const RESPONSE_BYTES_MAX: usize = 256 * 1024 * 1024;
 
 #[derive(Clone)]
 struct Server {
     relay: Relay,
     handler: DavHandler,
-    /// Hashes compare in constant time.
+    /// The hash of the password, which is kept because hashes are compared in constant time.
     password: Option<blake3::Hash>,
 }
 
-/// Listens; gives where, and what serves until `stop`. Whoever is served writes with the relay's keys.
+/// Binds the WebDAV server. Returns its address and the future that serves until `stop` completes. Every
+/// accepted client writes with the relay's keys.
 ///
 /// # Errors
-/// When the address is taken, or others could reach it without a password.
+/// Fails if the address cannot be bound, or if it is not a loopback address and there is no password.
 pub async fn bind(
     relay: Relay,
     address: SocketAddr,
@@ -77,7 +80,7 @@ impl Server {
     fn refusal(&self, headers: &HeaderMap) -> Option<Response> {
         let text = |name| headers.get(name).and_then(|value: &HeaderValue| value.to_str().ok());
         let Some(password) = self.password else {
-            // A web page can have its own name lead here.
+            // Check the host name to prevent DNS rebinding.
             let host = text(header::HOST).and_then(|host| host.parse::<Authority>().ok());
             let is_own =
                 |host: &str| host == "localhost" || host.trim_matches(['[', ']']).parse::<IpAddr>().is_ok();
@@ -126,7 +129,7 @@ async fn answer(State(server): State<Server>, request: Request) -> Response {
         let body = complete(body).await.map_err(|error| state.fail(error));
         response = Response::from_parts(head, body.unwrap_or_default());
     }
-    // The library knows few errors, tells nobody why, and passes over some.
+    // `dav-server` has few error kinds, reports no causes and ignores some errors, so use the recorded one.
     if let Some((status, error)) = state.failure() {
         response = (status, [(header::CONNECTION, "close")], format!("{error}\n")).into_response();
     } else if state.method == Method::PUT && state.modified_ms.is_some() && response.status().is_success() {

@@ -1,4 +1,4 @@
-//! A directory in a browser: its files to download, and a field to upload more.
+//! The web page of a directory, with links to download its files and a field to upload more.
 
 use super::filesystem::listing;
 use super::request::Request;
@@ -21,7 +21,7 @@ pub(super) async fn answer(request: &Request, uri: &Uri) -> Response {
     let Ok((children, may_write)) = read.await else {
         return (StatusCode::NOT_FOUND, "no such directory\n").into_response();
     };
-    // Every path is the folder's, so script and style are in the page.
+    // Every URL path belongs to the folder, so the script and the style are inline.
     let nonce = BASE64_STANDARD.encode(rand::random::<[u8; 18]>());
     let policy = format!(
         "default-src 'none'; script-src 'nonce-{nonce}'; style-src 'nonce-{nonce}'; connect-src 'self'; img-src data:; \

@@ -1,7 +1,7 @@
-//! The state of one request.
+//! The state of one WebDAV request.
 //!
-//! The library evaluates preconditions and locks, and calls the file system afterwards. So the request remembers what the
-//! library was shown, and makes that the condition of the transaction.
+//! `dav-server` evaluates preconditions and locks first, and calls the file system afterwards. The request
+//! therefore records the state that the library saw, and makes it a condition of the transaction.
 
 use crate::error::{FileError, Result, name};
 use crate::folder::{Attributes, Conditions, Place, Unlocked};
@@ -22,9 +22,10 @@ pub(super) struct Request(Arc<Facts>);
 pub(super) struct Facts {
     pub(super) relay: Relay,
     pub(super) method: Method,
-    /// The path in the request line, if it is valid.
+    /// The components of the path in the request line. The list is empty if the path is invalid.
     pub(super) names: Vec<Name>,
-    /// Whether the client wants to be refused if a file is not the version that it names.
+    /// Whether the request has a precondition such as `If-Match`, so that it must fail if the file has
+    /// changed.
     pub(super) is_conditional: bool,
     pub(super) may_overwrite: bool,
     /// Whether a copy of a directory leaves out its contents.
@@ -36,17 +37,17 @@ pub(super) struct Facts {
 
 #[derive(Debug, Default)]
 struct State {
-    /// The first error for which the library has no answer, or which it would ignore.
+    /// The first error that `dav-server` cannot report, or would ignore.
     failure: Option<FileError>,
     shown: Vec<Shown>,
     unlocked: Vec<Unlocked>,
 }
 
-/// The state of a path as it was reported to the library.
+/// The state of a path as it was reported to `dav-server`.
 #[derive(Clone, Debug)]
 struct Shown {
     names: Vec<Name>,
-    /// `None` for the root.
+    /// The path's parent directory and last component, or `None` for the root.
     place: Option<Place>,
     attributes: Option<Attributes>,
 }
@@ -99,7 +100,7 @@ impl Request {
         done.map_err(|error| self.failed(error))
     }
 
-    /// Works on the inode that a path names.
+    /// Resolves a path and runs `work` on its inode, on a blocking thread.
     pub(super) fn at<T: Send + 'static>(
         &self,
         path: &DavPath,
@@ -109,7 +110,7 @@ impl Request {
         self.run(move |request| work(request, request.relay.walk(&names?)?)).boxed()
     }
 
-    /// Works on the last name of a path.
+    /// Resolves a path's parent directory and runs `work` on the last component, on a blocking thread.
     pub(super) fn named<T: Send + 'static>(
         &self,
         path: &DavPath,
@@ -134,7 +135,8 @@ impl Facts {
         Ok(Place::new(self.relay.walk(above)?, last))
     }
 
-    /// Returns the attributes of a path. They are the same each time, and fresh from a node if the request changes anything.
+    /// Returns the attributes of a path, which stay the same throughout the request. A request that changes
+    /// anything fetches them from a node instead of the cache.
     pub(super) fn show(&self, names: &[Name]) -> Result<Attributes> {
         if let Some(shown) = lock(&self.state).shown.iter().find(|shown| shown.names == names) {
             return shown.attributes.ok_or(FileError::NotFound);
@@ -155,7 +157,8 @@ impl Facts {
         lock(&self.state).unlocked.push(unlocked);
     }
 
-    /// Returns the conditions of this request's change. It fails if the library has passed over an error.
+    /// Returns the conditions of this request's change. Fails if an earlier error was recorded, which
+    /// `dav-server` may have ignored.
     pub(super) fn conditions(&self) -> Result<Conditions> {
         let state = lock(&self.state);
         state.failure.clone().map_or(Ok(()), Err)?;
@@ -168,7 +171,7 @@ impl Facts {
         Ok(Conditions { names: names.filter(|_| needs_names).collect(), unlocked: state.unlocked.clone() })
     }
 
-    /// Records an error that must decide the response, whatever the library makes of it.
+    /// Records an error that must decide the response, however `dav-server` handles it.
     pub(super) fn fail(&self, error: FileError) {
         lock(&self.state).failure.get_or_insert(error);
     }

@@ -1,4 +1,5 @@
-//! COPY and MOVE. The target is replaced by one transaction, and stays as it is if anything fails before that.
+//! Implements WebDAV's COPY and MOVE. One transaction replaces the target, which stays unchanged if anything
+//! fails before that.
 
 use super::request::Facts;
 use crate::error::{FileError, Result};
@@ -6,7 +7,7 @@ use crate::folder::{Attributes, Conditions, Content, Durability, Marks, Move, Pl
 use quorate_rpc_types::folder::{InodeNumber, Kind, Name};
 
 impl Facts {
-    /// Carries out the request, whose source is its own path.
+    /// Copies or moves the request's path to the path `to`.
     pub(super) fn transfer(&self, to: &[Name]) -> Result<()> {
         if to.starts_with(&self.names) || self.names.starts_with(to) {
             return Err(FileError::IntoItself);
@@ -38,7 +39,8 @@ impl Facts {
         copied
     }
 
-    /// Moves a name over another. A directory tree cannot be removed by one transaction, so it is first moved aside.
+    /// Moves a file or directory onto a name, replacing its target. One transaction cannot remove a directory
+    /// tree, so such a target is first moved aside.
     fn replace(
         &self,
         from: Place,

@@ -1,4 +1,5 @@
-//! One try at an operation. It remembers what it has read, and makes that the condition of what it writes.
+//! One attempt at an optimistic transaction. It records the entries that it reads, and makes them conditions
+//! of its writes.
 
 use super::encryption::RECIPIENTS;
 use super::overlay::{PENDING, View};
@@ -11,16 +12,17 @@ use quorate_rpc_types::folder::{
 use quorate_types::codec::encode;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Entries that were read at different moments can look like damage. After this many reads, it is real.
+/// How often an operation is run before apparent damage is reported. Entries read at different heights can
+/// look inconsistent although they are not.
 const LOOKS: u32 = 3;
 
 pub(super) struct Attempt<'a> {
     view: View<'a>,
     read: BTreeMap<Key, Option<Entry>>,
     required: BTreeSet<Key>,
-    /// `None`: removed.
+    /// The new value of each written entry, or `None` if the entry is deleted.
     written: BTreeMap<Key, Option<Vec<u8>>>,
-    /// The number of transactions that this operation has already lost.
+    /// The number of this operation's earlier transactions that have failed.
     pub(super) tries: u32,
     /// Whether the change must also require the folder's marker, which says if the folder is encrypted.
     pub(super) requires_mark: bool,
@@ -45,7 +47,7 @@ impl<'a> Attempt<'a> {
         }
     }
 
-    /// The change holds only if this is still as it was read.
+    /// Makes the change conditional on this entry still having the value that was read.
     pub(super) fn require(&mut self, key: Key) {
         self.required.insert(key);
     }
@@ -62,7 +64,8 @@ impl<'a> Attempt<'a> {
         self.written.insert(key, None);
     }
 
-    /// Returns what was written, on the condition that the required and the written entries are still as they were read.
+    /// Builds the change from the attempt's writes, with conditions that the required and written entries are
+    /// still as they were read.
     pub(super) fn change(&mut self) -> Result<Change> {
         if self.written.is_empty() {
             return Ok(Change::new());
@@ -88,7 +91,7 @@ impl<'a> Attempt<'a> {
         Ok(steps)
     }
 
-    /// Drops all that was read from the cache, and returns those keys.
+    /// Evicts all entries that this attempt has read from the cache, and returns their keys.
     pub(super) fn forget(&self) -> Vec<Key> {
         let keys: Vec<_> = self.read.keys().copied().collect();
         self.view.store.forget(&keys);

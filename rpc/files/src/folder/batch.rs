@@ -7,7 +7,7 @@ use quorate_types::instruction::INSTRUCTIONS_MAX;
 use quorate_types::transaction::WITNESSES_MAX;
 use std::collections::BTreeMap;
 
-/// The bytes outside the steps of a transaction that has the largest number of signatures.
+/// The size of a transaction without its steps if it has the maximum number of signatures, in bytes.
 const ENVELOPE_BYTES: usize = 64 + WITNESSES_MAX * 97;
 
 /// Returns an upper bound of the size of these steps in a transaction.
@@ -15,7 +15,7 @@ pub(super) fn encoded_bytes(steps: &[Step]) -> usize {
     steps.iter().map(|step| 74 + 21 + if let Step::Put(_, value) = step { value.len() } else { 33 }).sum()
 }
 
-/// A change that has the effect of several.
+/// Several consecutive changes, merged into one with the same effect.
 #[derive(Default)]
 pub(super) struct Batch {
     pub(super) steps: Change,

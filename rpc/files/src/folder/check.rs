@@ -1,4 +1,4 @@
-//! `fsck`: reads every directory and every byte.
+//! The consistency check (`fsck`) of a shared folder, which reads every directory and every byte.
 
 use super::Folder;
 use crate::error::{FileError, Result};
@@ -8,28 +8,30 @@ use quorate_types::codec::encode;
 use serde::Serialize;
 use std::collections::HashSet;
 
-/// The result of a check.
+/// The result of checking a shared folder with `fsck`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Report {
-    /// The root among them.
+    /// The number of directories, including the root.
     pub directories: u64,
-    /// Links among them.
+    /// The number of files, including symbolic links.
     pub files: u64,
-    /// Of all files, as they are stored.
+    /// The total stored size of all files, in bytes.
     pub bytes: u64,
-    /// Over all paths and contents: who has the same sees the same folder.
+    /// A hash of all paths and contents. Members who get the same hash see the same folder.
     pub digest: Digest,
-    /// Uploads and removals that go on, or whose relay has died. They take space and harm nothing.
+    /// The number of uploads and removals that are in progress or whose relay has died. They use space, but
+    /// do no other harm.
     pub unfinished: usize,
-    /// The faults, each with its path.
+    /// A description of each problem found, with its path.
     pub damage: Vec<String>,
 }
 
 impl Folder {
-    /// Tells `progress` what it has after each file. What others change meanwhile may be passed over.
+    /// Checks the whole folder, and calls `progress` with the report so far after each file. Files that
+    /// others change during the check may be skipped.
     ///
     /// # Errors
-    /// When no node answers; damage is no error.
+    /// Fails if no node responds. Damage is listed in the report and is not an error.
     pub fn check(&self, mut progress: impl FnMut(&Report)) -> Result<Report> {
         let (mut report, mut all) = (Report::default(), blake3::Hasher::new());
         let mut seen = HashSet::from([InodeNumber::ROOT]);
@@ -66,12 +68,12 @@ impl Folder {
         })
     }
 
-    /// Gives the size and the digest of its contents.
+    /// Checks one directory entry and its inode, and returns the size and digest of its contents.
     fn check_one(&self, directory: InodeNumber, child: &Child) -> Result<(u64, Digest)> {
         let damaged = FileError::Damaged(Key::Inode(child.inode));
         let inode = self.reading(|attempt| {
             if attempt.child(directory, &child.name)?.as_ref() != Some(child) {
-                // Gone since it was listed, or in a bucket where nobody looks for it.
+                // The entry was either removed since the listing, or is in the wrong bucket.
                 let is_listed = attempt.children(directory)?.contains(child);
                 return Err(if is_listed { damaged.clone() } else { FileError::NotFound });
             }
@@ -89,7 +91,8 @@ impl Folder {
     }
 }
 
-/// Returns the value, unless it is damaged or has changed meanwhile.
+/// Returns the value of a successful check. It adds damage to the report and skips concurrent changes,
+/// returning `None` for both.
 fn noted<T>(found: Result<T>, path: &str, report: &mut Report) -> Result<Option<T>> {
     match found {
         Ok(found) => return Ok(Some(found)),

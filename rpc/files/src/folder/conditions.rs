@@ -30,7 +30,7 @@ pub(crate) type Identity = (InodeNumber, u64);
 /// The preconditions of a change. If one does not hold, the change fails with [`FileError::Conflict`].
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Conditions {
-    /// Each name must refer to this version, or to nothing.
+    /// The names to check, each with the file version that it must refer to, or `None` if it must be free.
     pub(crate) names: Vec<(Place, Option<Identity>)>,
     pub(crate) unlocked: Vec<Unlocked>,
 }

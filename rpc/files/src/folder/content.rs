@@ -8,14 +8,15 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 
-/// A clone shares the chunks, so it is a cheap snapshot.
+/// The contents of a file that is being edited. Clones share the chunks, so a clone is a cheap snapshot.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Content {
     pub(super) base: Option<Version>,
-    /// The number of the base's bytes that still count. Beyond them, unwritten bytes are zero.
+    /// The length of the prefix of the base version that has survived truncation. Unwritten bytes beyond it
+    /// are zero.
     kept: usize,
     len: usize,
-    /// The written chunks by their place. Bytes beyond the end of a short one are zero.
+    /// The written chunks by index. Bytes beyond the end of a short chunk are zero.
     pub(super) chunks: BTreeMap<usize, Arc<Vec<u8>>>,
 }
 
@@ -39,7 +40,7 @@ impl Content {
         (self.chunks.len() * CHUNK_BYTES) as u64
     }
 
-    /// Checks whether a range of bytes is still that of the base.
+    /// Checks whether a range of bytes is unchanged from the base version.
     pub(super) fn is_unchanged(&self, bytes: Range<usize>) -> bool {
         bytes.end <= self.kept
             && self.chunks.range(bytes.start / CHUNK_BYTES..bytes.end.div_ceil(CHUNK_BYTES)).next().is_none()
@@ -58,7 +59,8 @@ impl Content {
         Ok(())
     }
 
-    /// Writes bytes. Of the base, it reads only the chunks that the write covers in part. After an error, nothing has changed.
+    /// Writes bytes at an offset. It fetches only the base version's chunks that the write partly covers.
+    /// After an error, nothing has changed.
     pub(crate) fn write(&mut self, folder: &Folder, offset: u64, data: &[u8]) -> Result<()> {
         if offset.saturating_add(data.len() as u64) > FILE_BYTES_MAX {
             return Err(FileError::TooBig);
@@ -81,7 +83,7 @@ impl Content {
         Ok(())
     }
 
-    /// Copies the base's chunks at these places into memory.
+    /// Loads the base version's chunks with these indexes into memory.
     fn load(&mut self, folder: &Folder, places: Range<usize>) -> Result<()> {
         let Some(base) = &self.base else { return Ok(()) };
         let reads_ahead = places.len() > 1;
@@ -100,12 +102,13 @@ impl Content {
         Ok(())
     }
 
-    /// Copies all remaining bytes of the base into memory, so that they outlast its removal.
+    /// Loads all remaining bytes of the base version into memory, so that they stay readable after it is
+    /// removed.
     pub(crate) fn load_all(&mut self, folder: &Folder) -> Result<()> {
         self.load(folder, 0..usize::MAX)
     }
 
-    /// Replaces the bytes of the base that are not in memory with zeros.
+    /// Detaches the base version. Its bytes that are not in memory become zeros.
     pub(crate) fn drop_base(&mut self) {
         (self.base, self.kept) = (None, 0);
     }
@@ -142,7 +145,7 @@ impl Content {
         Ok(bytes)
     }
 
-    /// Returns the chunk at a place, as it is to be stored.
+    /// Returns the chunk with this index, padded to the length at which it is stored.
     pub(super) fn chunk(&self, folder: &Folder, place: usize) -> Result<Arc<Vec<u8>>> {
         let range = within(self.len(), (place * CHUNK_BYTES) as u64, CHUNK_BYTES);
         match self.chunks.get(&place) {
@@ -151,7 +154,8 @@ impl Content {
         }
     }
 
-    /// Returns a snapshot without the byte ranges of the base, or an error if they are no longer available.
+    /// Returns a copy that is entirely in memory and has no base version. Fails if the base's chunks are no
+    /// longer available.
     pub(super) fn loaded(&self, folder: &Folder) -> Result<Self> {
         let mut whole = self.clone();
         whole.load_all(folder)?;

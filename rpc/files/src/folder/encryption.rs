@@ -13,7 +13,7 @@ use quorate_types::Digest;
 use quorate_types::codec::{decode, encode};
 use std::sync::{Arc, Mutex};
 
-/// The entry with the folder's recipients. No file has inode 0.
+/// The key of the entry that lists the folder's `age` recipients. It uses inode 0, which no file has.
 pub(super) const RECIPIENTS: Key = Key::Inode(InodeNumber(0));
 const RECIPIENTS_BYTES_MAX: usize = 12 * 1024;
 /// The number of encrypted files that are kept decrypted.
@@ -23,7 +23,7 @@ const DECRYPTED: usize = 4;
 pub(super) struct Keys {
     age: Option<Age>,
     decrypted: Mutex<LruCache<Digest, Arc<Vec<u8>>>>,
-    /// The latest list of recipients that was found to include the own identity.
+    /// The latest list of recipients that was verified to include this relay's identity.
     checked: Mutex<Vec<String>>,
 }
 
@@ -43,7 +43,7 @@ impl Keys {
 }
 
 impl Attempt<'_> {
-    /// Returns the folder's recipients, and makes them a condition.
+    /// Returns the folder's `age` recipients, and makes the change conditional on them staying the same.
     pub(super) fn recipients(&mut self) -> Result<Vec<String>> {
         let Some(entry) = self.get(RECIPIENTS)? else { return Ok(Vec::new()) };
         self.require(RECIPIENTS);
@@ -103,7 +103,7 @@ impl Folder {
     /// Checks that this relay may write, and can encrypt files as the folder requires.
     ///
     /// # Errors
-    /// Says why it cannot.
+    /// Returns the reason why the relay cannot write or encrypt.
     pub fn may_write_files(&self) -> Result<()> {
         self.may_write().and_then(|()| self.encrypts(None).map(drop))
     }

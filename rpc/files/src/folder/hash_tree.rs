@@ -17,7 +17,7 @@ use std::collections::BTreeMap;
 
 /// The property's name. It is not valid in XML, so WebDAV neither shows nor sets it.
 const NAME: &[u8] = b"blake3 subtrees";
-/// Smaller files are simply read.
+/// The file size up to which no subtree hashes are stored, because reading the whole file is cheap.
 const FILE_BYTES_MIN: u64 = 4 * CHUNK_BYTES as u64;
 const SUBTREE_BYTES_MIN: u64 = 128 * 1024;
 const SUBTREES: u64 = 64;
@@ -27,7 +27,8 @@ type Span = (u64, u64);
 type Known = BTreeMap<Span, ChainingValue>;
 type Read<'a> = &'a dyn Fn(Span) -> Result<Vec<u8>>;
 
-/// Returns the subtrees that are stored for a file: equal ones as far as they fit, then ever smaller ones.
+/// Returns the byte ranges of the subtrees whose hashes are stored for a file. They have equal sizes as far
+/// as those fit, followed by ever smaller ones.
 fn spans(size: u64) -> Vec<Span> {
     let covered =
         if size <= FILE_BYTES_MIN { 0 } else { (size - 1) / CHUNK_BYTES as u64 * CHUNK_BYTES as u64 };
@@ -94,7 +95,8 @@ pub(super) fn stored_in(inode: &Inode) -> Vec<u8> {
     inode.properties.iter().find(|one| *one.name == *NAME).map(|one| one.xml.to_vec()).unwrap_or_default()
 }
 
-/// Replaces the subtrees in an inode. They are left out if the user's properties need the room.
+/// Stores the subtree hashes in an inode's hidden property. They are omitted if the user's properties need
+/// the space.
 pub(super) fn store_in(inode: &mut Inode, tree: &[u8]) {
     let mut all = inode.properties.to_vec();
     all.retain(|one| *one.name != *NAME);

@@ -20,13 +20,13 @@ const TABLE_BYTES_MAX: usize = 12 * 1024;
 pub(crate) struct Lease {
     /// A random number that identifies the lease and its holder.
     pub(crate) token: u128,
-    /// The names from the root, each after a slash. The root itself is the empty string.
+    /// The locked path, with a slash before each component. The root is the empty string.
     pub(crate) path: String,
     pub(crate) is_exclusive: bool,
     /// Whether the lease also covers everything below the path.
     pub(crate) is_deep: bool,
     pub(crate) ends_ms: TimestampMs,
-    /// How the holder describes itself.
+    /// The holder's description of itself, which is shown to other clients.
     pub(crate) owner: String,
 }
 
@@ -43,7 +43,8 @@ fn is_below(path: &str, top: &str) -> bool {
     path.strip_prefix(top).is_some_and(|rest| rest.starts_with('/'))
 }
 
-/// Inode 0 is never a directory, so its buckets are free for the tables.
+/// Returns the key of the table that stores a path's leases. The tables use the buckets of inode 0, which is
+/// never a directory.
 fn table(path: &str, is_deep: bool) -> Key {
     Key::Bucket(
         InodeNumber(0),
@@ -58,7 +59,7 @@ impl Lease {
 }
 
 impl Attempt<'_> {
-    /// Returns the leases of a table that have not ended. A damaged table has none.
+    /// Returns the unexpired leases in a table. A damaged table counts as empty.
     fn table(&mut self, key: Key) -> Result<Vec<Lease>> {
         self.require(key);
         let mut all: Vec<Lease> =
@@ -115,7 +116,7 @@ impl Attempt<'_> {
 }
 
 impl Folder {
-    /// Takes, changes or renews a lease. Returns the lease that is in the way, if there is one.
+    /// Takes, changes or renews a lease. If another lease conflicts with it, that one is returned instead.
     pub(crate) fn take_lease(&self, lease: &Lease) -> Result<Option<Lease>> {
         // The cache may still show a lease that its holder has just released.
         if self.rival_of(lease)?.is_some() {

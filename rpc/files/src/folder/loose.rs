@@ -1,5 +1,6 @@
-//! Chunks that no file has. The chain cannot list keys, so a slot names them from before the first is written until the last
-//! is removed: whenever a relay dies, any other can give the space back.
+//! Tracks and deletes chunks that no file refers to. The chain cannot list keys, so a *slot* entry records
+//! such chunks from before the first is written until the last is deleted. If a relay dies, any other can
+//! then free the space.
 
 use super::Folder;
 use super::attempt::Attempt;
@@ -13,28 +14,31 @@ use quorate_types::{Digest, TimestampMs};
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-/// Chunks that go in the transaction that drops them, and in each later one.
+/// The maximum number of chunks that are deleted in the transaction that orphans them. `DELETES_LATER` is the
+/// limit for each follow-up transaction.
 const DELETES_AT_ONCE: usize = 16;
 const DELETES_LATER: usize = 60;
-/// Slots that are looked at together.
+/// The number of slots that are fetched together in the search for a free one.
 const SLOTS_AT_ONCE: u8 = 16;
 
-/// The value of [`Key::Loose`].
+/// The record of an unfinished upload or removal, which is stored under [`Key::Loose`].
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(super) struct Loose {
     pub(super) inode: InodeNumber,
-    /// By the writer's clock.
+    /// The time at which the record was written, by the writer's clock.
     pub(super) since_ms: TimestampMs,
     pub(super) what: What,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(super) enum What {
-    /// A version is on its way, and so many of its transactions are committed. Each of them requires the count before it.
+    /// An upload in progress, of which `done` transactions are committed. Each transaction requires the
+    /// previous count.
     Upload { generation: u64, chunks: u16, done: u32 },
-    /// It will not come: no more of its transactions can take effect.
+    /// An upload that was given up, so none of its remaining transactions can take effect.
     Abandoned { generation: u64, chunks: u16 },
-    /// A version is over. What the present one does not have of it goes.
+    /// A file version that was replaced or removed. Its chunks that the current version does not reuse must
+    /// be deleted.
     Replaced(Contents),
 }
 
@@ -52,7 +56,8 @@ impl Dropped {
         Self::some(attempt, inode, old, keys, None)
     }
 
-    /// Removes a few chunks at once, or notes more in a slot. That is `own` if given, which is freed otherwise.
+    /// Deletes a few chunks in this change, or records a larger number in a slot for later. If `own`, the
+    /// slot of an upload, is given, it is either reused or freed.
     pub(super) fn some(
         attempt: &mut Attempt<'_>,
         inode: InodeNumber,
@@ -60,7 +65,8 @@ impl Dropped {
         keys: Vec<Key>,
         own: Option<Key>,
     ) -> Result<Self> {
-        // A chunk that is missing would fail every attempt; the sweep looks before it removes.
+        // Deleting a missing chunk would fail every attempt, so after several failures leave it to the sweep,
+        // which checks first.
         if keys.is_empty() || (keys.len() <= DELETES_AT_ONCE && attempt.tries < 4) {
             keys.into_iter().chain(own).for_each(|key| attempt.delete(key));
             return Ok(Self(None));
@@ -94,7 +100,8 @@ impl Attempt<'_> {
         self.get(slot)?.map(|entry| decode(&entry.value).map_err(|_| FileError::Damaged(slot))).transpose()
     }
 
-    /// The keys of a version, its lists last. What a missing list has named went before it, or is another slot's to remove.
+    /// Returns the keys of a version's chunks, followed by those of its chunk lists. A missing list is
+    /// skipped, because its chunks were deleted before it or belong to another slot.
     pub(super) fn keys_of(&mut self, inode: InodeNumber, contents: &Contents) -> Result<Vec<Key>> {
         let pieces = contents.pieces.iter().enumerate();
         if !contents.has_lists() {
@@ -137,7 +144,8 @@ impl Attempt<'_> {
 }
 
 impl Folder {
-    /// Removes what a committed change has left behind. The change stands whatever comes of this.
+    /// Deletes the chunks that a committed change has orphaned. A failure is only logged, because the change
+    /// has already taken effect.
     pub(super) fn finish(&self, dropped: Dropped) {
         let Some((slot, loose, keys)) = dropped.0 else { return };
         let deleted = match self.delete_all(slot, &loose, &keys, None) {
@@ -153,7 +161,7 @@ impl Folder {
         }
     }
 
-    /// Removes keys, and with the last of them their slot.
+    /// Deletes these keys in batches, and deletes their slot together with the last batch.
     fn delete_all(&self, slot: Key, loose: &Loose, keys: &[Key], condition: Option<&Step>) -> Result<()> {
         let conditions =
             [Step::Require(slot, Some(digest(&encode(loose))))].into_iter().chain(condition.cloned());
@@ -164,7 +172,8 @@ impl Folder {
         Ok(())
     }
 
-    /// Frees a slot. An upload in it is ended first if `ends` says so, and else left alone.
+    /// Deletes the unused chunks of a slot and frees it. An upload in progress is aborted first if `ends`
+    /// returns true, and is otherwise left alone.
     pub(super) fn sweep_slot(&self, slot: Key, ends: impl Fn(&Loose) -> bool) -> Result<()> {
         self.attempting(|attempt| {
             let Some(mut loose) = attempt.loose(slot)? else { return Ok(()) };
@@ -187,7 +196,7 @@ impl Folder {
         })
     }
 
-    /// The slots that are taken, each since when.
+    /// Returns the slots that are in use, each with the time of its last update.
     pub(super) fn taken_slots(&self) -> Result<Vec<(Key, TimestampMs)>> {
         let slots: Vec<_> = (0..=u8::MAX).map(Key::Loose).collect();
         let since = |bytes: &[u8]| decode::<Loose>(bytes).map_or(TimestampMs(0), |loose| loose.since_ms);
@@ -195,11 +204,11 @@ impl Folder {
         Ok(found.filter_map(|(slot, entry)| Some((*slot, since(&entry?.value)))).collect())
     }
 
-    /// Gives back the space of all that was begun at least so long ago and not finished; says how many these were. A relay
-    /// that is still at it begins again.
+    /// Frees the space of all unfinished uploads and removals that are at least `age` old, and returns their
+    /// number. A relay whose upload is still running starts it again.
     ///
     /// # Errors
-    /// When this relay may not write, or no node answers.
+    /// Fails if this relay may not write, or if no node responds.
     pub fn sweep(&self, age: Duration) -> Result<usize> {
         self.store.may_write()?;
         let is_old = |since: TimestampMs| u128::from(now().0.abs_diff(since.0)) >= age.as_millis();

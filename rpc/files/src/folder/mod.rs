@@ -1,16 +1,17 @@
-//! Directories and files. Whatever changes is published by one transaction, which requires all that it was made from: so
-//! nobody sees half of it, and no writer undoes another.
+//! Implements directories and files on top of a store of entries. Each change is published by one
+//! transaction, which is conditional on the entries that it was derived from. Readers therefore never see
+//! half of a change, and no writer undoes another's.
 //!
-//! | file | what |
+//! | File | Contents |
 //! | --- | --- |
-//! | `attempt.rs`, `conditions.rs` | one try at a change: what was read, what must hold, and what is to be written |
+//! | `attempt.rs`, `conditions.rs` | one attempt at a change, with its reads, conditions and writes |
 //! | `queue.rs`, `batch.rs`, `overlay.rs` | group commit of the pending changes |
-//! | `names.rs` | making, moving and removing names |
+//! | `names.rs` | creating, moving and removing directory entries |
 //! | `read.rs`, `content.rs` | the bytes of a file, as stored and as edited |
-//! | `write.rs`, `plan.rs`, `hash_tree.rs`, `transfer.rs` | a new version of them |
-//! | `encryption.rs` | for whom files are encrypted |
+//! | `write.rs`, `plan.rs`, `hash_tree.rs`, `transfer.rs` | storing a new version of a file |
+//! | `encryption.rs` | choosing the recipients of encrypted files |
 //! | `leases.rs` | locks across members |
-//! | `loose.rs` | chunks that no file has |
+//! | `loose.rs` | deleting chunks that no file refers to |
 //! | `check.rs` | `fsck` |
 
 mod attempt;
@@ -58,15 +59,16 @@ use quorate_types::codec::{List, encode};
 use std::sync::{Arc, mpsc};
 use std::time::Duration;
 
-/// How often a change is made anew while others get in before it.
+/// The maximum number of attempts at a change that keeps conflicting with other writers.
 pub(crate) const ATTEMPTS_MAX: u32 = 60;
 
-/// When a change is acknowledged.
+/// The point at which a change is acknowledged to its caller.
 #[derive(Clone)]
 pub(crate) enum Durability {
-    /// After its commit.
+    /// The change is acknowledged after it is committed.
     Committed,
-    /// As soon as it is queued.
+    /// The change is acknowledged as soon as it is queued (write-behind). A later failure goes to the
+    /// callback.
     Behind(OnFailure),
 }
 
@@ -83,23 +85,24 @@ impl OnFailure {
 /// The attributes that `stat` shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Attributes {
-    /// Of which inode.
+    /// The inode number.
     pub number: InodeNumber,
     /// The file type.
     pub kind: Kind,
-    /// Bytes.
+    /// The size in bytes.
     pub size: u64,
-    /// Permissions, as `chmod` has them.
+    /// The Unix permission bits, as used by `chmod`.
     pub mode: u16,
     /// The modification time that was set explicitly, or else `changed_ms`.
     pub modified_ms: TimestampMs,
-    /// The time of the block that wrote its bytes, or last changed its names.
+    /// The time of the block that wrote a file's contents, or that last changed a directory's entries.
     pub changed_ms: TimestampMs,
-    /// Another one for each version.
+    /// A version identifier that changes with the contents, which WebDAV uses as the entity tag.
     pub tag: u64,
 }
 
-/// One shared folder.
+/// A shared folder's tree of directories and files, on top of a [`Store`]. Clones share the queue of pending
+/// changes.
 #[derive(Clone, Debug)]
 pub struct Folder {
     store: Arc<dyn Store>,
@@ -108,7 +111,7 @@ pub struct Folder {
 }
 
 impl Folder {
-    /// Of the entries in a store; with `age`, what is written is encrypted.
+    /// Opens the folder whose entries are in `store`. With `age`, the files that it writes are encrypted.
     #[must_use]
     pub fn new(store: Arc<dyn Store>, age: Option<Age>) -> Self {
         Self {
@@ -130,15 +133,16 @@ impl Folder {
     }
 
     /// # Errors
-    /// Why the keys may not write, as far as is known.
+    /// Fails with the reason if the relay's keys may not write to the folder, as far as it knows.
     pub fn may_write(&self) -> Result<()> {
         self.store.may_write()
     }
 
-    /// Where reads are strict: from now on they see whatever was committed before this call, anywhere.
+    /// With strict reads, makes later reads see everything that any node had committed before this call.
+    /// Otherwise it does nothing.
     ///
     /// # Errors
-    /// When no quorum of the validators answers in time.
+    /// Fails if no quorum of validators responds in time.
     pub fn catch_up(&self) -> Result<()> {
         self.store.catch_up()
     }
@@ -161,7 +165,7 @@ impl Folder {
         self.reading(work)
     }
 
-    /// Runs `work`, which commits by itself, until it does not lose a race.
+    /// Runs `work`, which commits its own changes, and retries it while it conflicts with other writers.
     fn attempting<T>(&self, mut work: impl FnMut(&mut Attempt<'_>) -> Result<T>) -> Result<T> {
         for attempts in 1..u64::from(ATTEMPTS_MAX) {
             match self.reading(|attempt| work(attempt).inspect_err(|_| drop(attempt.forget()))) {
@@ -174,7 +178,8 @@ impl Folder {
         Err(FileError::Stale)
     }
 
-    /// Commits what `work` writes. It runs again whenever another writer has changed what it has read.
+    /// Commits the writes of `work` and waits for the outcome. `work` runs again whenever another writer has
+    /// changed an entry that it read.
     fn changing<T: Send + 'static>(
         &self,
         work: impl Fn(&mut Attempt<'_>) -> Result<T> + Send + 'static,
@@ -185,7 +190,7 @@ impl Folder {
         answered.recv().unwrap_or(Err(FileError::Waiting))
     }
 
-    /// Commits a change now or later, and then removes the chunks that it has dropped.
+    /// Commits a change with the given durability, and then deletes the chunks that it has orphaned.
     fn commit(
         &self,
         durability: &Durability,
@@ -230,12 +235,12 @@ impl Folder {
         self.reading(|attempt| attempt.pin_version(place))
     }
 
-    /// Fetches these names and their inodes from a node, because the cache may lack a change of a moment ago.
+    /// Fetches these names and their inodes from a node, because the cache may lack a very recent change.
     pub(crate) fn refresh(&self, places: &[Place]) -> Result<()> {
         self.reread(|attempt| places.iter().try_for_each(|place| attempt.pin_version(place).map(drop)))
     }
 
-    /// Like [`Self::refresh`], for the names of a path.
+    /// Fetches all components of a path from a node, like [`Self::refresh`].
     pub(crate) fn refresh_path(&self, path: &[Name]) -> Result<()> {
         self.reread(|attempt| {
             attempt.walk(path)?.map_or(Ok(()), |number| attempt.get(Key::Inode(number)).map(drop))
@@ -292,7 +297,8 @@ impl Folder {
         self.reading(|attempt| Ok(attempt.inode(number)?.ok_or(FileError::NotFound)?.0))
     }
 
-    /// Changes mode, time or properties. The contents remain those of the transaction that wrote them.
+    /// Changes an inode's mode, time or properties. Its contents stay attributed to the transaction that
+    /// wrote them.
     pub(crate) fn amend(
         &self,
         number: InodeNumber,
@@ -326,7 +332,8 @@ impl Folder {
     }
 }
 
-/// A number for a new inode. Some programs take one with the highest bit for negative.
+/// Returns a random number for a new inode. The highest bit is clear, because some programs would read the
+/// number as negative.
 pub(crate) fn new_number() -> InodeNumber {
     InodeNumber(rand::random_range(2..1 << 63))
 }

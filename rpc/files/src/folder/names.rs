@@ -1,4 +1,4 @@
-//! Making, moving and removing names: each in one transaction.
+//! Creates, moves and removes directory entries, each in one transaction.
 
 use super::attempt::Attempt;
 use super::loose::Dropped;
@@ -14,14 +14,16 @@ use quorate_types::codec::{List, encode};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// A bucket of more bytes is split; two of less, together, become one.
+/// The size above which a directory bucket is split. Two sibling buckets are merged if together they fit into
+/// `MERGE_BYTES`.
 const SPLIT_BYTES: usize = BUCKET_BYTES_MAX / 2;
 const MERGE_BYTES: usize = BUCKET_BYTES_MAX / 8;
-/// Levels that one removal merges: each takes five of a transaction's 64 steps.
+/// The maximum number of bucket levels that one removal merges. Each takes five of a transaction's 64 steps.
 const MERGES: usize = 3;
-/// A directory is moved no deeper than this: the transaction requires all directories above it.
+/// The maximum depth to which a directory can be moved. The transaction needs a condition for each ancestor
+/// of the destination.
 pub(crate) const MOVE_DEPTH_MAX: usize = 24;
-/// Buckets of an empty directory that go with it.
+/// The maximum number of buckets that are deleted in the same transaction as their empty directory.
 const EMPTY_BUCKETS: usize = 3;
 
 const FULL: FileError =
@@ -39,13 +41,14 @@ impl Attempt<'_> {
             self.put(Key::Inode(directory), &Inode { modified_ms: None, ..inode });
         }
         if number > 1 {
-            // The top bucket's height is the directory's time. Its bytes stay, so this is in nobody's way.
+            // The height of the root bucket gives the directory's time. Its bytes do not change, so this
+            // write causes no conflict.
             self.put(Key::Bucket(directory, 1), &Bucket::Split);
         }
         Ok(())
     }
 
-    /// Adds a name, or gives it another inode.
+    /// Adds a directory entry, or replaces the entry with the same name.
     pub(super) fn link(&mut self, directory: InodeNumber, child: Child) -> Result<()> {
         let mut leaf = self.leaf(directory, &child.name)?;
         match leaf.place(&child.name) {
@@ -83,7 +86,8 @@ impl Attempt<'_> {
         self.put_leaf(directory, leaf)
     }
 
-    /// The numbers of all buckets of a directory, the deepest last, if it has no name.
+    /// Returns the numbers of all buckets of an empty directory, deepest last. Fails if the directory is not
+    /// empty.
     fn empty_buckets(&mut self, directory: InodeNumber) -> Result<Vec<u32>> {
         let (mut numbers, mut next) = (vec![1], 0);
         while let Some(&number) = numbers.get(next) {
@@ -97,7 +101,8 @@ impl Attempt<'_> {
         Ok(numbers)
     }
 
-    /// Removes an inode with all that it has. If it is missing, only its name goes.
+    /// Deletes an inode with its buckets or chunks. A missing inode is no error, so that its name can still
+    /// be removed.
     fn destroy(&mut self, child: &Child) -> Result<Dropped> {
         let number = child.inode;
         if child.kind == Kind::Directory {
@@ -116,7 +121,8 @@ impl Attempt<'_> {
         inode.map_or(Ok(Dropped::default()), |inode| Dropped::all(self, number, &inode.contents))
     }
 
-    /// Merges two buckets of an empty directory that has more than one transaction can remove. Returns whether it had.
+    /// Merges two buckets of an empty directory if it has more than one transaction can delete. Returns
+    /// whether it merged any.
     fn shrink(&mut self, place: &Place) -> Result<bool> {
         let child = self.child(place.directory, &place.name)?;
         let Some(number) = child.filter(|child| child.kind == Kind::Directory).map(|child| child.inode)
@@ -133,7 +139,8 @@ impl Attempt<'_> {
         Ok(true)
     }
 
-    /// Fails if `moved` is `directory` or above it, now or when the change is made.
+    /// Fails if `moved` is `directory` or one of its ancestors, and adds conditions so that this still holds
+    /// at the commit.
     fn require_outside(&mut self, moved: InodeNumber, mut directory: InodeNumber) -> Result<()> {
         for _ in 0..=MOVE_DEPTH_MAX {
             if directory == moved {
@@ -149,7 +156,7 @@ impl Attempt<'_> {
     }
 }
 
-/// The file type that a name must have to be removed or replaced.
+/// Checks that an entry to be removed or replaced is a directory exactly if `is_directory` is set.
 const fn check_kind(child: &Child, is_directory: bool) -> Result<()> {
     match (child.kind, is_directory) {
         (Kind::Directory, false) => Err(FileError::IsADirectory),
@@ -166,7 +173,8 @@ pub(crate) struct Move {
     /// The inode that `from` must refer to.
     pub(crate) moved: InodeNumber,
     pub(crate) may_replace: bool,
-    /// If given, whatever has the new name gets this one in the same transaction, instead of being removed.
+    /// A name to which an existing target is moved in the same transaction. Without it, the target is
+    /// removed.
     pub(crate) aside: Option<Name>,
     pub(crate) conditions: Conditions,
 }
@@ -207,7 +215,8 @@ impl Move {
 }
 
 impl Folder {
-    /// Makes a directory. If an acknowledged one later finds its name taken, it gets the name of a conflict copy.
+    /// Creates a directory. If write-behind has acknowledged it and its name is then found taken, it gets the
+    /// name of a conflict copy.
     pub(crate) fn make_directory(
         &self,
         place: &Place,

@@ -11,7 +11,8 @@ use std::sync::Mutex;
 /// The height of an entry that is not committed yet.
 pub(super) const PENDING: Height = Height(u64::MAX);
 
-/// The number of a change, and the value that it gives an entry.
+/// The sequence number of a pending change, and the value that it writes to an entry, or `None` for a
+/// deletion.
 type Written = (u64, Option<Vec<u8>>);
 
 #[derive(Debug, Default)]
@@ -43,7 +44,7 @@ impl Overlay {
     }
 }
 
-/// A way to read entries.
+/// A reader of entries that sees pending changes on top of the committed state.
 #[derive(Clone, Copy)]
 pub(super) struct View<'a> {
     pub(super) store: &'a dyn Store,

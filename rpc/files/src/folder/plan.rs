@@ -8,7 +8,7 @@ use quorate_rpc_types::folder::{CHUNK_BYTES, Contents, InodeNumber, Key, PIECES_
 use quorate_types::codec::{List, encode};
 use std::sync::Arc;
 
-/// A chunk or a list of chunks that is to be stored.
+/// The key and bytes of a chunk or chunk list that must be uploaded.
 pub(super) type Fresh = (Key, Arc<Vec<u8>>);
 
 pub(super) struct Plan {
@@ -20,7 +20,8 @@ pub(super) struct Plan {
 }
 
 impl Plan {
-    /// Plans to store `content` in the place of `old`. The content's base must be `old`, or absent.
+    /// Plans the storing of `content` as the replacement of version `old`. The content's base version must be
+    /// `old`, or absent.
     pub(super) fn new(
         folder: &Folder,
         (number, generation): (InodeNumber, u64),
@@ -61,7 +62,8 @@ impl Plan {
         if plan.version.contents.is_sound() { Ok(plan) } else { Err(FileError::TooBig) }
     }
 
-    /// Returns the chunks of the list that begins at the place `first`.
+    /// Returns the references for the chunk list that begins with the chunk at index `first`, and records
+    /// which chunks are new or dropped.
     fn chunks(
         &mut self,
         folder: &Folder,
@@ -92,7 +94,7 @@ impl Plan {
     }
 }
 
-/// Checks whether `count` chunks from the place `first` are exactly those of the content's base.
+/// Checks whether `count` chunks from index `first` are exactly those of the content's base version.
 fn is_same(content: &Content, first: usize, count: usize) -> bool {
     let end_in = |length: u64| ((first + count) * CHUNK_BYTES).min(length as usize);
     let (start, end) = (first * CHUNK_BYTES, end_in(content.len()));

@@ -18,25 +18,26 @@ use std::time::Duration;
 
 /// The number of changes that may be pending before a writer has to wait.
 const PENDING_MAX: usize = 1_024;
-/// The time for which acknowledged changes and uploads wait for more, unless somebody waits for them.
+/// How long write-behind changes and uploads wait for further changes to share their round, unless a caller
+/// is waiting for them.
 const LINGER: Duration = Duration::from_millis(50);
 /// The time after which an idle committing thread ends.
 const IDLE: Duration = Duration::from_secs(1);
-/// A change that has lost this many races gets a transaction of its own, which has fewer conditions.
+/// The number of conflicts after which a change gets a transaction of its own, which has fewer conditions.
 const SHARED_TRIES: u32 = 4;
 
 /// The caller's behaviour while its change is pending.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Mode {
-    /// It waits for the outcome.
+    /// The caller waits for the outcome.
     Awaited,
-    /// It goes on, and the change stores chunks that no reader refers to yet.
+    /// The caller continues, and the change stores chunks that no file refers to yet.
     Upload,
-    /// It reports success at once, so readers see the change.
+    /// The caller reports success at once (write-behind), so readers must already see the change.
     Behind,
 }
 
-/// A change, without the type of its result.
+/// A queued change with its completion callback, with the type of its result erased.
 trait Operation: Send {
     fn build(&mut self, attempt: &mut Attempt<'_>) -> Result<()>;
     fn finish(self: Box<Self>, outcome: Result<()>);
@@ -68,10 +69,10 @@ struct Pending {
     id: u64,
     operation: Box<dyn Operation>,
     mode: Mode,
-    /// Empty if it could not be built again because no node answered.
+    /// The steps to commit. They are empty if the change could not be rebuilt because no node responded.
     change: Change,
     tries: u32,
-    /// Set when the change is to be given up.
+    /// The error with which the change is to be abandoned, if any.
     failure: Option<FileError>,
 }
 
@@ -79,7 +80,7 @@ struct Pending {
 struct State {
     pending: VecDeque<Pending>,
     last_id: u64,
-    /// The latest change that somebody waits for.
+    /// The id of the latest change that a caller is waiting for.
     urgent: u64,
     is_running: bool,
     /// The number of rounds that have timed out, and the latest one's error.
@@ -113,7 +114,7 @@ impl Queue {
         Self { store, state: Mutex::default(), changed: Condvar::new(), overlay: Mutex::default() }
     }
 
-    /// Returns what readers see: the committed entries and the acknowledged changes.
+    /// Returns the readers' view, which has the committed entries and the acknowledged changes.
     pub(super) fn view(&self) -> View<'_> {
         View { store: &*self.store, overlay: &self.overlay, sees_all: false }
     }
@@ -151,7 +152,8 @@ impl Queue {
                     match mode {
                         Mode::Awaited => state.urgent = id,
                         Mode::Behind => overlay.acknowledged = id,
-                        // It waits for more chunks, or for the change that publishes it, whose proof then covers it.
+                        // An upload waits for more chunks, or for the change that publishes it, whose proof
+                        // then covers it.
                         Mode::Upload => {}
                     }
                     state.pending.push_back(Pending { id, operation, mode, change, tries: 0, failure: None });
@@ -177,7 +179,8 @@ impl Queue {
         self.wait_until(state, |state| state.pending.front().is_none_or(|first| first.id > last)).map(drop)
     }
 
-    /// The queue holds one round that is in flight, and the next one.
+    /// Returns whether the queue can take another change. It holds at most the round in flight and the next
+    /// one.
     fn has_room(&self, state: &State) -> bool {
         let bytes: usize = state.pending.iter().map(|one| encoded_bytes(&one.change)).sum();
         state.pending.len() < PENDING_MAX
@@ -240,7 +243,7 @@ impl Queue {
             let required =
                 failed.flat_map(|(change, _)| change).filter(|step| matches!(step, Step::Require(..)));
             let tries = lock(&self.state).pending.front().map_or(0, |first| first.tries);
-            // Two relays that are in each other's way must not come back together.
+            // Back off randomly, so that two conflicting relays do not retry at the same time.
             std::thread::sleep(Duration::from_micros(rand::random_range(0..=u64::from(tries) * 2_000)));
             self.store.forget(&required.map(Step::key).chain([RECIPIENTS]).collect::<Vec<_>>());
             self.rebuild(&mut lock(&self.state), &counts, outcomes);
@@ -364,7 +367,7 @@ impl Queue {
 }
 
 impl Pending {
-    /// Counts a failed try, and gives the change up unless another one can help.
+    /// Counts a failed attempt, and abandons the change unless a retry can succeed.
     fn fail(&mut self, error: FileError, was_shared: bool) {
         self.tries += 1;
         let may_pass = if error.is_transient() {

@@ -9,7 +9,8 @@ use quorate_rpc_types::folder::{
 use quorate_types::Digest;
 use std::ops::Range;
 
-/// A reader's chunks are fetched up to the next multiple of this number, because most readers go on.
+/// The read-ahead, in chunks. A read fetches chunks up to the next multiple of this number, because most
+/// readers continue.
 const READ_AHEAD: usize = 32;
 
 /// One version of a file. A reader gets its bytes or an error, and never bytes of another version.
@@ -17,7 +18,7 @@ const READ_AHEAD: usize = 32;
 pub(crate) struct Version {
     pub(crate) number: InodeNumber,
     pub(crate) contents: Contents,
-    /// The unverified hashes of its parts. See [`hash_tree`].
+    /// The unverified hashes of the file's BLAKE3 subtrees. See [`hash_tree`].
     pub(super) tree: Vec<u8>,
 }
 
@@ -74,7 +75,7 @@ impl Folder {
         if is_whole { Ok(bytes) } else { Err(FileError::Damaged(Key::Inode(version.number))) }
     }
 
-    /// Returns the references to the chunks at these places, as far as the version has them.
+    /// Returns the references to the chunks with these indexes, as far as the version has them.
     pub(super) fn pieces(&self, version: &Version, places: Range<usize>) -> Result<Vec<Piece>> {
         let contents = &version.contents;
         let places = places.start.min(contents.chunks())..places.end.min(contents.chunks());
@@ -101,7 +102,8 @@ impl Folder {
         let end = if range.is_empty() { 0 } else { range.end.div_ceil(CHUNK_BYTES) };
         for first in (range.start / CHUNK_BYTES..end).step_by(READ_AHEAD) {
             let last = (first + READ_AHEAD).min(end);
-            // A program that reads only the beginning wants to know the type of the file.
+            // A program that reads only the first chunk usually just wants the file's type, so do not read
+            // ahead for it.
             let ahead = if reads_ahead && end > 1 { last.next_multiple_of(READ_AHEAD) } else { last };
             let pieces = (first..).zip(self.pieces(version, first..ahead)?);
             let wanted: Vec<_> =
@@ -137,7 +139,7 @@ impl Folder {
     }
 }
 
-/// Returns the part of `length` bytes that a read gets.
+/// Returns the byte range that a read of `count` bytes at `offset` covers in a file of `length` bytes.
 pub(crate) fn within(length: u64, offset: u64, count: usize) -> Range<usize> {
     offset.min(length) as usize..offset.saturating_add(count as u64).min(length) as usize
 }

@@ -18,7 +18,8 @@ use quorate_types::Digest;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
-/// The room that a chunk needs in a transaction, with its share of the signatures and the other steps.
+/// The bytes that one chunk takes in a transaction, including its share of the signatures and the other
+/// steps.
 const CHUNK_ROOM: usize = CHUNK_BYTES + 640;
 
 /// An upload. If it is dropped before it is published, its chunks are removed in the background.
@@ -27,12 +28,12 @@ pub(crate) struct Transfer {
     folder: Folder,
     pub(super) number: InodeNumber,
     pub(super) generation: u64,
-    /// The slot, with the value that it has after the latest queued transaction.
+    /// The slot entry that tracks this upload, with its value after the latest queued transaction.
     pub(super) slot: Option<(Key, Loose)>,
     sent: BTreeMap<Key, Digest>,
-    /// The first chunk that [`Self::stream`] has not considered.
+    /// The index of the first chunk that [`Self::stream`] has not considered yet.
     next_place: usize,
-    /// The first error of any of its transactions.
+    /// The first error of any of the upload's transactions.
     failure: Arc<Mutex<Option<FileError>>>,
 }
 
@@ -82,7 +83,8 @@ impl Transfer {
         }
     }
 
-    /// Removes the pieces that are already uploaded. Returns false if the upload has pieces that are not among them.
+    /// Removes the pieces that are already uploaded from `fresh`. Returns false if the upload has failed, or
+    /// has sent pieces that the version no longer needs.
     pub(super) fn skip_sent(&self, fresh: &mut Vec<Fresh>) -> bool {
         let is_useful =
             fresh.iter().filter(|(key, _)| self.sent.contains_key(key)).count() == self.sent.len();
@@ -92,7 +94,8 @@ impl Transfer {
 
     /// Queues pieces of a version that has at least `chunks` chunks.
     pub(super) fn send(&mut self, fresh: &[Fresh], chunks: usize, is_plain: bool) -> Result<()> {
-        // Only the first transaction requires the folder's marker, for which one that is full of chunks has no room.
+        // Only the first transaction has a condition on the folder's marker, because one that is full of
+        // chunks has no space for it.
         let (first, rest) = fresh.split_at(usize::from(self.slot.is_none()).min(fresh.len()));
         for some in first.chunks(1).chain(rest.chunks(self.chunks_at_once())) {
             self.failure().map_or(Ok(()), Err)?;

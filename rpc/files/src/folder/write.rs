@@ -15,21 +15,22 @@ use quorate_rpc_types::folder::{Child, Entries, Inode, InodeNumber, Key, Kind};
 use quorate_types::TimestampMs;
 use std::borrow::Cow;
 
-/// The bytes of chunks that fit into a transaction beside an inode and a directory's buckets.
+/// The maximum bytes of chunks that go into the publishing transaction itself, beside the inode and directory
+/// buckets.
 const INLINE_BYTES: usize = 16 * 1024;
 /// How often an upload starts again because another relay has swept or taken its slot.
 const UPLOADS_MAX: usize = 5;
 
-/// The attributes that are set together with the bytes.
+/// The mode and modification time that are set together with a file's contents.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Marks {
-    /// `None` keeps the mode.
+    /// The new permission bits, or `None` to keep the current ones.
     pub(crate) mode: Option<u16>,
-    /// `None` stands for the block's time.
+    /// The modification time, or `None` to use the block's time.
     pub(crate) modified_ms: Option<TimestampMs>,
 }
 
-/// Where a new version goes.
+/// The file that a new version is written to, with the preconditions of the write.
 #[derive(Clone, Debug)]
 pub(crate) struct Target {
     pub(crate) number: InodeNumber,
@@ -80,7 +81,7 @@ struct Publication {
     target: Target,
     plan: Plan,
     recipients: Vec<String>,
-    /// The slot of the upload with its final value, unless the chunks go into this transaction.
+    /// The upload's slot entry with its final value, or `None` if the chunks go into this transaction.
     slot: Option<(Key, Loose)>,
     clock_ms: TimestampMs,
 }
@@ -169,7 +170,8 @@ impl Folder {
                 Err(FileError::Stale) if transfer.slot.is_some() || transfer.failure().is_some() => {
                     transfer.abandon()
                 }
-                // No node answers, or the version may yet be published. A later sweep finds out.
+                // No node responds, or the version may still be published. A later sweep cleans up if it is
+                // not.
                 Err(error) if error.is_transient() => {
                     transfer.slot = None;
                     return Err(error);

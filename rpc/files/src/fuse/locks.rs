@@ -53,7 +53,8 @@ fn cut(ranges: &mut Vec<Range>, gone: &Range) {
 #[derive(Debug, Default)]
 pub(super) struct FileLocks {
     ranges: Mutex<Vec<Range>>,
-    /// Held while a range is added or the lease changes.
+    /// The lease on the chain that covers these locks. The mutex is held while a range is added or the lease
+    /// changes.
     lease: Mutex<Option<Lease>>,
 }
 
@@ -83,7 +84,8 @@ impl FileLocks {
         Ok(rival.map(whole))
     }
 
-    /// Takes a lock unless another one is in the way. The handle then shows the latest version of the file.
+    /// Takes a lock unless another one conflicts with it, and returns whether it did. The handle then shows
+    /// the latest version of the file.
     pub(super) fn try_lock(&self, relay: &Relay, handle: &Handle, wanted: &Range) -> Result<bool> {
         let mut held = lock(&self.lease);
         let ranges = lock(&self.ranges).clone();
@@ -191,7 +193,7 @@ impl Locks {
         }
     }
 
-    /// Ends all leases, because the mount ends.
+    /// Releases all leases when the folder is unmounted.
     pub(super) fn release_all(&self, relay: &Relay) {
         let all: Vec<_> =
             lock(&self.0).drain().filter_map(|(_, file)| file.lease.try_lock().ok()?.take()).collect();

@@ -1,13 +1,13 @@
-//! The folder as a file system of this machine.
+//! Mounts a shared folder as a local file system with FUSE.
 //!
-//! | file | what |
+//! | File | Contents |
 //! | --- | --- |
 //! | `mod.rs` | mounting; open files and directories |
-//! | `requests.rs`, `replies.rs`, `operations.rs` | the kernel's requests, and what they do |
+//! | `requests.rs`, `replies.rs`, `operations.rs` | decoding, answering and executing the kernel's requests |
 //! | `nodes.rs` | the inodes that the kernel knows, one for each open version |
 //! | `waiting.rs` | requests that wait for a quorum |
 //! | `locks.rs` | `flock` and `fcntl` locks |
-//! | `opener.rs` | whether a `close` is the last |
+//! | `opener.rs` | detecting whether a `close` is the last one |
 //! | `unsupported.rs` | replaces this module on systems other than Linux |
 
 mod locks;
@@ -31,21 +31,22 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::time::{Duration, Instant};
 
-/// Requests that are worked on at once. One that may wait for a quorum gets a thread of its own.
+/// The number of threads that serve the kernel's requests. A request that may wait for a quorum gets an extra
+/// thread of its own.
 const THREADS: usize = 16;
-/// The interval at which waiting requests are looked at.
+/// How often waiting requests are checked for signals and for blocking other programs.
 const TICK: Duration = Duration::from_millis(100);
 /// The preferred size of a read or write, as reported to programs.
 const BLOCK_BYTES: u32 = 128 * 1024;
 
-/// A mounted folder; dropping it unmounts it.
+/// A mounted folder. Dropping it unmounts the folder.
 #[derive(Debug)]
 pub struct Mounted(BackgroundSession, Arc<AtomicBool>);
 
-/// Mounts it for this user alone.
+/// Mounts the folder at `place`, accessible only to the current user.
 ///
 /// # Errors
-/// When the system refuses, or has no FUSE.
+/// Fails if the system has no FUSE or refuses the mount.
 pub fn mount(relay: Relay, place: &Path) -> std::io::Result<Mounted> {
     let mut config = Config::default();
     config.mount_options = vec![
@@ -93,16 +94,16 @@ fn watch(mount: &Weak<Mount>) {
 }
 
 impl Mounted {
-    /// Whether somebody else has unmounted it.
+    /// Returns whether another process has unmounted the folder.
     #[must_use]
     pub fn has_ended(&self) -> bool {
         self.1.load(Ordering::Relaxed)
     }
 
-    /// Unmounts it.
+    /// Unmounts the folder.
     ///
     /// # Errors
-    /// When it is still in use after some seconds; it is detached all the same.
+    /// Fails if the folder is still in use after some seconds. It is detached even then.
     pub fn unmount(self) -> std::io::Result<()> {
         if self.has_ended() { Ok(()) } else { self.0.umount_and_join() }
     }
@@ -112,9 +113,9 @@ struct Open {
     handle: Handle,
     node: INodeNo,
     nodes: Arc<Mutex<nodes::Nodes>>,
-    /// The process that has opened it.
+    /// The id of the process that opened the file.
     opener: u32,
-    /// Whether a `close` has had its answer since the last write.
+    /// Whether a `close` or `fsync` has tried to publish the file since the last write.
     is_settled: AtomicBool,
     /// The value of [`Handle::moves`] at the first read since the file was opened or locked.
     read_at: Mutex<Option<u64>>,
@@ -171,7 +172,7 @@ struct Mount {
     /// When each process last got `ESTALE` for an open, or for a rename to this name.
     refused: Mutex<LruCache<u32, (Instant, Option<Place>)>>,
     last: AtomicU64,
-    /// The kernel's number for this mount.
+    /// The kernel's mount id, as `/proc` shows it for open descriptors.
     id: OnceLock<Option<u64>>,
     ended: Arc<AtomicBool>,
 }
@@ -192,13 +193,13 @@ impl Mount {
     }
 }
 
-/// Converts an error that is already in the log.
+/// Converts an error to its error number without logging it, because it is already in the log.
 fn plain_errno(error: FileError) -> Errno {
     Errno::from_i32(error.errno().raw_os_error())
 }
 
 fn errno(error: FileError) -> Errno {
-    // The kernel tries again at the first, and nobody needs to read of that.
+    // The kernel retries after `ESTALE`, so a stale entry is not worth logging.
     plain_errno(if error == FileError::Stale { error } else { error.logged() })
 }
 
@@ -210,7 +211,7 @@ const fn file_type(kind: Kind) -> FileType {
     }
 }
 
-/// All belongs to who has mounted it.
+/// Converts attributes to FUSE's form. The user who mounted the folder owns every file.
 fn attr(attributes: &Attributes) -> FileAttr {
     let (mtime, ctime) = (system_time(attributes.modified_ms), system_time(attributes.changed_ms));
     FileAttr {
@@ -223,7 +224,7 @@ fn attr(attributes: &Attributes) -> FileAttr {
         crtime: ctime,
         kind: file_type(attributes.kind),
         perm: attributes.mode,
-        // Of a directory, 1 tells `find` that its directories are not counted.
+        // For a directory, 1 tells `find` that subdirectories are not counted.
         nlink: 1,
         uid: rustix::process::getuid().as_raw(),
         gid: rustix::process::getgid().as_raw(),

@@ -1,20 +1,20 @@
-//! The inodes that the kernel knows. It does not say through which descriptor `fstat` or a memory mapping reads, so each open
-//! version of a file is an inode of its own for the kernel.
+//! The inodes that the kernel knows, called *nodes* here. The kernel does not say through which descriptor
+//! `fstat` or a memory mapping reads, so each open version of a file is a separate node.
 
 use crate::relay::Handle;
 use quorate_rpc_types::folder::InodeNumber;
 use std::collections::HashMap;
 use std::sync::Arc;
 
-/// No inode of a folder has a number with this bit.
+/// The bit that marks the node ids of additional open versions. No inode number of a folder has it.
 const FURTHER: u64 = 1 << 63;
 
 #[derive(Debug)]
 struct Node {
     number: InodeNumber,
-    /// How often the kernel was told of it, less how often it has forgotten.
+    /// The kernel's reference count, which is the number of lookups minus those that it has forgotten.
     lookups: u64,
-    /// The version that is open, and how often.
+    /// The open version of the file, and the number of times that it is open.
     open: Option<(Arc<Handle>, usize)>,
 }
 

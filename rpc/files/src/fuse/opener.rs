@@ -1,5 +1,6 @@
-//! The kernel reports the closing of every descriptor, and does not say which is the last. A shell closes one before the first
-//! byte of `>`, and each child closes those of its parent: publishing then would show half a file.
+//! Detects whether a `close` is the last one of a file, which the kernel does not report. A shell closes a
+//! descriptor before the first byte of a `>` redirection, and each child process closes those of its parent.
+//! Publishing at those points would show half a file.
 
 use crate::threads::apart;
 use rustix::fs::{AtFlags, CWD, StatxFlags, statx};
@@ -8,9 +9,10 @@ use std::path::Path;
 use std::sync::mpsc;
 use std::time::Duration;
 
-/// Descriptors that are looked at.
+/// The maximum number of a process's file descriptors that are inspected.
 const DESCRIPTORS: usize = 256;
-/// A process that closes as it starts another program may not be readable until that close is answered.
+/// The time limit for inspecting a process's descriptors. If it closes a file during `exec`, they may be
+/// unreadable until that close is answered.
 const PATIENCE: Duration = Duration::from_millis(200);
 
 /// Returns the kernel's number for the mount at a path.

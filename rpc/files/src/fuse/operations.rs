@@ -18,7 +18,7 @@ const REPEATED_WITHIN: Duration = Duration::from_secs(1);
 /// The interval at which a waiting lock is tried again.
 const LOCK_PAUSE: Duration = Duration::from_millis(20);
 
-/// A lock that is released again unless the program is told that it has it.
+/// A guard that releases a newly taken lock unless the reply that grants it is sent.
 pub(super) struct Taken(pub(super) Option<(Arc<FileLocks>, Range)>);
 
 impl Drop for Taken {
@@ -32,10 +32,11 @@ impl Mount {
         lock(&self.nodes).number(node.0)
     }
 
-    /// Returns what a name refers to, with the node that is outdated because it has another version open.
+    /// Looks up a name. Returns its attributes, and the id of its current node if that has an outdated
+    /// version open.
     pub(super) fn find(&self, place: &Place) -> Result<(Attributes, Option<u64>)> {
         let found = match self.relay.lookup(place.directory, &place.name) {
-            // No open follows that could see better.
+            // After a failed lookup, no `open` follows that would catch up, so do it here.
             Err(FileError::NotFound) if self.relay.folder().store().is_strict() => {
                 self.before_opening(place.directory, false)?;
                 self.relay.lookup(place.directory, &place.name)
@@ -51,7 +52,7 @@ impl Mount {
         }
     }
 
-    /// Counts a lookup, and returns the attributes that tell the kernel its node.
+    /// Counts a kernel lookup, and returns the attributes for the reply with the node id as the inode number.
     pub(super) fn tell(&self, found: &Attributes, outdated: Option<u64>) -> FileAttr {
         FileAttr { ino: INodeNo(lock(&self.nodes).told(found.number, outdated)), ..attr(found) }
     }
@@ -93,7 +94,8 @@ impl Mount {
         self.attributes(node)
     }
 
-    /// Makes sure that a write, and any open of a strict mount, gets what its path refers to now.
+    /// Catches up before an `open`. For a write, or on a strict mount, it fails with `ESTALE` if the path no
+    /// longer refers to this inode.
     pub(super) fn before_opening(&self, number: InodeNumber, writes: bool) -> Result<()> {
         let store = self.relay.folder().store();
         store.catch_up()?;

@@ -1,4 +1,4 @@
-//! The decoding and the replies that several of the kernel's requests share.
+//! Helpers for decoding and replying that several FUSE requests share.
 
 use super::locks::Range;
 use super::operations::{Taken, keep_for};
@@ -16,12 +16,13 @@ use rustix::process::FlockType;
 use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt;
 
-/// An inode that the kernel has kept may be gone: at `ESTALE` it looks its name up again.
+/// Converts an error about a cached inode. A missing inode becomes `ESTALE`, which makes the kernel look its
+/// name up again.
 pub(super) fn stale(error: FileError) -> Errno {
     errno(if error == FileError::NotFound { FileError::Stale } else { error })
 }
 
-/// A directory has only one node, whose number is that of its inode.
+/// Converts a request's parent node and name. A directory has only one node, so its id is the inode number.
 pub(super) fn place(parent: INodeNo, text: &OsStr) -> Result<Place> {
     Ok(Place { directory: InodeNumber(parent.0), name: name(text.as_bytes())? })
 }
@@ -71,7 +72,7 @@ pub(super) fn range(
 }
 
 impl Requests {
-    /// Adds a name to a directory.
+    /// Handles a request that creates a directory entry, by running `make` on another thread.
     pub(super) fn make(
         &self,
         request: &Request,

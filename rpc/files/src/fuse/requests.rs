@@ -28,7 +28,7 @@ pub(super) struct Requests(pub(super) Arc<Mount>);
 
 impl Filesystem for Requests {
     fn init(&mut self, _: &Request, config: &mut KernelConfig) -> std::io::Result<()> {
-        // Each alone, as older kernels lack some.
+        // Request each capability separately, because older kernels lack some.
         for wanted in [
             InitFlags::FUSE_ATOMIC_O_TRUNC,
             InitFlags::FUSE_PARALLEL_DIROPS,
@@ -219,7 +219,7 @@ impl Filesystem for Requests {
             }
         };
         let refusal = move |error| match error {
-            // Another member was quicker: the kernel looks again, and opens that file.
+            // Another member created the file first. `ESTALE` makes the kernel look it up again and open it.
             FileError::Exists if !has(flags, OFlags::EXCL) => Errno::ESTALE,
             error => stale(error),
         };
@@ -295,7 +295,7 @@ impl Filesystem for Requests {
         reply: ReplyWrite,
     ) {
         let Ok(open) = self.0.file(handle) else { return reply.error(Errno::EBADF) };
-        // The kernel's idea of the end may be of another version.
+        // The file size that the kernel knows may be that of another version.
         let appends = has(flags, OFlags::APPEND) && !how.contains(WriteFlags::FUSE_WRITE_CACHE);
         let (offset, count) = ((!appends).then_some(offset), bytes.len() as u32);
         if !open.handle.writes_at_once(bytes.len()) {

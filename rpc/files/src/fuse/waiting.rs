@@ -13,7 +13,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-/// The kernel locks a directory while a change of its names waits. After this time, the change gives way to other programs.
+/// How long a waiting request may block other programs before it fails with a timeout. The kernel locks a
+/// directory while a change to its entries is pending.
 const GIVE_WAY_AFTER: Duration = Duration::from_secs(4);
 /// The bits of SIGHUP, SIGINT, SIGQUIT, SIGKILL and SIGTERM in a signal mask.
 const ENDING_SIGNALS: u64 = 1 | 1 << 1 | 1 << 2 | 1 << 8 | 1 << 14;
@@ -67,7 +68,8 @@ impl Waiter {
 pub(super) struct Waiting(Mutex<HashMap<RequestId, Arc<Waiter>>>);
 
 impl Waiting {
-    /// Returns false if the request is not one that waits here.
+    /// Marks a waiting request as interrupted by a signal. Returns false if no request with this id is
+    /// waiting.
     pub(super) fn interrupt(&self, id: RequestId) -> bool {
         lock(&self.0)
             .get(&id)
@@ -75,14 +77,16 @@ impl Waiting {
             .is_some()
     }
 
-    /// Notes that a process is about to use a directory.
+    /// Records that a process is about to use a directory, so that the requests which hold its lock are
+    /// blocking it.
     pub(super) fn wants(&self, directory: u64) {
         let all = lock(&self.0);
         let in_the_way = all.values().filter(|waiter| waiter.locked.contains(&directory));
         in_the_way.for_each(|waiter| waiter.is_in_the_way.store(true, Ordering::Relaxed));
     }
 
-    /// Answers the requests whose process is to end, and those that have blocked a directory for too long.
+    /// Fails the waiting requests whose process is being terminated, and those that have blocked a directory
+    /// for too long.
     pub(super) fn release_some(&self) {
         let all: Vec<_> = lock(&self.0).values().cloned().collect();
         for waiter in all {

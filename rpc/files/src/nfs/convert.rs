@@ -74,7 +74,8 @@ pub(super) fn amendment(set: &sattr3) -> Amendment {
     }
 }
 
-/// Where a listing goes on: a number that follows from a name, so that it outlasts the removal of others.
+/// Returns the NFS cookie from which a directory listing resumes. It is derived from the name, so it stays
+/// valid when other entries are removed.
 pub(super) fn cookie(child: &Child) -> u64 {
     let [a, b, c, d, e, f, g, h, ..] = digest(child.name.as_str().as_bytes()).0;
     (u64::from_le_bytes([a, b, c, d, e, f, g, h]) >> 2) + 1

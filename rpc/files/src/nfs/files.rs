@@ -23,9 +23,9 @@ const REWRITING: Duration = Duration::from_secs(2);
 #[derive(Debug)]
 pub(super) struct File {
     handle: Handle,
-    /// When it last had a change other than an append. Held during a change.
+    /// The time of the file's last change that was not an append. The mutex is held during every change.
     rewritten: Mutex<Option<Instant>>,
-    /// The error of a commit that no client has asked for.
+    /// The error of a background commit, which the client's next `COMMIT` returns.
     failure: Mutex<Option<FileError>>,
 }
 
@@ -39,7 +39,8 @@ pub(super) struct Files {
 struct Table {
     all: LruCache<u64, Arc<File>>,
     latest: LruCache<InodeNumber, u64>,
-    /// The files with unstable writes, and the time of the last one. They must outlast their place in `all`.
+    /// The files with unstable writes, each with the time of its last write. They stay here even if `all`
+    /// evicts them.
     unstable: HashMap<u64, (Arc<File>, Instant)>,
 }
 
@@ -64,7 +65,7 @@ impl Files {
         file.ok_or(if is_file(id) { FileError::NotFound } else { FileError::IsADirectory })
     }
 
-    /// Returns a file unless it has been superseded.
+    /// Returns the file of an NFS handle, and fails if a newer version has superseded it.
     fn latest(&self, id: u64) -> Result<Arc<File>> {
         let file = self.get(id)?;
         file.handle.is_latest()?.then_some(file).ok_or(FileError::NotFound)
@@ -101,7 +102,7 @@ impl Files {
         }
     }
 
-    /// Returns the bytes, and whether they reach the end of the file.
+    /// Reads from a file. Returns the bytes, and whether they reach the end of the file.
     pub(super) fn read(&self, id: u64, offset: u64, count: usize) -> Result<(Vec<u8>, bool)> {
         let file = self.get(id)?;
         let bytes = file.handle.read(offset, count)?;
@@ -109,7 +110,7 @@ impl Files {
         Ok((bytes, is_end))
     }
 
-    /// Returns once the change is committed.
+    /// Sets a file's or directory's attributes, and returns once the change is committed.
     pub(super) fn amend(&self, id: u64, amendment: Amendment) -> Result<Attributes> {
         if !is_file(id) {
             return self.relay.amend(InodeNumber(id), Amendment { size: None, ..amendment });
@@ -124,7 +125,8 @@ impl Files {
         file.handle.attributes()
     }
 
-    /// A client appends by writing at the size that it knows, often from the start of that page.
+    /// Writes to a file, and detects appends. An NFS client appends by writing at the size that it knows,
+    /// often from the start of that page.
     pub(super) fn write(&self, id: u64, offset: u64, data: &[u8], is_stable: bool) -> Result<Attributes> {
         let file = self.get(id)?;
         file.handle.reopen(true)?;

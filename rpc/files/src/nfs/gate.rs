@@ -1,4 +1,5 @@
-//! Stands between the clients and the NFS library, which would allocate as much memory as a record's header asks for.
+//! A proxy in front of the NFS library that limits the size of requests. The library would allocate as much
+//! memory as a record's header asks for.
 
 use std::io;
 use std::net::SocketAddr;

@@ -1,7 +1,7 @@
-//! The folder by NFS version 3, as Castro and Liskov served theirs.
+//! Serves a shared folder over NFS version 3, following Castro and Liskov's BFS, which also used NFS.
 //!
-//! Every request is committed before its reply, except unstable writes, which are gathered until `COMMIT`. Nobody is asked who
-//! they are, so it listens on this machine only.
+//! Every request is committed before its reply, except unstable writes, which are buffered until `COMMIT`.
+//! There is no authentication, so the server listens only on a loopback address.
 
 mod convert;
 mod files;
@@ -23,15 +23,16 @@ use std::net::SocketAddrV4;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// The interval at which files without a `COMMIT` are looked for.
+/// How often the server looks for files whose client has not sent `COMMIT`.
 const LOOK_EVERY: Duration = Duration::from_secs(5);
 
 type Answer<T> = Result<T, nfsstat3>;
 
-/// Listens; gives what serves for ever. Call [`Relay::flush`] after dropping that, to commit the unstable writes.
+/// Binds the NFS server, and returns the future that serves requests indefinitely. After dropping that
+/// future, call [`Relay::flush`] to commit the unstable writes.
 ///
 /// # Errors
-/// When the address is taken, or others could reach it.
+/// Fails if the address cannot be bound or is not a loopback address.
 pub async fn bind(relay: Relay, address: SocketAddrV4) -> io::Result<impl Future<Output = io::Result<()>>> {
     if !address.ip().is_loopback() {
         return Err(io::Error::other(
@@ -86,7 +87,7 @@ impl Server {
         done.map_err(|_| nfsstat3::NFS3ERR_SERVERFAULT)?.map_err(|error| status(&error.logged()))
     }
 
-    /// The same for a request that names a handle, which may be stale.
+    /// Runs `work` for a file handle on a blocking thread. A missing file is reported as a stale handle.
     async fn on<T: Send + 'static>(
         &self,
         id: &FileHandleU64,
@@ -99,7 +100,7 @@ impl Server {
         )
     }
 
-    /// The same for a request that names something in a directory.
+    /// Runs `work` for a name in a directory on a blocking thread.
     async fn at<T: Send + 'static>(
         &self,
         id: &FileHandleU64,

@@ -24,11 +24,12 @@ struct Failed {
 
 #[derive(Default)]
 struct State {
-    /// The name of each acknowledged change, which lives until the change is committed or given up.
+    /// The file name of each acknowledged change. A reference expires when its change is committed or
+    /// abandoned.
     uncommitted: Vec<Weak<Option<Place>>>,
-    /// One thread saves these in their order.
+    /// The failed changes whose data must still be saved. One thread saves them in order.
     unsaved: VecDeque<Failed>,
-    /// The first error that nobody has been told.
+    /// The first error that has not been reported to a caller yet.
     error: Option<FileError>,
     /// The number of tries to save data that have timed out.
     stalls: u64,
@@ -47,7 +48,8 @@ impl std::fmt::Debug for Failures {
 }
 
 impl Relay {
-    /// Acknowledges a change at once. If it fails later, `rescue` saves the user's data and the next barrier fails.
+    /// Returns the durability that acknowledges a change at once. If the change fails later, `rescue` saves
+    /// the user's data and the next barrier fails.
     ///
     /// While data is being saved, changes wait for their commit instead, which bounds the memory of that data.
     pub(super) fn behind(

@@ -9,12 +9,14 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 
-/// One version of a file with this machine's changes to it. It never moves onto another member's version by itself.
+/// An open version of a file with this machine's changes to it. It never switches to another member's version
+/// by itself.
 #[derive(Debug)]
 pub(super) struct File {
     /// The inode that was opened. After a conflict, the draft's target is another one.
     pub(super) number: InodeNumber,
-    /// Held while the draft is edited or published, so that readers need not wait. It has the running upload.
+    /// The edit lock, called the *turn*. It is held while the draft is edited or published, so that readers
+    /// need not wait. It also owns the upload in progress.
     pub(super) turn: Mutex<Option<Transfer>>,
     draft: RwLock<Draft>,
     pub(super) is_dirty: Flag,
@@ -26,7 +28,8 @@ pub(super) struct File {
     /// How often a lock has moved the draft to another member's version.
     #[cfg(target_os = "linux")]
     pub(super) moves: std::sync::atomic::AtomicU64,
-    /// Whether it is an [`super::Upload`], for which a move or removal through this relay is a conflict like any other.
+    /// Whether the file belongs to an [`super::Upload`], for which a move or removal through this relay is a
+    /// conflict like any other.
     pub(super) is_upload: Flag,
 }
 
@@ -38,7 +41,7 @@ impl Flag {
         self.0.load(Ordering::SeqCst)
     }
 
-    /// Returns the previous value.
+    /// Sets the flag and returns its previous value.
     pub(super) fn set(&self, value: bool) -> bool {
         self.0.swap(value, Ordering::SeqCst)
     }
@@ -49,9 +52,9 @@ impl Flag {
 pub(super) enum Custody {
     /// The writer may never learn of it, so the relay tries again after a timeout and keeps a conflict copy.
     Relay,
-    /// The writer gets the error, and the relay keeps a conflict copy.
+    /// The writer gets the error, and the relay also keeps a conflict copy.
     Shared,
-    /// The writer has asked for a refusal and still has its bytes.
+    /// The writer sent a precondition and still has its bytes, so it gets the error and no copy is kept.
     Writer,
 }
 
@@ -61,21 +64,23 @@ pub(super) struct Draft {
     pub(super) content: Content,
     /// The bytes after `content`, while all unpublished changes are appends.
     pub(super) appended: Vec<u8>,
-    /// How many of those were committed on top of another member's version, which this file does not show.
+    /// The number of appended bytes that were committed on top of another member's version, which this file
+    /// does not show.
     pub(super) merged: usize,
     pub(super) only_appends: bool,
-    /// Whether its appends are only inferred from their offsets, and so belong only after the bytes of `content`.
+    /// Whether appends are only inferred from write offsets, as in NFS. They are then valid only after the
+    /// bytes of `content`.
     pub(super) infers_appends: bool,
     /// The attributes of this version, for when the chain no longer has it.
     pub(super) attributes: Attributes,
     pub(super) custody: Custody,
-    /// Whether this machine has removed the file, so that its bytes go nowhere.
+    /// Whether this machine has removed the file, so that its writes are discarded.
     pub(super) is_removed: bool,
     /// Whether the file has lost a conflict, and its writes go to the conflict copy.
     pub(super) is_diverted: bool,
-    /// Whether it replaces a version that is newer than the one that this machine has read.
+    /// Whether the draft replaces a version that is newer than the one that this machine has read.
     pub(super) replaces_unseen: bool,
-    /// Whether closing it does not wait for the commit, because a rename follows.
+    /// Whether closing the file skips the wait for the commit, because a rename is expected to follow.
     pub(super) is_temporary: bool,
     /// The inode and offset of each write that timed out and may still commit. Edits fail until that is settled.
     pub(super) unsettled: Vec<(InodeNumber, u64)>,
@@ -121,7 +126,7 @@ impl File {
         self.draft.read().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Only the holder of the turn may call this.
+    /// Locks the draft for writing. The caller must hold the `turn` lock.
     pub(super) fn draft_mut(&self) -> RwLockWriteGuard<'_, Draft> {
         self.draft.write().unwrap_or_else(PoisonError::into_inner)
     }
@@ -147,7 +152,7 @@ impl Draft {
         Ok(bytes)
     }
 
-    /// Takes room for what the draft holds, and for a write of `more` bytes.
+    /// Reserves memory for the draft's buffered bytes, and for a write of `more` bytes.
     pub(super) fn reserve(&mut self, more: usize) -> Result<()> {
         self.room.resize(self.content.held_bytes() + (self.appended.len() + more + 2 * CHUNK_BYTES) as u64)
     }
@@ -231,7 +236,8 @@ impl Files {
         }
     }
 
-    /// Changes that the last writer leaves unpublished are no longer shown to others.
+    /// Records that a handle was closed. If the last writer leaves unpublished changes, later opens no longer
+    /// see them.
     pub(super) fn closed(&mut self, file: &Arc<File>, writes: bool) {
         let Some(all) = self.open.get_mut(&file.number) else { return };
         let Some(one) = all.iter_mut().find(|one| Arc::ptr_eq(&one.file, file)) else { return };

@@ -5,7 +5,7 @@ use hashlink::LruCache;
 use quorate_rpc_types::folder::InodeNumber;
 
 const REMEMBERED: usize = 64 * 1024;
-/// No path has more names.
+/// An upper bound on the number of components in a path.
 const DEEPEST: usize = 2048;
 
 #[derive(Debug)]
@@ -39,7 +39,8 @@ impl Known {
         self.seen.insert(place.key(), generation);
     }
 
-    /// Notes an own write. Whoever has seen the version before, or created the file, has also seen the new one.
+    /// Records a write by this relay. The new version counts as seen if the user had seen the previous one or
+    /// created the file.
     pub(super) fn wrote(&mut self, place: &Place, before: Option<u64>, after: u64) {
         if before.is_none() || self.seen.get(&place.key()) == before.as_ref() {
             self.read(place, after);

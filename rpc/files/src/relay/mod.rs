@@ -1,12 +1,13 @@
-//! A folder with open files, which all protocols use. Writes are gathered in a *draft* on top of the version that was opened.
-//! This machine sees a draft at once, and others see it when it is published. A new file has no name on the chain until then.
+//! A shared folder with open files, which WebDAV, FUSE and NFS all use. Writes are buffered in a *draft* on
+//! top of the version that was opened. This machine sees a draft at once, and others see it when it is
+//! published. A new file has no name on the chain until then.
 //!
-//! | file | what |
+//! | File | Contents |
 //! | --- | --- |
 //! | `mod.rs` | looking up names and attributes |
 //! | `names.rs` | creating, removing and moving names |
 //! | `open.rs`, `publish.rs` | [`Handle`]: reading and editing; publishing, appends and conflict copies |
-//! | `upload.rs` | [`Upload`]: a whole file that nobody sees until it is there |
+//! | `upload.rs` | [`Upload`]: a whole file that stays invisible until it is complete |
 //! | `behind.rs` | write-behind |
 //! | `files.rs`, `room.rs` | the open files, and the bound on their memory |
 //! | `known.rs` | the names and versions that users have seen |
@@ -31,21 +32,23 @@ use quorate_types::TimestampMs;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-/// An upload that has made no progress for this long is taken for dead. A relay looks for them at the same interval.
+/// The time without progress after which an upload counts as abandoned. A relay also searches for such
+/// uploads at this interval.
 const SWEEP_AFTER: Duration = Duration::from_secs(30 * 60);
 
 /// The attributes that `chmod`, `touch` and `truncate` set.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Amendment {
-    /// Permissions.
+    /// The new Unix permission bits, if they are to change.
     pub mode: Option<u16>,
-    /// The time of modification.
+    /// The new modification time, if it is to change.
     pub modified_ms: Option<TimestampMs>,
-    /// Bytes.
+    /// The new size in bytes, if it is to change.
     pub size: Option<u64>,
 }
 
-/// A folder with open files. A clone shares them. Whatever fails says why by a [`FileError`].
+/// A shared folder together with this machine's open files, which clones share. All methods report failures
+/// as a [`FileError`].
 #[derive(Clone, Debug)]
 pub struct Relay {
     folder: Folder,
@@ -63,7 +66,7 @@ struct Shared {
 
 #[allow(clippy::missing_errors_doc, reason = "said once, above")]
 impl Relay {
-    /// Of a folder in which nothing is open.
+    /// Creates a relay for a folder, with no open files.
     #[must_use]
     pub fn new(folder: Folder) -> Self {
         Self { folder, shared: Arc::default(), is_write_behind: false }
@@ -76,7 +79,7 @@ impl Relay {
         Self { is_write_behind, ..self }
     }
 
-    /// The folder, as all see it.
+    /// Returns the underlying folder, which does not include the unpublished writes of open files.
     #[must_use]
     pub fn folder(&self) -> &Folder {
         &self.folder
@@ -100,7 +103,7 @@ impl Relay {
         std::thread::Builder::new().name("sweep".into()).spawn(sweep).map(drop)
     }
 
-    /// Of an inode.
+    /// Returns an inode's attributes, including this machine's unpublished changes.
     pub fn attributes(&self, number: InodeNumber) -> Result<Attributes> {
         self.drafted(number).map_or_else(|| self.folder.attributes(number), |handle| handle.attributes())
     }
@@ -110,7 +113,7 @@ impl Relay {
         self.shared(number).filter(|handle| handle.file.is_dirty.get())
     }
 
-    /// Of what a name names.
+    /// Returns the attributes of the file or directory with this name in `directory`.
     pub fn lookup(&self, directory: InodeNumber, name: &Name) -> Result<Attributes> {
         let place = Place::new(directory, name);
         let own = lock(&self.shared.files).named(&place);
@@ -122,7 +125,7 @@ impl Relay {
         self.drafted(found.number).map_or(Ok(found), |handle| handle.attributes())
     }
 
-    /// The inode that a name names.
+    /// Returns the inode number of a name in `directory`, or `None` if the name does not exist.
     pub fn number(&self, directory: InodeNumber, name: &Name) -> Result<Option<InodeNumber>> {
         let place = Place::new(directory, name);
         let own = lock(&self.shared.files).named(&place);
@@ -131,12 +134,12 @@ impl Relay {
         Ok(number.inspect(|number| self.found(*number, &place)))
     }
 
-    /// The inode at the end of a path.
+    /// Resolves a path from the root to its inode number.
     pub fn walk(&self, path: &[Name]) -> Result<InodeNumber> {
         path.iter().try_fold(InodeNumber::ROOT, |at, name| self.number(at, name)?.ok_or(FileError::NotFound))
     }
 
-    /// All names of a directory, ascending.
+    /// Lists a directory's entries sorted by name, including this machine's unpublished files.
     pub fn list(&self, directory: InodeNumber) -> Result<Vec<Child>> {
         let child = |(place, inode): &(Place, InodeNumber)| Child {
             name: place.name.clone(),
@@ -150,12 +153,13 @@ impl Relay {
         Ok(all)
     }
 
-    /// A symbolic link's target.
+    /// Returns the target of a symbolic link.
     pub fn read_link(&self, number: InodeNumber) -> Result<Vec<u8>> {
         self.folder.read(&self.folder.version(number)?, 0, 4095, false)
     }
 
-    /// Sets what is given. Of a file that is being written, that goes out with its bytes.
+    /// Sets the given attributes of an inode. If the file has unpublished writes, the attributes are
+    /// published together with them.
     pub fn amend(&self, number: InodeNumber, amendment: Amendment) -> Result<Attributes> {
         if amendment.size.is_some() {
             let handle = self.open(number, Access::Write)?;
@@ -207,7 +211,8 @@ impl Relay {
         })
     }
 
-    /// Fails with [`FileError::Stale`] unless each name on the way to an inode still refers to the same inode on a node.
+    /// Fails with [`FileError::Stale`] unless each component of the path by which an inode was found still
+    /// refers to the same inode. With `asks_node`, it bypasses the cache.
     #[cfg(target_os = "linux")]
     pub(crate) fn check_path(&self, number: InodeNumber, asks_node: bool) -> Result<()> {
         let way = lock(&self.shared.known).way_to(number);

@@ -17,7 +17,7 @@ impl Relay {
         self.number(place.directory, &place.name)?.map_or(Ok(()), |_| Err(FileError::Exists))
     }
 
-    /// Returns once it is committed, unless the relay uses write-behind.
+    /// Creates a directory. Returns once it is committed, unless the relay uses write-behind.
     pub fn make_directory(&self, parent: InodeNumber, name: &Name, mode: u16) -> Result<Attributes> {
         self.attributes(self.make_directory_if(&Place::new(parent, name), mode, &Conditions::default())?)
     }
@@ -59,7 +59,8 @@ impl Relay {
         self.attributes(link.number)
     }
 
-    /// Removes a name with what it names. Returns once that is committed, unless the relay uses write-behind.
+    /// Removes a file, symbolic link or empty directory. Returns once that is committed, unless the relay
+    /// uses write-behind.
     pub fn remove(&self, directory: InodeNumber, name: &Name, is_directory: bool) -> Result<()> {
         self.remove_if(&Place::new(directory, name), is_directory, &Conditions::default())
     }
@@ -91,8 +92,9 @@ impl Relay {
         Ok(())
     }
 
-    /// Office programs save by moving the old file aside, moving the new one to its name, and removing the old one. If that has
-    /// a version that nobody here has read, this makes it a conflict copy instead, and returns true.
+    /// Turns a file that is about to be removed into a conflict copy if it was moved aside with a version
+    /// that nobody here has read. Returns whether it did. Office programs save by moving the old file aside,
+    /// moving the new one to its name, and removing the old one.
     fn keep_moved_aside(&self, place: &Place, moved: InodeNumber, conditions: &Conditions) -> Result<bool> {
         let Some(former) = lock(&self.shared.known).moved_unseen.get(&moved).cloned() else {
             return Ok(false);
@@ -126,7 +128,8 @@ impl Relay {
         })
     }
 
-    /// Returns once it is committed, unless the relay uses write-behind. A new file that is still open is published with it.
+    /// Renames a file or directory. Returns once that is committed, unless the relay uses write-behind. A new
+    /// file that is still open is published with it.
     ///
     /// It fails with a conflict if it would replace a version that is newer than the one that this relay has read. The moved
     /// file is then also kept as a conflict copy, because programs delete their temporary file after such an error.
@@ -153,7 +156,7 @@ impl Relay {
         outcome
     }
 
-    /// Moves a name. Whatever has the new name must not change until the move is committed.
+    /// Moves a directory entry. The move is conditional on its target not changing before the commit.
     pub(crate) fn move_name(&self, mut request: Move) -> Result<()> {
         let (from, to, moved) = (request.from.clone(), request.to.clone(), request.moved);
         if !request.may_replace {
@@ -214,7 +217,8 @@ impl Relay {
         digest(one).is_some_and(|own| Some(own) == digest(other))
     }
 
-    /// If an acknowledged move fails, its file gets the name of a conflict copy.
+    /// Returns the durability of a move. Under write-behind, a file whose acknowledged move fails gets the
+    /// name of a conflict copy.
     fn durability_of_move(&self, request: Move) -> Durability {
         if !self.is_write_behind {
             return Durability::Committed;
@@ -237,7 +241,8 @@ impl Relay {
         })
     }
 
-    /// Returns a handle on each open version of these inodes, in the order in which their turns must be taken.
+    /// Returns a handle on each open version of these inodes, in the order in which their `turn` locks must
+    /// be taken.
     fn handles_of(&self, numbers: &[InodeNumber]) -> Vec<Handle> {
         let mut files = lock(&self.shared.files);
         let mut open: Vec<_> = numbers.iter().flat_map(|number| files.of(*number)).cloned().collect();
@@ -252,9 +257,9 @@ impl Relay {
     }
 }
 
-/// The caller of these must hold the file's turn.
+/// The caller of these methods must hold the file's `turn` lock.
 impl Handle {
-    /// Reads a file that is about to be removed into memory, if there is room, so that its readers can go on.
+    /// Loads a file that is about to be removed into memory if it fits, so that its readers can continue.
     fn keep_readable(&self) {
         if self.file.is_shared.get() {
             let mut content = self.file.draft().content.clone();

@@ -9,23 +9,24 @@ use crate::{lock, now};
 use quorate_rpc_types::folder::{FILE_BYTES_MAX, InodeNumber, Key, Kind, Name};
 use std::sync::Arc;
 
-/// A file up to this size is read completely when it is first edited, so that a conflict copy can always be made.
+/// The size up to which a file is loaded completely at its first edit, so that a full conflict copy can
+/// always be made.
 const LOADED_BYTES_MAX: u64 = 1024 * 1024;
-/// The number of written bytes at which their upload begins.
+/// The number of buffered bytes at which a file's upload begins while it is still being written.
 const STREAMED_FROM: u64 = 1024 * 1024;
 
 /// The access mode of an open file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Access {
-    /// It reads one version, whatever other machines write.
+    /// Read-only access to one version, which writes from other machines do not affect.
     Read,
-    /// It changes the present version.
+    /// Write access that starts from the current contents.
     Write,
-    /// It begins with no bytes.
+    /// Write access that first truncates the file.
     Overwrite,
 }
 
-/// An open file. What the last writer has not synced when it is dropped is lost.
+/// A handle on an open file. Unsynced writes are lost when the last writing handle is dropped.
 #[derive(Debug)]
 pub struct Handle {
     pub(super) relay: Relay,
@@ -88,7 +89,7 @@ impl Relay {
         Err(FileError::Stale)
     }
 
-    /// A new file, open for writing. Others see it once it is synced.
+    /// Creates a file and opens it for writing. Other members see it once it is synced.
     pub fn create(&self, directory: InodeNumber, name: &Name, mode: u16) -> Result<Handle> {
         let place = Place::new(directory, name);
         self.folder.may_write()?;
@@ -100,7 +101,8 @@ impl Relay {
         Ok(self.handle(&mut files, &file, true))
     }
 
-    /// Creates a file whose appends go to the end of another member's file, if that takes the name first.
+    /// Creates a file for `O_APPEND`. If another member creates the same name first, the appends go to the
+    /// end of that member's file.
     #[cfg(target_os = "linux")]
     pub(crate) fn create_for_appends(&self, place: &Place, mode: u16) -> Result<Handle> {
         let handle = self.create(place.directory, &place.name, mode)?;
@@ -140,7 +142,7 @@ impl Relay {
         Ok(target.number)
     }
 
-    /// A file that is there.
+    /// Opens an existing file with the given access mode.
     pub fn open(&self, number: InodeNumber, access: Access) -> Result<Handle> {
         if access == Access::Read {
             return self.open_cached(number);
@@ -184,7 +186,7 @@ impl Relay {
 
 #[allow(clippy::missing_errors_doc, reason = "said once, at `Relay`")]
 impl Handle {
-    /// Its inode.
+    /// Returns the file's inode number.
     #[must_use]
     pub const fn number(&self) -> InodeNumber {
         self.number
@@ -199,7 +201,8 @@ impl Handle {
         Ok(self.relay.handle(&mut lock(&self.relay.shared.files), &self.file, writes))
     }
 
-    /// Checks whether this is what the file's name refers to, as far as the relay knows.
+    /// Checks whether this handle's version is the one that the file's name refers to, as far as the relay
+    /// knows.
     pub(crate) fn is_latest(&self) -> Result<bool> {
         let draft = self.file.draft();
         if draft.is_removed || draft.is_diverted || draft.merged > 0 || self.file.is_dirty.get() {
@@ -220,7 +223,7 @@ impl Handle {
         Ok(self.file.is_shared.get() && self.is_latest()?)
     }
 
-    /// Of the bytes that [`Self::read`] gives.
+    /// Returns the attributes of the version that [`Self::read`] reads, including unpublished changes.
     pub fn attributes(&self) -> Result<Attributes> {
         let draft = self.file.draft();
         let is_stored = !self.file.is_dirty.get() && !draft.is_removed && draft.merged == 0;
@@ -229,7 +232,7 @@ impl Handle {
         Ok(Attributes { number: self.number, ..own })
     }
 
-    /// So many bytes from an offset on, or all up to the end.
+    /// Reads `count` bytes at an offset, or fewer at the end of the file.
     pub fn read(&self, offset: u64, count: usize) -> Result<Vec<u8>> {
         let draft = self.file.draft();
         let bytes = draft.read(&self.relay.folder, offset, count)?;
@@ -241,7 +244,8 @@ impl Handle {
         Ok(bytes)
     }
 
-    /// Gathers bytes. Without an offset they are appended, even to a version that another member commits meanwhile.
+    /// Buffers a write. Without an offset, the bytes are appended, even to a version that another member
+    /// commits in the meantime.
     pub fn write(&self, offset: Option<u64>, data: &[u8]) -> Result<()> {
         let (folder, mut streamed) = (&self.relay.folder, lock(&self.file.turn));
         let end = self.edit(|draft| {
@@ -319,7 +323,7 @@ impl Handle {
         })
     }
 
-    /// The caller must hold the turn.
+    /// Applies an edit to the draft and marks the file as dirty. The caller must hold the `turn` lock.
     pub(super) fn edit<T>(&self, edit: impl FnOnce(&mut Draft) -> Result<T>) -> Result<T> {
         let mut draft = self.file.draft_mut();
         if !self.writes {
@@ -334,7 +338,8 @@ impl Handle {
         Ok(done)
     }
 
-    /// Sets what is given. While the file has unpublished changes, the mode and time are published with them.
+    /// Sets the given attributes of the file. While it has unpublished changes, the mode and time are
+    /// published with them.
     pub(crate) fn amend(&self, amendment: Amendment) -> Result<Attributes> {
         amendment.size.map(|size| self.set_len(size)).transpose()?;
         let (turn, mode) = (lock(&self.file.turn), amendment.mode.map(|mode| mode & 0o777));
@@ -354,7 +359,7 @@ impl Handle {
         self.attributes()
     }
 
-    /// Whether it writes, and the chain lacks something of the file.
+    /// Returns whether this handle is open for writing and the file has unpublished changes.
     #[must_use]
     pub fn is_dirty(&self) -> bool {
         self.writes && self.file.is_dirty.get() && !self.file.draft().is_removed

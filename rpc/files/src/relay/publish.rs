@@ -21,11 +21,11 @@ fn retry_pauses() -> impl Iterator<Item = Duration> {
     std::iter::successors(Some(Duration::from_millis(250)), |pause| Some(RETRY_PAUSE_MAX.min(2 * *pause)))
 }
 
-/// Where appended bytes have gone.
+/// The destination to which appended bytes were committed.
 enum Appended {
-    /// Directly onto the draft's own version.
+    /// The bytes were appended to the draft's own base version, which gave this version.
     Onto(Version),
-    /// Onto another member's version, or into a conflict copy.
+    /// The bytes were appended to another member's version, or stored in a conflict copy.
     Elsewhere(Result<()>),
 }
 
@@ -97,7 +97,7 @@ impl Handle {
         self.publish(self.relay.is_write_behind || is_temporary)
     }
 
-    /// Reads go on meanwhile, and edits wait.
+    /// Publishes the file's buffered changes. Reads continue in the meantime, while edits wait.
     pub(super) fn publish(&self, is_behind: bool) -> Result<()> {
         let mut streamed = lock(&self.file.turn);
         let draft = self.file.draft();
@@ -140,7 +140,8 @@ impl Handle {
         outcome
     }
 
-    /// Publishes what was acknowledged, appended or closed. Other changes may be half of a file, so they go to a copy.
+    /// Saves the file before the relay stops. Changes that were acknowledged, appended or closed are
+    /// published. Others may be half of a file, so they are stored as a copy.
     pub(super) fn save_for_stop(&self) -> Result<()> {
         let (turn, draft) = (lock(&self.file.turn), self.file.draft());
         if draft.only_appends || draft.infers_appends || draft.is_diverted || !draft.unsettled.is_empty() {
@@ -363,7 +364,8 @@ impl Handle {
         }
     }
 
-    /// Returns `None` if the name now belongs to something that is not a file.
+    /// Returns the write target for an append to the draft's name, or `None` if that name no longer refers to
+    /// a regular file.
     fn append_target(&self, draft: &Draft) -> Result<Option<Target>> {
         let (folder, own) = (&self.relay.folder, &draft.target);
         let number = match own

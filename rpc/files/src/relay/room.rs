@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 const GATHERED_BYTES_MAX: u64 = 512 * 1024 * 1024;
 
-/// A share of the relay's memory, which is given back when it is dropped.
+/// A reservation in the relay's write buffer, which is released when it is dropped.
 #[derive(Debug, Default)]
 pub(super) struct Room {
     all: Arc<AtomicU64>,
@@ -14,7 +14,7 @@ pub(super) struct Room {
 }
 
 impl Room {
-    /// Returns another share of the same memory, which is empty at first.
+    /// Returns a new, empty reservation in the same buffer.
     pub(super) fn share(&self) -> Self {
         Self { all: Arc::clone(&self.all), own: 0 }
     }

@@ -1,4 +1,5 @@
-//! A file that comes over a connection, which may break: not even this machine sees it before its end.
+//! Uploads of whole files over a connection that may break. Even this machine sees such a file only once it
+//! is complete.
 
 use super::files::Custody;
 use super::{Handle, Relay};
@@ -8,13 +9,14 @@ use crate::lock;
 use quorate_rpc_types::folder::{InodeNumber, Kind, Name};
 use quorate_types::TimestampMs;
 
-/// Bytes for one name. Dropped, it leaves nothing.
+/// The new contents for one file name. Dropping an unfinished upload discards it.
 #[derive(Debug)]
 pub struct Upload(Handle);
 
 #[allow(clippy::missing_errors_doc, reason = "said once, at the type")]
 impl Relay {
-    /// Begins to replace what a name has now, or nothing; with its bytes, if `keeps`.
+    /// Starts an upload that creates or replaces the file with this name. If `keeps` is set, it starts from
+    /// the file's current contents.
     pub fn upload(&self, directory: InodeNumber, name: &Name, keeps: bool) -> Result<Upload> {
         let place = Place::new(directory, name);
         self.folder.may_write()?;
@@ -40,7 +42,8 @@ impl Relay {
 
 #[allow(clippy::missing_errors_doc, reason = "said once, at `Relay`")]
 impl Upload {
-    /// Gathers bytes; without an offset, at the end. Large files are uploaded meanwhile, so this can wait for a node.
+    /// Buffers a write, at the end if there is no offset. Large files are streamed to the chain as they are
+    /// written, so this can wait for a node.
     pub fn write(&mut self, offset: Option<u64>, data: &[u8]) -> Result<()> {
         self.0.write(offset, data)
     }
@@ -55,7 +58,8 @@ impl Upload {
         })
     }
 
-    /// Adds conditions. If `may_refuse`, a conflict leaves no copy, because the client has asked to be refused.
+    /// Sets the upload's preconditions. If `may_refuse` is set, a conflict leaves no copy, because the client
+    /// asked for the write to fail in that case.
     pub(crate) fn require(&mut self, conditions: Conditions, may_refuse: bool) {
         let _turn = lock(&self.0.file.turn);
         let mut draft = self.0.file.draft_mut();
@@ -67,7 +71,8 @@ impl Upload {
         self.0.amend(super::Amendment { modified_ms, ..Default::default() }).map(drop)
     }
 
-    /// Returns once it is committed. If another writer was first, it fails and keeps the bytes as a conflict copy.
+    /// Publishes the file, and returns once it is committed. If another writer was first, it fails and keeps
+    /// the bytes as a conflict copy.
     pub fn finish(self) -> Result<Attributes> {
         self.0.publish(false)?;
         let draft = self.0.file.draft();

@@ -1,4 +1,4 @@
-//! Two members who change the same file.
+//! Tests in which two members change the same file.
 
 use super::*;
 use crate::folder::{Lease, Unlocked};

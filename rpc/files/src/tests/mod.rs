@@ -1,4 +1,5 @@
-//! Relays on one store in memory, which can die or be overtaken between any two transactions.
+//! Tests of relays that share one in-memory store. A relay can die, or lose a race, between any two
+//! transactions.
 
 mod conflicts;
 mod pipeline;
@@ -23,10 +24,10 @@ use std::time::Duration;
 const ROOT: InodeNumber = InodeNumber::ROOT;
 const DEAD: FileError = FileError::Waiting;
 
-/// Runs before each transaction, with how many there were before.
+/// A callback that runs before each transaction, with the number of earlier transactions.
 type Hook = Box<dyn FnMut(usize) -> Result<()> + Send>;
 
-/// A way to the shared store. It holds each change to what a transaction can be.
+/// One relay's access to the shared store. It asserts that each change fits into a transaction.
 ///
 /// The third field has the chunks that nodes still keep of an earlier state, and the last is the size limit of a transaction.
 struct Way(Arc<Plain>, Mutex<(usize, Hook)>, Vec<Vec<u8>>, usize);
@@ -109,7 +110,8 @@ pub(crate) fn relay(store: &Arc<Plain>) -> Relay {
     hooked(store, |_| Ok(()))
 }
 
-/// One whose transaction number `at` is preceded by what another relay does.
+/// Returns a relay that loses a race, because `by` runs on another relay just before its transaction number
+/// `at`.
 fn overtaken(store: &Arc<Plain>, at: usize, mut by: impl FnMut(&Relay) + Send + 'static) -> Relay {
     let other = relay(store);
     hooked(store, move |count| {
@@ -163,7 +165,7 @@ fn clear(relay: &Relay, directory: InodeNumber) {
     }
 }
 
-/// It is whole; and once all is swept and removed, nothing is left.
+/// Asserts that the folder is undamaged, and that no entry is left after sweeping and removing everything.
 #[track_caller]
 fn assert_sound(store: &Arc<Plain>) {
     let relay = relay(store);
@@ -326,7 +328,7 @@ fn no_file_lands_in_a_removed_directory_and_no_moves_make_a_circle() {
     let writer = overtaken(&store, 0, |other| other.remove(ROOT, &name("gone"), true).unwrap());
     assert_eq!(put(&writer, gone, "f", b"f"), Err(FileError::Conflict));
 
-    // Four different directories, so that no bucket shows the two moves each other.
+    // Use four different directories, so that the two moves do not conflict on any bucket.
     let (x, y) = (mkdir(&writer, a, "x"), mkdir(&writer, b, "y"));
     let (in_x, in_y) = (mkdir(&writer, x, "in"), mkdir(&writer, y, "in"));
     let mover =

@@ -1,4 +1,4 @@
-//! Group commit, write-behind and streaming.
+//! Tests of group commit, write-behind and streaming.
 
 use super::*;
 use quorate_rpc_types::folder::digest;
