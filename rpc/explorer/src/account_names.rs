@@ -4,7 +4,7 @@ use quorate_types::AccountId;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
-/// Names by account.
+/// The display names of the accounts that the genesis document names.
 #[derive(Debug, Default, Deserialize)]
 pub(crate) struct Names {
     #[serde(default)]
@@ -22,7 +22,7 @@ struct Named {
 }
 
 impl Names {
-    /// Of a genesis document.
+    /// Reads the account names from a genesis document in JSON.
     pub(crate) fn of(genesis: &str) -> Self {
         let mut names: Self = serde_json::from_str(genesis).unwrap_or_default();
         names.positions = names.accounts().zip(0..).collect();
@@ -33,7 +33,7 @@ impl Names {
         self.accounts.get(*self.positions.get(&account)?)?.name.as_deref()
     }
 
-    /// The account with a name, whatever its case.
+    /// Returns the account with this name, ignoring case.
     pub(crate) fn account(&self, name: &str) -> Option<AccountId> {
         let same = |one: &&Named| one.name.as_ref().is_some_and(|known| known.eq_ignore_ascii_case(name));
         self.accounts.iter().find(same).map(|one| one.address)

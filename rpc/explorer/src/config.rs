@@ -29,7 +29,7 @@ pub struct ExplorerConfig {
     pub search_time: Duration,
     /// The time limit of the search that fills the first page of a transaction list.
     pub first_page_search_time: Duration,
-    /// The number of recent views that the backend returns at most.
+    /// The maximum number of recent consensus views that the backend returns.
     pub recent_views: usize,
 }
 

@@ -11,10 +11,10 @@ use std::sync::{Arc, LazyLock};
 
 /// The maximum number of bytes that one page decodes and shows decoded. The rest appears in hexadecimal.
 const DECODED_BYTES_MAX: usize = 512 * 1024;
-/// The bytes that an attempt to decode counts beside its input.
+/// The fixed cost that each decoding attempt adds to the page's budget, in bytes.
 const ATTEMPT_BYTES: usize = 256;
 
-/// The parts of ERC-721 that an asset's ABI lacks.
+/// The ERC-721 declarations that a native asset's ERC-20 ABI lacks.
 const ERC_721: &str = "\
 function safeTransferFrom(address from, address to, uint256 tokenId)
 function safeTransferFrom(address from, address to, uint256 tokenId, bytes data)
@@ -40,32 +40,33 @@ static STANDARD: LazyLock<Abi> = LazyLock::new(|| {
 /// A published ABI that a page uses.
 #[derive(Clone)]
 pub(crate) struct Attached {
-    /// The contract for whose code it was published. For a proxy, that can be the implementation.
+    /// The contract for whose code the ABI was published. For a proxy, that can be the implementation.
     pub(crate) contract: Address,
     pub(crate) publisher: AccountId,
     /// Whether the ABI is part of the metadata whose hash the contract's code carries.
     pub(crate) matches_hash: bool,
-    /// Whether the ABI is that of another address, which only the called contract's storage names as its implementation.
+    /// Whether the ABI belongs to a supposed implementation contract, for which the called contract's storage
+    /// is the only evidence.
     pub(crate) is_borrowed: bool,
     pub(crate) abi: Arc<Abi>,
     /// The result of [`weight_bytes`] for the ABI.
     pub(crate) weight_bytes: usize,
 }
 
-/// Returns the bytes that each attempt to decode counts for an ABI's longest declaration, because decoding walks its types.
-/// It formats the whole ABI, so call it on a blocking thread.
+/// Returns the cost in bytes that each decoding attempt is charged for an ABI's longest declaration, because
+/// decoding walks its types. It formats the whole ABI, so call it on a blocking thread.
 pub(crate) fn weight_bytes(abi: &Abi) -> usize {
     abi.items().iter().map(|item| item.to_string().len()).max().unwrap_or(0) / 4
 }
 
-/// The description that a Solidity token gives of itself.
+/// The symbol and decimals that a Solidity token reports for itself.
 #[derive(Clone, Default)]
 pub(crate) struct Token {
     pub(crate) symbol: Option<String>,
     pub(crate) decimals: Option<u8>,
 }
 
-/// The knowledge of one page about the contracts that it shows.
+/// The ABIs and token descriptions that one page has collected for the contracts that it shows.
 #[derive(Default)]
 pub(crate) struct Decoder {
     /// The ABIs of each address, in the order in which they are tried.

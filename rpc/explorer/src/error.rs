@@ -19,7 +19,7 @@ pub enum ExplorerError {
     NotFound {
         /// A description of the item.
         what: String,
-        /// The height at which the node looked for it.
+        /// The height at which the node looked for the item.
         height: Height,
     },
     /// Another transaction of the same account used the nonce first. Signing again with the next nonce may succeed.

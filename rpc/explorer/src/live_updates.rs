@@ -20,10 +20,10 @@ use std::time::Duration;
 use tokio::sync::watch;
 use tokio::time::{MissedTickBehavior, interval, timeout};
 
-/// How often the pages are made while somebody looks at them.
+/// How often live pages are rendered again while they have subscribers.
 const EVERY: Duration = Duration::from_millis(500);
 
-/// How long one of them may take, so that the others go on.
+/// The time limit for rendering one live page, so that a slow page does not hold up the others.
 const PARTS_TIMEOUT: Duration = Duration::from_secs(2);
 
 async fn render(live: Live, explorer: &Explorer) -> Result<Markup, ExplorerError> {
@@ -42,7 +42,7 @@ async fn stopped(stopping: &mut watch::Receiver<bool>) {
     let _ = stopping.wait_for(|stopping| *stopping).await;
 }
 
-/// Makes the pages that somebody looks at, until the node stops.
+/// Renders each live page that has subscribers at regular intervals, until the node stops.
 pub(crate) async fn render_while_watched(explorer: Explorer) {
     let (mut ticks, mut stopping) = (interval(EVERY), explorer.backend.stopping());
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -54,7 +54,7 @@ pub(crate) async fn render_while_watched(explorer: Explorer) {
         for live in Live::ALL {
             let rendering = explorer.renderings.of(live);
             if rendering.receiver_count() == 0 {
-                // The next who looks is not shown what was.
+                // Clear the rendering, so that the next subscriber does not get an outdated one.
                 rendering.send_replace(Arc::default());
                 continue;
             }
@@ -81,7 +81,7 @@ pub(crate) async fn render_while_watched(explorer: Explorer) {
     }
 }
 
-/// What a page's script listens to.
+/// Serves the event stream from which a live page's script receives updates.
 pub(crate) async fn stream(
     State(explorer): State<Explorer>,
     Segment(name): Segment,

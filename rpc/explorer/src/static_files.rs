@@ -6,9 +6,9 @@ use axum::http::header;
 use axum::response::{IntoResponse, Response};
 use std::sync::LazyLock;
 
-/// A file of the explorer.
+/// A static file that is embedded in the program, such as a script or the stylesheet.
 pub(crate) struct Asset {
-    /// Hex of its content's hash, shortened.
+    /// A prefix of the content's hash in hex, which is part of the file's URL.
     version: String,
     name: &'static str,
     kind: &'static str,
@@ -22,13 +22,13 @@ pub(crate) static STYLE: LazyLock<Asset> = LazyLock::new(|| {
 });
 pub(crate) static LIVE: LazyLock<Asset> =
     LazyLock::new(|| Asset::new("live.js", SCRIPTS, include_bytes!("../assets/live.js")));
-/// The page that verifies.
+/// The script of the verification page.
 pub(crate) static VERIFY: LazyLock<Asset> =
     LazyLock::new(|| Asset::new("verify.js", SCRIPTS, include_bytes!("../assets/verify.js")));
-/// What it calls.
+/// The JavaScript wrapper through which the verification page calls the WebAssembly verifier.
 pub(crate) static VERIFIER: LazyLock<Asset> =
     LazyLock::new(|| Asset::new("verifier.js", SCRIPTS, include_bytes!("../assets/verifier.js")));
-/// `rpc/verifier`, compiled by its `build.sh`.
+/// The WebAssembly verifier, which `rpc/verifier/build.sh` compiles.
 pub(crate) static MODULE: LazyLock<Asset> = LazyLock::new(|| {
     Asset::new("verifier.wasm", "application/wasm", include_bytes!("../assets/verifier.wasm"))
 });
@@ -39,7 +39,7 @@ impl Asset {
         Self { version: hash.chars().take(16).collect(), name, kind, content }
     }
 
-    /// Where it is.
+    /// Returns the file's URL path, which includes its version.
     pub(crate) fn path(&self) -> String {
         format!("/explorer/assets/{}/{}", self.version, self.name)
     }

@@ -10,7 +10,7 @@ use std::sync::Arc;
 const BLOCKS: [Column; 5] =
     [number("Height"), text("Hash"), number("Transactions"), text("Time"), text("Proposer")];
 
-/// Blocks; `sets` names the validators of their epochs.
+/// Renders a table of blocks. `sets` supplies the names of the proposers in their epochs.
 pub(crate) fn blocks(blocks: &[Arc<CommittedBlock>], sets: &ValidatorSets) -> Markup {
     if blocks.is_empty() {
         return html! { p { "No block has been committed yet. Submit a transaction to produce the first one." } };

@@ -11,7 +11,8 @@ use quorate_types::{Amount, AssetId};
 pub(crate) const FRAMES_MAX: usize = 200;
 /// The maximum depth to which calls are indented. Deeper calls show their depth as a number.
 const INDENT_MAX: u32 = 8;
-/// The number of bytes that are shown of an input or output that no ABI fits. It holds a selector and three words.
+/// The number of bytes shown of an input or output that no ABI can decode. That is enough for a selector and
+/// three words.
 const RAW_BYTES: usize = 100;
 
 pub(crate) fn call_tree(labels: &Labels<'_>, trace: &TraceView) -> Markup {
@@ -36,7 +37,7 @@ pub(crate) fn call_tree(labels: &Labels<'_>, trace: &TraceView) -> Markup {
     }
 }
 
-/// Shows `frames`, which start with one of this `depth`.
+/// Renders call frames as a nested list. The first frame has the given `depth`.
 fn list(labels: &Labels<'_>, frames: &[Frame], depth: u32) -> Markup {
     let groups = frames.chunk_by(|_, next| next.depth > depth && depth < INDENT_MAX);
     html! {

@@ -3,14 +3,14 @@
 use maud::{Markup, html};
 use std::fmt::Write;
 
-/// Height of a chart, in its own units.
+/// The height of a chart, in SVG user units.
 const HEIGHT: u64 = 20;
 
-/// Bars from nothing to `most`, side by side. `label` says in words what they show.
+/// Renders a bar chart whose scale runs from 0 to `most`. `label` describes it for screen readers.
 pub(crate) fn bars(label: &str, values: &[u64], most: u64) -> Markup {
     let mut path = String::new();
     let mut from = 0;
-    // Neighbours of the same height are one bar.
+    // Adjacent bars of the same height are drawn as one.
     let heights: Vec<_> =
         values.iter().map(|value| (value * HEIGHT).div_ceil(most.max(1)).min(HEIGHT)).collect();
     for same in heights.chunk_by(|a, b| a == b) {

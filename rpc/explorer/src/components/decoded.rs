@@ -12,7 +12,7 @@ use quorate_types::contracts::Log;
 use quorate_types::state::{StateKey, StateValue};
 use quorate_types::{AccountId, Address, AssetId};
 
-/// The maximum number of bytes that a page shows of one input or log. It holds any revert data.
+/// The maximum number of bytes that a page shows of one input or log. That is enough for any revert data.
 const BYTES_SHOWN_MAX: usize = 1_024;
 /// The maximum number of arguments that a page shows of one call or log.
 const ARGUMENTS_MAX: usize = 24;
@@ -113,7 +113,7 @@ pub(crate) fn log(labels: &Labels<'_>, log: &Log) -> Markup {
     }
 }
 
-/// Hides raw bytes until the visitor asks for them.
+/// Renders raw bytes in a collapsed section, which the visitor can expand.
 pub(crate) fn folded(summary: &str, raw: &Markup) -> Markup {
     html! { details.raw { summary { (summary) } (raw) } }
 }

@@ -6,17 +6,17 @@ use quorate_rpc_types::movements::display_text;
 use quorate_types::text::{shown, shown_lines};
 use quorate_types::{Amount, Height, PublicKey, TimestampMs, TransactionId, ValidatorIndex, ValidatorSet};
 
-/// Digits of a hash that are shown at each end.
+/// The number of digits shown at each end of a shortened hash.
 const ENDS: usize = 8;
-/// Characters of a memo or key that are shown.
+/// The maximum number of characters shown of a memo or key.
 const SHOWN_MAX: usize = 256;
 
-/// Both ends of a hash; all of it as a tool tip.
+/// Shows the first and last digits of a hash, with the whole hash as a tooltip.
 pub(crate) fn short(hash: &str) -> Markup {
     html! { code.hash title=(hash) { (shortened(hash)) } }
 }
 
-/// All of a hash.
+/// Shows a hash in full.
 pub(crate) fn full(hash: &str) -> Markup {
     html! { code.hash { (hash) } }
 }
@@ -55,7 +55,7 @@ pub(crate) fn block_link(height: Height) -> Markup {
     html! { a href={ "/explorer/blocks/" (height) } { (height) } }
 }
 
-/// Names the block after which a value was read, or genesis.
+/// Shows the block whose resulting state a value was read from, or genesis for height 0.
 pub(crate) fn as_of(height: Height) -> Markup {
     match height {
         Height::ZERO => html! { "genesis" },
@@ -94,17 +94,17 @@ pub(crate) fn memo(bytes: &[u8]) -> Markup {
     html! { @if !bytes.is_empty() { bdi.memo { (display_text(bytes)) } } }
 }
 
-/// A sentence that has commands between backticks.
+/// Renders a sentence, and formats the text between backticks as code.
 pub(crate) fn with_commands(sentence: &str) -> Markup {
     html! { @for (place, part) in sentence.split('`').enumerate() { @if place % 2 == 1 { code { (part) } } @else { (part) } } }
 }
 
-/// "1 transaction", "2 transactions".
+/// Formats a count with its noun in the singular or plural, such as "1 transaction" or "2 transactions".
 pub(crate) fn count(number: usize, one: &str) -> String {
     format!("{number} {one}{}", if number == 1 { "" } else { "s" })
 }
 
-/// A time in UTC, to the millisecond.
+/// Shows a time in UTC, to the millisecond.
 pub(crate) fn time(at: TimestampMs) -> Markup {
     let text = at.utc();
     html! { time datetime=(text.replacen(' ', "T", 1).replace(" UTC", "Z")) { (text) } }
@@ -120,7 +120,7 @@ pub(crate) fn moment(at: TimestampMs) -> Markup {
     html! { time datetime=(at.utc().replacen(' ', "T", 1).replace(" UTC", "Z")) { (second(at)) } }
 }
 
-/// A validator by its name where the set of its epoch is at hand, by its seat otherwise.
+/// Shows a validator's name if the validator set of its epoch is given, and otherwise its index.
 pub(crate) fn validator(index: ValidatorIndex, set: Option<&ValidatorSet>) -> Markup {
     match set.and_then(|set| set.get(index)) {
         Some(validator) => html! { span title={ "Validator index " (index) } { (shown(&validator.name)) } },
@@ -128,7 +128,8 @@ pub(crate) fn validator(index: ValidatorIndex, set: Option<&ValidatorSet>) -> Ma
     }
 }
 
-/// Bytes as text if they are UTF-8, with whatever is hidden in it written out, and as hex otherwise.
+/// Formats bytes as text if they are printable UTF-8, with invisible characters escaped, and otherwise as
+/// hex.
 pub(crate) fn readable(bytes: &[u8]) -> String {
     let text = match std::str::from_utf8(bytes) {
         Ok(text)
@@ -146,7 +147,7 @@ pub(crate) fn readable(bytes: &[u8]) -> String {
     text.chars().take(SHOWN_MAX).chain(['…']).collect()
 }
 
-/// From which height on a node looks that does not have all blocks.
+/// Returns a note that names the oldest stored block, or `None` if the node has all blocks.
 pub(crate) fn looked_from(reader: &Reader) -> Option<String> {
     let first = reader.shelf().is_pruned().then(|| reader.first_block())?;
     Some(format!(

@@ -11,7 +11,7 @@ use maud::{Markup, html};
 use quorate_rpc_types::history::{ActivityPoint, BalancePoint, Series};
 use quorate_types::{Amount, AssetId, TimestampMs};
 
-/// The height of a chart in its own units.
+/// The height of a chart, in SVG user units.
 const HEIGHT: f64 = 100.0;
 
 /// Returns the top of the vertical axis, which is an even round number that is at least `largest`.
@@ -35,7 +35,7 @@ fn y(value: u128, top: u128) -> f64 {
     HEIGHT - HEIGHT * value as f64 / top as f64
 }
 
-/// The parts of a chart.
+/// The SVG shapes, axis labels and tooltips from which a chart is rendered.
 struct Chart {
     description: String,
     top: u128,

@@ -14,10 +14,10 @@ use quorate_types::text::shown;
 use quorate_types::validator::Card;
 use quorate_types::{AccountId, Digest, OrganisationId, PublicKey};
 
-/// The kind of the instructions that only check the state or the height.
+/// The label that [`kind`] gives to the instructions that only check the state or the height.
 pub(crate) const CONDITION: &str = "Condition";
 
-/// What a transaction asks for, in two words.
+/// Returns a short label for an instruction's type, such as "Create asset".
 pub(crate) const fn kind(instruction: &Instruction) -> &'static str {
     match instruction {
         Instruction::RegisterOrganisation { .. } => "Register organisation",
@@ -89,7 +89,7 @@ pub(crate) fn kind_of_type(name: &str) -> String {
     words
 }
 
-/// What an instruction asks for in the name of `actor`.
+/// Describes in a sentence what an instruction does on behalf of `actor`.
 #[expect(clippy::too_many_lines, reason = "one short arm for each variant")]
 pub(crate) fn instruction(labels: &Labels<'_>, actor: AccountId, instruction: &Instruction) -> Markup {
     match instruction {
@@ -221,12 +221,12 @@ fn seat_change(leaves: Option<PublicKey>, card: Option<&Card>) -> Markup {
     }
 }
 
-/// How many validators have decided so.
+/// Returns the note that says how many validators have approved a governance proposal.
 fn approved(by: usize) -> String {
     format!(" (approved by {})", count(by, "validator"))
 }
 
-/// What is asked of a data entry.
+/// Describes the condition that a data entry has the given digest or, without one, does not exist.
 fn has_digest(entry: Markup, digest: Option<&Digest>) -> Markup {
     match digest {
         Some(digest) => {
@@ -236,7 +236,7 @@ fn has_digest(entry: Markup, digest: Option<&Digest>) -> Markup {
     }
 }
 
-/// What an event says.
+/// Describes an event of a receipt in a sentence.
 #[expect(clippy::too_many_lines, reason = "one short arm for each variant")]
 pub(crate) fn event(labels: &Labels<'_>, event: &Event) -> Markup {
     match event {
@@ -334,13 +334,13 @@ fn of_organisation(labels: &Labels<'_>, id: Option<OrganisationId>) -> Markup {
     html! { @if let Some(id) = id { " in the organisation " (labels.organisation(id)) } }
 }
 
-/// Roles by name.
+/// Formats the names of an account's roles.
 pub(crate) fn role_names(roles: Roles) -> String {
     let names: Vec<_> = roles.names().collect();
     if names.is_empty() { "none".to_owned() } else { names.join(", ") }
 }
 
-/// A status by name.
+/// Returns the name of an account's or organisation's status.
 pub(crate) const fn state(status: AccountStatus) -> &'static str {
     match status {
         AccountStatus::Active => "active",
@@ -362,7 +362,7 @@ const fn verb(status: AccountStatus) -> &'static str {
     }
 }
 
-/// What may happen to an asset.
+/// Describes the operations that an asset's rules allow.
 pub(crate) fn rules(rules: AssetRules) -> String {
     let all = [(rules.mint, "mintable"), (rules.burn, "burnable"), (rules.freeze, "freezable")];
     let allowed: Vec<_> = all.into_iter().filter(|(allowed, _)| *allowed).map(|(_, what)| what).collect();

@@ -13,7 +13,7 @@ tokio::task_local! {
     pub(crate) static HAS_PRIVATE_DATA: bool;
 }
 
-/// The pages that each page leads to: title and path. A page marks its own.
+/// The title and path of each entry in the navigation bar. The current page's entry is highlighted.
 const PLACES: [(&str, &str); 15] = [
     ("Overview", "/explorer"),
     ("Blocks", "/explorer/blocks"),
@@ -32,7 +32,7 @@ const PLACES: [(&str, &str); 15] = [
     ("API", "/explorer/api"),
 ];
 
-/// A page: head, navigation, search, `body`.
+/// Renders a complete page around `body`, with the HTML head, navigation bar and search box.
 pub(crate) fn page(title: &str, body: &Markup) -> Markup {
     let has_private_data = HAS_PRIVATE_DATA.try_with(|has| *has).unwrap_or(false);
     let places = PLACES.into_iter().filter(|(name, _)| has_private_data || *name != COLLECTIONS);
@@ -74,23 +74,23 @@ fn now_ms() -> u128 {
     SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis()
 }
 
-/// A page whose parts are renewed while somebody looks at it.
+/// Renders a page whose sections update live while it is open.
 pub(crate) fn live_page(title: &str, live: Live, parts: &Markup) -> Markup {
     page(title, &html! { h1 { (title) } div data-live={ "/explorer/live/" (live.name()) } { (parts) } })
 }
 
-/// A part of a live page; it is renewed when it has changed.
+/// Renders one section of a live page. The browser replaces it, by its `id`, when it changes.
 pub(crate) fn part(id: &str, title: &str, body: &Markup) -> Markup {
     let heading = format!("{id}-title");
     html! { section id=(id) aria-labelledby=(heading) { h2 id=(heading) { (title) } (body) } }
 }
 
-/// A page that only says something.
+/// Renders a page that has only a title and a message.
 pub(crate) fn message_page(title: &str, message: &str) -> Markup {
     page(title, &html! { h1 { (title) } p { (message) } p { a href="/explorer" { "Back to the overview" } } })
 }
 
-/// Rows of names and values.
+/// Renders a list of labels and their values.
 pub(crate) fn facts(rows: &[(&str, Markup)]) -> Markup {
     html! {
         dl.facts {
@@ -99,24 +99,24 @@ pub(crate) fn facts(rows: &[(&str, Markup)]) -> Markup {
     }
 }
 
-/// The head of a column.
+/// The heading of a table column, and whether the column holds numbers.
 #[derive(Clone, Copy)]
 pub(crate) struct Column {
     name: &'static str,
     class: Option<&'static str>,
 }
 
-/// A column of text.
+/// Defines a table column that holds text.
 pub(crate) const fn text(name: &'static str) -> Column {
     Column { name, class: None }
 }
 
-/// A column of numbers.
+/// Defines a table column that holds numbers.
 pub(crate) const fn number(name: &'static str) -> Column {
     Column { name, class: Some("number") }
 }
 
-/// A table. Each cell knows its column, as on a narrow screen each row becomes a list.
+/// Renders a table. Each cell carries its column's name, because on a narrow screen each row becomes a list.
 pub(crate) fn table<const N: usize>(
     caption: &str,
     columns: [Column; N],
@@ -143,7 +143,8 @@ pub(crate) fn cells<const N: usize>(columns: &[Column; N], row: [Markup; N]) -> 
     }
 }
 
-/// Links to the pages about one subject, given as names and paths, and marks the one that is named `current`.
+/// Renders the tabs for the pages about one subject, given as names and paths, and highlights the one named
+/// `current`.
 pub(crate) fn tabs(subject: &str, places: &[(&str, String)], current: &str) -> Markup {
     html! {
         nav.tabs aria-label=(subject) { @for (name, path) in places {

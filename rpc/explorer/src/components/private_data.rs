@@ -126,7 +126,7 @@ fn signers(labels: &Labels<'_>, all: impl Iterator<Item = OrganisationId>) -> Ma
     html! { @for (place, id) in all.enumerate() { @if place > 0 { ", " } (member(labels, id)) } }
 }
 
-/// Describes an instruction for private data. Any other instruction gives nothing.
+/// Describes an instruction for private data. For any other instruction, the result is empty.
 pub(crate) fn instruction(labels: &Labels<'_>, instruction: &Instruction) -> Markup {
     match instruction {
         Instruction::RequirePrivate { collection, commitment } => html! {
@@ -172,7 +172,7 @@ pub(crate) fn instruction(labels: &Labels<'_>, instruction: &Instruction) -> Mar
     }
 }
 
-/// Describes an event about private data. Any other event gives nothing.
+/// Describes an event about private data. For any other event, the result is empty.
 pub(crate) fn event(labels: &Labels<'_>, event: &Event) -> Markup {
     match *event {
         Event::VaultsSet { organisation } => {
@@ -192,7 +192,8 @@ pub(crate) fn event(labels: &Labels<'_>, event: &Event) -> Markup {
     }
 }
 
-/// Returns the next step after an instruction for private data has failed. Commands stand between backticks.
+/// Returns advice for the user after an instruction for private data has failed. Commands in it are enclosed
+/// in backticks.
 pub(crate) const fn advice(error: ExecutionError) -> Option<&'static str> {
     Some(match error {
         ExecutionError::UnknownCollection => {

@@ -21,7 +21,7 @@ const COUNTERPARTY: [Column; 4] = [text("Direction"), text("Counterparty"), numb
 /// A committed or pending transaction in a list.
 pub(crate) struct Summary {
     id: TransactionId,
-    /// The path below which the transaction's page is.
+    /// The URL path under which the transaction's page is found.
     pub(crate) directory: &'static str,
     /// The transaction's block, unless it is pending or the list belongs to one block.
     block: Option<(Height, TimestampMs)>,
@@ -178,7 +178,8 @@ pub(crate) fn requested_movements(sender: AccountId, steps: &[Step]) -> Vec<Move
     steps.iter().filter_map(requested).collect()
 }
 
-/// Links to one side of a movement. Without an account, it names the contract call, or else shows `otherwise`.
+/// Links to the payer or payee of a movement. Without an account, it names the contract call, or else shows
+/// `otherwise`.
 pub(crate) fn party(
     labels: &Labels<'_>,
     account: Option<AccountId>,

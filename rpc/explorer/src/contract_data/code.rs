@@ -51,7 +51,7 @@ impl Contract {
     }
 }
 
-/// Returns the slot of EIP-1967, which is this hash minus 1.
+/// Returns the storage slot in which an EIP-1967 proxy keeps the address of its implementation.
 fn implementation_slot() -> Word {
     let mut slot = Word::keccak(b"eip1967.proxy.implementation");
     slot.0[31] -= 1;

@@ -12,9 +12,9 @@ use quorate_types::receipt::{Event, Receipt};
 use quorate_types::{AccountId, Address, Instruction, Step, Transaction, Word};
 use std::sync::Arc;
 
-/// The maximum weight of the blocks that one search reads, in bytes. The block that exceeds it is still read.
+/// The read budget of one search, in bytes of blocks. The block that exceeds it is still read.
 const READ_BYTES_MAX: usize = 32 << 20;
-/// The bytes that a transaction or a log counts beside its data.
+/// The fixed cost that each transaction or log adds to the read budget, in bytes.
 const ITEM_BYTES: usize = 128;
 
 /// Returns the search for the transactions that call or create a contract, or in which it emits a log.
@@ -118,7 +118,7 @@ pub(crate) struct Creation {
 pub(crate) enum Origin {
     /// The actor supplied the init code, directly or to the CREATE2 factory. Only then is the actor the deployer.
     Deployment,
-    /// The step called this contract, and other code chose the init code.
+    /// The step called the contract at this address, so other code chose the init code.
     Call(Address),
     /// The step deployed another contract, whose constructor may have called anybody's factory.
     Constructor,

@@ -1,4 +1,5 @@
-//! Finds the publications for a contract, and decides which one a page uses.
+//! Finds the ABIs and sources that accounts have published for a contract, and decides which publication a
+//! page uses.
 //!
 //! Anybody can publish for any contract. A page therefore uses, in this order:
 //!
@@ -30,7 +31,7 @@ const LOADED_BYTES_MAX: usize = 4 << 20;
 /// The number of searches for a creator that may fail for one page. Without an index, each takes the whole search time.
 const FAILED_SEARCHES: usize = 2;
 
-/// The condition that a search puts on a publication. Each includes those before it.
+/// The requirement that a publication must meet in a search. Each variant includes those before it.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Need {
     /// The ABI is valid.
@@ -64,9 +65,9 @@ impl Published {
     }
 }
 
-/// The publications for one contract.
+/// The published ABIs and sources that were found for one contract.
 pub(crate) struct Found {
-    /// The publication that pages use.
+    /// The publication that the contract's pages use, if any qualifies.
     pub(crate) used: Option<Published>,
     /// The first 100 publishers by address, sorted by the age of their publications.
     pub(crate) publishers: Vec<PublisherRow>,
@@ -162,8 +163,8 @@ impl<'a> Finder<'a> {
         Ok(found)
     }
 
-    /// Collects the ABIs of the first of these addresses, and the descriptions of the first of these tokens. A lookup that
-    /// fails is left out, because the page can still show the raw bytes.
+    /// Builds a page's decoder from the ABIs of the first `CONTRACTS_MAX` addresses and the descriptions of
+    /// as many tokens. A failed lookup is left out, because the page can still show the raw bytes.
     pub(crate) async fn decoder(mut self, addresses: Vec<Address>, tokens: Vec<Address>) -> Decoder {
         let mut decoder = Decoder::default();
         for address in first_distinct(addresses) {

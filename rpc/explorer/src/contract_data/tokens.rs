@@ -21,7 +21,8 @@ const READ_GAS: u64 = 100_000;
 /// The number of digits of the largest 256-bit number.
 const DIGITS: u8 = 78;
 
-/// Asks a token for its description. A part is absent if the token lacks it or the node cannot run the call now.
+/// Calls a token contract for its symbol and decimals. A value is absent if the token lacks it or the node
+/// cannot run the call now.
 pub(crate) async fn describe(explorer: &Explorer, address: Address) -> Token {
     let decimals = read(explorer, address, "decimals()").await.and_then(|text| text.parse().ok());
     let symbol = read(explorer, address, "symbol()").await.filter(|symbol| !symbol.is_empty());
@@ -51,7 +52,8 @@ pub(crate) struct Holders {
     pub(crate) first_block: Option<Height>,
 }
 
-/// Adds up a token's transfers, oldest first, until the work for one request is done.
+/// Computes a token's balances from its transfers, oldest first, until the work limit of one request is
+/// reached.
 pub(crate) async fn holders(explorer: &Explorer, address: Address) -> Result<Holders, ExplorerError> {
     let mut call = transactions_of(address, Some(Order::Asc), None);
     call.topic = Some(TRANSFER_TOPIC);

@@ -21,7 +21,7 @@ use quorate_types::text::shown;
 use quorate_types::validator::ValidatorSet;
 use std::sync::Arc;
 
-/// Transactions on the page; the API has all of them.
+/// The maximum number of transactions that a block's page lists. The API returns all.
 const TRANSACTIONS_MAX: usize = 500;
 
 pub(crate) async fn page(

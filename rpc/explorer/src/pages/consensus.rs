@@ -60,7 +60,7 @@ fn in_flight(seen: &ConsensusView, set: &ValidatorSet) -> Markup {
     table("Votes that this node holds for uncommitted blocks", columns, seen.in_flight.iter().map(row))
 }
 
-/// Who has voted, and whether that is enough.
+/// Shows which validators have voted, and whether they form a quorum.
 fn votes(of: &[ValidatorIndex], quorum: u32, set: &ValidatorSet) -> Markup {
     html! {
         @if of.len() >= quorum as usize { "✓ " }

@@ -18,7 +18,7 @@ use quorate_rpc_types::state::Data;
 use quorate_types::AccountId;
 use quorate_types::codec::Bytes;
 
-/// The entry with the empty key.
+/// Serves the page of the data entry whose key is empty.
 pub(crate) async fn page_for_empty_key(
     explorer: State<Explorer>,
     path: Result<Path<String>, PathRejection>,

@@ -14,7 +14,7 @@ use quorate_rpc_types::epochs::{EpochView, Epochs};
 use quorate_types::Epoch;
 use serde::Deserialize;
 
-/// Epochs on a page.
+/// The number of epochs per page.
 const EPOCHS_MAX: u32 = 20;
 
 #[derive(Debug, Deserialize)]
@@ -22,7 +22,7 @@ pub(crate) struct Older {
     before: Option<Epoch>,
 }
 
-/// The page that begins with an epoch, under `/explorer/`.
+/// Returns the path, relative to `/explorer/`, of the list page that starts with this epoch.
 pub(crate) fn place(epoch: Epoch) -> String {
     format!("epochs?before={}", epoch.next())
 }
@@ -40,7 +40,7 @@ pub(crate) async fn page(
     Ok(layout::page("Validator set changes", &content))
 }
 
-/// The epochs before one, or the last; and the way to older ones.
+/// Renders a page of the epochs below `before`, or of the latest ones, with a link to older epochs.
 pub(crate) async fn history(explorer: &Explorer, before: Option<Epoch>) -> Result<Markup, ExplorerError> {
     let found = explorer.backend.epochs(Epochs { before, per_page: EPOCHS_MAX }).await?;
     let columns = [

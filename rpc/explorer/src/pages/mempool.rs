@@ -15,7 +15,7 @@ use maud::{Markup, html};
 use quorate_rpc_types::node::UnconfirmedTxs;
 use serde::Deserialize;
 
-/// Transactions on a page.
+/// The number of transactions per page.
 const PER_PAGE: u32 = 50;
 
 #[derive(Debug, Deserialize)]
@@ -29,7 +29,7 @@ pub(crate) async fn page(
 ) -> Result<Markup, PageError> {
     match query.page.unwrap_or(1) {
         0 | 1 => Ok(layout::live_page("Mempool", Live::Mempool, &parts(&explorer, 1).await?)),
-        // What is further back moves too fast to be renewed.
+        // Later pages change too fast for live updates to be useful.
         page => Ok(layout::page("Mempool", &html! { h1 { "Mempool" } (parts(&explorer, page).await?) })),
     }
 }

@@ -85,7 +85,7 @@ fn links(links: &[LinkView], validators: &ValidatorSet) -> Markup {
     }
 }
 
-/// Microseconds as milliseconds, to a tenth.
+/// Formats microseconds as milliseconds with one decimal.
 fn milliseconds(us: u64) -> String {
     format!("{}.{} ms", us / 1_000, us % 1_000 / 100)
 }

@@ -30,7 +30,7 @@ pub(crate) async fn page(
     let seats = tip.validators.validators().iter().filter(|seat| seat.organisation == id);
     let names: Vec<_> = seats.map(|seat| shown(&seat.name).into_owned()).collect();
     let answer = match explorer.backend.organisation(Organisation::new(id)).await {
-        // Genesis registers its members' organisations; a seat that is taken later registers none.
+        // Genesis registers its members' organisations, but a validator that joins later registers none.
         Err(ExplorerError::NotFound { .. }) if !names.is_empty() => {
             let said = format!(
                 "This organisation operates a validator ({}), but has no accounts because no admin has \

@@ -23,11 +23,11 @@ use quorate_types::validator::Validator;
 use quorate_types::{Height, ValidatorIndex};
 use std::sync::Arc;
 
-/// Blocks on the page.
+/// The number of latest blocks on the home page.
 const BLOCKS_MAX: u64 = 10;
-/// Transactions on the page.
+/// The number of latest transactions on the home page.
 const TRANSACTIONS_MAX: usize = 10;
-/// Blocks of which the page shows who signed.
+/// The number of recent blocks for which the home page shows each validator's signatures.
 const SIGNED_MAX: usize = 50;
 
 pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Markup, PageError> {
@@ -51,7 +51,7 @@ pub(crate) async fn parts(explorer: &Explorer) -> Result<Markup, ExplorerError> 
     })
 }
 
-/// The tip and the latest blocks, newest first.
+/// Reads the tip and the latest blocks, newest first.
 fn latest(reader: &Reader) -> Result<(Arc<Tip>, Vec<Arc<CommittedBlock>>), ExplorerError> {
     let tip = reader.tip();
     let lowest = tip.height.0.saturating_sub(BLOCKS_MAX) + 1;
@@ -62,7 +62,7 @@ fn latest(reader: &Reader) -> Result<(Arc<Tip>, Vec<Arc<CommittedBlock>>), Explo
     Ok((tip, blocks))
 }
 
-/// Whether all is well, and if not, what is wrong and what is needed.
+/// Renders the health badge, with the cause and the remedy if something is wrong.
 fn sentence(health: &Health, seats: usize) -> Markup {
     let (class, word) = match health.status {
         HealthStatus::Ok => ("ok", "✓ Healthy"),
@@ -112,7 +112,7 @@ fn tile(name: &str, value: &Markup, more: &Markup) -> Markup {
     html! { div { h3 { (name) } p.figure { (value) } div.more { (more) } } }
 }
 
-/// The last minute.
+/// Renders a bar chart with one value for each second of the last minute, and its peak.
 fn chart(unit: &str, values: &[u64]) -> Markup {
     let most = values.iter().copied().max().unwrap_or(0);
     let label = format!("Chart of the last {} seconds, with a peak of {most} {unit}", values.len());

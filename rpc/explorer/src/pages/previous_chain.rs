@@ -25,10 +25,10 @@ use quorate_types::{Header, Height, TransactionId};
 use serde::Deserialize;
 use std::io::ErrorKind;
 
-/// Rows of a page.
+/// The number of table rows per page.
 const ROWS: usize = 50;
 
-/// The first height or place of a page.
+/// The query string that selects a page by its first height or transaction index.
 #[derive(Debug, Deserialize)]
 pub(crate) struct PageQuery {
     from: Option<u64>,
@@ -42,7 +42,7 @@ fn predecessor(explorer: &Explorer) -> Result<&PreviousChain, ExplorerError> {
         .ok_or_else(|| ExplorerError::UnknownPage("previous chain".to_owned()))
 }
 
-/// Reads the history; the inner error is for the visitor.
+/// Reads the previous chain's history. The inner error is a message for the visitor.
 async fn read<T: Send + 'static>(
     explorer: &Explorer,
     read: impl FnOnce(&History) -> Result<T, HistoryError> + Send + 'static,
@@ -63,7 +63,8 @@ async fn read<T: Send + 'static>(
     }))
 }
 
-/// The page of the old block or transaction with this hash, if there is one and it can be read.
+/// Returns the path of the page for the previous chain's block or transaction with this hash, if it exists
+/// and can be read.
 pub(crate) async fn place(explorer: &Explorer, id: [u8; 32]) -> Option<String> {
     let block = read(explorer, move |history| history.find(id)).await.ok()?.ok()??.block;
     Some(if block.hash().0 == id {
@@ -73,7 +74,7 @@ pub(crate) async fn place(explorer: &Explorer, id: [u8; 32]) -> Option<String> {
     })
 }
 
-/// A line for the overview.
+/// Renders the home page's note that this chain replaced another in a disaster recovery.
 pub(crate) fn mention(before: &PreviousChain) -> Markup {
     html! { p {
         "This chain was created by disaster recovery. It continues from block " (before.last.height) " of "
@@ -144,7 +145,7 @@ pub(crate) async fn page(
     Ok(layout::page("Previous chain", &body))
 }
 
-/// The page of something from the history, or why there is none.
+/// Builds the response for an item of the previous chain, or a page that explains why it is missing.
 fn answer(title: &str, body: Result<Option<Markup>, String>) -> Response {
     let (status, page) = match body {
         Ok(Some(body)) => {
@@ -239,7 +240,8 @@ pub(crate) async fn old_transaction(
     ))
 }
 
-/// A transaction of this chain; a link to one of the old chain leads on to that.
+/// Serves the page of a transaction. If only the previous chain has it, the response redirects to its page
+/// there.
 pub(crate) async fn any_transaction(
     State(explorer): State<Explorer>,
     Segment(id): Segment,

@@ -23,7 +23,7 @@ use quorate_types::{AccountId, AssetId, BlockHash, Digest, Epoch, Height, Organi
 use serde::Deserialize;
 use std::time::{Duration, Instant};
 
-/// Characters of the text that are repeated when nothing was found.
+/// The maximum number of characters of the search text that are echoed when nothing is found.
 const SHOWN_MAX: usize = 128;
 
 #[derive(Debug, Deserialize)]
@@ -108,7 +108,7 @@ fn kind(place: &str) -> &'static str {
     }
 }
 
-/// The page of what a text names.
+/// Returns the path of the page for the item that a search text identifies, if there is one.
 fn find(reader: &Reader, names: &Names, text: &str, time: Duration) -> Result<Option<String>, ExplorerError> {
     if let Ok(height) = text.parse() {
         return Ok(reader.block(Height(height))?.map(|_| format!("blocks/{height}")));
@@ -146,13 +146,13 @@ fn by_ethereum_form(reader: &Reader, text: &str) -> Result<Option<String>, Explo
     }
 }
 
-/// Hashes, ids and addresses look alike, so each kind is tried.
+/// Looks up a 32-byte value as each kind of hash, id and address, because they all look alike.
 fn by_hash(reader: &Reader, hash: Digest, time: Duration) -> Result<Option<String>, ExplorerError> {
     if let Some(committed) = reader.block_by_hash(BlockHash(hash.0))? {
         return Ok(Some(format!("blocks/{}", committed.block.header.height)));
     }
     let transaction = match reader.transaction(TransactionId(hash.0)) {
-        // Then it is looked for in the state only.
+        // Without the index, search only the state.
         Err(LedgerError::NotIndexed { .. }) => None,
         found => found?,
     };
@@ -209,7 +209,8 @@ fn by_name(
     by_seat(reader, time, |seat| seat.name.eq_ignore_ascii_case(text))
 }
 
-/// The validators, if such a one has a seat; else the change that took its seat or its keys, as far back as the time allows.
+/// Searches the validator sets from the newest back, until `time` is up. Returns the validators page for a
+/// current validator, and for a former one the page of the change that removed it or its keys.
 fn by_seat(
     reader: &Reader,
     time: Duration,

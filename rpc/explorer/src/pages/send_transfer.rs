@@ -22,7 +22,7 @@ use serde::Deserialize;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
-/// Before it is tried again with the next nonce.
+/// The delay before a transfer is retried with the next nonce.
 const AGAIN_AFTER: Duration = Duration::from_millis(20);
 
 #[derive(Debug, Deserialize)]

@@ -26,23 +26,23 @@ use quorate_types::text::shown;
 use quorate_types::{AccountId, Height, Instruction};
 use serde::Deserialize;
 
-/// Names and versions on a page.
+/// The number of directory entries per page.
 const PER_PAGE: usize = 100;
 const VERSIONS: u32 = 25;
-/// Buckets that are read for a listing: about 25,000 names.
+/// The maximum number of directory buckets that are read for a listing, which is about 25,000 names.
 const BUCKETS: usize = 512;
 
 #[derive(Debug, Deserialize)]
 pub(crate) struct FolderQuery {
     #[serde(default)]
     path: FolderPath,
-    /// The last name of the page before.
+    /// The last name on the previous page, after which the listing continues.
     #[serde(default)]
     after: String,
     before: Option<Cursor>,
 }
 
-/// Whether an account is one.
+/// Returns whether an account is a shared folder.
 pub(crate) fn is_folder(reader: &Reader, account: AccountId) -> bool {
     read(reader, account, |entries| entries.is_folder()).unwrap_or(false)
 }
@@ -120,7 +120,7 @@ pub(crate) async fn page(
     ))
 }
 
-/// The names of a directory, if there are not too many to sort.
+/// Returns the entries of a directory, or `None` if there are too many to sort.
 fn children(
     entries: &mut InState<'_, StateAt>,
     directory: InodeNumber,
@@ -259,7 +259,8 @@ async fn history(
     }
 }
 
-/// The stored bytes, a chunk at a time; it breaks off if the file is replaced meanwhile.
+/// Streams a file's stored bytes one chunk at a time. The download is aborted if the file is replaced in the
+/// meantime.
 pub(crate) async fn download(
     State(explorer): State<Explorer>,
     Segment(address): Segment,

@@ -71,7 +71,7 @@ fn participation(tip: &Tip, blocks: &[BlockSigners], sets: &ValidatorSets) -> Ma
         return html! { p { "No block has been committed yet." } };
     }
     let row = |seat: &Validator| {
-        // A member is its identity: its keys and the number of its seat change.
+        // Match validators by identity key, because their other keys and their index can change.
         let (mut signed, mut proposed) = (Vec::new(), 0);
         for run in blocks.chunk_by(|one, other| one.epoch == other.epoch) {
             let Some((index, _)) = sets.get(&run[0].epoch).and_then(|set| set.seat_of(seat.identity)) else {
@@ -99,7 +99,7 @@ fn participation(tip: &Tip, blocks: &[BlockSigners], sets: &ValidatorSets) -> Ma
     }
 }
 
-/// How many of the last blocks a validator signed: a bar for so many blocks each.
+/// Renders a chart of how many of the last `most` blocks a validator signed, with one bar per `each` blocks.
 fn strip(blocks: &[bool], most: usize, each: usize) -> Markup {
     let last: Vec<_> = blocks.iter().take(most).rev().copied().collect();
     let signed = |some: &[bool]| some.iter().filter(|signed| **signed).count() as u64;

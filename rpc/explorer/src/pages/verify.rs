@@ -37,7 +37,8 @@ pub(crate) fn links(method: &str, query: &str) -> Markup {
     }
 }
 
-/// `GET /explorer/proofs/{method}?…`: the answer to a call, with all that is needed to verify it but the genesis document.
+/// Serves `GET /explorer/proofs/{method}?…`, a proof file with a call's response and everything needed to
+/// verify it except the genesis document.
 pub(crate) async fn proof(
     State(explorer): State<Explorer>,
     Segment(method): Segment,
@@ -67,7 +68,7 @@ fn attachment(name: &str, kind: &'static str, content: String) -> Response {
     (headers, content).into_response()
 }
 
-/// The page, which may run WebAssembly beside the node's own scripts.
+/// Serves the verification page, whose content security policy also allows WebAssembly.
 pub(crate) async fn page() -> impl IntoResponse {
     let policy = POLICY.replace("script-src 'self'", "script-src 'self' 'wasm-unsafe-eval'");
     let content = html! {
@@ -91,7 +92,7 @@ pub(crate) async fn page() -> impl IntoResponse {
     )
 }
 
-/// What both pages share.
+/// Renders the verification form that the explorer's page and the standalone verifier share.
 fn form() -> Markup {
     html! {
         form.fields #verify {
@@ -118,7 +119,7 @@ fn form() -> Markup {
     }
 }
 
-/// The page as one file that needs nothing else.
+/// Serves the verifier as a single self-contained HTML file.
 pub(crate) async fn standalone() -> Response {
     static FILE: LazyLock<String> = LazyLock::new(file);
     attachment("quorate-verifier.html", "text/html; charset=utf-8", FILE.clone())

@@ -19,7 +19,8 @@ use quorate_types::receipt::Event;
 
 /// The maximum gas that the node executes again for a page, unless the visitor asks for the internal calls.
 const UNASKED_GAS_MAX: u64 = 3_000_000;
-/// The gas that a transaction counts for the work of executing it again, beside that of its contracts.
+/// The fixed cost in gas that each transaction adds to the estimate of a replay, beside the gas of its
+/// contracts.
 const TRANSACTION_GAS: u64 = 5_000;
 
 /// Renders `body` with the ABIs of the transaction's contracts, and appends its internal calls.

@@ -31,7 +31,7 @@ const LOGS_MAX: usize = 10;
 struct Group {
     transaction: TransactionRow,
     logs: Vec<Log>,
-    /// The number of further logs.
+    /// The number of further logs, which the list does not show.
     more: usize,
 }
 
