@@ -7,7 +7,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::value::RawValue;
 use std::fmt;
 
-/// A value that has been serialised.
+/// A JSON value that has already been serialised.
 pub(crate) type Json = Box<RawValue>;
 
 pub(crate) fn json(value: &impl Serialize) -> Result<Json> {
@@ -62,7 +62,8 @@ fn digits<E: de::Error>(text: &str) -> std::result::Result<&str, E> {
     }
 }
 
-/// Accepts leading zeros and JSON integers too, because some libraries send them.
+/// A serde visitor for hexadecimal quantities. It also accepts leading zeros and JSON integers, because some
+/// libraries send them.
 struct NumberVisitor;
 
 impl Visitor<'_> for NumberVisitor {

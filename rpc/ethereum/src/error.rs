@@ -21,7 +21,7 @@ pub(crate) struct Error {
     code: i32,
     pub(crate) message: String,
     data: Option<Value>,
-    /// The same error in the native API, where `trace_tx` can cause it.
+    /// The equivalent error of the native API, for errors that `trace_tx` can also cause.
     native: Option<Box<ApiError>>,
 }
 
@@ -47,7 +47,7 @@ impl Error {
         Self::new(-32602, message)
     }
 
-    /// Logs the cause, which the client must not see.
+    /// Creates an internal error and logs its cause, which the client must not see.
     pub(crate) fn internal(cause: impl Display) -> Self {
         tracing::error!(%cause, "a request to the Ethereum API failed");
         Self::new(-32603, "the node had an internal error. Its log has the details")

@@ -24,7 +24,7 @@
 //! | `logs/`, `subscriptions.rs` | log queries, polled filters and `eth_subscribe` |
 //! | `workers.rs`, `metrics.rs` | the threads for expensive requests, and their metrics |
 
-// Rules C32 to C37.
+// This crate implements the Ethereum API's rules C32 to C37.
 
 mod accounts;
 mod calls;

@@ -52,10 +52,10 @@ impl<'a> Params<'a> {
 /// A block as a request names it: by tag, number or hash, or with an object of EIP-1898.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum BlockId {
-    /// The tags `latest`, `safe` and `finalized`. Every committed block is final.
+    /// The latest block, for the tags `latest`, `safe` and `finalized`. Every committed block is final.
     #[default]
     Latest,
-    /// The latest block, except for nonces and for the environment of a call.
+    /// The tag `pending`. It means the latest block, except for nonces and for the environment of a call.
     Pending,
     Earliest,
     Number(u64),

@@ -52,7 +52,7 @@ struct Waiting {
 }
 
 impl Waiting {
-    /// Returns `false` if there is no room for the job.
+    /// Queues a client's job. Returns `false` if the queue or the client's share of it is full.
     fn push(&mut self, client: IpAddr, job: Job) -> bool {
         if self.clients.iter().map(|(_, jobs)| jobs.len()).sum::<usize>() >= QUEUED_JOBS_MAX {
             return false;

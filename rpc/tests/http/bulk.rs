@@ -1,4 +1,4 @@
-//! Many transactions in one request, and what became of those that were committed.
+//! Tests of batch submission and of reading the outcomes of committed transactions.
 
 use crate::client::{get, post, reason};
 use crate::node::{Conduct, Node, bob, body, key, payment, transfer};
@@ -80,7 +80,7 @@ fn outcomes_are_waited_for_and_come_block_by_block() {
     let count = OUTCOME_BLOCKS_MAX as u64 + 2;
     std::thread::scope(|scope| {
         let waiting = scope.spawn(|| outcomes(&node, &format!("from=1&wait_ms={}", u64::MAX)));
-        // One of the blocks is the change of a seat.
+        // One of the blocks is a validator set change.
         for nonce in 0..count - 1 {
             let list = [bytes(&payment(nonce, 1))];
             assert_eq!(submit(&node, &list).json()["taken"], 1);

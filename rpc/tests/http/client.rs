@@ -1,4 +1,4 @@
-//! Requests to the server.
+//! Helpers that send HTTP and JSON-RPC requests to the test server.
 
 use crate::node::Node;
 use serde_json::{Value, json};
@@ -8,7 +8,7 @@ use std::time::Duration;
 use ureq::http::Response;
 use ureq::{Agent, Body};
 
-/// Longer than anything that is expected to end.
+/// A timeout that is longer than any operation that is expected to finish.
 pub(crate) const PATIENCE: Duration = Duration::from_secs(30);
 
 fn agent() -> Agent {
@@ -17,7 +17,7 @@ fn agent() -> Agent {
     config.build().into()
 }
 
-/// Status, headers and body of an answer.
+/// The status, headers and body of an HTTP response.
 pub(crate) struct Answer {
     pub(crate) status: u16,
     pub(crate) headers: ureq::http::HeaderMap,
@@ -39,13 +39,13 @@ impl Answer {
         self.headers.get(name).map_or("", |value| value.to_str().unwrap())
     }
 
-    /// Status and reason of a REST error.
+    /// Returns the HTTP status and the reason of a REST error.
     pub(crate) fn refusal(&self) -> (u16, String) {
         (self.status, reason(&self.json()["error"]))
     }
 }
 
-/// The reason in an error object.
+/// Returns the `reason` in an error object.
 pub(crate) fn reason(error: &Value) -> String {
     error["data"]["reason"].as_str().unwrap_or_else(|| panic!("no reason in {error}")).to_owned()
 }
@@ -58,12 +58,12 @@ pub(crate) fn post(node: &Node, path: &str, kind: &str, body: &[u8]) -> Answer {
     Answer::of(agent().post(node.url(path)).content_type(kind).send(body).unwrap())
 }
 
-/// A body to JSON-RPC.
+/// Posts a raw body to the JSON-RPC endpoint.
 pub(crate) fn post_json(node: &Node, body: &str) -> Answer {
     post(node, "/", "application/json", body.as_bytes())
 }
 
-/// A call; gives the whole response object.
+/// Calls a JSON-RPC method, and returns the whole response object.
 pub(crate) fn call(node: &Node, method: &str, params: &Value) -> Value {
     let request = json!({ "jsonrpc": "2.0", "id": "a", "method": method, "params": params });
     let answer = post_json(node, &request.to_string());
@@ -73,14 +73,14 @@ pub(crate) fn call(node: &Node, method: &str, params: &Value) -> Value {
     response
 }
 
-/// A call that succeeds.
+/// Calls a JSON-RPC method that must succeed, and returns its result.
 pub(crate) fn result(node: &Node, method: &str, params: &Value) -> Value {
     let mut response = call(node, method, params);
     assert!(response.get("error").is_none(), "{response}");
     response["result"].take()
 }
 
-/// Sends bytes as they are and gives all that comes back until the server closes the connection.
+/// Sends raw bytes, and returns everything that the server sends until it closes the connection.
 pub(crate) fn raw(node: &Node, bytes: &[u8]) -> String {
     let mut stream = TcpStream::connect(node.address).unwrap();
     stream.set_read_timeout(Some(PATIENCE)).unwrap();

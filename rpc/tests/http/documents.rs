@@ -1,8 +1,8 @@
-//! The documents have the errors and the calls that the code has.
+//! Checks that the manual's tables of errors and calls match the code.
 
 use std::path::Path;
 
-/// The table of a document that begins so.
+/// Returns the table that starts with `head` in a page of the manual.
 fn documented(name: &str, head: &str) -> String {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs").join(name);
     let document = std::fs::read_to_string(path).unwrap();

@@ -1,4 +1,4 @@
-//! What subscribers hear, by server-sent events and by WebSocket.
+//! Tests of subscriptions over server-sent events and WebSocket.
 
 use crate::client::{PATIENCE, get, reason, result};
 use crate::node::{Conduct, Node, alice, bob, payment};
@@ -36,7 +36,7 @@ fn a_stream_has_everything_once_and_goes_on_after_a_cursor() {
     assert_eq!(cursors(events(&node, "type = block", "1"), 2), ["2", "3"]);
     let account = format!("account = {} AND height > 1", bob().bech32m());
     assert_eq!(cursors(events(&node, &account, "0"), 2), ["2.0", "3.0"]);
-    // What comes later comes by itself, to whoever is ahead of the chain as well.
+    // Later commits are pushed, also to a subscriber whose cursor is ahead of the chain.
     let waiting = events(&node, "", "3");
     let ahead = events(&node, "", "4");
     let heard = std::thread::spawn(move || [cursors(waiting, 2), cursors(ahead, 1)]);
@@ -54,7 +54,7 @@ fn there_are_so_many_streams_and_no_more() {
     first.next().unwrap().unwrap();
     assert_eq!(get(&node, "/v1/events").refusal(), (503, "busy".into()));
     drop(first);
-    // Its place is free once the node has noticed.
+    // The subscription's slot is free once the node has noticed the disconnect.
     assert_eq!(cursors(events(&node, "", "0"), 1), ["1.0"]);
 }
 
@@ -84,7 +84,7 @@ impl Socket {
         }
     }
 
-    /// Reads until the server says that the connection is over, and why.
+    /// Reads until the server closes the connection, and returns the close code.
     pub(crate) fn closed(&mut self) -> Option<u16> {
         loop {
             match self.0.read().unwrap() {
@@ -139,7 +139,7 @@ fn a_websocket_has_so_many_calls_under_way_and_the_next_waits() {
     node.conduct(Conduct::Hold);
     let mut socket = Socket::open(&node);
     for nonce in 0..CALLS_MAX {
-        // The fixture takes the next nonce only; all ask for the same one.
+        // The fixture accepts only the next nonce, so all requests submit the same transaction.
         let tx = hex::encode(payment(0, 1).bytes());
         socket.send(nonce, "broadcast_tx_commit", &json!([tx]));
     }

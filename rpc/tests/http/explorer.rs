@@ -1,4 +1,4 @@
-//! The pages.
+//! Tests of the explorer's pages.
 
 use crate::client::{Answer, get, result};
 use crate::node::{

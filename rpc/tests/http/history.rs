@@ -1,4 +1,5 @@
-//! Chains whose seats have changed. All keys are well known, so two histories are a chain and what a thief makes of its keys.
+//! Builds chains with validator set changes. All keys are known, so a second history can act as one that an
+//! attacker forged with stolen keys.
 
 use crate::node::{CHAIN, CLERK, Node, key, payment};
 use quorate_ledger::Ledger;
@@ -11,22 +12,22 @@ use quorate_types::validator::fixture::{card, consensus_key, identity_key};
 use quorate_types::validator::{KEYS_KEPT_MS, SeatChange, Validator};
 use quorate_types::{CommitCertificate, PublicKey, TimestampMs};
 
-/// One block. Members and keys go by the fixture's numbers.
+/// The content of one block in a test chain. Members and keys are identified by the fixture's numbers.
 #[derive(Clone, Copy)]
 pub(crate) enum Step {
     Empty,
-    /// An empty one, a year after its parent.
+    /// An empty block, a year after its parent.
     Late,
-    /// Alice's first payment, of so much.
+    /// Alice's first payment, with the given amount.
     Pay(u128),
     Join(u16),
     Leave(u16),
     Replace(u16, u16),
-    /// A member, and its new keys.
+    /// A key rotation, given as the member and the number of its new keys.
     Renew(u16, u16),
 }
 
-/// A node with these blocks; all but member 2 have signed each.
+/// Starts a node with these blocks. Every validator except member 2 has signed each of them.
 pub(crate) fn after(steps: &[Step]) -> Node {
     Node::after(|ledger| steps.iter().for_each(|step| commit(ledger, *step)))
 }

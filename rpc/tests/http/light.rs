@@ -1,4 +1,4 @@
-//! A light client against thieves who have all keys of past epochs.
+//! Tests of a light client against attackers who have stolen all keys of past epochs.
 
 use crate::history::Step::{self, Empty, Join, Late, Pay, Renew, Replace};
 use crate::history::after;
@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 use std::sync::{Arc, Mutex};
 use tempfile::TempDir;
 
-/// Epochs 0 and 1 end at heights 1 and 4.
+/// The honest chain, whose epochs 0 and 1 end at heights 1 and 4.
 const TRUTH: [Step; 5] = [Renew(3, 13), Pay(5), Empty, Replace(1, 5), Empty];
 
 fn genesis() -> LightClient {
@@ -30,7 +30,7 @@ fn file(folder: &TempDir) -> TrustFile {
     TrustFile::new(folder.path().join("known.json"), genesis())
 }
 
-/// A new run of a program that keeps its file there.
+/// Returns a verifying client that starts from the trust file in `folder`, like a new run of a program.
 fn run(node: &Node, folder: &TempDir) -> VerifyingClient {
     client(node, file(folder).load().unwrap()).keeping(file(folder))
 }
@@ -92,7 +92,7 @@ fn a_block_forged_into_an_ended_epoch_is_neither_the_latest_nor_history() {
     assert!(matches!(latest, Err(ClientError::Proof(ProofError::Outdated { .. }))));
     let paid = |amount| Tx { id: payment(0, amount).id(), prove: true };
     assert_eq!(run(&honest, &folder).block(paid(5)).unwrap().height, Height(1));
-    // The thief has no headers, its own, or the true ones.
+    // The attacker serves no headers, its own headers, or the true ones.
     let forged = crate::client::call(&thief, "tx", &json!(paid(900)));
     let lie = move |method: &str, answer: &mut Value| {
         if method == "tx" {
@@ -118,7 +118,7 @@ fn r50_a_pin_admits_one_set_and_no_keys_from_before_it() {
     let honest = after(&TRUTH);
     let other = after(&[Renew(3, 13), Pay(900), Join(7), Empty]);
     let short = after(&[Renew(3, 13), Pay(900)]);
-    // From genesis it skips to the pin; from epoch 1 it follows.
+    // From genesis, the client skips to the trusted checkpoint. From epoch 1, it follows the changes.
     for (folder, first) in [(tempfile::tempdir().unwrap(), 2), (having_seen(&short), 0)] {
         let known = file(&folder).load().unwrap();
         let pinned = known.clone().pinned(pin(&honest, 2)).unwrap();
@@ -197,7 +197,7 @@ fn the_file_only_grows_and_nothing_else_is_written_over() {
         assert!(file(&folder).load().is_err() && file(&folder).keep(&new).is_err());
         assert_eq!(std::fs::read_to_string(&path).unwrap(), foreign);
     }
-    // As released programs write it.
+    // This is the format that released versions write.
     std::fs::write(&path, json!({ "chain": CHAIN, "sets": json!(old)["sets"], "ends": [1] }).to_string())
         .unwrap();
     assert_eq!(balance(run(&after(&TRUTH), &folder)), Ok(995));

@@ -1,13 +1,13 @@
-//! The server over real sockets, on a real ledger with blocks in it.
+//! Tests of the API server over real sockets, on a real ledger with blocks.
 //!
-//! | file | what |
+//! | File | Contents |
 //! | --- | --- |
-//! | `node.rs` | a node of one thread: it checks, executes and commits, and signs as a quorum |
-//! | `history.rs` | chains whose seats have changed |
-//! | `client.rs` | requests |
+//! | `node.rs` | a single-threaded node that checks, executes, commits and signs for a whole quorum |
+//! | `history.rs` | chains with validator set changes |
+//! | `client.rs` | helpers that send requests |
 //! | `reads.rs`, `proofs.rs`, `light.rs`, `seats.rs`, `events.rs`, `submissions.rs`, `limits.rs`, `manners.rs`, `explorer.rs`, `tls.rs`, `documents.rs` | the tests |
 
-// Functions beside the tests may fail like them.
+// Test helpers may panic, like the tests themselves.
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic)]
 
 mod bulk;

@@ -1,4 +1,4 @@
-//! HTTP, JSON-RPC and WebSocket as clients, browsers and proxies know them.
+//! Tests that HTTP, JSON-RPC and WebSocket behave as clients, browsers and proxies expect.
 
 use crate::client::{get, post_json, raw, reason};
 use crate::events::{Socket, pay};
@@ -178,7 +178,8 @@ fn pages_are_counted_from_one() {
     }
 }
 
-/// The rules of OpenRPC's schema that the document has come near to: an object has no other members.
+/// Checks the rule of OpenRPC's schema that the document is most likely to break, which is that objects have
+/// no unknown members.
 #[test]
 fn the_document_of_the_methods_is_one_of_openrpc() {
     let node = Node::start();

@@ -1,4 +1,4 @@
-//! A node of one thread behind a real server.
+//! A single-threaded test node behind a real API server.
 
 use quorate_history::{Follower, Options};
 use quorate_ledger::fixture::{block_by, commit, next_block};
@@ -30,26 +30,26 @@ use tokio::sync::{mpsc, oneshot, watch};
 pub(crate) const CHAIN: ChainId = ChainId([7; 32]);
 pub(crate) const NAUGHTY: &str = "<script>alert(1)</script>";
 pub(crate) const GENESIS: &str = "{\n  \"name\": \"test chain\", \"big\": 18446744073709551615\n}";
-/// Submissions that wait for the node.
+/// The capacity of the node's queue of submissions.
 pub(crate) const QUEUE_MAX: usize = 4;
 /// 2025-06-01 12:00:00 UTC.
 const START_MS: u64 = 1_748_779_200_000;
 
-/// What the node does with what comes in.
+/// The test node's behaviour towards submitted transactions.
 #[derive(Clone, Debug, Default)]
 pub(crate) enum Conduct {
-    /// Checks it and commits it in a block of its own.
+    /// Checks each transaction and commits it in a block of its own.
     #[default]
     Commit,
-    /// Checks it and never commits it.
+    /// Checks each transaction but never commits it.
     Hold,
-    /// Checks it and commits this one instead.
+    /// Checks the submitted transaction, but commits the given one instead.
     Displace(Transaction),
-    /// Refuses it like this.
+    /// Rejects each transaction with the given reason.
     Refuse(Rejection),
-    /// Neither takes nor answers anything, until it is told otherwise.
+    /// Stops reading submissions until another behaviour is set.
     Stall,
-    /// Ends.
+    /// Stops the node's thread.
     Quit,
 }
 
@@ -60,7 +60,7 @@ enum Kind {
     Indexed { history: bool },
 }
 
-/// The server, the node behind it and its ledger; all end when it is dropped.
+/// A test server with the node and ledger behind it. All of them stop when it is dropped.
 pub(crate) struct Node {
     pub(crate) address: SocketAddr,
     pub(crate) reader: Reader,
@@ -77,7 +77,7 @@ pub(crate) fn key(seed: u8) -> SecretKey {
     SecretKey::from_seed(&[seed; 32])
 }
 
-/// Alice has money, Bob is the receiver, Carol is frozen.
+/// Returns Alice's account, which has funds. In these tests, Bob receives payments and Carol is frozen.
 pub(crate) fn alice() -> AccountId {
     key(1).public().into()
 }
@@ -88,16 +88,16 @@ pub(crate) fn carol() -> AccountId {
     key(3).public().into()
 }
 
-/// What a node says that hears all others.
+/// Returns the status of a voting node that can reach all validators.
 pub(crate) fn healthy() -> NodeStatus {
     let validators = vec![Presence { present: true, last_heard: None, elsewhere: None }; 4];
     NodeStatus { voting: true, validators, ..NodeStatus::default() }
 }
 
-/// The key of the account that sends changes of seats.
+/// The seed of the key whose account sends validator set changes.
 pub(crate) const CLERK: u8 = 99;
 
-/// The height at which seat 2 gets new keys, in a block of its own; epoch 1 begins after it.
+/// The height at which validator 2 rotates its keys, in a block of its own. Epoch 1 begins after it.
 pub(crate) const LAST_OF_EPOCH: u64 = 20;
 
 pub(crate) fn next_validators() -> ValidatorSet {
@@ -134,7 +134,7 @@ pub(crate) fn body(account: AccountId, nonce: u64, instruction: Instruction) -> 
     TransactionBody::new(CHAIN, account, Nonce(nonce), vec![instruction]).unwrap()
 }
 
-/// Alice's transfer to Bob.
+/// Returns a signed transfer from Alice to Bob.
 pub(crate) fn payment(nonce: u64, amount: u128) -> Transaction {
     Transaction::sign(body(alice(), nonce, transfer(bob(), amount, b"")), CHAIN, &[&key(1)]).unwrap()
 }
@@ -148,7 +148,7 @@ impl Node {
         Self::with_block(change, Vec::new())
     }
 
-    /// One whose first block has these transactions; none make no block.
+    /// Starts a node whose first block has these transactions. With an empty list, it has no block.
     pub(crate) fn with_block(change: impl FnOnce(&mut ServerConfig), first: Vec<Transaction>) -> Self {
         Self::serving(Kind::Clients, change, |worker| {
             if !first.is_empty() {
@@ -157,7 +157,7 @@ impl Node {
         })
     }
 
-    /// One whose ledger has a past.
+    /// Starts a node on a ledger that `past` has filled with blocks.
     pub(crate) fn after(past: impl FnOnce(&mut Ledger)) -> Self {
         let node = Self::serving(
             Kind::Clients,
@@ -187,7 +187,7 @@ impl Node {
         node
     }
 
-    /// Its server is the operator's.
+    /// Starts a node that serves the admin API instead of the public one.
     pub(crate) fn for_operator(change: impl FnOnce(&mut ServerConfig)) -> Self {
         Self::serving(Kind::Operator, change, |_| {})
     }
@@ -272,7 +272,7 @@ impl Node {
         format!("http://{}{path}", self.address)
     }
 
-    /// Ends the server; returns when it has ended.
+    /// Stops the server and waits until it has shut down.
     pub(crate) fn stop(&mut self) {
         self.stop.take().unwrap().send(()).unwrap();
         self.runtime.block_on(self.server.take().unwrap()).unwrap();
@@ -283,7 +283,7 @@ struct Worker {
     ledger: Ledger,
     committed: watch::Sender<Height>,
     conduct: Arc<Mutex<Conduct>>,
-    /// What is held in the pool.
+    /// The ids of the transactions that are held in the mempool.
     seen: Vec<TransactionId>,
 }
 
@@ -355,7 +355,7 @@ impl Worker {
     }
 }
 
-/// What only a whole node knows is tested with whole nodes.
+/// Replies to the server's queries with stubs. Tests with whole nodes cover the real replies.
 fn answer(mut questions: mpsc::Receiver<Question>) {
     while let Some(question) = questions.blocking_recv() {
         match question {

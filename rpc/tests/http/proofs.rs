@@ -1,4 +1,4 @@
-//! Proven answers: nothing in them can be changed, and whoever lies is caught.
+//! Tests that any change to a proven response is detected, and that a dishonest node is caught.
 
 use crate::client::{call, result};
 use crate::node::{
@@ -24,7 +24,7 @@ use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpListener;
 use std::sync::{Arc, Mutex};
 
-/// Flips of one byte, over all kinds of answers together.
+/// The total number of single-byte mutations that are tried across all kinds of responses.
 const FLIPS: usize = 12_000;
 
 fn send(node: &Node, transaction: &Transaction) {
@@ -36,7 +36,7 @@ fn note() -> Instruction {
     Instruction::PutData { namespace: alice(), key, value }
 }
 
-/// A payment, a data entry and a document.
+/// Starts a node whose chain has a payment, a data entry and a document.
 fn node() -> Node {
     let node = Node::start();
     send(&node, &payment(0, 5));
@@ -51,7 +51,7 @@ fn trusted() -> LightClient {
     LightClient::new(CHAIN, validators())
 }
 
-/// An answer as it came, and what it is taken for.
+/// A function that verifies a raw response, and returns the proven value or `None` if it is rejected.
 type Judge = Box<dyn Fn(&str) -> Option<String>>;
 
 fn of_state<C: StateCall + 'static>(node: &Node, asked: C) -> (String, Judge) {
@@ -88,7 +88,7 @@ fn of_light(node: &Node) -> (String, Judge) {
         let answer: LightView = serde_json::from_value(answer.get("result")?.clone()).ok()?;
         let mut client = trusted();
         answer.ends.iter().try_for_each(|end| client.follow(end)).ok()?;
-        // Fewer ends than there are say nothing wrong.
+        // Omitting later validator set changes proves nothing false.
         (client.epoch() > Epoch(0)).then(|| json!(client.validators(client.epoch()).unwrap()).to_string())
     };
     (text, Box::new(judge))
@@ -146,7 +146,8 @@ fn every_flipped_byte_is_refused_or_means_the_same() {
 
 type Lie = dyn Fn(&str, &mut Value) + Send + Sync;
 
-/// A server that passes on what it is asked, and changes the answers: by the method, the whole response.
+/// Starts a dishonest proxy in front of `node` and returns its URL. `lie` gets each method's name and may
+/// change its whole response.
 pub(crate) fn liar(node: &Node, lie: Arc<Mutex<Box<Lie>>>) -> String {
     let (listener, honest) = (TcpListener::bind("127.0.0.1:0").unwrap(), node.url("/"));
     let url = format!("http://{}", listener.local_addr().unwrap());
@@ -190,10 +191,10 @@ fn a_node_that_lies_is_caught() {
     assert_eq!(client.state(Account::new(AccountId([1; 32]))).unwrap().value, None);
 
     let caught = |error: ClientError| assert!(matches!(error, ClientError::Proof(_)), "{error}");
-    // The value.
+    // Falsify the value.
     tell(Box::new(|_, answer| answer["result"]["balances"][0]["amount"] = json!("9999")));
     caught(client.state(Account::new(alice())).unwrap_err());
-    // Absence, with the proof that somebody else is absent; and without any.
+    // Claim absence, first with the proof that another account is absent, and then without a proof.
     let absent = call(&node, "account", &json!({ "address": AccountId([1; 32]), "prove": true }));
     let nobody = absent.clone();
     tell(Box::new(move |_, answer| *answer = nobody.clone()));
@@ -201,7 +202,7 @@ fn a_node_that_lies_is_caught() {
     let unproven = call(&node, "account", &json!({ "address": AccountId([1; 32]) }));
     tell(Box::new(move |_, answer| *answer = unproven.clone()));
     assert!(matches!(client.state(Account::new(alice())), Err(ClientError::Rpc(_))), "refused, not absent");
-    // The height: what was true before, and a number made up.
+    // Falsify the height, with an outdated response and with an invented number.
     let old = call(&node, "account", &json!({ "address": alice(), "prove": true }));
     send(&node, &payment(3, 5));
     let before = old.clone();
@@ -210,7 +211,7 @@ fn a_node_that_lies_is_caught() {
     caught(client.state(fresh).unwrap_err());
     tell(Box::new(|_, answer| answer["result"]["height"] = json!(99)));
     caught(client.state(Account::new(alice())).unwrap_err());
-    // The validators, once there are new ones.
+    // Falsify the validator set after it has changed.
     for nonce in 4..=LAST_OF_EPOCH {
         send(&node, &payment(nonce, 1));
     }

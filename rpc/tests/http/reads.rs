@@ -1,4 +1,4 @@
-//! Every read, by every door.
+//! Tests of every read call, over both JSON-RPC and REST.
 
 use crate::client::{call, get, post_json, reason, result};
 use crate::node::{CHAIN, GENESIS, NAUGHTY, Node, alice, bob, healthy, payment, validators};
@@ -8,7 +8,7 @@ use quorate_rpc_types::node::Status;
 use quorate_types::Epoch;
 use serde_json::{Value, json};
 
-/// Alice pays Bob 5, then more than she has: blocks 1 and 2.
+/// Starts a node on which Alice pays Bob 5 in block 1, and tries to pay more than she has in block 2.
 fn node_with_blocks() -> Node {
     let node = Node::start();
     for (nonce, amount) in [(0, 5), (1, 5000)] {
@@ -18,7 +18,7 @@ fn node_with_blocks() -> Node {
     node
 }
 
-/// Time goes on between two calls.
+/// Removes `age_ms` from a response, because it differs between any two calls.
 fn without_age(mut answer: Value) -> Value {
     if let Some(answer) = answer.as_object_mut() {
         answer.remove("age_ms");

@@ -1,4 +1,4 @@
-//! Calls and pages of a chain whose seats have changed.
+//! Tests of the calls and pages of a chain with validator set changes.
 
 use crate::client::{PATIENCE, get, result};
 use crate::explorer::{contains, page};
@@ -14,7 +14,8 @@ use quorate_types::{Epoch, Height, TimestampMs};
 use serde_json::json;
 use std::time::Instant;
 
-/// Member 0 goes, so all numbers of seats change; members 5, 2, 3 and 4 are left.
+/// Starts a node whose validator set has changed. Member 0 leaves, which shifts all indices, and members 5,
+/// 2, 3 and 4 remain.
 fn changed() -> Node {
     after(&[Empty, Join(4), Leave(0), Replace(1, 5), Renew(4, 14), Empty])
 }
@@ -42,7 +43,7 @@ fn pages_name_whoever_had_a_seat_then() {
     assert!(!page(&node, "/explorer", 200).contains("Proposer\">validator "), "a proposer by its number");
     let newcomer = format!("/explorer/organisations/{}", identity_key(5).public());
     contains(&page(&node, &newcomer, 200), &["operates a validator (validator-5)"]);
-    // The signers are read beside the calls.
+    // A background task reads the signers, so wait for it.
     let began = Instant::now();
     let html = loop {
         let html = page(&node, "/explorer/validators", 200);
@@ -91,7 +92,8 @@ fn health_counts_seats_by_the_epoch_that_the_core_is_in() {
     }
 }
 
-/// `QUORATE_EPOCHS=5000` with `--nocapture` says what pages cost on a long history.
+/// Checks the pagination of a long history. Set `QUORATE_EPOCHS=5000` and pass `--nocapture` to see what each
+/// page costs.
 #[test]
 fn a_long_history_comes_in_pages() {
     let last: u16 = std::env::var("QUORATE_EPOCHS").map_or(105, |text| text.parse().unwrap());

@@ -1,4 +1,4 @@
-//! Submitting, and every reason for which a transaction is refused.
+//! Tests of submitting transactions, and of every reason for a rejection.
 
 use crate::client::{Answer, PATIENCE, call, get, post, reason, result};
 use crate::node::{
@@ -17,7 +17,8 @@ fn tx(transaction: &Transaction) -> Value {
     json!({ "tx": hex::encode(transaction.bytes()) })
 }
 
-/// `way`: nothing to wait for the check, `/async`, or `/commit`.
+/// Submits a transaction over REST. `way` is the path's suffix, which is `/async`, `/commit`, or empty to
+/// wait for the admission check.
 fn submit(node: &Node, way: &str, bytes: &[u8]) -> Answer {
     post(node, &format!("/v1/transactions{way}"), "application/octet-stream", bytes)
 }
@@ -26,7 +27,7 @@ fn sign(body: TransactionBody) -> Transaction {
     Transaction::sign(body, CHAIN, &[&key(1)]).unwrap()
 }
 
-/// Refused by JSON-RPC and by REST with one code and one reason, which are returned.
+/// Asserts that JSON-RPC and REST reject a transaction with the same error, and returns its code and reason.
 fn refused(node: &Node, bytes: &[u8]) -> (i64, String) {
     let by_rpc = call(node, "broadcast_tx_sync", &json!([hex::encode(bytes)]))["error"].take();
     let by_rest = submit(node, "", bytes);

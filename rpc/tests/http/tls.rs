@@ -1,4 +1,4 @@
-//! TLS: certificates of both sides, and new ones without a restart.
+//! Tests of TLS, with server and client certificates, and of reloading certificates without a restart.
 
 use crate::client::PATIENCE;
 use crate::node::Node;
@@ -16,7 +16,7 @@ fn authority() -> Authority {
     CertifiedIssuer::self_signed(params, KeyPair::generate().unwrap()).unwrap()
 }
 
-/// A certificate and its key, PEM.
+/// Issues a certificate for `name`, and returns it with its key in PEM format.
 fn sign(authority: &Authority, name: &str) -> (String, String) {
     let key = KeyPair::generate().unwrap();
     let params = CertificateParams::new(vec![name.to_owned()]).unwrap();
@@ -61,7 +61,7 @@ fn certificates_of_both_sides_are_checked_and_replaced_while_the_node_runs() {
         assert!(Instant::now() < deadline, "the new certificate is not served");
         std::thread::sleep(Duration::from_millis(100));
     }
-    // Rubbish changes nothing.
+    // An invalid file leaves the current certificate in use.
     std::fs::write(folder.path().join("certificate.pem"), "rubbish").unwrap();
     client(&node, &next, own()).status().unwrap();
 }

@@ -1,4 +1,4 @@
-//! The evidence of a file names writers that have other keys than Ed25519.
+//! Tests that the proof of a file names its writers if their keys are not Ed25519 keys.
 
 use crate::chain::{CHAIN, Chain, pay, verify_saved};
 use quorate_rpc_types::SavedProof;

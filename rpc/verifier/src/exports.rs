@@ -1,16 +1,18 @@
-//! What JavaScript calls: numbers go in and out one by one, so there are no pointers.
+//! The functions that the WebAssembly module exports to JavaScript. Bytes are passed one at a time, so no
+//! pointers cross the boundary.
 
 #![allow(unsafe_code, reason = "an export has its own name, which `no_mangle` keeps")]
 
 use std::cell::RefCell;
 
 thread_local! {
-    /// The bytes of the saved proof, the genesis document, the pin, what is known, the storage layout and the variable.
+    /// The six input buffers: the saved proof, the genesis document, the trusted checkpoint, the known
+    /// validator sets, the storage layout and the variable.
     static INPUTS: RefCell<[Vec<u8>; 6]> = const { RefCell::new([const { Vec::new() }; 6]) };
     static ANSWER: RefCell<String> = const { RefCell::new(String::new()) };
 }
 
-/// Appends a byte to an input, by its place among them.
+/// Appends a byte to the input buffer with the index `input`.
 #[unsafe(no_mangle)]
 extern "C" fn put(input: u32, byte: u32) {
     INPUTS.with_borrow_mut(|inputs| {
@@ -20,7 +22,7 @@ extern "C" fn put(input: u32, byte: u32) {
     });
 }
 
-/// Verifies what was put, and forgets it. Gives the length of the answer in bytes.
+/// Verifies the buffered inputs and clears them. Returns the length of the JSON result in bytes.
 #[unsafe(no_mangle)]
 extern "C" fn verify() -> u32 {
     #[cfg_attr(
@@ -40,7 +42,7 @@ extern "C" fn verify() -> u32 {
     length
 }
 
-/// A byte of the answer; 0 behind its end.
+/// Returns the byte of the result at `index`, or 0 beyond its end.
 #[unsafe(no_mangle)]
 extern "C" fn take(index: u32) -> u32 {
     ANSWER.with_borrow(|answer| answer.as_bytes().get(index as usize).copied().unwrap_or(0).into())

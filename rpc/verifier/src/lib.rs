@@ -1,11 +1,12 @@
-//! Verifies a saved proof by a genesis document, for people who have neither a node nor the command line: browsers run
-//! this as WebAssembly. `build.sh` makes `rpc/explorer/assets/verifier.wasm` of it, and `verifier.js` beside that calls it.
+//! Verifies a saved proof against a genesis document, for people who have neither a node nor the command
+//! line. Browsers run this crate as WebAssembly. `build.sh` compiles it to
+//! `rpc/explorer/assets/verifier.wasm`, which `verifier.js` in the same directory calls.
 //!
-//! | file | what |
+//! | File | Contents |
 //! | --- | --- |
-//! | `reason.rs` | why a proof does not hold, in plain words |
+//! | `reason.rs` | plain-language explanations of invalid proofs |
 //! | `variable.rs` | the Solidity variable in a proof of contract storage |
-//! | `exports.rs` | what JavaScript calls |
+//! | `exports.rs` | the functions that JavaScript calls |
 
 #[cfg(target_arch = "wasm32")]
 mod exports;
@@ -20,29 +21,35 @@ use quorate_types::proof::{LightClient, Pin, ProofError};
 use quorate_types::text::{self, shown_lines};
 use serde_json::{Map, Value, json};
 
-/// What a saved proof proves to whoever trusts a genesis document, both as the bytes of their files: any bytes, of which
-/// at most [`quorate_rpc_types::SAVED_BYTES_MAX`] and [`quorate_genesis::DOCUMENT_BYTES_MAX`] are read.
+/// Verifies a saved proof against a trusted genesis document, both given as the bytes of their files. The
+/// input may be arbitrary bytes, of which at most [`quorate_rpc_types::SAVED_BYTES_MAX`] and
+/// [`quorate_genesis::DOCUMENT_BYTES_MAX`] are read.
 ///
-/// The answer is JSON: `{"valid": true, "chain_id", "method", "params", "value", "text", "height", "timestamp_ms"}`, where
-/// the value `null` says that there is no such thing, and `text` is the value for people: JavaScript rounds large numbers; or `{"valid": false, "chain_id", "reason"}`, where `chain_id` is `null` if the
-/// genesis document is unsound. The answer for a disclosure of private records has no `text`.
+/// For a valid proof, the result is the JSON object
+/// `{"valid": true, "chain_id", "method", "params", "value", "text", "height", "timestamp_ms"}`. A `value` of
+/// `null` means that the item is proven not to exist. `text` is the value formatted for display, because
+/// JavaScript rounds large numbers. The result for a disclosure of private records has no `text`.
+///
+/// Otherwise the result is `{"valid": false, "chain_id", "reason"}`, where `chain_id` is `null` if the
+/// genesis document is invalid.
 #[must_use]
 pub fn verify(saved: &[u8], genesis: &[u8]) -> String {
     let mut answer = answer(saved, genesis, "", "", Wanted::default());
-    // Who keeps nothing is spared what there is to keep.
+    // A caller that stores no validator sets does not need these fields.
     answer.retain(|name, _| name != "known" && name != "trusted");
     Value::Object(answer).to_string()
 }
 
-/// The same for whoever also has a `pin` (`EPOCH:HASH`), or `known` from an earlier answer; either may be empty.
+/// Verifies a proof like [`verify`], but also trusts the checkpoint `pin` (`EPOCH:HASH`) and the validator
+/// sets `known` from an earlier result. Either may be empty.
 ///
-/// | more in the answer | when | what |
+/// | Additional field | Present if | Value |
 /// | --- | --- | --- |
-/// | `trusted` | pin and `known` are sound | the last epoch that is known, as a pin |
-/// | `known` | a valid proof taught more | a text to keep, and to bring the next time |
-/// | `ended` | a valid proof's epoch is known to be over | that epoch |
-/// | `forked` | the file is evidence of a fork, or contradicts `known` | the finding; `valid` is false |
-/// | `evidence` | it contradicts `known` | the text of a file that shows the fork |
+/// | `trusted` | `pin` and `known` are valid | the latest known epoch, as a trusted checkpoint |
+/// | `known` | a valid proof added validator sets | a text to store and to pass as `known` next time |
+/// | `ended` | a valid proof's epoch is known to have ended | that epoch |
+/// | `forked` | the file is fork evidence or contradicts `known` | the finding, with `valid` set to false |
+/// | `evidence` | the file contradicts `known` | the text of a fork evidence file |
 #[must_use]
 pub fn verify_trusting(saved: &[u8], genesis: &[u8], pin: &str, known: &str) -> String {
     Value::Object(answer(saved, genesis, pin, known, Wanted::default())).to_string()
@@ -87,7 +94,7 @@ fn answer(saved: &[u8], genesis: &[u8], pin: &str, known: &str, wanted: Wanted<'
     answer.0
 }
 
-/// The answer, while it grows.
+/// The JSON result that is being built.
 struct Answer(Map<String, Value>);
 
 impl Answer {
@@ -103,7 +110,8 @@ impl Answer {
     }
 }
 
-/// Whom the visitor believes; or a sentence.
+/// Builds the light client from the genesis document, the known validator sets and the trusted checkpoint.
+/// The error is a sentence for the user.
 fn trust(genesis: &[u8], pin: &str, known: &str, answer: &mut Answer) -> Result<LightClient, String> {
     let unsound = |why: String| format!("The genesis document is invalid: {why}.");
     let genesis = text::read(genesis.to_vec()).map_err(|error| unsound(error.to_string()))?;
@@ -128,7 +136,8 @@ fn read_genesis(text: &str) -> Result<Genesis, GenesisError> {
     Genesis::from_parsed(&json, reader(&json))
 }
 
-/// Puts what the file proves into the answer; or says in a sentence why it proves no answer.
+/// Verifies the file and adds the proven facts to `answer`. The error is a sentence that explains why the
+/// file proves nothing.
 #[cfg_attr(not(feature = "v0_5"), allow(unused_variables, reason = "only protocol version 3 has contracts"))]
 fn judge(
     saved: &[u8],

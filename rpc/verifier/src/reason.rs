@@ -1,9 +1,9 @@
-//! Why a proof does not hold, in plain words.
+//! Explains in plain language why a proof is invalid.
 
 use quorate_rpc_types::Unproven;
 use quorate_types::proof::ProofError;
 
-/// A sentence for people, with the exact error at its end.
+/// Returns an explanation of a verification error for the user, followed by the exact error message.
 pub(crate) fn of(error: &Unproven) -> String {
     let what = match error {
         Unproven::Saved(what) => return format!("This is not a valid proof file: {what}."),

@@ -1,5 +1,6 @@
-//! Lies made of true parts: proven entries left out, added, or of another height, account or call, with a readable part made
-//! to fit them. Whatever the client, the command or the browser's verifier calls proven has to be true.
+//! Tests with forged proofs that are assembled from genuine parts. Proven entries are omitted, added, or
+//! taken from another height, account or call, and the readable part is made to match. Everything that the
+//! client, the command line or the browser's verifier accepts as proven must be true.
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, reason = "a test program")]
 
@@ -34,9 +35,9 @@ use serde_json::{Value, json};
 use std::cell::Cell;
 use tempfile::TempDir;
 
-/// Lies that are told unless `QUORATE_LIES` names another number: 10,000 take a minute.
+/// The number of forgeries to try, unless `QUORATE_LIES` sets another. 10,000 take a minute.
 const LIES: usize = 1_500;
-/// The tip, and where the first epoch ends.
+/// The height of the test chain's last block.
 const TIP: u64 = 8;
 const EPOCH_END: u64 = 4;
 
@@ -68,7 +69,7 @@ fn card(index: u8) -> Card {
     card_with(index, index)
 }
 
-/// The same with another one's consensus key.
+/// Returns the validator descriptor of member `index`, with the consensus key that has the number `keys`.
 fn card_with(index: u8, keys: u8) -> Card {
     let [identity, network] = [10, 20].map(|kind| key(kind + index));
     let validator = Validator {
@@ -83,7 +84,7 @@ fn card_with(index: u8, keys: u8) -> Card {
     Card::sign(validator, address, &identity, &consensus_key(keys.into()), &network)
 }
 
-/// What each block does, but for the one that ends the epoch.
+/// Returns the instructions of a block, for every block except the one that ends the epoch.
 fn steps(number: u64) -> Vec<Instruction> {
     let create = |symbol: &str| Instruction::CreateAsset {
         symbol: Text::new(symbol).unwrap(),
@@ -120,7 +121,7 @@ impl Chain {
         let mut told = 0;
         for height in 1..=TIP {
             if height == EPOCH_END {
-                // Seat 2 has new keys.
+                // Validator 2 rotates its keys.
                 let (card, at) = (card_with(2, 9), ledger.tip().timestamp_ms.next());
                 let change = SeatChange { leaves: Some(card.validator.identity), card: Some(&card) };
                 let set = genesis.validator_set();
@@ -143,7 +144,7 @@ impl Chain {
         Self { genesis, reader, ends, _ledger: ledger, _folder: folder }
     }
 
-    /// Who knows the validators of all epochs.
+    /// Returns a light client that knows the validator sets of all epochs.
     fn light(&self) -> LightClient {
         let mut light = self.genesis.to_light_client();
         self.ends.iter().for_each(|end| light.follow(end).unwrap());
@@ -159,15 +160,15 @@ impl Chain {
     }
 }
 
-/// A call, asked with these parameters.
+/// An API call with fixed parameters, for which the test can compute, prove and forge responses.
 trait Question {
-    /// What is true at a height; `Null`: there is no such thing.
+    /// Returns the true result at a height, or `Null` if the item does not exist.
     fn truth(&self, chain: &Chain, height: Height) -> Value;
-    /// A true answer.
+    /// Returns an honest node's response, with its proof.
     fn answer(&self, chain: &Chain) -> Option<Value>;
-    /// An answer that says what follows from a proof, whatever that is.
+    /// Builds a response whose readable part matches the given proof, even if that proof is forged.
     fn retell(&self, proof: Proof) -> Option<Value>;
-    /// What the client believes of an answer.
+    /// Verifies a response as the client does, and returns the height and value if it is accepted.
     fn believed(&self, answer: &Value, light: &LightClient) -> Option<(Height, Value)>;
 }
 
@@ -269,7 +270,7 @@ impl<C: BlockCall + Clone> Question for OfBlock<C> {
     }
 }
 
-/// The call that a method and its parameters are.
+/// Parses a method's name and parameters into a call.
 fn question(method: &str, params: &Value) -> Option<Box<dyn Question>> {
     fn state<C: StateCall + Clone + 'static>(params: &Value) -> Option<Box<dyn Question>> {
         Some(Box::new(OfState(serde_json::from_value::<C>(params.clone()).ok()?)))
@@ -295,7 +296,7 @@ fn question(method: &str, params: &Value) -> Option<Box<dyn Question>> {
     }
 }
 
-/// A question with an answer, as they are kept.
+/// A request with its response, as a proof file stores them.
 #[derive(Clone)]
 struct Told {
     method: String,
@@ -309,7 +310,7 @@ fn ask<C: Call>(chain: &Chain, call: &C) -> Told {
     Told { method: C::METHOD.to_owned(), params, answer }
 }
 
-/// Every kind of call, at several heights.
+/// Returns honest responses for every kind of call, at several heights.
 fn truths(chain: &Chain) -> Vec<Told> {
     let mut all = Vec::new();
     for height in [At::Latest].into_iter().chain((1..=TIP).map(|height| At::Height(Height(height)))) {
@@ -342,7 +343,7 @@ fn proof_of(answer: &Value) -> Option<Proof> {
     serde_json::from_value(proof.clone()).ok()
 }
 
-/// Changes a proof by parts of another one.
+/// Mutates a proof at random with parts of another one.
 fn twist(chain: &Chain, random: &mut StdRng, proof: &mut Proof, other: Proof) {
     match random.random_range(0..8) {
         0 => proof.content = other.content,
@@ -356,7 +357,7 @@ fn twist(chain: &Chain, random: &mut StdRng, proof: &mut Proof, other: Proof) {
             if let Content::State(others) = other.content {
                 more = others.to_vec();
             }
-            // What is not there, of this very state.
+            // Add genuine proofs of absence from the same state.
             for _ in 0..random.random_range(0..4) {
                 let holder = account(random.random_range(1..5));
                 let none = StateKey::Balance(holder, AssetId(random.random()));
@@ -373,7 +374,7 @@ fn twist(chain: &Chain, random: &mut StdRng, proof: &mut Proof, other: Proof) {
     }
 }
 
-/// A lie made of two truths.
+/// Forges a response by mixing two honest ones.
 fn lie(chain: &Chain, random: &mut StdRng, truths: &[Told]) -> Option<Told> {
     let [one, other] = [(); 2].map(|()| truths.choose(random).unwrap());
     let mut told = one.clone();
@@ -381,7 +382,7 @@ fn lie(chain: &Chain, random: &mut StdRng, truths: &[Told]) -> Option<Told> {
         0 => told.params = other.params.clone(),
         1 => told.method = other.method.clone(),
         2 => told.answer = other.answer.clone(),
-        // Only the readable part.
+        // Change only the readable part.
         3 => {
             let (result, field) =
                 (told.answer.get_mut("result")?.as_object_mut()?, random.random_range(0..12));
@@ -400,7 +401,8 @@ fn lie(chain: &Chain, random: &mut StdRng, truths: &[Told]) -> Option<Told> {
     Some(told)
 }
 
-/// Balances are left out, and so many absences stand in their place that no more can be listed.
+/// Forges an account proof that omits the balances, and fills the list to its limit with proofs of absent
+/// ones.
 fn flood(chain: &Chain, told: &Told) -> Option<Told> {
     let mut proof = proof_of(&told.answer).filter(|proof| proof.block.header.height == Height(TIP))?;
     let holder = told.params["address"].as_str()?.parse().ok()?;
@@ -412,7 +414,8 @@ fn flood(chain: &Chain, told: &Told) -> Option<Told> {
     Some(Told { answer: question(&told.method, &told.params)?.retell(proof)?, ..told.clone() })
 }
 
-/// Certificates of one block differ in who signed.
+/// Removes the commit certificate from a value, because valid certificates of one block can have different
+/// signers.
 fn without_certificates(mut value: Value) -> Value {
     if let Some(object) = value.as_object_mut() {
         object.retain(|name, _| !matches!(name.as_str(), "commit" | "path"));

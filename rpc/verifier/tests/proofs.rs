@@ -1,4 +1,4 @@
-//! Saved proofs of a small chain: what they say, and that nothing in them can be changed.
+//! Tests of the saved proofs of a small chain. They check the proven values, and that any change is detected.
 
 #![allow(clippy::unwrap_used, reason = "a test program")]
 
@@ -34,12 +34,12 @@ fn bob() -> AccountId {
     SecretKey::from_seed(&[2; 32]).public().into()
 }
 
-/// The card of seat `index`, whose consensus key is that of chain's fixtures.
+/// Returns the descriptor of validator `index`, with the consensus key from the chain's fixtures.
 fn card(index: u16) -> Card {
     card_with(index, index)
 }
 
-/// The same with another one's consensus key.
+/// Returns the descriptor of validator `index`, with the consensus key that has the number `keys`.
 fn card_with(index: u16, keys: u16) -> Card {
     let [identity, network] = [10, 20].map(|kind| SecretKey::from_seed(&[kind + index as u8; 32]));
     let validator = Validator {
@@ -63,7 +63,8 @@ fn genesis(name: &str) -> Genesis {
     Genesis::merge(cards, vec![rich], Parameters::default(), name, TimestampMs(1_700_000_000_000)).unwrap()
 }
 
-/// Alice pays Bob at height 1; the validators change after height 2; height 3 is the tip.
+/// A test chain in which Alice pays Bob at height 1, the validator set changes after height 2, and height 3
+/// is the tip.
 struct Chain {
     genesis: Genesis,
     payment: Transaction,
@@ -92,7 +93,7 @@ impl Chain {
         let payment = Transaction::sign(body, chain, &[&alice()]).unwrap();
         let block = next_block(&ledger, vec![payment.clone()]);
         commit(&mut ledger, &block, &[0, 1, 3]).unwrap();
-        // Seat 2 has new keys.
+        // Validator 2 rotates its keys.
         let (card, at) = (card_with(2, 9), ledger.tip().timestamp_ms.next());
         let change = SeatChange { leaves: Some(card.validator.identity), card: Some(&card) };
         let identity = SecretKey::from_seed(&[12; 32]);
@@ -105,7 +106,7 @@ impl Chain {
         Self { genesis, payment, reader, _ledger: ledger, _folder: folder }
     }
 
-    /// All that a light client needs for the tip.
+    /// Returns the validator set changes that a light client needs to verify the tip.
     fn light(&self) -> Vec<EpochEnd> {
         let last = self.reader.epoch_end(Epoch(0)).unwrap().unwrap().certified();
         let (_, validators) = self.reader.validators_at(Height(3)).unwrap().unwrap();
@@ -193,7 +194,7 @@ fn a_flipped_byte_is_refused_or_means_the_same() {
         let meaning = chain.judge(&saved);
         assert_eq!(meaning["valid"], true, "{meaning}");
         let mut refused = 0;
-        // A prime, so that all kinds of places come up.
+        // The step is a prime, so that all kinds of positions are hit.
         for at in (0..saved.len()).step_by(37) {
             let mut changed = saved.clone().into_bytes();
             changed[at] ^= 1 << (at % 8);
@@ -260,7 +261,8 @@ fn hostile_bytes_are_refused_in_words() {
     }
 }
 
-/// Files that browsers and older programs have to go on reading. `QUORATE_WRITE_SAMPLES` writes them again.
+/// Checks the sample files that browsers and older programs must still be able to read. Set
+/// `QUORATE_WRITE_SAMPLES` to write them again.
 #[test]
 fn samples_are_still_read() {
     for (rules, folder) in [(1, "samples"), (2, "samples/rules-2")] {

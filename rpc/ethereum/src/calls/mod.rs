@@ -26,7 +26,8 @@ use std::sync::Arc;
 
 /// The gas that a call with value adds for its callee.
 const CALL_STIPEND: u64 = 2_300;
-/// An estimate is at most this fraction above the lowest sufficient gas limit.
+/// The precision of a gas estimate. It exceeds the lowest sufficient gas limit by at most one part in this
+/// number.
 const ESTIMATE_PRECISION: u64 = 64;
 /// The number of runs after which an access list is returned even if it still changes the call's path.
 const ACCESS_LIST_RUNS: usize = 8;

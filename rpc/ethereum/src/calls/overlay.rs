@@ -18,9 +18,10 @@ pub(crate) struct Overlay<'a> {
     entries: BTreeMap<StateKey, Option<StateValue>>,
     /// The addresses whose committed storage is hidden.
     cleared: BTreeSet<Address>,
-    /// The ledger whose latest state supplies the links that `base` lacks.
+    /// The ledger whose latest state supplies the links between Ethereum addresses and their owners that
+    /// `base` lacks.
     links: Option<&'a Reader>,
-    /// Reads fail after this time, which is the only way to stop a running call.
+    /// The time after which state reads fail, which is the only way to stop a running call.
     deadline: Deadline,
 }
 
@@ -39,7 +40,8 @@ impl<'a> Overlay<'a> {
         self.links = Some(reader);
     }
 
-    /// Returns a link that was made after the base state. Links are permanent. An asset must exist in the base state.
+    /// Returns an address link that was made after the base state. Links are permanent. A linked asset must
+    /// exist in the base state.
     fn later_link(&self, address: Address) -> std::result::Result<Option<StateValue>, StateError> {
         let Some(reader) = self.links else { return Ok(None) };
         match reader.get(&StateKey::Link(address)).map_err(|error| StateError::Store(error.to_string()))? {

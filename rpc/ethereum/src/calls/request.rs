@@ -1,4 +1,4 @@
-//! The parameters of `eth_call` and its relatives.
+//! The parameters of `eth_call`, `eth_estimateGas` and the other methods that simulate a call.
 
 use crate::chain::objects::AccessEntry;
 use crate::encoding::{BigQuantity, Data, Quantity};
@@ -58,20 +58,20 @@ impl TransactionRequest {
     }
 }
 
-/// The replacements for one account during a call.
+/// The state overrides for one account during a call.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields, expecting = "an account override")]
 pub(super) struct AccountOverride {
     pub(super) balance: Option<BigQuantity>,
     pub(super) nonce: Option<Quantity>,
     pub(super) code: Option<Data>,
-    /// Replaces the whole storage.
+    /// The slots that replace the account's whole storage.
     pub(super) state: Option<BTreeMap<Word, Word>>,
-    /// Replaces single slots.
+    /// The slots that are overridden while the rest of the storage stays.
     pub(super) state_diff: Option<BTreeMap<Word, Word>>,
 }
 
-/// The replacements for the block's environment during a call.
+/// The overrides of the block environment during a call.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields, expecting = "block overrides")]
 pub(super) struct BlockOverrides {

@@ -16,7 +16,7 @@ use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 static EMPTY_LIST_HASH: LazyLock<Word> = LazyLock::new(|| Word::keccak(&[0xc0]));
 static EMPTY_TRIE_ROOT: LazyLock<Word> = LazyLock::new(|| Word::keccak(&[0x80]));
 
-/// The number of cached summaries.
+/// The number of block summaries that are cached.
 const SUMMARY_SLOTS: usize = 16;
 
 /// The form in which a block lists its transactions.

@@ -18,7 +18,8 @@ use quorate_types::state::{ContractReader, StateReader};
 use quorate_types::{BlockHash, Height, ResultHash, TimestampMs, TransactionId, Word};
 use std::sync::Arc;
 
-/// The number of attempts to read the latest state. An attempt fails if newer states replace it meanwhile.
+/// The number of attempts to read the latest state. An attempt fails if newer states replace that state
+/// during the read.
 const LATEST_ATTEMPTS: usize = 4;
 
 /// The committed chain.
@@ -76,7 +77,7 @@ impl Chain {
         self.history.is_some()
     }
 
-    /// Prepares queries of the index as of a block.
+    /// Returns a query of the history index as of the block at `height`.
     pub(crate) fn index(&self, height: Height) -> Query<'_> {
         Query::new(&self.reader, self.history.as_ref(), height, self.genesis_time)
     }

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 /// Foundry cannot replay a block that has a transaction with a lower limit.
 const INTRINSIC_GAS: u64 = 21_000;
 
-/// The fields that name the block of a transaction or log.
+/// The JSON fields that identify the block of a transaction or log.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct InBlock {
     hash: Word,
@@ -99,7 +99,8 @@ impl<'a> TransactionObject<'a> {
         Ok(Self { gas: Quantity(INTRINSIC_GAS), ..object })
     }
 
-    /// Keeps the offered fees, which are part of the signed bytes. The price that was paid is always 0.
+    /// Adds the fields of a signed Ethereum transaction. It keeps the offered fees, which are part of the
+    /// signed bytes, although the price paid is always 0.
     fn signed(self, inner: EthereumTransaction<'a>) -> Self {
         let is_typed = inner.kind > 0;
         Self {

@@ -7,7 +7,8 @@ use quorate_types::receipt::{Event, Receipt};
 use quorate_types::{Transaction, Word};
 use std::borrow::Cow;
 
-/// A committed transaction that the API shows. All indexes count only shown transactions and their logs.
+/// A committed transaction that the Ethereum API shows. Its indexes count only the shown transactions and
+/// their logs.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Shown<'a> {
     pub(crate) transaction: &'a Transaction,

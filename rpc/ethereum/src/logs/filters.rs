@@ -43,7 +43,7 @@ impl Filter {
     }
 }
 
-/// A filter whose polls take turns, so that each item is returned once.
+/// A filter behind a mutex. Concurrent polls run one at a time, so that each item is returned once.
 type SharedFilter = Arc<tokio::sync::Mutex<Filter>>;
 
 #[derive(Debug)]

@@ -21,7 +21,7 @@ const LOGS_MAX: usize = 10_000;
 /// The size of a result at which a query over several blocks stops, in bytes.
 const RESULT_BYTES: usize = 16 * 1024 * 1024;
 
-/// The next log that a scan will look at.
+/// A position in the chain's logs, from which a scan continues.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Position {
     pub(crate) height: Height,
@@ -82,7 +82,7 @@ impl Scan<'_> {
         Ok(())
     }
 
-    /// Returns `false` if a matching log exceeds the budget.
+    /// Collects the remaining matching logs of a block. Returns `false` if one of them exceeds the budget.
     fn finish_block(&mut self, block: &CommittedBlock) -> Result<bool> {
         let (start, mut place) = (self.position.log_index, None);
         for one in shown(block).filter(|one| one.first_log_index + one.log_count > start) {
@@ -180,7 +180,8 @@ fn check_range(head: Head, first: Height, last: Height, is_indexed: bool) -> Res
     Ok(())
 }
 
-/// Suggests the range from `first` to the block before `end`, in the form that indexers parse.
+/// Builds the error for an oversized log query. It suggests the range from `first` to the block before `end`,
+/// in the form that indexers parse.
 fn too_large(cause: &str, head: Head, first: Height, end: Height) -> Error {
     let (from, to) = (head.number_of(first), head.number_of(Height(end.0.saturating_sub(1)).max(first)));
     Error::limit(format!("{cause}. Try with this block range [{from:#x}, {to:#x}]"))

@@ -12,7 +12,7 @@ pub(super) struct TracerConfig {
     pub(super) with_log: bool,
 }
 
-/// Other fields, such as `timeout` and `reexec`, are ignored.
+/// The options object of a trace request. Other fields, such as `timeout` and `reexec`, are ignored.
 #[derive(Debug, Default, Deserialize)]
 #[serde(rename_all = "camelCase", expecting = "an object with trace options")]
 struct Options {

@@ -28,7 +28,7 @@ use tempfile::TempDir;
 
 pub(crate) const GENESIS_MS: u64 = 1_700_000_000_000;
 pub(crate) const UNTIL: TimestampMs = TimestampMs(GENESIS_MS + 3_600_000);
-/// The validators whose organisations are the members.
+/// The index of the validator whose organisation is the seller. It and `BUYER` are the collection's members.
 pub(crate) const SELLER: u8 = 0;
 pub(crate) const BUYER: u8 = 1;
 /// The first height of the second epoch.
