@@ -66,7 +66,8 @@ struct Nothing {}
 #[derive(Clone, Debug)]
 pub(crate) struct Door {
     pub(crate) json_rpc: JsonRpc,
-    /// How long a client may take to read a message, and how long it may stay silent.
+    /// The time limit for a client to read a message, which is also the ping interval. A client that is
+    /// silent for three intervals is disconnected.
     pub(crate) slow: Duration,
     pub(crate) message_bytes_max: usize,
 }

@@ -35,7 +35,7 @@ fn y(value: u128, top: u128) -> f64 {
     HEIGHT - HEIGHT * value as f64 / top as f64
 }
 
-/// The SVG shapes, axis labels and tooltips from which a chart is rendered.
+/// The shapes, axis ranges, tooltips and table of values from which a chart is rendered.
 struct Chart {
     description: String,
     top: u128,
