@@ -1,5 +1,5 @@
-//! What Byzantine validators can make of certificates and view changes: the simulator's, the schedules' and the
-//! fuzz targets' liars share it.
+//! Builds the view change messages of Byzantine validators. The simulator, the scripted schedules and the
+//! fuzz targets share this code.
 
 use quorate_consensus::message::{KeyCertificate, NewViewContents, ViewChange, ViewChangeClaims};
 use quorate_consensus::{EpochContext, Unsigned};
@@ -7,7 +7,8 @@ use quorate_types::codec::List;
 use quorate_types::{CommitCertificate, Epoch, PreparedCertificate, View};
 use std::sync::Arc;
 
-/// A ViewChange that claims these certificates; without a C it claims the start of the epoch.
+/// Builds a ViewChange that claims the given certificates. Without a commit certificate, it claims the start
+/// of the epoch.
 pub(crate) fn view_change(
     context: &EpochContext,
     target: View,
@@ -18,8 +19,9 @@ pub(crate) fn view_change(
     Unsigned::ViewChange(claims, committed, prepared)
 }
 
-/// The NewView that follows from these ViewChanges, ascending by validator: with proof of the highest key (C
-/// before P) and of the highest C. `None` if they are too many for one.
+/// Builds the NewView for these ViewChanges, which are sorted by validator. It proves the highest certificate
+/// (a commit certificate wins a tie with a prepared one) and the highest commit certificate. Returns `None`
+/// if there are more ViewChanges than a NewView can hold.
 pub(crate) fn new_view(epoch: Epoch, view: View, changes: &[Arc<ViewChange>]) -> Option<NewViewContents> {
     let committed = |v: &Arc<ViewChange>| {
         let c = v.committed.clone()?;

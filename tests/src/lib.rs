@@ -1,5 +1,5 @@
-//! What the tests of the workspace share: a simulated network of consensus cores, scripted schedules, simulated
-//! power loss.
+//! Shared test infrastructure of the workspace: a simulated network of consensus cores, scripted schedules,
+//! and simulated power loss.
 
 pub mod artifacts;
 pub mod bases;

@@ -1,4 +1,4 @@
-//! Power loss for real processes: what was written and not synced goes away.
+//! Simulates power loss for real processes by discarding data that was written but not synced.
 //!
 //! [`preload`] makes a command run under the shim (`tests/shim`), which keeps a *shadow* of what is durable. When the
 //! process is dead, [`restore`] puts the file tree into the state that a power loss would have left. Then the
@@ -20,21 +20,21 @@ use layout::{Entry, INODES, Key, NAMES};
 #[path = "../shim/src/layout.rs"]
 mod layout;
 
-/// What storage writes whole or not at all.
+/// Size of a disk sector, the unit that storage writes atomically.
 const SECTOR_BYTES: usize = 512;
 
-/// What is left of unsynced writes.
+/// Selects which unsynced writes survive a simulated power loss.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Loss {
-    /// Nothing.
+    /// No unsynced write survives.
     Drop,
-    /// Each sector that differs from its durable content keeps either, each unsynced creation or removal of a name
-    /// happened or not, a rename happened or not.
+    /// Unsynced writes survive at random. Each changed sector keeps its old or its new content, and each
+    /// unsynced creation, removal or rename of a file either happened or did not.
     Tear {
         /// The same seed on the same files gives the same result.
         seed: u64,
     },
-    /// All that was written into files, but no change of a name.
+    /// All data written to files survives, but no unsynced creation, removal or rename does.
     Names,
 }
 
@@ -55,11 +55,12 @@ fn find_or_build_shim() -> io::Result<PathBuf> {
     }
 }
 
-/// Makes `command` run under the shim: it follows the files below `root` in `shadow`. Both are made when they are
-/// not there; what `root` holds when `shadow` is made counts as durable. `shadow` must lie outside `root`.
+/// Makes `command` run under the shim, which tracks the durable contents of the files below `root` in the
+/// directory `shadow`. Both directories are created if needed. The contents of `root` count as durable when
+/// `shadow` is created. `shadow` must lie outside `root`.
 ///
 /// # Errors
-/// Those of the file system and of [`shim_library`].
+/// Fails on a file system error, or if [`shim_library`] fails.
 pub fn preload(command: &mut Command, root: &Path, shadow: &Path) -> io::Result<()> {
     fs::create_dir_all(root)?;
     if !shadow.exists() {
@@ -71,10 +72,10 @@ pub fn preload(command: &mut Command, root: &Path, shadow: &Path) -> io::Result<
     Ok(())
 }
 
-/// Makes the shadow anew, with all that `root` holds as durable.
+/// Recreates the shadow directory so that all current contents of `root` count as durable.
 ///
 /// # Errors
-/// Those of the file system.
+/// Fails on a file system error.
 pub fn baseline(root: &Path, shadow: &Path) -> io::Result<()> {
     if shadow.exists() {
         fs::remove_dir_all(shadow)?;
@@ -99,11 +100,13 @@ pub fn baseline(root: &Path, shadow: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Takes the power from the tree `live`, whose processes are all dead: it becomes what `shadow` says is durable, and
-/// what `loss` lets survive beside that. The shadow starts anew from there.
+/// Simulates a power loss on the directory tree `live`, which no running process may be using. The tree keeps
+/// the durable contents that `shadow` records, and the unsynced writes that `loss` lets survive. The result
+/// becomes the new baseline of `shadow`.
 ///
 /// # Errors
-/// Those of the file system; `InvalidData` for a damaged shadow. The tree may then be incomplete.
+/// Fails on a file system error, or with `InvalidData` if the shadow is damaged. The tree may then be
+/// incomplete.
 pub fn restore(live: &Path, shadow: &Path, loss: Loss) -> io::Result<()> {
     let random = match loss {
         Loss::Drop | Loss::Names => None,
@@ -136,11 +139,11 @@ pub fn restore(live: &Path, shadow: &Path, loss: Loss) -> io::Result<()> {
 
 struct Restore<'a> {
     shadow: &'a Path,
-    /// Where each file that a process would still see is.
+    /// The current path of each file that exists before the power loss.
     live: BTreeMap<Key, PathBuf>,
     /// State of the random choices; `None` drops everything unsynced.
     random: Option<u64>,
-    /// Files stay as a process would see them.
+    /// Whether unsynced file contents survive in full.
     keeps_content: bool,
 }
 
@@ -216,7 +219,7 @@ impl Restore<'_> {
         copy.finish()
     }
 
-    /// SplitMix64.
+    /// Returns a random bit from a SplitMix64 generator, or `false` if unsynced writes are all dropped.
     fn choose(&mut self) -> bool {
         let Some(state) = &mut self.random else { return false };
         *state = state.wrapping_add(0x9e37_79b9_7f4a_7c15);
@@ -227,7 +230,7 @@ impl Restore<'_> {
     }
 }
 
-/// Bytes of a file from `start` to `end`, zeros behind its end.
+/// Copies the bytes from `start` to `end` into a sector, padding with zeros beyond the end of the file.
 fn sector(bytes: &[u8], start: usize, end: usize) -> [u8; SECTOR_BYTES] {
     let mut out = [0; SECTOR_BYTES];
     if let Some(there) = bytes.get(start..bytes.len().min(end)) {
@@ -236,7 +239,7 @@ fn sector(bytes: &[u8], start: usize, end: usize) -> [u8; SECTOR_BYTES] {
     out
 }
 
-/// Writes a file and leaves out what is zero: preallocated segments stay sparse.
+/// Writes a file while skipping zeros, so that preallocated segments stay sparse.
 struct Copy {
     file: File,
     bytes: u64,
@@ -266,7 +269,7 @@ fn durable_file(shadow: &Path, key: Key) -> PathBuf {
     shadow.join(INODES).join(key.to_string())
 }
 
-/// Regular files and directories of a directory.
+/// Lists the regular files and subdirectories of a directory.
 fn live_entries(folder: &Path) -> io::Result<Vec<Entry>> {
     let mut entries = Vec::new();
     for entry in fs::read_dir(folder)? {

@@ -1,4 +1,4 @@
-//! What a validator signs at most once.
+//! Signing slots, in each of which an honest validator signs at most one message.
 
 use quorate_consensus::Message;
 use quorate_consensus::message::AskCounter;
@@ -7,22 +7,22 @@ use quorate_types::{Height, View};
 /// A slot of an epoch, in which a validator signs at most one payload.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Slot {
-    /// Of a view and height.
+    /// The proposal for a view and height.
     Proposal(View, Height),
-    /// Of a view and height.
+    /// The Prepare for a view and height.
     Prepare(View, Height),
-    /// Of a view and height.
+    /// The Commit for a view and height.
     Commit(View, Height),
-    /// Of one number.
+    /// The Ask with a given counter value.
     Ask(AskCounter),
-    /// For a target.
+    /// The ViewChange for a target view.
     ViewChange(View),
-    /// Of a view.
+    /// The NewView for a view.
     NewView(View),
 }
 
 impl Slot {
-    /// What a message fills; `None` for what may be signed again and again.
+    /// Returns the slot that a message occupies, or `None` for messages that may be signed repeatedly.
     pub(crate) fn of(message: &Message) -> Option<Self> {
         Some(match message {
             Message::Proposal(p) => Self::Proposal(p.view, p.block.height()),

@@ -18,12 +18,12 @@ use std::sync::Arc;
 
 const CHAIN: ChainId = ChainId([7; 32]);
 
-/// What all machines must agree with.
+/// The reference chain that every simulated machine must agree with.
 #[derive(Debug)]
 pub struct Chain {
-    /// The same for all seeds.
+    /// The genesis state, which does not depend on the seed.
     pub genesis: Arc<GenesisState>,
-    /// Of an archive that keeps every state, too.
+    /// Reads the reference ledger, which keeps every block and every past state.
     pub reader: Reader,
     blocks: Vec<Arc<CommittedBlock>>,
 }
@@ -63,10 +63,11 @@ fn instruction(ledger: &Ledger, random: &mut Random, changes_seats: bool) -> Ins
 }
 
 impl Chain {
-    /// So many blocks.
+    /// Number of blocks in the chain.
     pub const HEIGHT: u64 = 120;
 
-    /// Without changes of seats it is what the keys of genesis alone can sign.
+    /// Builds the chain for a seed. If `changes_seats` is false, the validator set never changes, so the
+    /// genesis keys alone can sign the whole chain.
     #[must_use]
     pub fn new(seed: u64, changes_seats: bool) -> Self {
         let (genesis, mut random) = (Arc::new(genesis()), Random::new(seed));
@@ -86,13 +87,13 @@ impl Chain {
         Self { blocks: blocks.collect(), genesis, reader: ledger.reader() }
     }
 
-    /// From height 1 on.
+    /// Returns the block at `height`, which must be at least 1.
     #[must_use]
     pub fn block(&self, height: u64) -> &Arc<CommittedBlock> {
         &self.blocks[height as usize - 1]
     }
 
-    /// What a member says of the epoch of a block.
+    /// Returns the trusted checkpoint that a member would publish for the epoch of the block at `height`.
     #[must_use]
     pub fn pin(&self, height: u64) -> Pin {
         let (epoch, set) = self.reader.validators_at(Height(height)).unwrap().unwrap();

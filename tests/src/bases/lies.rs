@@ -1,34 +1,35 @@
-//! Sources of bases that lie. The node's example `false_source` tells the same lies on a real network.
+//! Byzantine sources of state snapshots. The node's example `false_source` injects the same faults on a real
+//! network.
 
 use quorate_ledger::transfer::{Ask, Offer};
 use quorate_types::codec::{List, decode, encode};
 
-/// What a source sends; `None`: nothing.
+/// A state transfer source: a function from a request to the encoded response, or to `None` for no response.
 pub type Source<'a> = Box<dyn FnMut(Ask) -> Option<Vec<u8>> + 'a>;
 
-/// How a source is false.
+/// A way in which a Byzantine source falsifies its responses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Lie {
-    /// A bit of an entry in each range.
+    /// Flips one bit of an entry in each range of the snapshot.
     Entry,
-    /// Each range is a byte short.
+    /// Sends each range of the snapshot one byte short.
     Size,
-    /// It offers, and then says nothing.
+    /// Offers its snapshots, and then answers no other request.
     Silence,
-    /// Ranges of its other base.
+    /// Sends ranges of a different snapshot than the requested one.
     OtherBase,
-    /// A bit of its table.
+    /// Flips one bit in the snapshot's table of ranges.
     Table,
-    /// Its bases have another size.
+    /// Offers its snapshots with a wrong size.
     Offer,
 }
 
 impl Lie {
-    /// All of them.
+    /// Every kind of false response.
     pub const ALL: [Self; 6] =
         [Self::Entry, Self::Size, Self::Silence, Self::OtherBase, Self::Table, Self::Offer];
 
-    /// A source that lies so.
+    /// Wraps an honest source so that it falsifies its responses in this way.
     #[must_use]
     pub fn told_by(self, mut honest: Source<'_>) -> Source<'_> {
         Box::new(move |ask| {

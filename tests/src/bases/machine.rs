@@ -1,4 +1,5 @@
-//! A node's disk and ledger, with sizes so small that a hundred blocks fill many segments, bases and runs.
+//! A simulated node's disk and ledger. The size limits are so small that a hundred blocks fill many journal
+//! segments, state snapshots and index runs.
 
 use super::chain::Chain;
 use super::lies::Source;
@@ -19,25 +20,25 @@ use std::sync::Arc;
 const JOURNAL: &str = "chain";
 pub(super) const BASES: &str = "chain/bases";
 
-/// It runs or not.
+/// A simulated node's disk and ledger, either running or stopped.
 #[derive(Debug)]
 pub struct Machine<'a> {
     chain: &'a Chain,
-    /// Its store has the same power.
+    /// The simulated disk. The store loses power together with it.
     pub disk: MemDisk,
     store: FragileStore,
-    /// For the next start.
+    /// Snapshot and pruning options that take effect at the next start.
     pub upkeep: UpkeepOptions,
     ledger: LedgerOptions,
     running: Option<(Opened, Upkeep)>,
-    /// The highest block that is durable.
+    /// Height of the highest block that is durable.
     acknowledged: u64,
-    /// Blocks whose bodies are durable, as for a vote (R43).
+    /// Heights of the blocks whose bodies were made durable, as a validator does before it votes (R43).
     prepared: BTreeSet<u64>,
 }
 
 impl<'a> Machine<'a> {
-    /// With an empty disk.
+    /// Creates a stopped machine with an empty disk.
     #[must_use]
     pub fn new(chain: &'a Chain, retain_blocks: Option<u64>) -> Self {
         let (disk, mut upkeep) = (MemDisk::new(1), UpkeepOptions::default());
@@ -50,10 +51,11 @@ impl<'a> Machine<'a> {
         Self { chain, disk, store, upkeep, ledger, running: None, acknowledged: 0, prepared: BTreeSet::new() }
     }
 
-    /// Opens the ledger, unless it is open. Nothing durable may be lost, and it must be fit to vote.
+    /// Opens the ledger, unless it is open. Asserts that nothing durable was lost and that the ledger is fit
+    /// for voting.
     ///
     /// # Errors
-    /// The ledger's.
+    /// Returns the ledger's error if it cannot be opened.
     pub fn start(&mut self) -> Result<(), LedgerError> {
         if self.running.is_some() {
             return Ok(());
@@ -82,7 +84,7 @@ impl<'a> Machine<'a> {
         Ok(())
     }
 
-    /// Opens and closes a ledger that does not run with other indexes.
+    /// Opens the stopped machine's ledger with a different index level, and closes it again.
     pub fn reindex(&self, index: IndexLevel) {
         let (disk, store) = (Arc::new(self.disk.clone()), Box::new(self.store.clone()));
         LedgerOptions { index, ..self.ledger.clone() }
@@ -90,26 +92,27 @@ impl<'a> Machine<'a> {
             .unwrap();
     }
 
-    /// Ends the process, or takes the power.
+    /// Stops the machine. `loss` decides which unsynced writes survive, so it models a process exit or a
+    /// power loss.
     pub fn stop(&mut self, loss: PowerLoss) {
         self.running = None;
         self.disk.power_loss(loss);
         self.store.lose_power(loss);
     }
 
-    /// While it runs.
+    /// Returns a reader of the ledger, or `None` if the machine is stopped.
     #[must_use]
     pub fn reader(&self) -> Option<Reader> {
         self.running.as_ref().map(|(opened, _)| opened.reader.clone())
     }
 
-    /// Of one that runs.
+    /// Returns the height of the ledger's tip. The machine must be running.
     #[must_use]
     pub fn height(&self) -> u64 {
         self.reader().unwrap().tip().height.0
     }
 
-    /// As they are on the disk, all read.
+    /// Opens the state snapshots on the disk and checks their whole contents.
     #[must_use]
     pub fn shelf(&self) -> Shelf {
         let shelf =
@@ -118,7 +121,7 @@ impl<'a> Machine<'a> {
         shelf
     }
 
-    /// Answers honestly, whether its ledger opens or not.
+    /// Returns an honest state transfer source for this machine, which works even if the ledger is not open.
     #[must_use]
     pub fn source(&self) -> Source<'static> {
         match self.reader() {
@@ -130,10 +133,11 @@ impl<'a> Machine<'a> {
         }
     }
 
-    /// Commits blocks up to a height; the last one is not synced. Some bodies come long before their time.
+    /// Commits blocks up to height `last`, without syncing the last one. Appends some bodies long before
+    /// their commit.
     ///
     /// # Errors
-    /// The ledger's.
+    /// Returns the ledger's error if opening or writing fails.
     pub fn commit_up_to(&mut self, last: u64) -> Result<(), LedgerError> {
         self.start()?;
         let ledger = &mut self.running.as_mut().unwrap().0.ledger;
@@ -154,10 +158,11 @@ impl<'a> Machine<'a> {
         Ok(())
     }
 
-    /// Compresses one closed segment, makes all snapshots that are due, and prunes: by R56, and no more than it is told.
+    /// Compresses one closed segment, makes all snapshots that are due, and prunes. Asserts that pruning
+    /// follows R56 and keeps the configured number of blocks.
     ///
     /// # Errors
-    /// Those of the upkeep.
+    /// Fails if compressing, making a snapshot or pruning fails.
     pub fn keep_up(&mut self, pace: Pace<'_>) -> Result<(), LedgerError> {
         let (Opened { ledger, reader, .. }, upkeep) = self.running.as_mut().unwrap();
         match ledger.compress_journal(&mut go_on) {
@@ -183,16 +188,16 @@ impl<'a> Machine<'a> {
         }
     }
 
-    /// Commits up to a height and keeps up.
+    /// Commits blocks up to `height`, then compresses, makes snapshots and prunes.
     ///
     /// # Errors
-    /// Those of both.
+    /// Fails if a commit or the maintenance after it fails.
     pub fn advance(&mut self, height: u64) -> Result<(), LedgerError> {
         self.commit_up_to(height)?;
         self.keep_up(&mut go_on)
     }
 
-    /// Reads everything that is stored; whether the bases are whole.
+    /// Reads and checks all stored data. Returns whether all state snapshots are undamaged.
     pub fn scrub(&mut self) -> bool {
         let (opened, upkeep) = self.running.as_mut().unwrap();
         while opened.ledger.scrub().unwrap() {}
@@ -200,7 +205,8 @@ impl<'a> Machine<'a> {
         opened.reader.shelf().status().bases.iter().all(|(_, damage)| damage.is_none())
     }
 
-    /// Whatever is kept is the truth, and what is not is no error.
+    /// Asserts that all retained data matches the reference chain, and that reading pruned data causes no
+    /// error.
     pub fn check(&self) {
         let (reader, truth) = (self.reader().unwrap(), &self.chain.reader);
         let tip = reader.tip();
@@ -237,7 +243,7 @@ impl<'a> Machine<'a> {
         }
     }
 
-    /// Stops it, and has the operator's tool look at it.
+    /// Stops the machine and runs the operator's offline verification on its ledger.
     pub fn verify(&mut self) {
         let tip = self.height();
         self.stop(PowerLoss::Keep);
@@ -251,7 +257,8 @@ impl<'a> Machine<'a> {
         assert_eq!((verified.findings.listed(), verified.tip.0), (&[][..], tip));
     }
 
-    /// Stops it without a store; or with one that has silently lost its tree and an entry that no block changes.
+    /// Stops the machine and deletes its store. With `silently`, the store instead loses only its Merkle tree
+    /// and one entry that no block changes.
     pub fn damage_store(&mut self, silently: bool) {
         self.stop(PowerLoss::Keep);
         let old = std::mem::replace(&mut self.store, FragileStore::beside(&self.disk));
@@ -266,7 +273,7 @@ impl<'a> Machine<'a> {
         self.store.checkpoint(applied, &old.manifest()).unwrap();
     }
 
-    /// Entries of one of the store's tables.
+    /// Returns the number of entries in one of the store's tables.
     #[must_use]
     pub fn stored(&self, table: Table) -> usize {
         self.store.range(table, &[], &[255; 99], usize::MAX).unwrap().len()
@@ -278,7 +285,7 @@ impl<'a> Machine<'a> {
         self.store.manifest().runs().iter().map(|run| run.entries).sum()
     }
 
-    /// The files of journal and bases whose names end so, ascending.
+    /// Returns the sorted paths of the journal and snapshot files whose names end with `ending`.
     #[must_use]
     pub fn files(&self, ending: &str) -> Vec<PathBuf> {
         let within = |folder| {
@@ -291,14 +298,14 @@ impl<'a> Machine<'a> {
         within(JOURNAL).chain(within(BASES)).filter(|path| path.to_string_lossy().ends_with(ending)).collect()
     }
 
-    /// Leaves so many bytes free.
+    /// Limits the disk's capacity so that only `free` bytes remain.
     pub fn fill_disk(&self, free: u64) {
         self.disk.set_capacity(u64::MAX);
         let used = u64::MAX - self.disk.free_bytes(Path::new(JOURNAL)).unwrap();
         self.disk.set_capacity(used.saturating_add(free));
     }
 
-    /// Flips a bit of a file.
+    /// Flips one bit of a file on the simulated disk.
     pub fn rot(&self, path: &Path, at: u64) {
         rot(&self.disk, path, at);
     }

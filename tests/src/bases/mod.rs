@@ -1,12 +1,13 @@
-//! Bases, pruning, state transfer and repair, simulated: the real ledger, upkeep and transfer on disks that lose power, rot, lie
-//! and fill, among sources that lie. Consensus is left out: the blocks come from a chain that is known.
+//! Simulation of state snapshots ("bases"), pruning, state transfer and repair. The real ledger, maintenance
+//! and transfer code runs on disks that lose power, corrupt data, drop writes and fill up, with Byzantine
+//! snapshot sources. Consensus is left out: the blocks come from a known chain.
 //!
-//! | file | what |
+//! | File | Contents |
 //! | --- | --- |
-//! | `chain.rs` | the true chain, and one that thieves of the first epoch's keys have made |
-//! | `machine.rs` | a node's disk and ledger, and what must hold of them at all times |
-//! | `sources.rs` `lies.rs` | a transfer, with answers that are late, lost or false |
-//! | `world.rs` | four machines, and what a seed does to them |
+//! | `chain.rs` | the reference chain, and a fork signed with stolen keys of the first epoch |
+//! | `machine.rs` | a node's disk and ledger, and their invariants |
+//! | `sources.rs` `lies.rs` | a state transfer with late, lost or false responses |
+//! | `world.rs` | four machines, and the faults that a seed injects into them |
 
 #![allow(clippy::unwrap_used, clippy::panic, clippy::missing_panics_doc, reason = "a broken property panics")]
 

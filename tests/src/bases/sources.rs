@@ -1,4 +1,4 @@
-//! A transfer in simulated time: each source sends one answer after the other.
+//! A state transfer in simulated time, in which each source sends its responses one at a time.
 
 use super::lies::Source;
 use quorate_ledger::transfer::{Ask, Need, Transfer, choose};
@@ -10,18 +10,19 @@ use std::ops::ControlFlow;
 use std::time::{Duration, Instant};
 
 const ANSWER_MS: u64 = 20;
-/// As the network's.
+/// Request timeout in milliseconds, equal to that of the real network.
 const TIMEOUT_MS: u64 = 10_000;
 
-/// A pace that never rests.
+/// A pacing callback that never pauses or cancels the work.
 pub const fn go_on() -> ControlFlow<()> {
     ControlFlow::Continue(())
 }
 
-/// Takes a base as a node does, if one can be had; says whether the ledger leaps to it, and how many milliseconds it took.
+/// Downloads a state snapshot as a node does. Returns whether the ledger skips ahead to the snapshot and how
+/// many milliseconds the transfer took, or `None` if no snapshot could be obtained.
 ///
 /// # Errors
-/// Those of the own disk.
+/// Fails if the receiving machine's disk fails.
 pub fn transfer(
     shelf: &Shelf,
     need: Need,

@@ -1,4 +1,5 @@
-//! Four machines that all prune, and what a seed does to them. After each blow all must come back to the tip, whole.
+//! Four pruning machines and the faults that a seed injects into them. After each fault, all machines must
+//! return to the tip with undamaged data.
 
 use super::chain::Chain;
 use super::lies::{Lie, Source};
@@ -12,22 +13,22 @@ use quorate_types::{Epoch, Height};
 use std::collections::BTreeMap;
 use std::path::Path;
 
-/// How often each thing has happened.
+/// Number of times that each kind of event occurred, by name.
 pub type Tally = BTreeMap<&'static str, u64>;
 
 struct World<'a> {
     chain: &'a Chain,
-    /// Has the keys of genesis, and a chain of its own.
+    /// The forked chain of an attacker who has stolen the genesis keys.
     thief: &'a Reader,
     random: Random,
-    /// Whoever is worked on is taken out.
+    /// The machines. A machine is removed from this list while a fault is injected into it.
     machines: Vec<Machine<'a>>,
     height: u64,
     bases: BTreeMap<Height, BaseId>,
     tally: &'a mut Tally,
 }
 
-/// Plays a seed.
+/// Runs the simulation for one seed, and counts its events in `tally`.
 pub fn run(chain: &Chain, thief: &Reader, seed: u64, tally: &mut Tally) {
     let mut random = Random::new(seed);
     let machines = (0..4).map(|_| Machine::new(chain, Some(random.between(1, 30)))).collect();
@@ -97,13 +98,13 @@ impl<'a> World<'a> {
         }
     }
 
-    /// The disk says that it has written the next base, and has not.
+    /// Makes the disk acknowledge the write of the next state snapshot without storing it correctly.
     fn lie_on_disk(&mut self, one: &mut Machine<'a>) {
         one.commit_up_to(self.height).unwrap();
         let (disk, known, mut has_lied) = (one.disk.clone(), one.files(".base"), false);
         let _ = one.keep_up(&mut || {
             for path in disk.list(Path::new(BASES)).unwrap().iter().map(|name| Path::new(BASES).join(name)) {
-                // Its head is written last.
+                // The snapshot's header is written last.
                 let is_written = || disk.contents(&path).unwrap().first() == Some(&0);
                 if !has_lied && path.extension().unwrap() == "base" && !known.contains(&path) && is_written()
                 {
@@ -118,7 +119,8 @@ impl<'a> World<'a> {
         self.count(if has_lied { "lying disks" } else { "quiet turns" });
     }
 
-    /// Perhaps each has another byte of all its bases damaged as well: then no ledger opens, and they mend each other.
+    /// Deletes the stores of all machines. In half of the cases, also damages a different byte in each
+    /// machine's snapshots. Then no ledger opens, and the machines must repair each other's snapshots.
     fn damage_all_stores(&mut self) {
         let with_bases = self.random.chance(50);
         for (place, machine) in (0..).zip(&mut self.machines) {
@@ -147,7 +149,8 @@ impl<'a> World<'a> {
         self.count("all stores damaged at once");
     }
 
-    /// The first tries may lose their power at any write, and their sources.
+    /// Retries recovery until the machine is at the tip. The first attempts may lose power at any write, and
+    /// may lose their sources.
     fn heal(&mut self, one: &mut Machine<'a>) {
         for attempt in 0.. {
             assert!(
@@ -174,7 +177,8 @@ impl<'a> World<'a> {
         }
     }
 
-    /// What a node's thread does; whether it is at the tip and whole.
+    /// Makes one recovery attempt, as the node's background thread does. Returns whether the machine is then
+    /// at the tip and undamaged.
     fn recover(&mut self, one: &mut Machine<'a>, is_hard: bool) -> Result<bool, LedgerError> {
         if let Err(error) = one.start() {
             let shelf = one.shelf();
@@ -208,7 +212,8 @@ impl<'a> World<'a> {
         Ok(is_whole)
     }
 
-    /// A damaged base that the others do not have would go when two newer ones are made; the story does not wait for that.
+    /// Deletes damaged snapshots that no other machine has. A node would delete them after making two newer
+    /// ones, but the simulation does not wait for that.
     fn drop_unmendable(&self, one: &mut Machine<'a>) {
         for (id, _) in
             one.reader().unwrap().shelf().status().bases.into_iter().filter(|(_, damage)| damage.is_some())
@@ -220,7 +225,8 @@ impl<'a> World<'a> {
         }
     }
 
-    /// From the three others, of which one may lie and one may crash, while the chain goes on; and from thieves.
+    /// Downloads a state snapshot while the chain grows. The sources are the three other machines, of which
+    /// one may be Byzantine and one may crash, and attackers with stolen keys.
     fn take(&mut self, shelf: &Shelf, need: Need, is_hard: bool) -> Result<bool, LedgerError> {
         let (trust, thief) = (self.chain.pin(self.height), self.thief);
         let mut sources: Vec<Source<'_>> = self.machines.iter().map(Machine::source).collect();
@@ -244,7 +250,7 @@ impl<'a> World<'a> {
             }
             honest(ask).filter(|_| left > 0 || !crashes)
         }));
-        // They show the true chain wherever theirs has nothing.
+        // The attackers serve the reference chain wherever their fork has no data.
         let truth = &self.chain.reader;
         let stolen = move |ask| {
             Some(if matches!(ask, Ask::Opening(_) | Ask::Headers(_)) { truth } else { thief }.answer(ask))

@@ -1,4 +1,4 @@
-//! Writes until it is killed, and prints what it believes to be durable.
+//! Writes until it is killed, and prints which writes were acknowledged as durable.
 //!
 //! `power_loss_writer journal|sled|sled-synced|files DIRECTORY`. The first three print a number a line, after the
 //! record with that number was acknowledged; `files` prints one line when it has done its file operations.
@@ -14,7 +14,7 @@ use quorate_journal::{FsDisk, Journal, Options, Owner};
 
 /// `O_DSYNC` on Linux.
 const O_DSYNC: i32 = 0o10000;
-/// Records that share a sync.
+/// Number of records that are written between two syncs.
 const GROUP: u64 = 3;
 
 type Done = Result<(), Box<dyn Error>>;
@@ -106,7 +106,7 @@ fn files(directory: &Path) -> Done {
     File::open(directory.join("copied"))?.sync_all()?;
     File::open(directory)?.sync_all()?;
 
-    // From here on no name is durable.
+    // The directory entries of the following files are not synced.
     make("nameless", "content", true)?;
     fs::rename(directory.join("old-name"), directory.join("new-name"))?;
     make("replacement", "after", true)?;

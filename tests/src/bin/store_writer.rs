@@ -1,8 +1,9 @@
-//! Writes into a ledger's store until it is killed, and prints what it believes to be durable.
+//! Writes to a ledger's store until it is killed, and prints which writes were acknowledged as durable.
 //!
-//! `store_writer DIRECTORY KEYS BYTES`. A round sets every key once, in another order than the last; its number is the value's
-//! first eight bytes, and up to `BYTES` follow. After some rounds comes a checkpoint, then the number is printed. Without keys the store
-//! is only opened.
+//! `store_writer DIRECTORY KEYS BYTES` writes in rounds. Each round sets every key once, in a different order
+//! from the previous round. A value is the round number in eight bytes, followed by up to `BYTES` bytes.
+//! After a few rounds, the program makes a checkpoint and prints the round number. If `KEYS` is 0, it only
+//! opens the store.
 //!
 //! `store_writer DIRECTORY` opens the [`small_ledger`] in that directory, which migrates an old store, and exits.
 //! `QUORATE_STORE_BUG` names a bug to inject.
@@ -15,9 +16,10 @@ use std::error::Error;
 use std::io::Write;
 use std::path::Path;
 
-/// Memory for the store's pages: fewer than there are, so that some are read again.
+/// Size of the store's page cache. It is smaller than the data, so that some pages are read again.
 const CACHE_BYTES: u64 = 1024 * 1024;
-/// Rounds between two checkpoints: what the last one stands on is replaced several times meanwhile.
+/// Number of rounds between two checkpoints. The values of a checkpoint are overwritten several times before
+/// the next.
 const ROUNDS: u64 = 4;
 
 fn main() -> Result<(), Box<dyn Error>> {

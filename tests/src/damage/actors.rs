@@ -1,4 +1,4 @@
-//! Who and what a story is about: accounts, assets, entries, and the ends of epochs.
+//! The accounts, assets, data entries and epoch changes that the scripted test chain (`Story`) uses.
 
 use quorate_ledger::{GenesisState, Ledger};
 use quorate_types::codec::{Bytes, DecodeError, Text};
@@ -13,18 +13,18 @@ use std::sync::LazyLock;
 
 pub(super) const CHAIN: ChainId = ChainId([0xda; 32]);
 const VALIDATORS: u16 = 4;
-/// Accounts that send.
+/// Number of accounts that send transactions.
 pub(super) const SENDERS: u8 = 8;
-/// Accounts that are made by what they are sent.
+/// Number of accounts that are created by receiving a transfer.
 pub(super) const RECEIVERS: u8 = 40;
-/// What each sender has at first.
+/// Initial balance of each sender.
 const BALANCE: u128 = 5_000;
-/// Data entries of a sender.
+/// Number of data entry keys per sender.
 pub(super) const DATA_KEYS: u64 = 6;
 /// A second asset, which senders hold from the start; the first of them issues it.
 pub(super) const COUPON: AssetId = AssetId([0xc0; 32]);
 
-/// Senders, then receivers.
+/// The ids of all senders, followed by those of all receivers.
 static ACCOUNTS: LazyLock<Vec<AccountId>> = LazyLock::new(|| {
     let seeds = (0..SENDERS).chain((0..RECEIVERS).map(|number| 0x40 + number));
     seeds.map(|seed| key(seed).public().into()).collect()
@@ -43,7 +43,7 @@ pub(super) fn receiver(number: u8) -> AccountId {
     ACCOUNTS[usize::from(SENDERS + number)]
 }
 
-/// Every account that there may ever be.
+/// Returns every account that can exist on the test chain.
 pub(super) fn accounts() -> &'static [AccountId] {
     &ACCOUNTS
 }
@@ -69,17 +69,17 @@ pub(super) fn genesis() -> Result<GenesisState, DecodeError> {
     Ok(GenesisState::new(CHAIN, TimestampMs(1), set, Parameters::default(), entries))
 }
 
-/// The member whose seat gets new keys with each epoch; certificates do without it.
+/// Index of the validator that rotates its keys in every epoch. Certificates do not include its signature.
 const RENEWED: u16 = VALIDATORS - 1;
 
-/// What ends the epoch of a ledger's tip.
+/// Returns the key rotation instruction that ends the ledger's current epoch.
 pub(super) fn change(ledger: &Ledger, height: Height) -> Instruction {
     let tip = ledger.tip();
     let keys = VALIDATORS + tip.epoch.0 as u16;
     change_seat(CHAIN, &tip.validators, Some(RENEWED), Some((RENEWED, keys)), TimestampMs(height.0))
 }
 
-/// Every entry that the chain may ever have, but the keys that have had a seat.
+/// Returns every state key that the test chain can have, except the entries that record used validator keys.
 pub(super) fn keys() -> BTreeSet<StateKey> {
     let renewed = StateKey::Seat(identity_key(RENEWED).public());
     let mut keys = BTreeSet::from([StateKey::Parameters, StateKey::Validators, renewed]);

@@ -1,4 +1,5 @@
-//! Crash images: a story that is cut off at some write, what the power left, and what opening makes of it.
+//! Crash images: a scripted chain is written until the power fails at a chosen write, and the ledger is then
+//! recovered from the surviving data and checked.
 
 use super::store::FragileStore;
 use super::story::{Failure, Plan, Step, Story};
@@ -11,14 +12,15 @@ use std::fmt::Debug;
 use std::path::Path;
 use std::sync::Arc;
 
-/// Stories that take turns.
+/// Number of scripted chains that consecutive crash images cycle through.
 const STORIES: u64 = 8;
-/// Most losses of power on the way back, one after the other.
+/// Maximum number of further power losses during the recovery of one crash image.
 const AGAIN_MAX: u64 = 3;
-/// Bytes of a segment that its longest record leaves free.
+/// Number of bytes by which a journal segment is larger than its largest record.
 const SEGMENT_OVERHEAD_BYTES: u64 = 1_024;
 
-/// What the images of a campaign have in common: the stories, each with its write points.
+/// The data that all crash images of a campaign share: the scripted chains and their numbers of write
+/// operations.
 #[derive(Debug)]
 pub struct Images {
     told: Vec<Told>,
@@ -31,35 +33,35 @@ struct Told {
     /// Whether values are stored once and closed segments are compressed.
     is_compact: bool,
     bug: Option<CompressionBug>,
-    /// Changing operations of disk and store in the whole story.
+    /// Number of write operations on the disk and the store during the whole scripted chain.
     points: u64,
     /// Every body that is ever appended, committed or not.
     bodies: BTreeSet<BlockHash>,
 }
 
-/// What one image came to, or many together.
+/// Statistics of one crash image, or the sum over several.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Tally {
-    /// Images.
+    /// Number of crash images.
     pub images: u64,
-    /// Losses of power, all together.
+    /// Total number of power losses.
     pub losses: u64,
-    /// Of them in the middle of an opening.
+    /// Number of power losses that occurred while the ledger was being opened.
     pub in_recovery: u64,
-    /// Openings that discarded a torn tail.
+    /// Number of recoveries that discarded a partially written end of the journal.
     pub torn_tails: u64,
-    /// Openings that replayed commits into the store.
+    /// Number of recoveries that replayed commits into the store.
     pub replays: u64,
-    /// Openings that took the kept tree instead of reading the state.
+    /// Number of recoveries that loaded the saved Merkle tree instead of rebuilding it from the state.
     pub kept_trees: u64,
-    /// Openings that found more committed than was acknowledged.
+    /// Number of recoveries that found more committed blocks than had been acknowledged.
     pub ahead: u64,
-    /// Openings that found a compressed segment.
+    /// Number of recoveries that found a compressed segment.
     pub compressed: u64,
 }
 
 impl Tally {
-    /// Both together.
+    /// Returns the sum of two tallies.
     #[must_use]
     pub const fn and(self, other: Self) -> Self {
         Self {
@@ -76,28 +78,29 @@ impl Tally {
 }
 
 impl Images {
-    /// Writes the stories and counts their write points.
+    /// Generates the scripted chains and counts their write operations.
     ///
     /// # Errors
-    /// When a story can't be written.
+    /// Fails if a chain cannot be generated.
     pub fn new() -> Result<Self, Failure> {
         Ok(Self { told: (0..STORIES).map(Told::new).collect::<Result<_, _>>()? })
     }
 
-    /// Injects a bug into the compression of every story.
+    /// Injects a bug into the journal compression of every scripted chain.
     #[must_use]
     pub fn with_bug(mut self, bug: CompressionBug) -> Self {
         self.told.iter_mut().for_each(|told| told.bug = Some(bug));
         self
     }
 
-    /// Write points of all stories: so many images in a row meet each once.
+    /// Returns the number of consecutive crash images that covers every write operation of every scripted
+    /// chain.
     #[must_use]
     pub fn points(&self) -> u64 {
         self.told.iter().map(|told| told.points).max().unwrap_or(0) * STORIES
     }
 
-    /// Where the image of a number is cut off.
+    /// Describes at which write of which scripted chain the crash image `number` loses power.
     #[must_use]
     pub fn describe(&self, number: u64) -> String {
         let (told, point) = self.place(number);
@@ -110,10 +113,11 @@ impl Images {
         (told, 1 + number / STORIES % told.points)
     }
 
-    /// Makes the image of a number, and opens it; `mistaken`: with a store that notes a checkpoint first.
+    /// Creates the crash image `number`, recovers the ledger and checks it. If `mistaken` is set, the store
+    /// has an injected bug: it records a checkpoint before the data is durable.
     ///
     /// # Errors
-    /// What is not as it must be.
+    /// Returns a description of the first check that failed.
     pub fn run(&self, number: u64, mistaken: bool) -> Result<Tally, String> {
         let (told, point) = self.place(number);
         let disk = MemDisk::new(number);
@@ -144,7 +148,7 @@ impl Told {
         };
         let segment_bytes = [64, 96, 24, 1_024][(number % 4) as usize] * 1_024;
         let options = LedgerOptions {
-            // Few: a commit waits for the store.
+            // With a small lag, commits wait for the store.
             lag_heights: [512, 4, 10, 6][(number % 4) as usize],
             retain_states: [32, 4][(number % 2) as usize],
             background: false,
@@ -177,7 +181,7 @@ impl Told {
     }
 }
 
-/// What the ledger said is done, and so must be there whatever happens.
+/// The writes that the ledger has acknowledged, which must survive any power loss.
 #[derive(Debug, Default)]
 struct Acknowledged {
     height: Height,
@@ -238,7 +242,8 @@ impl Run<'_> {
         self.open()?.map(|_| ()).map_err(|error| format!("it does not open again: {error}"))
     }
 
-    /// Opens, and goes on with the story until the power goes at the n-th operation from now.
+    /// Opens the ledger and continues the scripted chain until the power fails after `operations` more
+    /// writes.
     fn life(&mut self, operations: u64) -> Result<(), String> {
         self.disk.cut_power_after(Some(operations));
         let mut opened = match self.open()? {
@@ -271,7 +276,8 @@ impl Run<'_> {
         self.tally.losses += 1;
     }
 
-    /// Opens what the power left; the outer error is what must never be.
+    /// Opens the ledger after a power loss. The outer error is a violated invariant, and the inner error is
+    /// the ledger's.
     fn open(&mut self) -> Result<Result<Opened, LedgerError>, String> {
         let opened = match self.told.open(&self.disk, &self.store) {
             Ok(opened) => opened,
@@ -308,7 +314,7 @@ impl Run<'_> {
     }
 }
 
-/// While the power is cut, that is the only reason to fail.
+/// Checks that an error was caused by the simulated power loss, which is the only permitted cause.
 fn by_power(error: &LedgerError) -> Result<(), String> {
     let text = error.to_string();
     if text.contains("simulated power loss") {

@@ -1,19 +1,21 @@
-//! Damage: power that goes at any write, and bytes that rot in any file, against a ledger whose truth is known.
+//! Damage tests: power loss at any write and corruption in any file, applied to a ledger whose correct
+//! contents are known. A *story* is a scripted sequence of ledger operations, and its *truth* is the expected
+//! ledger contents at each height.
 //!
 //! ```text
 //!  story ──► told to a ledger ──► cut off at a write ──► what the power left ──► opened ──► equals the truth
 //!                  └──► a folder ──► one place damaged ──► opened and read ──► the truth, or an error
 //! ```
 //!
-//! | file | what |
+//! | File | Contents |
 //! | --- | --- |
-//! | `story.rs` | what is done to a ledger: bodies, executions, commits, slices, checkpoints, ends of epochs |
-//! | `writer.rs` | a story told for the first time |
+//! | `story.rs` | the scripted operations: bodies, executions, commits, store writes, checkpoints, epoch changes |
+//! | `writer.rs` | generates a story from a seed |
 //! | `actors.rs` | accounts, assets and entries of a story |
-//! | `truth.rs` | what a reader must find at each height |
-//! | `store.rs`, `note.rs` | a store that loses power beside a simulated disk |
-//! | `image.rs` | crash images, each made from its number |
-//! | `rot/` | a data folder with one damaged place |
+//! | `truth.rs` | the expected contents at each height |
+//! | `store.rs`, `note.rs` | a store that loses power together with a simulated disk |
+//! | `image.rs` | crash images, each derived from its number |
+//! | `rot/` | a data directory with one corruption |
 //! | `small_disk.rs` | a real file system that can be filled |
 
 mod actors;

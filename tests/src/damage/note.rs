@@ -1,10 +1,11 @@
 //! A small file that is replaced as a whole, on a disk that loses power.
 
-/// Its content, before and after the last sync. `None`: there is no such file.
+/// A simulated small file, with its content before and after the last sync. `None` means that the file does
+/// not exist.
 #[derive(Clone, Debug)]
 pub(super) struct Note<T> {
     durable: Option<T>,
-    /// Replaced, but not synced: after a loss of power this or what was before.
+    /// Content that was written but not synced. A power loss leaves either this or the durable content.
     written: Option<Option<T>>,
 }
 
@@ -15,7 +16,7 @@ impl<T> Default for Note<T> {
 }
 
 impl<T> Note<T> {
-    /// Replaces it, or removes it.
+    /// Replaces the file's content without syncing. `None` removes the file.
     pub(super) fn write(&mut self, content: Option<T>) {
         self.written = Some(content);
     }
@@ -27,7 +28,7 @@ impl<T> Note<T> {
         }
     }
 
-    /// What is left of it: what was written last, if that survives.
+    /// Simulates a power loss, which keeps the unsynced content only if `survives` is true.
     pub(super) fn lose_power(&mut self, survives: bool) {
         if survives {
             self.sync();
@@ -37,7 +38,7 @@ impl<T> Note<T> {
 }
 
 impl<T: Clone> Note<T> {
-    /// What a process reads.
+    /// Returns the most recently written content, whether it is synced or not.
     pub(super) fn read(&self) -> Option<T> {
         self.written.as_ref().unwrap_or(&self.durable).clone()
     }

@@ -6,10 +6,10 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use tempfile::TempDir;
 
-/// What is written at once.
+/// Size of each write that fills the file system.
 const CHUNK_BYTES: usize = 64 * 1024;
 
-/// A file system in memory, which goes when this is dropped.
+/// A mounted in-memory file system, which is unmounted on drop.
 #[derive(Debug)]
 pub struct SmallDisk(TempDir);
 
@@ -35,7 +35,7 @@ impl SmallDisk {
         Self(mount().expect("skipped: cannot mount a tmpfs"))
     }
 
-    /// Where it is.
+    /// Returns the mount point.
     #[must_use]
     pub fn path(&self) -> &Path {
         self.0.path()
@@ -45,10 +45,10 @@ impl SmallDisk {
         self.path().join("ballast")
     }
 
-    /// Fills it to the last byte.
+    /// Fills the file system completely with a ballast file.
     ///
     /// # Errors
-    /// Those of the file system, but that it is full.
+    /// Fails on any file system error other than lack of space.
     pub fn fill(&self) -> io::Result<()> {
         let mut ballast = File::options().append(true).create(true).open(self.ballast())?;
         loop {
@@ -60,10 +60,10 @@ impl SmallDisk {
         }
     }
 
-    /// Gives back what [`Self::fill`] took.
+    /// Frees the space that [`Self::fill`] used.
     ///
     /// # Errors
-    /// Those of the file system.
+    /// Fails if the ballast file cannot be removed.
     pub fn make_space(&self) -> io::Result<()> {
         fs::remove_file(self.ballast())
     }
@@ -71,7 +71,7 @@ impl SmallDisk {
 
 impl Drop for SmallDisk {
     fn drop(&mut self) {
-        // A file that is still open keeps it until then.
+        // The lazy unmount completes when the last open file is closed.
         let _ = Command::new("umount").arg("--lazy").arg(self.path()).status();
     }
 }

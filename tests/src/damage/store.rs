@@ -1,4 +1,5 @@
-//! A store in memory that loses power together with a disk, and then keeps what of the last sets it likes.
+//! An in-memory store that loses power together with a simulated disk, and then keeps an arbitrary subset of
+//! its unsynced writes.
 
 use super::note::Note;
 use crate::sim::Random;
@@ -15,7 +16,7 @@ type Pairs = Vec<(Vec<u8>, Vec<u8>)>;
 struct State {
     now: Entries,
     durable: Entries,
-    /// Everything since the last checkpoint, in order.
+    /// All writes since the last checkpoint, in order.
     unsynced: Vec<(Key, Option<Vec<u8>>)>,
     applied: Note<(Applied, Manifest)>,
     /// A [`TreeFile`]'s bytes.
@@ -23,7 +24,8 @@ struct State {
     damaged: Note<String>,
 }
 
-/// Clones share one store. Each set, each half of a checkpoint and of a note is an operation of the disk beside it.
+/// An in-memory store that can lose power. Clones share the same data. Each write, and each of the two phases
+/// of a checkpoint or of a small file's replacement, counts as one operation of the simulated disk.
 #[derive(Clone, Debug)]
 pub(crate) struct FragileStore {
     power: MemDisk,
@@ -32,13 +34,13 @@ pub(crate) struct FragileStore {
 }
 
 impl FragileStore {
-    /// An empty store on the power of a disk.
+    /// Creates an empty store that loses power together with `disk`.
     #[must_use]
     pub(crate) fn beside(disk: &MemDisk) -> Self {
         Self { power: disk.clone(), notes_first: false, state: Arc::default() }
     }
 
-    /// A mistake made on purpose: a checkpoint is noted, but nothing that it stands for is made durable.
+    /// Injects a bug: the store records each checkpoint without making the checkpoint's data durable.
     #[must_use]
     pub(super) fn that_notes_first(self) -> Self {
         Self { notes_first: true, ..self }
@@ -52,7 +54,8 @@ impl FragileStore {
         self.power.operate().map_err(|error| StoreError::Failed(error.to_string()))
     }
 
-    /// Writes a note as a file is replaced: it may be there when the power goes, and stays once that is synced.
+    /// Replaces a small file in two operations, a write and a sync. A power loss between them may keep either
+    /// content.
     fn note<T>(&self, which: fn(&mut State) -> &mut Note<T>, content: Option<T>) -> Result<(), StoreError> {
         self.operate()?;
         which(&mut self.state()).write(content);
@@ -61,8 +64,8 @@ impl FragileStore {
         Ok(())
     }
 
-    /// What the disk's loss of power leaves of the sets since the last checkpoint: none, all, or what the seed
-    /// wants: half of the seeds keep the first ones, half any.
+    /// Simulates a power loss. Depending on `loss`, the store keeps none, all or a random part of the writes
+    /// since the last checkpoint. Half of the seeds keep a prefix, and the others an arbitrary subset.
     pub(crate) fn lose_power(&self, loss: PowerLoss) {
         let mut state = self.state();
         let unsynced = std::mem::take(&mut state.unsynced);
@@ -121,7 +124,7 @@ impl Store for FragileStore {
     }
 
     fn checkpoint(&self, applied: Applied, manifest: &Manifest) -> Result<(), StoreError> {
-        // The power may go before everything is durable, and before the note of that is.
+        // The power may fail before the data is durable, and again before the checkpoint is recorded.
         self.operate()?;
         let mut state = self.state();
         if !self.notes_first {

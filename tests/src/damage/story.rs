@@ -1,4 +1,5 @@
-//! A chain that is written down once and then told again and again, to disks that lose power and rot.
+//! A scripted sequence of ledger operations that is generated once and then replayed many times, on disks
+//! that lose power or corrupt data.
 
 use super::truth::Truth;
 use quorate_journal::Options;
@@ -6,38 +7,38 @@ use quorate_ledger::{GenesisState, Ledger, LedgerError, LedgerOptions};
 use quorate_types::{Block, Height};
 use std::ops::ControlFlow;
 
-/// Why a story could not be written.
+/// An error that occurred while generating or replaying a scripted chain.
 pub type Failure = Box<dyn std::error::Error + Send + Sync>;
 
-/// How long a story is, and how often things happen in it.
+/// Parameters for generating a scripted chain: its length and the frequency of its events.
 #[derive(Clone, Copy, Debug)]
 pub struct Plan {
-    /// The same seed gives the same story.
+    /// The random seed. Equal seeds generate equal chains.
     pub seed: u64,
-    /// Blocks that are committed.
+    /// Number of blocks to commit.
     pub heights: u64,
-    /// So many of a hundred heights are followed by a checkpoint.
+    /// Percentage of heights that are followed by a checkpoint.
     pub checkpoint_percent: u64,
-    /// Every so many heights end an epoch.
+    /// Number of heights per epoch.
     pub epoch_heights: u64,
 }
 
-/// One thing that is done to the ledger.
+/// One scripted operation on the ledger.
 #[derive(Clone, Debug)]
 pub enum Step {
     /// A block's body is appended; it may be one that is never committed.
     Body(Block),
-    /// What was appended is made durable.
+    /// All appended data is synced to disk.
     Sync(Height),
     /// A block is executed; it may be one that is never committed.
     Execute(Block),
     /// The block of a height is committed.
     Commit(Height),
-    /// So many entries of what the store lacks are written.
+    /// Up to this many pending state entries are written to the store.
     Write(Height, usize),
-    /// So many steps of a scrub.
+    /// This many steps of the background integrity check (scrub) are run.
     Scrub(Height, usize),
-    /// A checkpoint at a height.
+    /// The store makes a checkpoint at this height.
     Checkpoint(Height),
     /// A closed segment is compressed, if there is one and the ledger has compaction turned on.
     Compress(Height),
@@ -55,18 +56,18 @@ impl Step {
     }
 }
 
-/// What is done, and what must be there afterwards.
+/// A scripted sequence of ledger operations, with the expected ledger contents at each height.
 #[derive(Debug)]
 pub struct Story {
-    /// What the chain starts from.
+    /// The chain's genesis state.
     pub genesis: GenesisState,
-    /// Everything that is done, in order.
+    /// All ledger operations, in order.
     pub steps: Vec<Step>,
-    /// What a reader must find at each height.
+    /// The expected ledger contents at each height.
     pub truth: Truth,
 }
 
-/// Returns a short story that is always the same, and options that keep its ledger small.
+/// Returns a short, fixed scripted chain, and options that keep its ledger small.
 ///
 /// # Errors
 /// Fails if the story cannot be written.
@@ -77,10 +78,10 @@ pub fn small_ledger() -> Result<(Story, LedgerOptions), Failure> {
 }
 
 impl Story {
-    /// Commits the block of a height as the story has it; it must have been executed.
+    /// Commits the scripted block at `height`, which the ledger must already have executed.
     ///
     /// # Errors
-    /// The ledger's.
+    /// Fails if the script has no such height or the ledger rejects the commit.
     pub fn commit(&self, ledger: &mut Ledger, height: Height) -> Result<(), LedgerError> {
         let Some(told) = self.truth.block(height) else {
             return Err(LedgerError::Damaged { height, what: "the story has no such height".into() });
@@ -88,10 +89,10 @@ impl Story {
         ledger.commit(told.block.hash(), told.path.clone(), told.certificate.clone()).map(|_| ())
     }
 
-    /// Does one step.
+    /// Applies one scripted operation to the ledger.
     ///
     /// # Errors
-    /// The ledger's.
+    /// Returns the ledger's error if the operation fails.
     pub fn tell(&self, ledger: &mut Ledger, step: &Step) -> Result<(), LedgerError> {
         match step {
             Step::Body(block) => ledger.append_body(block),
@@ -105,10 +106,10 @@ impl Story {
         }
     }
 
-    /// Does every step above the tip.
+    /// Applies every scripted operation for the heights above the ledger's tip.
     ///
     /// # Errors
-    /// The ledger's.
+    /// Returns the ledger's error if an operation fails.
     pub fn tell_rest(&self, ledger: &mut Ledger) -> Result<(), LedgerError> {
         let from = ledger.tip().height;
         self.steps.iter().filter(|step| step.height() > from).try_for_each(|step| self.tell(ledger, step))

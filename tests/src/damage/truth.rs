@@ -1,4 +1,4 @@
-//! What a reader must find at each height, and the comparison.
+//! The expected contents of a ledger at each height, and the comparison of a ledger with them.
 
 use super::actors::{accounts, keys};
 use super::story::Failure;
@@ -11,15 +11,15 @@ use std::collections::BTreeMap;
 use std::fmt::{self, Debug, Display};
 use std::sync::Arc;
 
-/// How far below the tip states are looked at, beside the tip's own.
+/// Distances below the tip at which past states are also checked.
 const EARLIER: [u64; 3] = [1, 3, 9];
 
-/// Why a ledger is not what it must be.
+/// A way in which a ledger differs from its expected contents.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Trouble {
-    /// It answered an error instead of a value.
+    /// The ledger returned an error instead of a value.
     Refused(String),
-    /// It answered something else than the truth.
+    /// The ledger returned a wrong value.
     Wrong(String),
 }
 
@@ -45,7 +45,7 @@ fn same<T: PartialEq + Debug>(what: impl Display, found: &T, expected: &T) -> Re
     Err(Trouble::Wrong(format!("{what}: {}, not {}", short(found), short(expected))))
 }
 
-/// As much of a value as fits a line.
+/// Formats a value for a message, truncated to 160 characters.
 fn short(value: &impl Debug) -> String {
     format!("{value:?}").chars().take(160).collect()
 }
@@ -53,19 +53,19 @@ fn short(value: &impl Debug) -> String {
 /// Height and index in the block.
 type Place = (Height, u32);
 
-/// A height as the story has it.
+/// The expected contents of the ledger at one height.
 #[derive(Debug)]
 struct Moment {
     tip: Tip,
-    /// `None` at genesis.
+    /// The block at this height, or `None` at genesis.
     block: Option<Arc<CommittedBlock>>,
     state: BTreeMap<StateKey, Option<StateValue>>,
     accounts: BTreeMap<AccountId, Option<AccountRecord>>,
-    /// Where the transactions of each account are, latest first.
+    /// Positions of each account's transactions, latest first.
     history: BTreeMap<AccountId, Vec<Place>>,
 }
 
-/// Every height of a story.
+/// The expected contents of the ledger at every height of a scripted chain.
 #[derive(Debug)]
 pub struct Truth(Vec<Moment>);
 
@@ -76,7 +76,7 @@ impl Truth {
         Ok(truth)
     }
 
-    /// Adds what the reference has at its tip.
+    /// Records the contents of the reference ledger at its current tip.
     pub(super) fn record(&mut self, ledger: &Ledger) -> Result<(), Failure> {
         let reader = ledger.reader();
         let state = keys().into_iter().map(|key| Ok((key.clone(), reader.latest()?.get(&key)?)));
@@ -114,10 +114,10 @@ impl Truth {
         self.0.get(usize::try_from(height.0).ok()?)
     }
 
-    /// Compares everything that can be asked with the truth at the ledger's tip.
+    /// Compares the result of every ledger query with the expected contents at the ledger's tip.
     ///
     /// # Errors
-    /// The first thing that differs or is refused.
+    /// Returns the first query that fails or gives a wrong value.
     pub fn check(&self, ledger: &Ledger) -> Result<(), Trouble> {
         let (reader, tip) = (ledger.reader(), ledger.tip());
         let Some(moment) = self.moment(tip.height) else {
@@ -135,7 +135,7 @@ impl Truth {
         self.check_states(&reader, tip.height)
     }
 
-    /// The state at the tip, and at some earlier heights if they are kept.
+    /// Checks the state at the tip, and at some earlier heights unless they have been pruned.
     fn check_states(&self, reader: &Reader, tip: Height) -> Result<(), Trouble> {
         check_state(&reader.latest()?, &self.0[tip.0 as usize])?;
         for back in EARLIER.into_iter().filter(|back| *back <= tip.0) {

@@ -1,4 +1,4 @@
-//! A story told for the first time, to a ledger in memory that nothing happens to.
+//! Generates a scripted chain by running it on a fault-free, in-memory reference ledger.
 
 use super::actors::{
     CHAIN, COUPON, DATA_KEYS, RECEIVERS, SENDERS, change, data_key, genesis, key, receiver, sender,
@@ -20,22 +20,23 @@ use quorate_types::{
 use std::path::Path;
 use std::sync::Arc;
 
-/// Most heights that are executed before the first of them is committed.
+/// Maximum number of blocks that are executed before the first of them is committed.
 const BURST_MAX: u64 = 4;
-/// Most transactions of a block.
+/// Maximum number of transactions in a block.
 const BATCH_MAX: u64 = 5;
-/// Longest value of a data entry: several sectors.
+/// Maximum size of a data entry's value. It spans several disk sectors.
 const VALUE_BYTES_MAX: u64 = 2_400;
-/// Most entries that are written behind at once: less than a block's mostly.
+/// Maximum number of state entries in one write to the store. Most blocks change more entries than this.
 const SLICE_ENTRIES_MAX: u64 = 24;
-/// Most steps of a scrub in a row.
+/// Maximum number of consecutive scrub steps.
 const SCRUB_STEPS_MAX: u64 = 12;
 
 impl Story {
-    /// Writes a story.
+    /// Generates a scripted chain from a plan.
     ///
     /// # Errors
-    /// When the ledger refuses what the plan makes; that is a mistake here or there.
+    /// Fails if the ledger rejects a generated operation, which indicates a bug in the generator or the
+    /// ledger.
     pub fn write(plan: Plan) -> Result<Self, Failure> {
         let genesis = genesis()?;
         let (disk, store) = (Arc::new(MemDisk::new(plan.seed)), Box::new(MemoryStore::default()));
@@ -54,7 +55,7 @@ impl Story {
     }
 }
 
-/// Tells the story for the first time.
+/// Generates the operations of a scripted chain and applies them to the reference ledger.
 struct Writer {
     ledger: Ledger,
     random: Random,
@@ -63,7 +64,7 @@ struct Writer {
 }
 
 impl Writer {
-    /// A few blocks on each other, then their commits.
+    /// Appends and executes a few consecutive blocks, and then commits them.
     fn burst(&mut self, plan: &Plan) -> Result<(), Failure> {
         let tip = self.ledger.tip().clone();
         let count = (1 + self.random.below(BURST_MAX)).min(plan.heights - tip.height.0);
@@ -88,7 +89,8 @@ impl Writer {
         self.commits(&blocks, plan)
     }
 
-    /// Commits all of a burst: some by a certificate of their own, some by that of the last one (R22).
+    /// Commits a run of executed blocks. Some get their own certificate, and others are proven by the last
+    /// block's (R22).
     fn commits(&mut self, blocks: &[(Block, BlockResult)], plan: &Plan) -> Result<(), Failure> {
         for (place, (block, _)) in blocks.iter().enumerate() {
             let own = self.random.chance(50);
@@ -106,7 +108,8 @@ impl Writer {
         Ok(())
     }
 
-    /// What a ledger's own threads do meanwhile.
+    /// Adds the operations that a ledger's background threads perform between commits, such as store writes
+    /// and scrubs.
     fn between_commits(&mut self, height: Height, plan: &Plan) -> Result<(), Failure> {
         while self.random.chance(50) {
             let entries = 1 + self.random.below(SLICE_ENTRIES_MAX) as usize;
@@ -131,7 +134,8 @@ impl Writer {
         Ok(())
     }
 
-    /// Now and then another block at the same height, which a view drops.
+    /// With a probability of 20%, adds a competing block at the same height, as if a view change discarded
+    /// it.
     fn rival(&mut self, block: &Block) -> Result<(), Failure> {
         if !self.random.chance(20) {
             return Ok(());
@@ -193,7 +197,7 @@ impl Writer {
         let amount = match self.random.below(100) {
             0..15 => return self.data(number),
             15..20 => return Ok(self.supply(number)),
-            // All of it: the entry of the balance goes.
+            // Transfer the whole balance, which deletes its state entry.
             20..27 => self.balance(number, asset, parent)?,
             // More than anyone has: the transaction fails.
             27..35 => Amount(1_000_000),
@@ -202,7 +206,8 @@ impl Writer {
         Ok(Instruction::Transfer { to, asset, amount, memo })
     }
 
-    /// Writes an entry, or removes one, which fails if there is none.
+    /// Returns an instruction that writes or deletes a data entry. Deleting an absent entry makes the
+    /// transaction fail.
     fn data(&mut self, number: u8) -> Result<Instruction, Failure> {
         let (namespace, key) = (sender(number), data_key(self.random.below(DATA_KEYS))?);
         if self.random.chance(20) {
@@ -213,7 +218,8 @@ impl Writer {
         Ok(Instruction::PutData { namespace, key, value: Bytes::new(value)? })
     }
 
-    /// More or less of the second asset; only its issuer makes more.
+    /// Returns an instruction that mints, burns or freezes the second asset. Minting succeeds only for the
+    /// issuer.
     fn supply(&mut self, number: u8) -> Instruction {
         let amount = Amount(u128::from(1 + self.random.below(40)));
         match self.random.below(2) {

@@ -1,5 +1,5 @@
-//! Archives: whatever is in one, reading gives an error or what was written, and importing gives blocks of the
-//! chain or none.
+//! Fuzz target for block archives. For any input, reading returns an error or the written blocks, and
+//! importing commits only blocks of the real chain.
 
 use super::genuine::CHAIN;
 use super::journal::GENESIS;
@@ -15,7 +15,7 @@ use std::ops::ControlFlow;
 use std::path::Path;
 use std::sync::{Arc, LazyLock};
 
-/// Blocks of the chain that all genuine parts are from.
+/// Number of blocks in the genuine chain.
 const BLOCKS: usize = 4;
 
 fn go_on(_: Stage, _: u64, _: u64) -> ControlFlow<()> {
@@ -28,11 +28,11 @@ fn empty() -> Opened {
         .expect("an empty disk")
 }
 
-/// A chain of empty blocks, certified by all.
+/// A genuine chain of empty blocks that all validators certified, and its archive.
 struct Honest {
     bytes: Vec<u8>,
     blocks: Vec<ArchivedBlock>,
-    /// Genesis first.
+    /// The block hashes by height, starting with genesis.
     hashes: Vec<BlockHash>,
 }
 
@@ -73,7 +73,8 @@ pub(super) fn honest() -> &'static [u8] {
     &HONEST.bytes
 }
 
-/// The first height, the blocks up to the end or the first error, and how many bytes these are.
+/// Reads an archive up to its end or first error. Returns the first height, the blocks and their size in
+/// bytes.
 fn read(bytes: &[u8]) -> (Height, Vec<ArchivedBlock>, usize) {
     let Ok(mut reader) = ArchiveReader::open(bytes) else { return (Height(1), Vec::new(), 0) };
     let mut blocks = Vec::new();
@@ -106,7 +107,7 @@ fn damaged(script: &mut Script<'_>) -> Vec<u8> {
     bytes
 }
 
-/// An archive by somebody who makes every checksum right: genuine blocks in any order, some of them changed.
+/// Builds an archive with valid checksums from genuine blocks in arbitrary order, some of them modified.
 fn forged(script: &mut Script<'_>) -> Vec<u8> {
     let first = Height(1 + script.below(3) as u64);
     let mut writer = ArchiveWriter::begin(Vec::new(), CHAIN, first).expect("into memory");
@@ -128,8 +129,9 @@ fn forged(script: &mut Script<'_>) -> Vec<u8> {
     writer.end().expect("into memory")
 }
 
-/// Any bytes, a damaged archive or a forged one. What reads is written the same again. What an import of it
-/// commits is the honest chain, as far as it goes; and the honest archive brings the rest.
+/// Fuzzes archive import with arbitrary bytes, a damaged archive or a forged one. The blocks that can be read
+/// must encode to the same bytes. An import may commit only a prefix of the genuine chain, and importing the
+/// genuine archive must then complete it.
 pub fn archive(data: &[u8]) {
     let mut script = Script::new(data);
     let bytes = match script.below(3) {

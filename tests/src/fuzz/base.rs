@@ -1,4 +1,4 @@
-//! What a source of a base answers, and so what a backup holds.
+//! Fuzz target for the responses of a state snapshot source, which are also the contents of a backup.
 
 use crate::bases::{Chain, Machine, Source, transfer};
 use quorate_journal::PowerLoss;
@@ -9,7 +9,7 @@ use quorate_types::codec::{decode, encode};
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-/// Low heights make short answers.
+/// Height up to which the source makes snapshots. A low height keeps the responses short.
 const BASE_BELOW: u64 = 13;
 const TRUSTED: u64 = 20;
 
@@ -18,7 +18,8 @@ static CHAIN: LazyLock<Chain> = LazyLock::new(|| {
         |chain: &Chain| chain.pin(8).epoch.0 == 1 && chain.pin(BASE_BELOW).epoch < chain.pin(TRUSTED).epoch;
     (0..).map(|seed| Chain::new(seed, true)).find(changes_early).unwrap()
 });
-/// Its bases are of an epoch between the first and the trusted one, so that everything is asked.
+/// The honest source. Its snapshots are from an epoch between the first and the trusted one, so that a
+/// transfer uses every kind of request.
 static SOURCE: LazyLock<Reader> = LazyLock::new(|| {
     let mut source = Machine::new(&CHAIN, None);
     source.advance(BASE_BELOW).unwrap();
@@ -26,7 +27,7 @@ static SOURCE: LazyLock<Reader> = LazyLock::new(|| {
     source.reader().unwrap()
 });
 
-/// The machine, if it has taken a base.
+/// Runs a state transfer from `source` to a new machine. Returns the machine if it obtained a snapshot.
 fn take(source: Source<'_>) -> Option<Machine<'static>> {
     let machine = Machine::new(&CHAIN, None);
     let trust = Some(CHAIN.pin(TRUSTED));
@@ -44,8 +45,9 @@ pub(super) fn seeds() -> Vec<Vec<u8>> {
     first.into_values().collect()
 }
 
-/// The first byte says which kind of ask gets the rest as its first answer. Whatever is taken then is the truth. As an ask, the
-/// same bytes harm no source.
+/// Fuzzes state transfer. The first byte selects a kind of request, and the remaining bytes are the first
+/// response to it. Any snapshot that is accepted must be genuine. The input is also sent as a request, which
+/// must not harm the source.
 pub fn base(data: &[u8]) {
     if let Ok(ask) = decode::<Ask>(data) {
         drop(SOURCE.answer(ask));

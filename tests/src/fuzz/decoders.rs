@@ -1,5 +1,5 @@
-//! Bytes from peers, clients and disk: whatever they are, decoding does not panic, and what decodes has no
-//! other encoding.
+//! Fuzz targets for bytes from peers, clients and disk. Decoding must never panic, and each value must have
+//! only one encoding.
 
 use super::genuine;
 use super::script::Script;
@@ -26,17 +26,18 @@ use quorate_types::{
 };
 use std::fmt::Debug;
 
-/// Bytes of an input whose lengths are lied about.
+/// Maximum number of input bytes in which length fields are falsified.
 const HOSTILE_BYTES_MAX: usize = 2 * 1024;
 
-/// Decodes all of the bytes; what they give is encoded as they are.
+/// Decodes the whole input, and asserts that the value encodes to the same bytes.
 pub(super) fn canonical<T: BorshSerialize + BorshDeserialize + PartialEq + Debug>(data: &[u8]) -> Option<T> {
     let value = decode::<T>(data).ok()?;
     assert!(encode(&value) == data, "another encoding of {value:?}");
     Some(value)
 }
 
-/// A consensus message: canonical, and verified if and only if it is genuine.
+/// Fuzzes consensus messages. The encoding must be canonical, and verification must accept exactly the
+/// genuine messages.
 pub fn message(data: &[u8]) {
     let Some(message) = canonical::<Message>(data) else { return };
     let expected = genuine::message(&message);
@@ -46,7 +47,8 @@ pub fn message(data: &[u8]) {
     assert!(again.is_some() || matches!(message, Message::Certificate(_)));
 }
 
-/// A record of the vote journal: canonical; added to others, kept short and started from without a panic.
+/// Fuzzes vote log records. The encoding must be canonical. Applying the record, compacting the state and
+/// starting a replica from it must not panic.
 pub fn record(data: &[u8]) {
     let Some(record) = canonical::<Record>(data) else { return };
     let mut state = DurableState::default();
@@ -84,7 +86,8 @@ pub fn record(data: &[u8]) {
     }
 }
 
-/// Evidence: canonical, and accepted if and only if it proves something.
+/// Fuzzes evidence of misbehaviour. The encoding must be canonical, and verification must accept exactly the
+/// valid evidence.
 pub fn evidence(data: &[u8]) {
     let Some(evidence) = canonical::<Evidence>(data) else { return };
     let expected = genuine::evidence(&evidence);
@@ -93,7 +96,8 @@ pub fn evidence(data: &[u8]) {
     assert!(verdict.is_err() || verdict == Ok(evidence.accused()));
 }
 
-/// A transaction as a client sends it: canonical; its signatures have one verdict, alone and in a batch.
+/// Fuzzes client transactions. The encoding must be canonical, and single and batch signature verification
+/// must agree.
 pub fn transaction(data: &[u8]) {
     let Ok(transaction) = Transaction::from_bytes(data) else { return };
     assert_eq!(transaction.bytes(), data);
@@ -164,7 +168,8 @@ pub fn ethereum_transaction(data: &[u8]) {
 /// How many kinds of values [`chain_value`] knows.
 pub const CHAIN_VALUES: u8 = 23;
 
-/// Any other value of the chain: the first byte says which. Canonical, and what is computed of it is computed.
+/// Fuzzes the chain's other types, selected by the first byte. The encoding must be canonical, and computing
+/// derived values such as hashes must not panic.
 pub fn chain_value(data: &[u8]) {
     let mut script = Script::new(data);
     let kind = script.byte() % CHAIN_VALUES;
@@ -223,13 +228,13 @@ fn validator_set(data: &[u8]) {
         let primary = set.primary(quorate_types::Epoch(u64::MAX), quorate_types::View(view));
         assert!(set.get(primary).is_some());
     }
-    // Decoding checks no keys; making the set again does.
+    // Decoding does not validate keys, but constructing the set again does.
     let made = ValidatorSet::new(set.validators().to_vec());
     assert!(made.is_err() || made.is_ok_and(|made| made.hash() == set.hash()));
 }
 
-/// The first byte says of what the rest would be an encoding; then every length in it is made as large as it
-/// gets, one after the other. None of that takes room or time for what is not there.
+/// Fuzzes length fields. The first byte selects a type, and each possible length field in the rest is in turn
+/// set to a huge value. Decoding must not spend memory or time on data that is absent.
 pub fn hostile_lengths(data: &[u8]) {
     let mut script = Script::new(data);
     let kind = script.byte();

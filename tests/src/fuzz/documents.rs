@@ -1,4 +1,4 @@
-//! Files that people write and hand on: genesis documents, cards, keys.
+//! Fuzz targets for files that operators exchange: genesis documents, validator descriptors and keys.
 
 use super::script::Script;
 use quorate_genesis::{Genesis, KeyFile, KeyKind, is_host_port, member, vote_record};
@@ -6,7 +6,8 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// A genesis document: what is read is written again as a document of the same chain.
+/// Fuzzes genesis documents. A document that parses must describe the same chain after being written and
+/// parsed again.
 pub fn genesis_document(data: &[u8]) {
     let Ok(text) = std::str::from_utf8(data) else { return };
     let Ok(genesis) = Genesis::from_json(text) else { return };
@@ -19,7 +20,7 @@ pub fn genesis_document(data: &[u8]) {
     assert!(genesis.members().iter().all(|card| card.verify().is_ok() && is_host_port(&card.address)));
 }
 
-/// A folder of its own, removed when dropped.
+/// A private temporary directory, which is removed on drop.
 struct Folder(PathBuf);
 
 impl Folder {
@@ -41,12 +42,13 @@ impl Folder {
 
 impl Drop for Folder {
     fn drop(&mut self) {
-        // What stays behind is only untidy.
+        // A leftover directory is harmless.
         let _ = std::fs::remove_dir_all(&self.0);
     }
 }
 
-/// A key file, a card or the mark of a vote record: the first byte says which. What is read is sound.
+/// Fuzzes key files, validator descriptors and the vote log's marker file, selected by the first byte. A file
+/// that is accepted must be valid.
 pub fn member_files(data: &[u8]) {
     let mut script = Script::new(data);
     let kind = script.byte();

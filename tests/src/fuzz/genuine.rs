@@ -1,6 +1,6 @@
-//! What verification should say, found without it: ed25519 is deterministic, so with the four secret keys at
-//! hand a signature is genuine exactly if signing again gives the same bytes (whoever lacks a key cannot make
-//! another one that holds).
+//! An independent oracle for signature verification. Ed25519 signing is deterministic and the oracle has all
+//! four secret keys, so a signature is genuine exactly if signing again gives the same bytes. Without the
+//! key, the fuzzer cannot produce a different valid signature.
 
 use borsh::BorshSerialize;
 use quorate_consensus::message::{
@@ -19,7 +19,7 @@ use std::sync::{Arc, LazyLock};
 
 /// The chain that genuine signatures are for.
 pub(super) const CHAIN: ChainId = ChainId([0x51; 32]);
-/// Validators of the set; a certificate needs three of them.
+/// Number of validators. A certificate needs the signatures of three.
 pub(super) const VALIDATORS: u16 = 4;
 const QUORUM: usize = 3;
 
@@ -43,7 +43,7 @@ pub(super) fn key(validator: u16) -> &'static SecretKey {
     &KEYS[usize::from(validator)]
 }
 
-/// Whether the holder of this seat signed it.
+/// Returns whether `signature` is the given validator's genuine signature of `payload`.
 pub(super) fn holds<T: BorshSerialize>(
     domain: Domain,
     signer: ValidatorIndex,
@@ -63,17 +63,18 @@ fn signatures<T: BorshSerialize>(domain: Domain, vote: &T, signatures: &[Validat
     signatures.len() >= QUORUM && ascending && genuine
 }
 
-/// Whether a quorum signed it.
+/// Returns whether a quorum signed the commit certificate.
 pub(super) fn committed(certificate: &CommitCertificate) -> bool {
     signatures(Domain::Commit, &certificate.vote(), &certificate.signatures)
 }
 
-/// Whether a quorum signed it.
+/// Returns whether a quorum signed the prepared certificate.
 pub(super) fn prepared(certificate: &PreparedCertificate) -> bool {
     signatures(Domain::Prepare, &certificate.vote, &certificate.signatures)
 }
 
-/// R1, R18, R24, R25, R47: whether an honest replica takes the message in.
+/// Returns whether an honest replica accepts the message as validly signed and well-formed (R1, R18, R24,
+/// R25, R47).
 pub(super) fn message(message: &Message) -> bool {
     let context = context();
     if message.epoch() != context.epoch {
@@ -134,7 +135,8 @@ fn view_change(change: &ViewChange, context: &EpochContext) -> bool {
         && shows_prepared
 }
 
-/// The highest key of some claims, C above P where equal: view, height, whether a C, block.
+/// Returns the highest certificate that the ViewChanges claim, as its view, height, whether it is a commit
+/// certificate, and block. A commit certificate wins a tie with a prepared one.
 fn highest_key(changes: &[SignedViewChange]) -> (Option<View>, Height, bool, quorate_types::BlockHash) {
     let of = |change: &SignedViewChange| {
         let (c, p) = (change.payload.committed, change.payload.prepared);
@@ -173,7 +175,7 @@ fn new_view(new_view: &NewView, context: &EpochContext) -> bool {
         }
         _ => false,
     };
-    // Of equal ones the first counts: two with other contents cannot both be proven.
+    // The first of equal claims is used, because two claims with different contents cannot both be proven.
     let mut highest: Option<CommitClaim> = None;
     for claim in changes.iter().map(|change| change.payload.committed) {
         if highest.is_none_or(|h| (h.height, h.view) < (claim.height, claim.view)) {
@@ -218,7 +220,7 @@ fn pair<T: BorshSerialize + PartialEq, S: PartialEq>(
         && one(domain, second)
 }
 
-/// R37: whether it proves anything.
+/// Returns whether the evidence proves that a validator misbehaved (R37).
 pub(super) fn evidence(evidence: &Evidence) -> bool {
     match evidence {
         Evidence::Proposals(a, b) => {

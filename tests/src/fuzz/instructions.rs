@@ -1,4 +1,5 @@
-//! Blocks of any instructions on a small state: whoever signs and whatever it says, the state stays sound.
+//! Fuzz target that executes blocks of arbitrary instructions and signers on a small state, whose invariants
+//! must always hold.
 
 use super::genuine::CHAIN;
 use super::private_data;
@@ -22,11 +23,11 @@ use quorate_types::{
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
-/// Keys that there are; the first accounts are there from the start.
+/// Number of keys. The accounts of the first few exist at genesis.
 const KEYS: usize = 10;
-/// What there is of the native asset.
+/// Total supply of the native asset.
 const NATIVE: u128 = 1_000;
-/// Blocks of an input at most.
+/// Maximum number of blocks per input.
 const BLOCKS_MAX: usize = 24;
 /// The first byte of an input that starts with two organisations and the latest rules, and has mostly private data steps.
 pub(super) const MOSTLY_PRIVATE: u8 = 255;
@@ -120,7 +121,7 @@ fn status(script: &mut Script<'_>) -> AccountStatus {
 
 fn person(script: &mut Script<'_>) -> AccountId {
     match script.byte() {
-        // No sound key.
+        // An id that is not a valid public key.
         255 => AccountId([2; 32]),
         byte => id(usize::from(byte)),
     }
@@ -230,7 +231,7 @@ fn transaction(script: &mut Script<'_>, state: &State, is_mostly_private: bool) 
         instructions: List::new(steps).unwrap(),
         ..TransactionBody::new(CHAIN, from, nonce, vec![plain]).unwrap()
     };
-    // Mostly whoever must; now and then just anybody.
+    // Usually the required signers sign, and sometimes arbitrary ones.
     let involved: Vec<_> = [from].into_iter().chain(body.parties()).chain(body.sponsor).collect();
     let must = |key: &PublicKey| {
         involved.iter().any(|id| match state.get(&StateKey::Account(*id)) {
@@ -270,8 +271,8 @@ fn block(state: &State, height: u64, transactions: Vec<Transaction>) -> (Parent,
     (parent, Block { header, transactions: List::new(transactions).unwrap() })
 }
 
-/// Blocks of one to four transactions each; those that are not valid are left out. What is valid executes, and
-/// leaves a sound state, also where the chain moves on to the latest rules.
+/// Fuzzes execution with blocks of one to four transactions, skipping invalid ones. Every valid block must
+/// execute and preserve the state's invariants, including across an upgrade to the latest protocol version.
 pub fn instructions(data: &[u8]) {
     instruction_events(data);
 }

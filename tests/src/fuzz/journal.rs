@@ -1,4 +1,5 @@
-//! Files of a journal: whatever is in them, opening gives an error or a clean journal, never a panic.
+//! Fuzz targets for journal files. For any content, opening must return an error or a consistent journal, and
+//! never panic.
 
 use super::genuine::CHAIN;
 use super::script::Script;
@@ -17,7 +18,7 @@ use std::sync::{Arc, LazyLock};
 
 const SEGMENT_BYTES: u64 = 4096;
 const OPTIONS: Options = Options { segment_bytes: SEGMENT_BYTES, record_bytes_max: 1024 };
-/// Most segments of an input.
+/// Maximum number of segments per input.
 const SEGMENTS_MAX: u64 = 3;
 const FOLDER: &str = "/journal";
 
@@ -34,7 +35,7 @@ fn write(disk: &MemDisk, number: u64, bytes: &[u8]) {
     file.sync_all().expect("a disk without limits");
 }
 
-/// A segment as a writer with no sense would make it: every field is the script's, every checksum right.
+/// Builds a segment whose fields are chosen by the fuzz input, but whose checksums are all valid.
 fn forge(script: &mut Script<'_>, number: u64, sequence: &mut u64) -> Vec<u8> {
     let mut header = [0; SEGMENT_HEADER_BYTES as usize];
     let lies = script.byte();
@@ -48,7 +49,7 @@ fn forge(script: &mut Script<'_>, number: u64, sequence: &mut u64) -> Vec<u8> {
     header[24..32].copy_from_slice(&bytes.to_le_bytes());
     header[32..40].copy_from_slice(&first.to_le_bytes());
     header[40..56].copy_from_slice(&identity);
-    // The chain's, or no owner that there can be.
+    // The owner is the chain journal, or an invalid value.
     header[56] = if lies == u8::MAX { script.byte() } else { 1 };
     header[57..89].copy_from_slice(&CHAIN.0);
     let checksum = blake3::hash(&header[..89]);
@@ -93,8 +94,9 @@ fn forge_record(script: &mut Script<'_>, key: &[u8; 32], sequence: &mut u64, out
     *sequence += 1;
 }
 
-/// Segments of any bytes; or forged with true checksums; or written by a journal, perhaps compressed, and then damaged. The journal
-/// that opens is whole: everything in it reads, one more record fits, and all of it is there the next time.
+/// Fuzzes journal recovery with arbitrary segments, forged segments with valid checksums, or real (possibly
+/// compressed) segments that were damaged. If the journal opens, every record must be readable, an append
+/// must succeed, and all records must survive reopening.
 pub fn journal(data: &[u8]) {
     let mut script = Script::new(data);
     let disk = MemDisk::new(1);
@@ -123,7 +125,7 @@ pub fn journal(data: &[u8]) {
         panic!("a journal that was opened does not open again")
     };
     assert_eq!((again.records, again.torn_tail), (recovered.records, None), "opening changed the records");
-    // Its sequence may be of no sense only where a forged segment says so.
+    // Only a forged segment can make the sequence number implausibly large.
     if recovered.records < u64::MAX / 2 {
         let position = journal.append(9, b"one more").expect("a disk without limits");
         journal.sync().expect("a disk without limits");
@@ -181,8 +183,8 @@ pub(super) static GENESIS: LazyLock<GenesisState> = LazyLock::new(|| {
     GenesisState::new(CHAIN, TimestampMs(1), validator_set(4), parameters, BTreeMap::new())
 });
 
-/// Records of the chain's journal with whole checksums and any content: bodies and commits that nobody wrote.
-/// Opening the ledger gives an error, or a ledger at a height that its journal proves.
+/// Fuzzes ledger recovery with journal records that have valid checksums and arbitrary content. Opening must
+/// return an error, or a ledger at a height that its journal proves.
 pub fn ledger(data: &[u8]) {
     let mut script = Script::new(data);
     let disk = MemDisk::new(1);

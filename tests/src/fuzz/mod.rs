@@ -3,23 +3,23 @@
 //! They run in two ways: on their committed corpus with a fixed number of mutations, as a plain test
 //! (`tests/fuzz.rs`), and under `cargo fuzz` (`tests/fuzz/README.md`), which only wraps them.
 //!
-//! | file | what |
+//! | File | Contents |
 //! | --- | --- |
 //! | `decoders.rs` | bytes from peers, clients and disk |
 //! | `contract_abi.rs` | storage paths and layouts, signatures and ABI-encoded data |
-//! | `proofs.rs` | what a client verifies, and forged |
+//! | `proofs.rs` | genuine and forged proofs that a client verifies |
 //! | `journal.rs` | files of the journal and of the ledger |
 //! | `store_files.rs` | index runs, and sled's log and snapshot |
 //! | `archive.rs` | exported blocks, damaged and forged |
-//! | `base.rs` | what a source of a state transfer answers |
+//! | `base.rs` | responses of a state transfer source |
 //! | `instructions.rs` | blocks of instructions on a small state |
 //! | `private_data.rs` | the steps for private data, and records' contents |
-//! | `documents.rs` | genesis documents, cards, key files |
-//! | `succession.rs` | seals, and the files of a successor |
+//! | `documents.rs` | genesis documents, validator descriptors, key files |
+//! | `succession.rs` | final signed statements and other files of disaster recovery |
 //! | `replica/` | replicas of the consensus core against a Byzantine one |
-//! | `genuine.rs` | what verification should say, found without it |
-//! | `script.rs` | bytes as decisions |
-//! | `seeds.rs` | where the corpora begin |
+//! | `genuine.rs` | an independent oracle for signature verification |
+//! | `script.rs` | turns input bytes into decisions |
+//! | `seeds/` | the initial inputs of the corpora |
 
 #![allow(
     clippy::expect_used,
@@ -65,10 +65,10 @@ pub use succession::succession;
 
 pub use seeds::{CORPUS_BYTES_MAX, CORPUS_FILES_MAX, seeds};
 
-/// A target: its name, which is its corpus folder's too, and what it does with an input.
+/// A fuzz target: its name, which is also that of its corpus directory, and the function that runs an input.
 pub type Target = (&'static str, fn(&[u8]));
 
-/// All targets.
+/// All fuzz targets, by name.
 pub const TARGETS: [Target; 26] = [
     ("archive", archive),
     ("base", base),

@@ -100,7 +100,8 @@ fn vault_signatures(script: &mut Script<'_>, statement: &impl VaultStatement) ->
     List::new(signatures).unwrap()
 }
 
-/// Returns a step that is valid in this state, unless the script makes it deviate. It sets up what is still missing first.
+/// Returns a private data instruction that is valid in this state, unless the fuzz input makes it deviate.
+/// Instructions that create missing prerequisites come first.
 pub(super) fn step(script: &mut Script<'_>, state: &impl StateReader, actor: AccountId) -> Instruction {
     let collection = first_terms().id();
     let version = state.collection_entry(collection).unwrap().map_or(0, |entry| entry.terms.version);

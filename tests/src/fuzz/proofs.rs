@@ -1,5 +1,5 @@
-//! What a client verifies: certified headers, proofs of transactions and of state. What is true is accepted,
-//! and nothing else, however the bytes of a true proof were changed.
+//! Fuzz targets for the proofs that clients verify: certified headers, transaction proofs and state proofs.
+//! Genuine proofs must be accepted, and no modification of one may prove a false statement.
 
 use super::decoders::canonical;
 use super::genuine::{self, CHAIN, VALIDATORS};
@@ -18,9 +18,9 @@ use quorate_types::{
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-/// Blocks of the chain that proofs are about.
+/// Number of blocks in the chain that the proofs refer to.
 const HEIGHTS: usize = 5;
-/// Keys of the state that proofs are about.
+/// Number of keys in the state that the proofs refer to.
 const KEYS: u16 = 300;
 
 struct Chain {
@@ -53,7 +53,8 @@ static TRUE_CHAIN: LazyLock<Chain> = LazyLock::new(|| {
     chain
 });
 
-/// Signatures as the script wants them: by whom, in which order, over what; and whether they all hold.
+/// Builds a signature list whose signers, order and signed payloads the fuzz input chooses. Also returns
+/// whether the list is valid.
 fn signatures<T: borsh::BorshSerialize>(
     script: &mut Script<'_>,
     (domain, other_domain): (Domain, Domain),
@@ -64,7 +65,7 @@ fn signatures<T: borsh::BorshSerialize>(
     let (mut genuine, mut last) = (count >= 3, None);
     for place in 0..count {
         let choice = script.byte();
-        // Mostly the next seat, so that whole certificates are made.
+        // Usually take the next validator, so that valid certificates are common.
         let seat = if choice & 0xc0 == 0xc0 { u16::from(choice & 7) } else { place as u16 };
         let mut signature = sign(seat, domain, CHAIN, vote);
         match choice >> 3 & 7 {
@@ -91,7 +92,8 @@ fn sign<T: borsh::BorshSerialize>(seat: u16, domain: Domain, chain: ChainId, vot
     SecretKey::from_seed(&[seat as u8; 32]).sign(domain, chain, vote)
 }
 
-/// The same signature with the group's order added to S: it holds where S is not checked to be reduced.
+/// Adds the group order to the signature's S. The result verifies only if the verifier accepts an unreduced
+/// S.
 fn add_order(mut signature: Signature) -> Signature {
     const ORDER: [u8; 32] = [
         0xed, 0xd3, 0xf5, 0x5c, 0x1a, 0x63, 0x12, 0x58, 0xd6, 0x9c, 0xf7, 0xa2, 0xde, 0xf9, 0xde, 0x14, 0, 0,
@@ -105,7 +107,7 @@ fn add_order(mut signature: Signature) -> Signature {
     signature
 }
 
-/// Certificates put together by a script: one holds exactly if a quorum of distinct validators signed it.
+/// Fuzzes certificates. A certificate must verify exactly if a quorum of distinct validators signed it.
 pub fn certificates(data: &[u8]) {
     let mut script = Script::new(data);
     let chain = &*TRUE_CHAIN;
@@ -131,7 +133,8 @@ pub fn certificates(data: &[u8]) {
     certified_header(&mut script, commit, top, holds);
 }
 
-/// R22: a header and its result, by the certificate of the block at `top`; then with some bytes changed.
+/// Checks the proof of a header and its result through the certificate of the descendant at `top` (R22),
+/// first as built and then with some bytes changed.
 fn certified_header(script: &mut Script<'_>, commit: CommitCertificate, top: usize, holds: bool) {
     let chain = &*TRUE_CHAIN;
     let bottom = script.below(top + 1);
@@ -144,7 +147,7 @@ fn certified_header(script: &mut Script<'_>, commit: CommitCertificate, top: usi
     let set = &genuine::context().set;
     assert_eq!(proof.verify(Epoch(1), set, CHAIN).is_ok(), holds, "{proof:?}");
     assert!(proof.verify(Epoch(2), set, CHAIN).is_err(), "of another epoch: {proof:?}");
-    // Unless the script has had a quorum sign it for that chain.
+    // The proof can verify for the other chain only if the fuzz input made a quorum sign for it.
     assert!(!holds || proof.verify(Epoch(1), set, ChainId([9; 32])).is_err(), "of another chain: {proof:?}");
     let changed = change(encode(&proof), script);
     if let Some(changed) = canonical::<CertifiedHeader>(&changed) {
@@ -152,7 +155,8 @@ fn certified_header(script: &mut Script<'_>, commit: CommitCertificate, top: usi
     }
 }
 
-/// A certified header from bytes: what is accepted is a block of the chain with its true result.
+/// Asserts that a certified header verifies only if it is a block of the genuine chain with its genuine
+/// result.
 fn accepts_only_the_chain(proof: &CertifiedHeader) {
     let chain = &*TRUE_CHAIN;
     if proof.verify(Epoch(1), &genuine::context().set, CHAIN).is_ok() {
@@ -201,7 +205,8 @@ impl LeafSource for State {
     }
 }
 
-/// Proofs of state entries, true ones with bytes changed, or any bytes: what is accepted is true.
+/// Fuzzes state proofs with modified genuine proofs or arbitrary bytes. A proof that verifies must match the
+/// real state.
 pub fn state_proof(data: &[u8]) {
     let mut script = Script::new(data);
     let state = &*TRUE_STATE;
@@ -222,8 +227,8 @@ pub fn state_proof(data: &[u8]) {
     }
 }
 
-/// Proofs that something is in a list, with bytes changed: what is accepted is in the list, and at its place
-/// if the length is the list's.
+/// Fuzzes Merkle inclusion proofs with modified bytes. A proof that verifies must prove an item of the list,
+/// and its correct index too if the proof states the list's real length.
 pub fn list_proof(data: &[u8]) {
     let mut script = Script::new(data);
     let count = 1 + script.below(40);

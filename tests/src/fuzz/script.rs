@@ -1,6 +1,6 @@
 //! Bytes as a source of decisions: the fuzzer's input, read from front to back.
 
-/// Reads decisions from bytes; behind their end every decision is zero.
+/// Reads decisions from a fuzz input. After the end of the input, every decision is zero.
 #[derive(Clone, Debug)]
 pub(super) struct Script<'a> {
     rest: &'a [u8],
@@ -11,7 +11,7 @@ impl<'a> Script<'a> {
         Self { rest: bytes }
     }
 
-    /// Whether there is nothing left to decide by.
+    /// Returns whether the whole input has been read.
     pub(super) const fn is_empty(&self) -> bool {
         self.rest.is_empty()
     }
@@ -23,7 +23,8 @@ impl<'a> Script<'a> {
         first
     }
 
-    /// A number below `bound` ≥ 1, from one byte, or two if one is too small.
+    /// Reads a number below `bound`, which must be at least 1. Consumes one byte, or two if `bound`
+    /// exceeds 256.
     pub(super) fn below(&mut self, bound: usize) -> usize {
         let mut number = usize::from(self.byte());
         if bound > 256 {
@@ -32,20 +33,21 @@ impl<'a> Script<'a> {
         number % bound
     }
 
-    /// One of the last `window` elements; `None` of an empty slice. A zero byte is the last one.
+    /// Picks one of the last `window` elements of a slice, or `None` if it is empty. A zero byte picks the
+    /// last.
     pub(super) fn recent<'b, T>(&mut self, of: &'b [T], window: usize) -> Option<&'b T> {
         let back = self.below(of.len().clamp(1, window));
         of.get(of.len().checked_sub(1 + back)?)
     }
 
-    /// The next `count` bytes, fewer at the end.
+    /// Reads the next `count` bytes, or fewer if the input ends first.
     pub(super) fn take(&mut self, count: usize) -> &'a [u8] {
         let (taken, rest) = self.rest.split_at(count.min(self.rest.len()));
         self.rest = rest;
         taken
     }
 
-    /// Everything that is left.
+    /// Reads all remaining bytes.
     pub(super) fn rest(&mut self) -> &'a [u8] {
         std::mem::take(&mut self.rest)
     }

@@ -1,4 +1,5 @@
-//! What members hand each other when a chain ends: seals, its last state, its history.
+//! Fuzz target for the files that members exchange in disaster recovery: final signed statements, and the old
+//! chain's last state and history.
 
 use quorate_consensus::seal::{LastWord, Seal, Survivors};
 use quorate_consensus::{CommittedTip, DurableState, EpochContext, SealedBlock};
@@ -21,7 +22,7 @@ struct Genuine {
     at_genesis: Survivors,
     predecessor: Predecessor,
     block: PastBlock,
-    /// Seal, state, history, document.
+    /// The genuine files: final signed statement, state, history and the successor's genesis document.
     files: [Vec<u8>; 4],
 }
 
@@ -88,8 +89,8 @@ pub(super) fn seeds() -> Vec<Vec<u8>> {
     (0..).zip(&GENUINE.files).map(|(kind, file)| [&[kind], &file[..]].concat()).collect()
 }
 
-/// A seal, a state, a history or a successor's document: the first byte says which. The genuine ones are believed, and whatever
-/// is believed is genuine.
+/// Fuzzes one kind of disaster recovery file, selected by the first byte: a final signed statement, a state,
+/// a history or the successor's genesis document. Exactly the genuine files must be accepted.
 pub fn succession(data: &[u8]) {
     let Some((kind, bytes)) = data.split_first() else { return };
     let Genuine { at_genesis, predecessor, block, files } = &*GENUINE;

@@ -11,39 +11,39 @@ use quorate_types::{BlockHash, Epoch, Height, TimestampMs, Transaction, Transact
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
-/// Transactions in the pool that count as more than a block of them.
+/// Number of pending transactions at which the mempool holds more than one block can take.
 const FULL: usize = 8;
-/// What the wall clocks show at the start.
+/// Wall clock time at the start of a schedule, in Unix milliseconds.
 pub(super) const CLOCK_START_MS: u64 = 1_700_000_000_000;
-/// When the chain began.
+/// The chain's genesis timestamp.
 pub(super) const START: TimestampMs = TimestampMs(CLOCK_START_MS - 1_000);
 
 pub(super) struct Actor {
     pub(super) seat: usize,
-    /// `None` while the process is down.
+    /// The consensus core, or `None` while the process is down.
     pub(super) replica: Option<Replica>,
     pub(super) disk: Disk,
     pub(super) executor: Executor,
-    /// Consensus keys by the epoch in which they count.
+    /// The validator's consensus key for each epoch.
     pub(super) keys: BTreeMap<Epoch, SecretKey>,
-    /// The epoch that it is in.
+    /// The validator's current epoch.
     pub(super) context: EpochContext,
     pub(super) pool: Vec<Transaction>,
-    /// R40.
+    /// Transactions whose omission no longer counts as censorship by the primary (R40).
     pub(super) excused: BTreeSet<TransactionId>,
-    /// Transactions that it holds and puts into no block.
+    /// Pending transactions that this validator leaves out of its blocks.
     pub(super) unwanted: BTreeSet<TransactionId>,
-    /// How much later its own proposals leave, milliseconds.
+    /// Extra delay of this validator's proposals, in milliseconds.
     pub(super) late_ms: u64,
-    /// The own monotonic clock, milliseconds.
+    /// The validator's monotonic clock, in milliseconds.
     pub(super) time_ms: u64,
     pub(super) skew_ms: i64,
-    /// What the driver has still to tell the core.
+    /// Inputs that the driver has not yet passed to the consensus core.
     pub(super) inputs: VecDeque<Input>,
-    /// Blocks whose execution takes until the script ends it.
+    /// Blocks whose execution does not finish until the script releases it.
     pub(super) slow_blocks: BTreeSet<BlockHash>,
     pub(super) executing: Vec<SealedBlock>,
-    /// Effects that an operator would hear of.
+    /// Effects that a real node would report to its operator.
     pub(super) alarms: Vec<Effect>,
 }
 
@@ -53,7 +53,7 @@ impl Actor {
         let skew_ms = setup.skew_ms.get(seat).copied().unwrap_or(0);
         let mut keys = BTreeMap::from([(Epoch::ZERO, consensus_key(index))]);
         if let Some(end) = &setup.epoch_end {
-            // A seat of the next epoch with the key of this one, or a new key.
+            // In the next epoch, the validator has either the same key or a new one.
             let own = end.next.validators().get(seat).map(|validator| validator.consensus);
             let candidates = (0..u16::try_from(3 * setup.n()).unwrap_or(u16::MAX)).map(consensus_key);
             keys.extend(candidates.filter(|key| Some(key.public()) == own).map(|key| (Epoch(1), key)));
@@ -83,12 +83,12 @@ impl Actor {
         Now { time: Time(self.time_ms), clock: TimestampMs(clock) }
     }
 
-    /// Its seat in its epoch, if it has the key for it.
+    /// Returns the validator's index in its current epoch, if it has that epoch's key.
     pub(super) fn me(&self) -> Option<u16> {
         self.keys.contains_key(&self.context.epoch).then(|| u16::try_from(self.seat).unwrap_or(u16::MAX))
     }
 
-    /// The epoch that starts after a block, if that ended one.
+    /// Returns the epoch that starts after the block `last`, if that block ends an epoch.
     pub(super) fn epoch_after(&self, setup: &Setup, last: &Committed) -> Option<EpochContext> {
         let end = setup.epoch_end.as_ref().filter(|end| end.height == last.block.height())?;
         Some(EpochContext {
@@ -101,7 +101,7 @@ impl Actor {
         })
     }
 
-    /// Starts from the disk.
+    /// Starts the consensus core from the contents of the disk, and returns its first effects.
     pub(super) fn boot(&mut self, setup: &Setup) -> Vec<Effect> {
         let committed = self.disk.blocks().to_vec();
         let ended = committed.iter().find_map(|block| self.epoch_after(setup, block));
@@ -139,7 +139,7 @@ impl Actor {
         effects
     }
 
-    /// The process ends and the power with it.
+    /// Stops the process and discards everything that was not synced.
     pub(super) fn lose_power(&mut self) {
         self.replica = None;
         self.pool.clear();
@@ -155,7 +155,7 @@ impl Actor {
         Pending::Some { oldest, full: self.pool.len() >= FULL }
     }
 
-    /// The oldest transaction that is in no block between the tip and `parent`.
+    /// Returns a batch with the oldest pending transaction that is in no block between the tip and `parent`.
     pub(super) fn batch(
         &self,
         parent: BlockHash,

@@ -1,4 +1,4 @@
-//! What must never happen, checked over all signatures that exist, whether they arrived anywhere or not.
+//! Checks the safety invariants over all signatures that exist, whether or not they were delivered.
 
 use crate::slot::Slot;
 use quorate_consensus::message::{Recall, ViewChange};
@@ -9,10 +9,10 @@ use quorate_types::{BlockHash, CommitCertificate, Epoch, Height, PreparedCertifi
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// Something that must never happen.
+/// A violated safety invariant.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Violation {
-    /// S1: two blocks of one height are certified, by themselves or by a descendant.
+    /// Two different blocks at one height are certified, directly or through a descendant (S1).
     Fork(Height, BlockHash, BlockHash),
     /// S2: a block is certified with two results.
     Results(Height, BlockHash),
@@ -29,17 +29,17 @@ pub(super) struct Checker {
     quorum: usize,
     pub(super) violations: Vec<Violation>,
     signed: BTreeMap<(usize, Epoch, Slot), [u8; 32]>,
-    /// Below which view each seat is silent.
+    /// For each validator and epoch, the view below which it no longer votes.
     left: BTreeMap<(usize, Epoch), View>,
     prepares: BTreeMap<PrepareVote, Signers>,
     commits: BTreeMap<CommitVote, Signers>,
     view_changes: BTreeMap<(usize, Epoch, View), Arc<ViewChange>>,
-    /// What each seat asked last, after a start.
+    /// The latest `Recall` request of each validator, which it sends after a start.
     recalls: BTreeMap<usize, Recall>,
     /// Every block that anybody made.
     blocks: BTreeMap<BlockHash, SealedBlock>,
     proposed: BTreeMap<(View, Height), BlockHash>,
-    /// What is certified, by itself or by a descendant.
+    /// The certified block at each height, whether directly or through a descendant.
     certified: BTreeMap<Height, BlockHash>,
 }
 
@@ -48,13 +48,13 @@ impl Checker {
         Self { quorum, ..Self::default() }
     }
 
-    /// An honest validator falls silent in all views below this one.
+    /// Records that an honest validator no longer votes in views below `target`.
     pub(super) fn leaves(&mut self, seat: usize, epoch: Epoch, target: View) {
         let left = self.left.entry((seat, epoch)).or_default();
         *left = target.max(*left);
     }
 
-    /// A seat has signed this.
+    /// Records a message that a validator signed, and checks it against the invariants.
     pub(super) fn signed(&mut self, seat: usize, honest: bool, message: &Message) {
         if let Message::Recall(recall) = message {
             self.recalls.insert(seat, recall.payload);
@@ -103,7 +103,7 @@ impl Checker {
         }
     }
 
-    /// A block exists.
+    /// Records a block so that the checker can follow its ancestry.
     pub(super) fn made(&mut self, block: &SealedBlock) {
         self.blocks.entry(block.hash()).or_insert_with(|| block.clone());
     }
@@ -141,12 +141,13 @@ impl Checker {
         }
     }
 
-    /// An honest validator has committed this.
+    /// Records that an honest validator committed a block, and checks for a fork.
     pub(super) fn committed(&mut self, height: Height, block: BlockHash) {
         self.certify(height, block);
     }
 
-    /// The heights at which a C could be formed by whoever does not compare results.
+    /// Returns the heights at which a quorum signed Commits for one block, ignoring whether their results
+    /// agree.
     pub(super) fn certified_whatever_the_result(&self) -> Vec<Height> {
         let mut signers: BTreeMap<(Epoch, View, Height, BlockHash), BTreeSet<usize>> = BTreeMap::new();
         for (vote, by) in &self.commits {
@@ -155,12 +156,13 @@ impl Checker {
         signers.iter().filter(|(_, by)| by.len() >= self.quorum).map(|((.., height, _), _)| *height).collect()
     }
 
-    /// Whether a C could be formed for this height.
+    /// Returns whether the existing signatures certify a block at this height.
     pub(super) fn is_certified(&self, height: Height) -> bool {
         self.certified.contains_key(&height)
     }
 
-    /// P of this view for a block, of all signatures that exist.
+    /// Assembles the prepared certificate for a block in `view` from all existing signatures, if they
+    /// suffice.
     pub(super) fn prepared(&self, view: u64, block: BlockHash) -> Option<PreparedCertificate> {
         let meant = |v: &PrepareVote| v.view == View(view) && v.block == block;
         let (vote, signers) = self.prepares.iter().find(|(v, by)| meant(v) && by.len() >= self.quorum)?;
@@ -168,7 +170,7 @@ impl Checker {
         Some(PreparedCertificate { vote: *vote, signatures })
     }
 
-    /// C of this view for a block, of all signatures that exist.
+    /// Assembles the commit certificate for a block in `view` from all existing signatures, if they suffice.
     pub(super) fn certificate(&self, view: u64, block: BlockHash) -> Option<CommitCertificate> {
         let meant = |v: &CommitVote| v.view == View(view) && v.block == block;
         let (vote, signers) = self.commits.iter().find(|(v, by)| meant(v) && by.len() >= self.quorum)?;

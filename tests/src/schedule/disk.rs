@@ -1,4 +1,4 @@
-//! What survives a power loss: the vote journal, bodies, and the committed chain.
+//! A validator's simulated disk, with the vote log, block bodies and the committed chain.
 
 use super::setup::Slip;
 use quorate_consensus::{DurableState, PersistId, Record, SealedBlock};
@@ -9,22 +9,22 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug)]
 pub(super) struct Committed {
     pub(super) block: SealedBlock,
-    /// Its certificate, or that of a descendant.
+    /// The commit certificate of this block or of a descendant.
     pub(super) certificate: CommitCertificate,
     pub(super) result: ResultHash,
 }
 
 #[derive(Default)]
 pub(super) struct Disk {
-    /// The journal, each record with the epoch in which it was written.
+    /// The vote log. Each record carries the epoch in which it was written.
     records: Vec<(Epoch, Record)>,
     records_synced: usize,
     bodies: BTreeMap<BlockHash, (SealedBlock, bool)>,
-    /// Height h is at h − 1.
+    /// The committed blocks. Height h is at index h − 1.
     blocks: Vec<Committed>,
     /// Whether syncs wait until the script lets them happen.
     pub(super) held: bool,
-    /// Records and bodies to be answered when they are durable.
+    /// The latest vote log write that has not yet been acknowledged as durable.
     unanswered: Option<PersistId>,
     unanswered_bodies: Vec<BlockHash>,
 }
@@ -40,20 +40,21 @@ impl Disk {
         self.unanswered_bodies.push(block.hash());
     }
 
-    /// Everything written is durable now; gives what is to be answered.
+    /// Makes all writes durable. Returns the vote log write and the bodies that must now be acknowledged.
     pub(super) fn sync(&mut self) -> (Option<PersistId>, Vec<BlockHash>) {
         self.records_synced = self.records.len();
         self.bodies.values_mut().for_each(|(_, synced)| *synced = true);
         (self.unanswered.take(), std::mem::take(&mut self.unanswered_bodies))
     }
 
-    /// A committed block with its certificate is durable at once: the ledger's commit returns only then.
+    /// Stores a committed block durably at once, because the real ledger's commit returns only when it is
+    /// durable.
     pub(super) fn commit(&mut self, committed: Committed) {
         self.bodies.retain(|_, (body, _)| body.height() > committed.block.height());
         self.blocks.push(committed);
     }
 
-    /// Of what was not synced nothing survives.
+    /// Discards all unsynced records and bodies.
     pub(super) fn lose_power(&mut self) {
         self.records.truncate(self.records_synced);
         self.bodies.retain(|_, (_, synced)| *synced);
@@ -61,14 +62,15 @@ impl Disk {
         self.held = false;
     }
 
-    /// The disk with the ledger is gone; the journal of votes is beside the key, on another one.
+    /// Discards all blocks and bodies. The vote log survives, because it is stored with the key on another
+    /// disk.
     pub(super) fn lose_ledger(&mut self) {
         self.bodies.clear();
         self.blocks.clear();
     }
 
-    /// The journal of votes is made short, as drivers do: everything so far becomes one record, without what the
-    /// last Commit has settled.
+    /// Compacts the vote log into one snapshot record, as drivers do. Votes that the last Commit settled are
+    /// dropped.
     pub(super) fn shorten_votes(&mut self, epoch: Epoch) {
         let mut state = self.recall(epoch, &[]);
         if let Some((height, _)) = state.commits.last_key_value() {
@@ -79,7 +81,8 @@ impl Disk {
         self.records_synced = 1;
     }
 
-    /// What the records add up to, as far as they are remembered in this epoch.
+    /// Replays the vote log into the state from which the core starts in `epoch`, applying the injected
+    /// driver bugs.
     pub(super) fn recall(&self, epoch: Epoch, slips: &[Slip]) -> DurableState {
         let mut state = DurableState::default();
         let forgets = slips.contains(&Slip::ForgetsLaterRecord);

@@ -1,4 +1,4 @@
-//! What becomes of a core's effects: the duties of a driver, and how it may fail in them.
+//! Carries out the effects of a consensus core as its driver would, with optional injected driver bugs.
 
 use super::actor::Actor;
 use super::disk::Committed;
@@ -12,7 +12,7 @@ use quorate_consensus::{
 };
 use quorate_types::{CommitCertificate, Epoch, Header, ValidatorIndex};
 
-/// Blocks that one answer to a question for blocks holds.
+/// Maximum number of blocks in one response to a block request.
 const SYNC_BLOCKS_MAX: usize = 16;
 
 impl Stage {
@@ -20,7 +20,7 @@ impl Stage {
         self.setup.slips.contains(&slip)
     }
 
-    /// Tells a core something, and everything that follows from it at once.
+    /// Passes an input to a validator's core, and processes all inputs that immediately result from it.
     pub(super) fn step(&mut self, seat: usize, input: Input) {
         self.actor(seat).inputs.push_back(input);
         self.work(seat);
@@ -131,7 +131,7 @@ impl Stage {
         }
     }
 
-    /// Executes whatever is not held, in order.
+    /// Executes the queued blocks in order, except those that the script holds back.
     pub(super) fn execute(&mut self, seat: usize) {
         let ends_at = self.setup.epoch_end.as_ref().map(|end| end.height);
         let actor = self.actor(seat);
@@ -156,7 +156,7 @@ impl Stage {
         let committed = Committed { block: block.clone(), certificate: certificate.clone(), result };
         actor.disk.commit(committed.clone());
         actor.pool.retain(|waiting| !block.block().transactions.contains(waiting));
-        // One transaction a block: its blocks are full only for this stage's primaries.
+        // Blocks hold one transaction, so they always have room for more.
         actor.inputs.push_back(Input::Room(block.height()));
         actor.inputs.push_back(Input::Pending(actor.pending()));
         if let Some(context) = actor.epoch_after(&setup, &committed) {
@@ -183,7 +183,8 @@ impl Stage {
         self.mail_to(seat, peer, Content::WantBlocks(after));
     }
 
-    /// Signs with the key of the epoch, shows it to the checker, and feeds it back; `None` without a key.
+    /// Signs a message with the current epoch's key, reports it to the checker, and feeds it back to the
+    /// core. Returns `None` if the validator lacks that key.
     fn sign(&mut self, seat: usize, unsigned: Unsigned) -> Option<Message> {
         let actor = self.actor(seat);
         let epoch = actor.context.epoch;
@@ -206,7 +207,7 @@ impl Stage {
         };
         let Some(message) = message else { return };
         if let Message::NewView(n) = &message {
-            // A NewView is signed apart from being sent.
+            // A NewView is signed in a separate step from being sent.
             let primary =
                 usize::from(self.actor(seat).context.set.primary(n.contents.epoch, n.contents.view).0);
             self.checker.signed(primary, self.actors.contains_key(&primary), &message);
@@ -232,7 +233,7 @@ impl Stage {
         }
     }
 
-    /// A letter arrives.
+    /// Delivers a message to its recipient, unless the recipient is down.
     pub(super) fn arrive(&mut self, letter: Letter) {
         let Letter { from, to, content, .. } = letter.clone();
         if self.actor(to).replica.is_none() {
@@ -265,7 +266,7 @@ impl Stage {
         }
     }
 
-    /// A validator hears a message, as it would from its network: verified first.
+    /// Verifies a consensus message and passes it to a validator, as the network layer would.
     pub(super) fn hear(&mut self, seat: usize, from: usize, message: Message) {
         let (unverified, context) = (self.slips(Slip::Unverified), &self.actor(seat).context);
         let verified = if unverified && message.epoch() == context.epoch {
@@ -285,14 +286,14 @@ impl Stage {
 }
 
 impl Actor {
-    /// Everything written is durable, and the core is told.
+    /// Makes all writes durable and queues the acknowledgements for the core.
     pub(super) fn sync(&mut self) {
         let (record, bodies) = self.disk.sync();
         self.inputs.extend(record.map(Input::Persisted));
         self.inputs.extend(bodies.into_iter().map(Input::BodyStored));
     }
 
-    /// R46: the key of the epoch before goes.
+    /// Erases the consensus keys of earlier epochs (R46).
     fn erase_old_key(&mut self) {
         let epoch = self.context.epoch;
         self.keys.retain(|of, _| *of >= epoch);

@@ -1,4 +1,4 @@
-//! What executes blocks: a chain of hashes, or the real ledger in memory.
+//! Block execution in scripted schedules: either a cheap hash chain or the real ledger in memory.
 
 use super::actor::START;
 use super::disk::Committed;
@@ -20,12 +20,12 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
 
-/// Whose transactions the clients of a stage submit.
+/// Returns the key of the client that submits all transactions of a schedule.
 fn client() -> SecretKey {
     SecretKey::from_seed(&[77; 32])
 }
 
-/// Whom the client pays one unit with every transaction.
+/// The account that receives one unit from each of the client's transactions.
 pub const PAYEE: AccountId = AccountId([9; 32]);
 
 /// A transfer by the client.
@@ -51,7 +51,7 @@ fn genesis(setup: &Setup) -> GenesisState {
     GenesisState::new(setup.context.chain, START, set, Parameters::default(), entries)
 }
 
-/// What genesis gives.
+/// Returns the result hash of the genesis state.
 pub(super) fn start_result(setup: &Setup) -> ResultHash {
     if setup.with_ledger {
         genesis(setup).result().expect("a small state").hash()
@@ -60,20 +60,21 @@ pub(super) fn start_result(setup: &Setup) -> ResultHash {
     }
 }
 
-/// What a block gives in a chain of hashes.
+/// Computes a block's simulated result by hashing the block with its parent's result.
 pub(super) fn chained(parent: ResultHash, block: BlockHash) -> ResultHash {
     ResultHash(*blake3::hash(&[parent.0, block.0].concat()).as_bytes())
 }
 
 pub(super) enum Executor {
-    /// Results by block; `odd` is wrong in every one, as nondeterminism would make it.
+    /// Simulates results with a hash chain. If `odd` is set, every result is wrong, as nondeterminism would
+    /// make it.
     Hashes { results: BTreeMap<BlockHash, ResultHash>, odd: bool },
-    /// The real one.
+    /// Executes blocks on the real ledger.
     Ledger(Box<Ledger>),
 }
 
 impl Executor {
-    /// After these committed blocks.
+    /// Creates an executor for a validator that has committed the given blocks.
     pub(super) fn new(setup: &Setup, committed: &[Committed]) -> Self {
         if setup.with_ledger {
             let disk = Arc::new(MemDisk::new(1));
@@ -102,7 +103,7 @@ impl Executor {
         }
     }
 
-    /// From now on every result is wrong.
+    /// Makes all further results of the hash chain wrong.
     pub(super) const fn err(&mut self) {
         if let Self::Hashes { odd, .. } = self {
             *odd = true;
@@ -132,7 +133,7 @@ impl Executor {
         }
     }
 
-    /// Reads the real ledger, if that is what executes.
+    /// Returns a reader of the real ledger, or `None` if results come from the hash chain.
     pub(super) fn reader(&self) -> Option<Reader> {
         match self {
             Self::Hashes { .. } => None,

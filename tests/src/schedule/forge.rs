@@ -1,5 +1,5 @@
-//! What a Byzantine validator says: anything it can sign with its own key, and whatever can be made of all
-//! signatures that exist, all of which it sees.
+//! Builds the messages of a Byzantine validator: anything that its key can sign, and any certificate that can
+//! be assembled from all existing signatures, which it all sees.
 
 use super::actor::START;
 use super::executor::{chained, transfer};
@@ -30,7 +30,7 @@ impl Stage {
         contexts.max_by_key(|context| context.epoch).unwrap_or(&self.setup.context).clone()
     }
 
-    /// A Byzantine validator signs this; it has one key for all epochs.
+    /// Signs a message as a Byzantine validator, which uses one key in all epochs.
     fn forge(&mut self, seat: usize, unsigned: Unsigned) -> Message {
         assert!(!self.actors.contains_key(&seat), "the honest sign what their cores say");
         let signer = index(seat);
@@ -39,7 +39,7 @@ impl Stage {
         message
     }
 
-    /// These validators hear it now.
+    /// Delivers a message to the given validators immediately.
     pub fn tell(&mut self, to: &[usize], from: usize, message: &Message) {
         for seat in to {
             self.note(|| format!("{from} ⇒ {seat}  by hand"));
@@ -47,14 +47,14 @@ impl Stage {
         }
     }
 
-    /// It goes into the mail to these validators.
+    /// Queues a message for the given validators. It arrives when the script delivers it.
     pub(super) fn send(&mut self, from: usize, to: &[usize], message: &Message) {
         for seat in to {
             self.mail_to(from, *seat, super::letter::Content::Message(message.clone()));
         }
     }
 
-    /// Where time flows, it says this to these validators again and again.
+    /// Makes validator `from` resend a message to the given validators periodically while time passes.
     pub fn keeps_saying(&mut self, from: usize, to: &[usize], message: Message) {
         self.repeated.push((from, to.to_vec(), message));
     }
@@ -78,8 +78,8 @@ impl Stage {
         self.forge(seat, Unsigned::Proposal(block.header().epoch, View(view), block.clone()))
     }
 
-    /// A Byzantine primary has these validators prepare its block and signs a Commit of its own: what the
-    /// others may sign then makes a C.
+    /// Makes a Byzantine primary lead the validators `with` to prepare its block, and signs its own Commit.
+    /// The Commits that those validators may then sign complete a commit certificate.
     pub fn forge_round(&mut self, primary: usize, view: u64, block: &SealedBlock, with: &[usize]) {
         let (proposal, prepare) =
             (self.forge_proposal(primary, view, block), self.forge_prepare(primary, view, block));
@@ -95,7 +95,7 @@ impl Stage {
         self.forge(seat, Unsigned::Ask(Ask { epoch, target: View(target), counter }))
     }
 
-    /// A Status of a Byzantine validator: in this view, with the tip of that honest one.
+    /// Signs a Byzantine validator's Status that reports `view` and the tip of the honest validator `like`.
     pub fn forge_status(&mut self, seat: usize, view: u64, like: usize) -> Message {
         let tip = self.replica(like).tip().clone();
         let epoch = self.epoch(like);
@@ -103,17 +103,18 @@ impl Stage {
         self.forge(seat, Unsigned::Status(Status { epoch, view, tip, tip_block, prepared: tip }))
     }
 
-    /// The answer of a Byzantine validator that saw a restarted one sign nothing (R47).
+    /// Signs a Byzantine validator's response to a `Recall`, which claims that the restarted validator
+    /// `asker` has signed nothing (R47).
     ///
     /// # Panics
-    /// When the restarted one asks nothing.
+    /// Panics if `asker` has sent no `Recall`.
     pub fn forge_newest(&mut self, seat: usize, asker: usize) -> Message {
         let recall = self.checker.recall(asker).expect("it asked");
         let newest = Newest { asker: index(asker), recall, seen: NewestSigned::default() };
         self.forge(seat, Unsigned::Newest(Box::new(newest)))
     }
 
-    /// A ViewChange of a Byzantine validator that claims this.
+    /// Signs a Byzantine validator's ViewChange that claims the given certificates.
     pub fn forge_view_change(
         &mut self,
         seat: usize,
@@ -129,11 +130,11 @@ impl Stage {
         }
     }
 
-    /// The NewView that follows from these ViewChanges, given by seat in ascending order, signed by a Byzantine
-    /// primary.
+    /// Signs a Byzantine primary's NewView for the given ViewChanges, which must be sorted by validator
+    /// index.
     ///
     /// # Panics
-    /// When there are none.
+    /// Panics if `from` is empty.
     pub fn forge_new_view(&mut self, seat: usize, view: u64, from: &[Arc<ViewChange>]) -> Message {
         let epoch = from.first().expect("a ViewChange").claims.payload.epoch;
         let contents = forge::new_view(epoch, View(view), from).expect("few of them");
@@ -143,19 +144,20 @@ impl Stage {
     /// The ViewChange that a validator signed for this target.
     ///
     /// # Panics
-    /// When it signed none.
+    /// Panics if the validator signed no such ViewChange.
     #[must_use]
     pub fn view_change_of(&self, seat: usize, target: u64) -> Arc<ViewChange> {
         self.checker.view_change(seat, self.context().epoch, target).expect("signed")
     }
 
-    /// P of a view for a block, of all signatures that exist.
+    /// Assembles the prepared certificate for a block in `view` from all existing signatures, if they
+    /// suffice.
     #[must_use]
     pub fn prepared(&self, view: u64, block: &SealedBlock) -> Option<PreparedCertificate> {
         self.checker.prepared(view, block.hash())
     }
 
-    /// C of a view for a block, of all signatures that exist.
+    /// Assembles the commit certificate for a block in `view` from all existing signatures, if they suffice.
     #[must_use]
     pub fn certificate(&self, view: u64, block: &SealedBlock) -> Option<CommitCertificate> {
         self.checker.certificate(view, block.hash())
@@ -164,14 +166,14 @@ impl Stage {
     /// The certificate of a view for a block, as a message.
     ///
     /// # Panics
-    /// When there are not signatures enough.
+    /// Panics if fewer than a quorum signed the Commit.
     #[must_use]
     pub fn certificate_message(&self, view: u64, block: &SealedBlock) -> Message {
         Message::Certificate(Arc::new(self.certificate(view, block).expect("signed by q")))
     }
 
-    /// A block with these transactions on a parent (none is the start), right in everything but what the
-    /// caller then changes; `mark` makes it another than its siblings.
+    /// Builds a valid block with these transactions on `parent`, or on the start of the chain if that is
+    /// `None`. Different values of `mark` give different sibling blocks.
     ///
     /// # Panics
     /// When there are too many transactions.
@@ -201,7 +203,7 @@ impl Stage {
         self.make_from(header, transactions)
     }
 
-    /// A block with this header.
+    /// Builds a block from a header and its transactions, and registers it with the checker.
     ///
     /// # Panics
     /// When the header does not bind the transactions.
@@ -212,13 +214,13 @@ impl Stage {
         block
     }
 
-    /// The transaction that a client of this stage submitted with this nonce.
+    /// Returns the client's transaction with this nonce.
     #[must_use]
     pub fn transaction(&self, nonce: u64) -> Transaction {
         transfer(self.setup.context.chain, nonce)
     }
 
-    /// What a block gives: as an honest ledger says, or by the chain of hashes.
+    /// Returns a block's result, from an honest validator's ledger or from the hash chain.
     fn result_of(&self, block: BlockHash) -> ResultHash {
         if block == self.setup.context.start_block {
             return self.setup.context.start_result;

@@ -1,19 +1,19 @@
-//! What is on its way from one validator to another, and which of it a script means.
+//! Messages in transit between validators, and the filters with which a script selects them.
 
 use super::disk::Committed;
 use quorate_consensus::{Message, SealedBlock};
 use quorate_types::{BlockHash, Height, Transaction};
 use std::ops::RangeInclusive;
 
-/// Something that was sent and has not arrived.
+/// A message that was sent and has not yet been delivered.
 #[derive(Clone, Debug)]
 pub(super) struct Letter {
-    /// Seat of whoever sent it.
+    /// Index of the sending validator.
     pub(super) from: usize,
-    /// Seat of whoever it is for.
+    /// Index of the receiving validator.
     pub(super) to: usize,
     pub(super) content: Content,
-    /// When it arrives by itself where time flows, milliseconds of the stage.
+    /// Time at which the message arrives if the script lets time pass, in milliseconds since the start.
     pub(super) due_ms: u64,
 }
 
@@ -27,7 +27,7 @@ pub(super) enum Content {
     Transactions(Vec<Transaction>),
 }
 
-/// Kinds of letters.
+/// The kind of a message in transit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
     /// A proposal.
@@ -48,20 +48,20 @@ pub enum Kind {
     Certificate,
     /// A Suspect.
     Suspect,
-    /// The question of a restarted replica.
+    /// A restarted replica's request for the messages that it signed earlier.
     Recall,
-    /// Its answer.
+    /// The response to a `Recall`.
     Newest,
-    /// A question for a body, or the body.
+    /// A request for a block body, or the response.
     Body,
-    /// A question for committed blocks, or the blocks.
+    /// A request for committed blocks, or the response.
     Blocks,
     /// Relayed transactions.
     Transactions,
 }
 
 impl Letter {
-    /// Its kind.
+    /// Returns the kind of this message.
     pub(super) const fn kind(&self) -> Kind {
         match &self.content {
             Content::Message(message) => match message {
@@ -83,7 +83,7 @@ impl Letter {
         }
     }
 
-    /// The view that it is of, or asks for.
+    /// Returns the view that the message belongs to or asks for, if any.
     pub(super) fn view(&self) -> Option<u64> {
         let Content::Message(message) = &self.content else { return None };
         Some(match message {
@@ -100,7 +100,7 @@ impl Letter {
         })
     }
 
-    /// The height of the block that it is about.
+    /// Returns the height of the block that the message refers to, if any.
     pub(super) fn height(&self) -> Option<u64> {
         match &self.content {
             Content::Message(Message::Proposal(p)) => Some(p.block.height().0),
@@ -119,7 +119,7 @@ impl Letter {
     }
 }
 
-/// Which letters a script means. Every condition given must hold.
+/// A filter that selects messages in transit. A message must meet every condition that is set.
 #[derive(Clone, Debug, Default)]
 pub struct Which {
     kinds: Option<Vec<Kind>>,
@@ -130,61 +130,61 @@ pub struct Which {
     also: Vec<Self>,
 }
 
-/// Every letter.
+/// Returns a filter that selects every message.
 #[must_use]
 pub fn all() -> Which {
     Which::default()
 }
 
-/// Letters of these kinds.
+/// Returns a filter that selects messages of the given kinds.
 #[must_use]
 pub fn of(kinds: &[Kind]) -> Which {
     Which { kinds: Some(kinds.to_vec()), ..Which::default() }
 }
 
 impl Which {
-    /// Sent by these seats.
+    /// Restricts the filter to messages from the given validators.
     #[must_use]
     pub fn from(mut self, seats: &[usize]) -> Self {
         self.from = Some(seats.to_vec());
         self
     }
 
-    /// For these seats.
+    /// Restricts the filter to messages for the given validators.
     #[must_use]
     pub fn to(mut self, seats: &[usize]) -> Self {
         self.to = Some(seats.to_vec());
         self
     }
 
-    /// Sent and received among these seats.
+    /// Restricts the filter to messages between the given validators.
     #[must_use]
     pub fn among(self, seats: &[usize]) -> Self {
         self.from(seats).to(seats)
     }
 
-    /// Of this view, or asking for it.
+    /// Restricts the filter to messages that belong to or ask for `view`.
     #[must_use]
     pub const fn view(mut self, view: u64) -> Self {
         self.view = Some(view);
         self
     }
 
-    /// About blocks of these heights.
+    /// Restricts the filter to messages about blocks at these heights.
     #[must_use]
     pub const fn heights(mut self, heights: RangeInclusive<u64>) -> Self {
         self.heights = Some(heights);
         self
     }
 
-    /// Those as well.
+    /// Extends the filter to the messages that `also` selects.
     #[must_use]
     pub fn and(mut self, also: Self) -> Self {
         self.also.push(also);
         self
     }
 
-    /// Whether this letter is meant.
+    /// Returns whether the filter selects this message.
     pub(super) fn means(&self, letter: &Letter) -> bool {
         let own = self.kinds.as_ref().is_none_or(|kinds| kinds.contains(&letter.kind()))
             && self.from.as_ref().is_none_or(|seats| seats.contains(&letter.from))

@@ -1,4 +1,4 @@
-//! What a script can see.
+//! Read-only queries with which a script inspects the validators.
 
 use super::actor::Actor;
 use super::checker::Violation;
@@ -11,7 +11,7 @@ impl Stage {
     /// The core of an honest validator that is up.
     ///
     /// # Panics
-    /// When the script asks for another one.
+    /// Panics if the validator is Byzantine or down.
     #[must_use]
     pub fn replica(&self, seat: usize) -> &Replica {
         self.actors.get(&seat).and_then(|actor| actor.replica.as_ref()).expect("honest and up")
@@ -44,13 +44,13 @@ impl Stage {
         self.replica(seat).epoch()
     }
 
-    /// Effects of a validator that an operator would hear of.
+    /// Returns the effects that a validator would report to its operator.
     #[must_use]
     pub fn alarms(&self, seat: usize) -> &[Effect] {
         self.actors.get(&seat).map_or(&[], |actor| &actor.alarms)
     }
 
-    /// What must never happen and did.
+    /// Returns the safety violations found so far.
     #[must_use]
     pub fn violations(&self) -> &[Violation] {
         &self.checker.violations
@@ -66,19 +66,20 @@ impl Stage {
         self.violations().iter().filter_map(fork).collect()
     }
 
-    /// Whether a C for this height can be formed of all signatures that exist.
+    /// Returns whether a commit certificate for this height can be assembled from all existing signatures.
     #[must_use]
     pub fn is_certified(&self, height: u64) -> bool {
         self.checker.is_certified(Height(height))
     }
 
-    /// Heights at which whoever does not compare results could form a C.
+    /// Returns the heights at which a quorum signed Commits for one block, ignoring whether their results
+    /// agree.
     #[must_use]
     pub fn certified_whatever_the_result(&self) -> Vec<Height> {
         self.checker.certified_whatever_the_result()
     }
 
-    /// Reads the ledger of a validator, if the stage has ledgers.
+    /// Returns a reader of a validator's ledger, if the schedule uses real ledgers.
     #[must_use]
     pub fn reader(&self, seat: usize) -> Option<Reader> {
         self.actors.get(&seat)?.executor.reader()
@@ -90,7 +91,7 @@ impl Stage {
         self.up().all(|replica| replica.tip().height.0 >= height)
     }
 
-    /// Where everyone stands.
+    /// Describes each honest validator's epoch, tip, view and phase, for failure messages.
     pub(super) fn describe(&self) -> String {
         let one = |actor: &Actor| match &actor.replica {
             None => format!("{}: down", actor.seat),
@@ -108,10 +109,10 @@ impl Stage {
         self.actors.values().map(one).collect::<Vec<_>>().join("\n")
     }
 
-    /// A block that was proposed.
+    /// Returns the block that was proposed at this view and height.
     ///
     /// # Panics
-    /// When it was not.
+    /// Panics if no block was proposed there.
     #[must_use]
     pub fn proposed(&self, view: u64, height: u64) -> SealedBlock {
         self.checker.proposed(view, height).expect("proposed")
@@ -120,7 +121,7 @@ impl Stage {
     /// The committed block of a validator at a height.
     ///
     /// # Panics
-    /// When there is none.
+    /// Panics if the validator has not committed that height.
     #[must_use]
     pub fn committed(&self, seat: usize, height: u64) -> BlockHash {
         let blocks = self.actors.get(&seat).map(|actor| actor.disk.blocks());

@@ -1,4 +1,5 @@
-//! What befalls the machines: power, disks, executors, transactions.
+//! Script actions on the validators' machines: power loss, disk and executor faults, and transaction
+//! submission.
 
 use super::actor::Actor;
 use super::executor::transfer;
@@ -17,23 +18,24 @@ impl Stage {
         }
     }
 
-    /// The disk with the chain is lost; key and vote record are on another.
+    /// Discards a validator's chain. Its key and vote log survive, because they are on another disk.
     pub fn lose_ledger(&mut self, seat: usize) {
         self.actor(seat).disk.lose_ledger();
     }
 
-    /// The journal of votes is made short, as it is after so many records.
+    /// Compacts a validator's vote log, as a node does after a certain number of records.
     pub fn shorten_votes(&mut self, seat: usize) {
         let actor = self.actor(seat);
         actor.disk.shorten_votes(actor.context.epoch);
     }
 
-    /// Everything is lost but the key.
+    /// Discards a validator's chain and vote log, keeping only its key.
     pub fn lose_disk(&mut self, seat: usize) {
         self.actor(seat).disk = super::disk::Disk::default();
     }
 
-    /// A validator starts from its disk; it asks the others what it signed (R47), but nobody has heard it yet.
+    /// Starts a validator from its disk. Its request for the messages that it signed earlier (R47) is sent
+    /// but not yet delivered.
     pub fn restart(&mut self, seat: usize) {
         self.note(|| format!("{seat} starts"));
         let setup = self.setup.clone();
@@ -42,8 +44,8 @@ impl Stage {
         self.work(seat);
     }
 
-    /// These validators and the seat that restarted hear each other about what it signed (R47). It takes a
-    /// moment: nobody is helped twice within `status_ms`.
+    /// Delivers a restarted validator's `Recall` request to the validators `from`, and their responses (R47).
+    /// Some time passes, because a validator answers a peer at most once per `status_ms`.
     pub fn recall(&mut self, seat: usize, from: &[usize]) {
         let question = of(&[Kind::Recall]).from(&[seat]).to(from);
         self.flow(2 * STATUS_MS, &question.and(of(&[Kind::Newest]).from(from).to(&[seat])));
@@ -54,7 +56,7 @@ impl Stage {
         self.actor(seat).disk.held = true;
     }
 
-    /// What it wrote becomes durable now, and from now on at once.
+    /// Syncs a validator's held writes, and makes its later writes durable immediately.
     pub fn release_disk(&mut self, seat: usize) {
         let actor = self.actor(seat);
         actor.disk.held = false;
@@ -62,7 +64,7 @@ impl Stage {
         self.work(seat);
     }
 
-    /// From now on this validator's results are all wrong, in one way.
+    /// Makes all further execution results of a validator wrong, in a deterministic way.
     pub fn errs(&mut self, seat: usize) {
         self.actor(seat).executor.err();
     }
@@ -72,7 +74,7 @@ impl Stage {
         self.actor(seat).slow_blocks.insert(block.hash());
     }
 
-    /// Everything is executed now.
+    /// Completes all of a validator's held block executions.
     pub fn release_execution(&mut self, seat: usize) {
         self.actor(seat).slow_blocks.clear();
         self.execute(seat);
@@ -85,32 +87,32 @@ impl Stage {
         transfer(self.setup.context.chain, self.nonce - 1)
     }
 
-    /// A fresh transaction comes to each of these validators, and to nobody else.
+    /// Submits a new transaction to the given validators only.
     pub fn submit(&mut self, seats: &[usize]) {
         let transaction = self.fresh_transaction();
         self.submit_this(seats, &transaction);
     }
 
-    /// These validators hold a transaction and put it into no block of theirs.
+    /// Makes the given validators leave a pending transaction out of their blocks.
     pub fn leaves_out(&mut self, seats: &[usize], transaction: &Transaction) {
         for seat in seats {
             self.actor(*seat).unwanted.insert(transaction.id());
         }
     }
 
-    /// This validator's own proposals leave so much later, from now on.
+    /// Delays all further proposals of a validator by `late_ms` milliseconds.
     pub fn proposes_late(&mut self, seat: usize, late_ms: u64) {
         self.actor(seat).late_ms = late_ms;
     }
 
-    /// This transaction comes to each of these validators.
+    /// Submits a transaction to each of the given validators.
     pub fn submit_this(&mut self, seats: &[usize], transaction: &Transaction) {
         for seat in seats {
             self.take_in(*seat, std::slice::from_ref(transaction));
         }
     }
 
-    /// Whether everybody who is up has committed it.
+    /// Returns whether every running honest validator has committed the transaction.
     #[must_use]
     pub fn has_committed(&self, transaction: &Transaction) -> bool {
         let holds = |actor: &Actor| {

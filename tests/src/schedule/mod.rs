@@ -1,5 +1,6 @@
-//! A stage on which a script decides everything: who hears what and when, whose clock runs, whose disk is
-//! slow, and what a Byzantine validator signs. For the schedules that random search misses (docs/RULES.tsv names them).
+//! A test harness in which a script controls everything: message delivery, each validator's clock and disk,
+//! and the messages that Byzantine validators sign. It runs the schedules that random search misses, which
+//! docs/RULES.tsv lists.
 //!
 //! ```text
 //!   script ──verbs──► Stage ──► Actor: the real core + disk + executor (one a validator, none for a Byzantine)
@@ -8,19 +9,19 @@
 //!                      └────► Checker: all signatures that exist
 //! ```
 //!
-//! | file | what |
+//! | File | Contents |
 //! | --- | --- |
-//! | `setup.rs` | what a stage is made of, and the mistakes made on it |
-//! | `stage.rs` | the verbs for letters and time: deliver, lose, let flow, heal |
-//! | `machine.rs` | those for machines: crash, restart, slow disk, transactions |
-//! | `look.rs` | what a script can see |
-//! | `letter.rs` | what is on its way, and which of it a script means |
+//! | `setup.rs` | the configuration of a stage, including injected bugs |
+//! | `stage.rs` | actions on messages and time: deliver, lose, let time pass, heal |
+//! | `machine.rs` | actions on machines: crash, restart, slow disk, transactions |
+//! | `look.rs` | read-only queries for scripts |
+//! | `letter.rs` | messages in transit, and filters that select them |
 //! | `actor.rs` | one validator's machine |
-//! | `effects.rs` | the duties of its driver |
-//! | `disk.rs` | what survives a power loss |
-//! | `executor.rs` | what executes blocks: a chain of hashes, or the real ledger |
-//! | `forge.rs` | what a Byzantine validator can make of all signatures that exist |
-//! | `checker.rs` | what must never happen |
+//! | `effects.rs` | the driver that carries out a core's effects |
+//! | `disk.rs` | the simulated disk |
+//! | `executor.rs` | block execution by a hash chain or the real ledger |
+//! | `forge.rs` | the messages of Byzantine validators |
+//! | `checker.rs` | the safety invariants |
 //!
 //! Nothing happens by itself: a message stays in the mail until the script delivers it, and no timer expires
 //! before the script lets time pass. Disk and executor answer at once unless they are held.

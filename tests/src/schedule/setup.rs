@@ -1,46 +1,48 @@
-//! What a stage is made of, and the mistakes that are made on it.
+//! The configuration of a scripted schedule, including its injected bugs.
 
 use quorate_consensus::{Config, EpochContext, Mistake};
 use quorate_types::validator::fixture::validator_set;
 use quorate_types::{ChainId, Epoch, Height, ResultHash, ValidatorSet};
 use std::sync::Arc;
 
-/// The first time-out of a view unless a schedule says otherwise, milliseconds.
+/// Default initial view timeout in milliseconds.
 pub(super) const TIMEOUT_BASE_MS: u64 = 1_000;
-/// How often things are sent again, milliseconds.
+/// Retransmission interval in milliseconds.
 pub(super) const STATUS_MS: u64 = 100;
 
-/// A mistake of a driver, made by every honest validator of the stage.
+/// A bug that is injected into the driver of every honest validator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Slip {
     /// R12: the record that a view was entered is not written.
     ForgetsEntered,
-    /// R12: of the NewView by which the view was entered only a hash is kept.
+    /// The driver stores only a hash of the NewView with which the view was entered, violating R12.
     KeepsNewViewHashOnly,
-    /// R10: a body is said to be durable and is not.
+    /// The driver acknowledges a block body as durable although it is not, violating R10.
     BodyNotDurable,
-    /// R10, R11: what is written is said to be durable before it is.
+    /// The driver acknowledges writes before they are durable, violating R10 and R11.
     AnswersBeforeSync,
-    /// R6: every block is said to be valid.
+    /// The driver reports every block as valid, violating R6.
     AllValid,
-    /// R46: the old key goes as soon as the next epoch starts.
+    /// The driver erases the old key as soon as the next epoch starts, violating R46.
     ErasesOldKeyEarly,
-    /// R45: started from the record of an old epoch, it enters the next one without the record of that.
+    /// After starting in an old epoch, the driver enters the next epoch without that epoch's vote records,
+    /// violating R45.
     ForgetsLaterRecord,
-    /// R18: messages are taken in unverified, so that a mistake may be made by all alike.
+    /// The driver does not verify messages, violating R18. This lets all validators share a bug that
+    /// verification would catch.
     Unverified,
 }
 
 /// The block at this height ends epoch 0 (R45).
 #[derive(Clone, Debug)]
 pub struct EpochEnd {
-    /// Its height.
+    /// Height of the last block of epoch 0.
     pub height: Height,
     /// The validators of epoch 1.
     pub next: ValidatorSet,
 }
 
-/// What a stage is made of.
+/// The configuration of a scripted schedule: its validators, timing and injected bugs.
 #[derive(Clone, Debug)]
 pub struct Setup {
     pub(super) context: EpochContext,
@@ -51,7 +53,7 @@ pub struct Setup {
     pub(super) timeout_base_ms: u64,
     pub(super) timeout_max_ms: u64,
     pub(super) latency_ms: u64,
-    /// What each wall clock is ahead, milliseconds, by seat; 0 where left out.
+    /// Lead of each validator's wall clock in milliseconds, by validator index. Missing entries are 0.
     pub(super) skew_ms: Vec<i64>,
     pub(super) with_ledger: bool,
 }
@@ -83,49 +85,49 @@ impl Setup {
         }
     }
 
-    /// This seat does only what the script says.
+    /// Makes a validator Byzantine, so that it sends only the messages that the script forges.
     #[must_use]
     pub fn byzantine(mut self, seat: usize) -> Self {
         self.byzantine.push(seat);
         self
     }
 
-    /// All honest cores make these mistakes.
+    /// Injects these bugs into the consensus core of every honest validator.
     #[must_use]
     pub fn mistakes(mut self, mistakes: &[Mistake]) -> Self {
         self.mistakes = mistakes.to_vec();
         self
     }
 
-    /// All honest drivers make these mistakes.
+    /// Injects these bugs into the driver of every honest validator.
     #[must_use]
     pub fn slips(mut self, slips: &[Slip]) -> Self {
         self.slips = slips.to_vec();
         self
     }
 
-    /// The block at this height ends epoch 0.
+    /// Makes epoch 0 end at the given height, with the given next validator set.
     #[must_use]
     pub fn epoch_ends(mut self, end: EpochEnd) -> Self {
         self.epoch_end = Some(end);
         self
     }
 
-    /// First and largest time-out, milliseconds.
+    /// Sets the initial and the maximum view timeout, in milliseconds.
     #[must_use]
     pub const fn timeouts(mut self, base_ms: u64, max_ms: u64) -> Self {
         (self.timeout_base_ms, self.timeout_max_ms) = (base_ms, max_ms);
         self
     }
 
-    /// How long a message takes where time flows, milliseconds, at least 1.
+    /// Sets the message latency that applies while time passes, in milliseconds. It must be at least 1.
     #[must_use]
     pub const fn latency(mut self, ms: u64) -> Self {
         self.latency_ms = ms;
         self
     }
 
-    /// What the wall clocks are ahead, milliseconds, by seat.
+    /// Sets the lead of each validator's wall clock in milliseconds, by validator index.
     #[must_use]
     pub fn clocks_ahead(mut self, skew_ms: &[i64]) -> Self {
         self.skew_ms = skew_ms.to_vec();

@@ -1,4 +1,4 @@
-//! The verbs of a script: letters and time.
+//! Script actions that deliver or drop messages and advance time.
 
 use super::actor::Actor;
 use super::checker::Checker;
@@ -8,21 +8,21 @@ use super::setup::{STATUS_MS, Setup};
 use quorate_consensus::{Input, Message, Replica};
 use std::collections::BTreeMap;
 
-/// Events after which a script is taken to run in a circle.
+/// Number of events after which a script action is assumed to loop forever.
 const EVENTS_MAX: usize = 2_000_000;
 
-/// Nothing was committed in the time allowed; where everyone stood then.
+/// The error for a network that committed nothing within the time limit. It describes each validator's state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Stall(pub String);
 
-/// Validators on a stage. Seats of Byzantine ones have no machine.
+/// A network of validators that a test script controls step by step. Byzantine validators run no core.
 pub struct Stage {
     pub(super) setup: Setup,
     pub(super) actors: BTreeMap<usize, Actor>,
     pub(super) mail: Vec<Letter>,
     pub(super) checker: Checker,
     pub(super) elapsed_ms: u64,
-    /// What Byzantine validators keep saying to whom.
+    /// The messages that Byzantine validators resend periodically, each with its sender and recipients.
     pub(super) repeated: Vec<(usize, Vec<usize>, Message)>,
     repeated_at_ms: u64,
     pub(super) nonce: u64,
@@ -30,7 +30,7 @@ pub struct Stage {
 }
 
 impl Stage {
-    /// Starts all honest validators; each has asked the others what it signed before (R47).
+    /// Starts all honest validators, and completes their startup check of previously signed messages (R47).
     #[must_use]
     pub fn new(mut setup: Setup) -> Self {
         setup.context.start_result = start_result(&setup);
@@ -54,7 +54,7 @@ impl Stage {
         stage
     }
 
-    /// Seats of the honest.
+    /// Returns the indices of the honest validators.
     #[must_use]
     pub fn honest(&self) -> Vec<usize> {
         self.actors.keys().copied().collect()
@@ -64,7 +64,7 @@ impl Stage {
         self.actors.get_mut(&seat).expect("an honest seat")
     }
 
-    /// Delivers those of these letters that are in the mail now, in order; gives how many.
+    /// Delivers the selected messages that are currently in transit, in order. Returns their number.
     pub fn deliver(&mut self, which: &Which) -> usize {
         let (now, later) = std::mem::take(&mut self.mail).into_iter().partition(|l| which.means(l));
         self.mail = later;
@@ -76,7 +76,7 @@ impl Stage {
         count
     }
 
-    /// Delivers these letters, and those that follow from them, until there are no more. No time passes.
+    /// Delivers the selected messages, including those sent in response, until none remain. No time passes.
     pub fn run(&mut self, which: &Which) {
         let mut events = 0;
         while let count @ 1.. = self.deliver(which) {
@@ -85,14 +85,14 @@ impl Stage {
         }
     }
 
-    /// These letters never arrive; gives how many.
+    /// Drops the selected messages that are in transit, and returns their number.
     pub fn lose(&mut self, which: &Which) -> usize {
         let before = self.mail.len();
         self.mail.retain(|letter| !which.means(letter));
         before - self.mail.len()
     }
 
-    /// Time passes for some: clocks that count from a start need not agree. Nothing arrives meanwhile.
+    /// Advances the monotonic clocks of the given validators only, without delivering messages.
     pub fn pass_for(&mut self, seats: &[usize], ms: u64) {
         let mut left = ms;
         for _ in 0..EVENTS_MAX {
@@ -106,12 +106,12 @@ impl Stage {
         }
     }
 
-    /// Time passes for all, and these letters arrive meanwhile, each in its time.
+    /// Advances time for all validators, and delivers the selected messages when they are due.
     pub fn flow(&mut self, ms: u64, which: &Which) {
         self.flow_until(ms, which, |_| false);
     }
 
-    /// As [`Self::flow`], until something has come about; gives whether it has.
+    /// Runs like [`Self::flow`], but stops as soon as `done` returns true. Returns whether it did.
     pub fn flow_until(&mut self, ms: u64, which: &Which, done: impl Fn(&Self) -> bool) -> bool {
         let (seats, end_ms) = (self.honest(), self.elapsed_ms + ms);
         for _ in 0..EVENTS_MAX {
@@ -168,7 +168,7 @@ impl Stage {
         actors.filter_map(next).min()
     }
 
-    /// What Byzantine validators keep saying, whenever it is time.
+    /// Resends the Byzantine validators' periodic messages if they are due.
     fn repeat(&mut self) {
         if self.repeated_at_ms + STATUS_MS > self.elapsed_ms {
             return;
@@ -183,11 +183,11 @@ impl Stage {
         self.actors.values().filter_map(|actor| actor.replica.as_ref())
     }
 
-    /// Delivers everything and lets so many time-outs pass: all honest validators commit a block that nobody
-    /// had committed before.
+    /// Delivers all messages for up to `timeouts` view timeouts, until every honest validator has committed a
+    /// block above the previous highest tip.
     ///
     /// # Errors
-    /// When they don't; says where they stand.
+    /// Fails with a description of each validator's state if the time runs out.
     pub fn progress(&mut self, timeouts: u64) -> Result<(), Stall> {
         let highest = self.up().map(|replica| replica.tip().height.0).max().unwrap_or(0);
         self.note(|| format!("healing from height {highest}"));
@@ -197,10 +197,10 @@ impl Stage {
         Err(Stall(self.describe()))
     }
 
-    /// As [`Self::progress`], with a transaction that all honest validators hold.
+    /// Submits a transaction to all running honest validators, and then runs [`Self::progress`].
     ///
     /// # Errors
-    /// As [`Self::progress`].
+    /// Fails if [`Self::progress`] fails.
     pub fn heal(&mut self, timeouts: u64) -> Result<(), Stall> {
         let up: Vec<_> = self.actors.values().filter(|a| a.replica.is_some()).map(|a| a.seat).collect();
         self.submit(&up);
@@ -213,7 +213,7 @@ impl Stage {
 }
 
 impl Drop for Stage {
-    /// A script that fails tells how it came to that.
+    /// Prints the event log and the validators' states if the test is panicking.
     fn drop(&mut self) {
         if std::thread::panicking() {
             eprintln!("{}\n{}", self.story.join("\n"), self.describe());

@@ -1,6 +1,6 @@
-//! What a healed network owes to R26: f validators that turn faulty long after cost it nothing. They ask for the
-//! next view and stop for good; the view is healthy, so nobody else has a reason to leave it, and all others
-//! vote. A transaction that comes then is committed in the same view.
+//! Checks that a healed network tolerates f validators that become faulty much later (R26). They ask for the
+//! next view and then stop permanently. The view is healthy, so all other validators must stay in it and keep
+//! voting, and a new transaction must commit in the same view.
 
 use super::checker::Violation;
 use super::clients::transactions;
@@ -12,16 +12,17 @@ use quorate_consensus::{Outgoing, Phase, Unsigned};
 use quorate_journal::PowerLoss;
 use quorate_types::View;
 
-/// Time for a transaction, and for everything that was still under way, milliseconds.
+/// Time allowed for a transaction to commit and for all messages in flight to arrive, in milliseconds.
 const CALM_MS: u64 = 1_000;
-/// Higher than any other count of starts.
+/// A restart counter that is higher than any that a node reaches in a run.
 const LAST_START: u64 = 1_000_000;
 
 impl World {
-    /// Those that are to turn faulty do so, if the network is in a healthy view.
+    /// Makes the planned validators faulty if the network is in a healthy view, and checks that the view
+    /// survives.
     pub(super) fn aftermath(&mut self) -> Result<(), Violation> {
         let leaving = std::mem::take(&mut self.leaving);
-        // A slow network takes another time.
+        // A slow network would need a different time limit.
         if leaving.is_empty() || self.skewed || self.latency_ms > 0 || self.geography.is_some() {
             return Ok(());
         }
@@ -43,7 +44,8 @@ impl World {
         )))
     }
 
-    /// Submits a transaction to all; whether it is committed everywhere when all is calm again.
+    /// Submits a transaction to all nodes. Returns whether all have committed it after the network has
+    /// settled.
     fn commits_one_more(&mut self) -> Result<bool, Violation> {
         if self.transactions + 1 >= transactions().len() {
             return Ok(false);
@@ -62,7 +64,7 @@ impl World {
         Ok(self.is_done())
     }
 
-    /// Nodes that vote, and will.
+    /// Returns the honest validators of the last epoch that vote and are not about to become faulty.
     fn voters<'a>(&'a self, leaving: &'a [usize]) -> impl Iterator<Item = &'a SimNode> + 'a {
         let stays = |node: &&SimNode| !leaving.contains(&node.index) && self.liar != Some(node.index);
         let votes = |node: &&SimNode| {
@@ -72,9 +74,10 @@ impl World {
         self.nodes.iter().filter(stays).filter(votes)
     }
 
-    /// The view that all but f faulty ones are in, in which they have just committed a block of one of them. There
-    /// is none if f+1 asks have silenced a replica (R26), or so many suspect the primary that f more asks end its
-    /// view (R39). Who is silent for any other reason is no excuse.
+    /// Returns the view of the remaining voters if it is healthy: all are in it, and have just committed a
+    /// block that one of them proposed. A view is not healthy if f+1 Asks have stopped a replica from voting
+    /// (R26), or if so many suspect the primary that f more Asks would end the view (R39). A replica that
+    /// does not vote for any other reason does not exempt the view from the check.
     fn healthy_view(&self, leaving: &[usize]) -> Option<View> {
         let quorum = self.roster.set(self.roster.last()).quorum();
         let complaints = self.checker.complaints();
@@ -97,7 +100,7 @@ impl World {
         (healthy && led && enough && !suspected).then_some(view)
     }
 
-    /// From now on it is faulty.
+    /// Makes a validator faulty: it broadcasts an Ask for the next view and then stops permanently.
     fn asks_and_stops(&mut self, node: usize, view: View) -> Result<(), Violation> {
         let counter = AskCounter { start: LAST_START, sequence: 0 };
         let ask = Ask { epoch: self.roster.last(), target: view.next(), counter };

@@ -1,13 +1,14 @@
-//! A run as a sequence diagram in text: one lane a node, the time on the left, what it means on the right.
+//! Renders a run as a text sequence diagram, with the time on the left, one lane per node, and a description
+//! on the right.
 
 use std::fmt::Write as _;
 
-/// More lanes than these do not fit on a screen: then there are only words.
+/// Maximum number of lanes that fit on a screen. With more nodes, the diagram has only text.
 const LANES_MAX: usize = 16;
 /// Columns from one lane to the next.
 const LANE_WIDTH: usize = 5;
 
-/// What a line shows.
+/// The kind of event that a line of the diagram shows.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Mark {
     /// A message arrives.
@@ -18,13 +19,13 @@ pub(super) enum Mark {
     Crash(usize),
     /// A node's process starts.
     Start(usize),
-    /// Something else at a node.
+    /// Any other event at one node.
     At(usize),
-    /// Something that concerns all.
+    /// An event that concerns all nodes.
     All,
 }
 
-/// The lanes of a run.
+/// Renders the lines of a sequence diagram with a fixed number of lanes.
 pub(super) struct Chart {
     lanes: usize,
 }
@@ -34,7 +35,7 @@ impl Chart {
         Self { lanes }
     }
 
-    /// Names of the lanes, and what the signs mean.
+    /// Returns the header lines, with the names of the lanes and a legend of the symbols.
     pub(super) fn header(&self) -> Vec<String> {
         let mut names = String::from("       ms  ");
         if self.lanes <= LANES_MAX {
@@ -45,7 +46,7 @@ impl Chart {
         vec!["│ runs   ┊ is down   ● commits   ✕ ends   ▲ starts   ○ else".into(), names]
     }
 
-    /// One line; `up` says whose process runs.
+    /// Renders one line of the diagram. `up` returns whether a node is running.
     pub(super) fn line(&self, time_ms: u64, mark: Mark, text: &str, up: impl Fn(usize) -> bool) -> String {
         let lanes = if self.lanes <= LANES_MAX { self.lanes(mark, up) } else { words(mark) };
         format!("{time_ms:>9}  {lanes}  {text}")

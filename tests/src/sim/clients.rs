@@ -1,4 +1,4 @@
-//! Who submits transactions: each again and again, to one node after the other, until it is committed there.
+//! Simulated clients, which resubmit each transaction to one node after another until it is committed.
 
 use super::random::Random;
 use quorate_types::codec::Bytes;
@@ -15,31 +15,32 @@ use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
 pub(super) const CHAIN: ChainId = ChainId([1; 32]);
-/// Transactions that clients submit while there are faults, at most and usually.
+/// Default and maximum number of transactions that clients submit while faults are active.
 pub(super) const TRANSACTIONS: usize = 104;
-/// Transactions that there are: one more is submitted when the network has healed.
+/// Total number of transactions, including one that is submitted after the network has healed.
 const ALL: usize = TRANSACTIONS + 1;
-/// Transactions of a block.
+/// Maximum number of transactions in a block.
 pub(super) const BATCH_MAX: usize = 3;
-/// Accounts that send.
+/// Number of accounts that send transactions.
 const ACCOUNTS: usize = 8;
-/// Accounts that are made by what they are sent.
+/// Number of accounts that are created by receiving a transfer.
 const RECEIVERS: u8 = 4;
-/// What each sender has at first; some transfers ask for more and fail.
+/// Initial balance of each sender. Some transfers exceed it and fail.
 const BALANCE: u128 = 1_000;
 
-/// So many of a hundred transactions come together with others, so that several blocks are in flight.
+/// Percentage of transactions that are submitted in bursts, so that several blocks are in flight.
 const BURST_PERCENT: u64 = 60;
-/// How often they come, milliseconds.
+/// Interval between bursts in milliseconds.
 const BURST_MS: u64 = 400;
 
-/// How long a client waits before it asks another node, milliseconds; less if this one `refused`.
+/// Returns how many milliseconds a client waits before it tries another node. The wait is shorter after a
+/// refusal.
 pub(super) fn patience_ms(random: &mut Random, refused: bool) -> u64 {
     if refused { random.between(10, 60) } else { random.between(1_000, 2_000) }
 }
 
-/// When each transaction is submitted first: some in bursts, those of an account in the order of their nonces,
-/// but that some overtake others.
+/// Returns the time of each transaction's first submission. Some come in bursts. An account's transactions
+/// mostly follow nonce order, but some overtake others.
 pub(super) fn schedule(random: &mut Random, count: usize, until_ms: u64) -> Vec<u64> {
     let one = |random: &mut Random| {
         let time = random.below(until_ms);
@@ -73,7 +74,7 @@ fn accounts() -> &'static [AccountId] {
     ACCOUNT_IDS.get_or_init(|| (0..ACCOUNTS).map(|account| key(account).public().into()).collect())
 }
 
-/// Signed once for all runs of a process.
+/// Returns the clients' transactions, which are signed once per process and shared by all runs.
 fn made() -> &'static Made {
     static MADE: OnceLock<Made> = OnceLock::new();
     MADE.get_or_init(|| {
@@ -88,7 +89,7 @@ pub(super) fn transactions() -> &'static [Transaction] {
     &made().transactions
 }
 
-/// Whether a client of the simulator signed it.
+/// Returns whether the transaction is one of the simulated clients' transactions.
 pub(super) fn is_authentic(id: TransactionId) -> bool {
     made().places.contains_key(&id)
 }
@@ -114,13 +115,14 @@ fn transaction(number: usize) -> Option<Transaction> {
     Transaction::sign(body, CHAIN, &[&key]).ok()
 }
 
-/// Whose account sends all changes of seats, and nothing else: its nonce is the epoch.
+/// Returns the key of the account that sends all validator set changes and nothing else, so its nonce equals
+/// the epoch.
 fn operator() -> &'static SecretKey {
     static KEY: OnceLock<SecretKey> = OnceLock::new();
     KEY.get_or_init(|| key(ACCOUNTS + usize::from(RECEIVERS)))
 }
 
-/// The transaction by which an epoch is to end.
+/// Signs the transaction that ends `epoch` with the given validator set change.
 pub(super) fn ending(epoch: Epoch, change: Instruction) -> Option<Transaction> {
     let body = TransactionBody::new(CHAIN, operator().public().into(), Nonce(epoch.0), vec![change]).ok()?;
     Transaction::sign(body, CHAIN, &[operator()]).ok()
@@ -132,7 +134,7 @@ fn receiver(number: u8) -> AccountId {
     RECEIVER_IDS.get_or_init(made)[usize::from(number)]
 }
 
-/// What is there when the chain begins, by the latest rules.
+/// Returns the genesis state entries, at the latest protocol version.
 pub(super) fn entries(start: TimestampMs) -> BTreeMap<StateKey, StateValue> {
     let rules = StateValue::Rules(RulesEntry { version: RULES_LATEST, decided: start });
     let account = Account { balance: Amount(BALANCE), ..Account::default() };
@@ -151,12 +153,12 @@ pub(super) fn next_nonce(state: &impl StateReader, account: AccountId) -> Option
     state.account_entry(account).ok().flatten().map(|account| account.nonce)
 }
 
-/// The next nonces of all that send.
+/// Returns the next nonce of each sending account.
 pub(super) fn nonces(state: &impl StateReader) -> BTreeMap<AccountId, Nonce> {
     accounts().iter().filter_map(|id| Some((*id, next_nonce(state, *id)?))).collect()
 }
 
-/// S5: what all accounts hold together, beside what they held at first.
+/// Returns the current and the initial sum of all balances, which must be equal (S5).
 pub(super) fn balances(state: &impl StateReader) -> (u128, u128) {
     let all = accounts().iter().copied().chain((0..RECEIVERS).map(receiver));
     let held = all.filter_map(|id| state.account_entry(id).ok().flatten()).map(|account| account.balance.0);

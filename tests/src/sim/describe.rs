@@ -1,4 +1,4 @@
-//! What goes over the simulated network in words, and what tells one message from another.
+//! Text descriptions and fingerprints of the messages on the simulated network.
 
 use super::wire::Wire;
 use quorate_consensus::Message;
@@ -20,7 +20,7 @@ impl Wire {
         }
     }
 
-    /// What tells it from others, for the trace's hash.
+    /// Returns bytes that identify the message in the trace hash.
     pub(super) fn fingerprint(&self) -> [u8; 32] {
         match self {
             Self::Consensus(message) => match message.get() {

@@ -1,4 +1,4 @@
-//! What becomes of a core's effects: the duties of a driver.
+//! Carries out the effects of a consensus core as a node's driver would.
 
 use super::chart::Mark;
 use super::checker::Violation;
@@ -16,18 +16,19 @@ use quorate_consensus::{
 use quorate_types::{CommitCertificate, Epoch, Header, Height};
 use std::sync::Arc;
 
-/// How late votes leave with the slip of that name, milliseconds.
+/// Maximum delay of votes in milliseconds, under the injected driver bug that sends votes late.
 const LATE_MAX_MS: u64 = 1_500;
-/// How late bodies become durable with the slip of that name, milliseconds.
+/// Maximum delay in milliseconds, under the injected driver bug that makes block bodies durable late.
 const BODY_LATE_MAX_MS: u64 = 5_000;
-/// How long a process that crashed at an effect is down at most, milliseconds.
+/// Maximum downtime of a node that crashed while carrying out an effect, in milliseconds.
 const FLAKY_DOWN_MAX_MS: u64 = 800;
-/// A transaction that so many primaries passed over that nobody is suspected for it any more, for counting.
+/// Counter name for transactions that so many primaries left out that their omission no longer counts as
+/// censorship.
 const EXCUSED: &str = "excused transaction";
-/// Its kind, for counting.
+/// Counter name for crashes that occur while a node carries out an effect.
 const FLAKY: &str = "crashes at any effect";
 
-/// What is counted when a double signature is proven.
+/// Returns the counter name for a kind of proven double signature.
 const fn name_of(evidence: EvidenceKind) -> &'static str {
     match evidence {
         EvidenceKind::Proposal => "evidence of two proposals",
@@ -38,13 +39,13 @@ const fn name_of(evidence: EvidenceKind) -> &'static str {
     }
 }
 
-/// Something that a node's driver does later.
+/// A deferred action of a node's driver.
 pub(super) enum Answer {
     Input(Box<Input>),
     Pending,
-    /// A message leaves only now.
+    /// Sends a delayed message.
     Send(Box<Outgoing>),
-    /// A body is stored only now.
+    /// Stores a block body whose write was delayed.
     Store(SealedBlock),
 }
 
@@ -70,12 +71,12 @@ impl World {
         self.reply(node, 0, Answer::Pending);
     }
 
-    /// Carries out effects in order, until the process ends.
+    /// Carries out a node's effects in order, and stops early if the node crashes.
     pub(super) fn carry_out(&mut self, node: usize, effects: Vec<Effect>) -> Result<(), Violation> {
         let start = self.nodes[node].start;
         for effect in effects {
             if self.weather.strikes(self.now_ms, &mut self.random) {
-                // In the middle of a broadcast some have it and some do not.
+                // A crash during a broadcast leaves some peers with the message and some without.
                 if let Effect::Broadcast(outgoing) = effect {
                     self.outgoing(node, outgoing, |world, wire| {
                         for to in world.validators(node) {
@@ -136,7 +137,7 @@ impl World {
         }
     }
 
-    /// Effects that ask others for something, or say that something is wrong.
+    /// Carries out an effect that requests data from peers or reports a problem.
     fn ask_or_report(&mut self, node: usize, effect: Effect) -> Result<(), Violation> {
         match effect {
             Effect::FetchBlock(hash) => self.send_to_validators(node, &Wire::WantBody(hash)),
@@ -226,7 +227,7 @@ impl World {
         self.push_job(node, Job::Commit(block, certificate, path))
     }
 
-    /// R46: whoever is behind is shown the C that ended its epoch.
+    /// Sends a lagging peer the commit certificate that ended the peer's epoch (R46).
     fn show_epoch_end(&mut self, node: usize, peer: usize, epoch: Epoch) -> Result<(), Violation> {
         let reader = self.executor(node).map(|executor| executor.reader().clone());
         match reader.map(|reader| reader.epoch_end(epoch)) {
@@ -248,7 +249,8 @@ impl World {
         Ok(())
     }
 
-    /// Signs with the key of the message's epoch, if the node has it; a copy comes back as an input.
+    /// Signs a message with the key of its epoch, if the node has that key, and queues a copy as the node's
+    /// own input.
     fn sign(&mut self, node: usize, unsigned: Unsigned) -> Option<Message> {
         let unsigned = self.liar_signs(node, unsigned);
         let epoch = self.epoch(node);
@@ -264,7 +266,7 @@ impl World {
         self.outgoing(node, outgoing, |world, wire| world.send_to_validators(node, &wire))
     }
 
-    /// Signs what is to be signed, shows it to the checker, verifies it as each receiver would, and sends it.
+    /// Signs the message if needed, reports it to the checker, verifies it as a receiver would, and sends it.
     fn outgoing(
         &mut self,
         node: usize,

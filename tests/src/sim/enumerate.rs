@@ -1,19 +1,20 @@
-//! Twins by enumeration (Twins, Bano et al., OPODIS'21): each of thirty ways to part the nodes, in each of three views,
-//! while one of four validators runs its key on two nodes.
+//! Exhaustive Twins scenarios (Twins, Bano et al., OPODIS'21). One of four validators runs its key on two
+//! nodes, and the plans cover each of thirty ways to partition the nodes in each of three views.
 //!
 //! ```text
 //!   index ─► whose key is doubled × for each of three views: what of it is parted, and who is on which side
 //!   seed  ─► index (modulo their number), and what an index leaves open: depths, delays, transactions
 //! ```
 //!
-//! Who leads a view follows from its number, so the leaders are enumerated by the place of the doubled validator: it
-//! leads the first, second or third view, or the one in which all are together again. The sides follow the views,
-//! not the clock (`gap.rs`), and no view goes on beyond a few heights: so each of the three is come to in nearly every
-//! run. Asks, statuses and transactions are not parted: they move the views, as the paper's rounds move by themselves.
+//! The view number determines the primary, so leaders are enumerated through the position of the twinned
+//! validator: it leads the first, second or third view, or the view after the partitions end. Partitions
+//! follow views instead of the clock (`gap.rs`), and each view is limited to a few heights, so nearly every
+//! run reaches all three views. Asks, statuses and transactions cross partitions. They advance the views, as
+//! the paper's rounds advance by themselves.
 //!
-//! Twins are each honest by itself, and both in touch with all of their side. Which of them is heard follows from the
-//! sides: one that shares its side with nobody is not. What is the same but for the names of the twins, or of sides, is
-//! there once, and so are those partitions in which neither side has a quorum.
+//! Each twin is honest on its own and is connected to all nodes on its side, so a twin that is alone on its
+//! side reaches nobody. Plans that differ only by swapping the twins or the sides are included once. So are
+//! the partitions in which neither side has a quorum.
 
 use super::byzantine::Kind;
 use super::fault::Nodes;
@@ -23,48 +24,49 @@ use super::random::Random;
 use super::scenario::Scenario;
 use std::sync::LazyLock;
 
-/// Validators.
+/// Number of validators.
 const REPLICAS: usize = 4;
-/// Heights in flight.
+/// Maximum number of heights in flight.
 const WINDOW: u64 = 4;
-/// Views that are parted.
+/// Number of views that are partitioned.
 const VIEWS: usize = 3;
-/// The most heights that a view comes to.
+/// Maximum number of heights that a partitioned view reaches.
 const DEPTH_MAX: u64 = 4;
-/// How far apart plans are whose numbers are neighbours: prime to how many there are.
+/// Multiplier that spreads consecutive plan numbers over all plans. It is coprime to the number of plans.
 const STIR: u64 = 38_437;
 
-/// A node: the first, second or third after the doubled validator, or one of the twins.
+/// A node's position: the first, second or third validator after the twinned one, or one of the two twins.
 type Place = u8;
 const TWIN: Place = 3;
 const OTHER_TWIN: Place = 4;
 const PLACES: Place = 5;
 
-/// Nodes by their places, a bit each.
+/// One side of a partition, as a bit mask of node positions.
 type Side = u8;
 const FIRST: Side = 1;
 const TWINS: Side = 1 << TWIN | 1 << OTHER_TWIN;
 
-/// How one view is parted.
+/// The way in which the network is partitioned during one view.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 enum Cut {
-    /// All of it, from the view change on, between these and the rest; nothing if these are nobody.
+    /// This side is separated from the rest for the whole view, including its view change. An empty side
+    /// means no partition.
     Whole(Side),
-    /// Only one hears Prepares, and nobody hears of a Commit.
+    /// Only this node receives Prepares, and no node receives Commits.
     PreparesTo(Place),
-    /// Only one hears of Commits.
+    /// Only this node receives Commits.
     CommitsTo(Place),
-    /// All but one hear of Commits.
+    /// All nodes except this one receive Commits.
     CommitsBut(Place),
-    /// Nobody hears of a Commit.
+    /// No node receives Commits.
     NoCommits,
 }
 
 impl Cut {
-    /// All are together.
+    /// No partition.
     const NONE: Self = Self::Whole(0);
 
-    /// All there are, whether or not they are the same but for names.
+    /// Returns all partitions, including equivalent ones.
     fn all() -> impl Iterator<Item = Self> {
         let whole = (0..1 << PLACES).map(Self::Whole);
         let votes = [Self::PreparesTo, Self::CommitsTo, Self::CommitsBut];
@@ -72,7 +74,7 @@ impl Cut {
         whole.chain(votes).chain([Self::NoCommits])
     }
 
-    /// The one that stands for all that come to the same.
+    /// Returns the canonical representative of all partitions that are equivalent to this one.
     const fn normal(self) -> Self {
         const ALL: Side = (1 << PLACES) - 1;
         let Self::Whole(side) = self else { return self };
@@ -82,7 +84,8 @@ impl Cut {
         Self::Whole(if side & FIRST == 0 { side } else { ALL & !side })
     }
 
-    /// Whether the twins are treated differently, and then whether the other one is where the one usually is.
+    /// Returns `None` if the partition treats both twins alike, and otherwise whether they are swapped
+    /// relative to the canonical form.
     const fn tells_twins(self) -> Option<bool> {
         match self {
             Self::Whole(side) if side & TWINS != 0 && side & TWINS != TWINS => Some(side >> TWIN & 1 == 0),
@@ -93,7 +96,7 @@ impl Cut {
         }
     }
 
-    /// With the names of the twins exchanged.
+    /// Returns the partition with the two twins swapped.
     const fn exchanged(self) -> Self {
         if self.tells_twins().is_none() {
             return self;
@@ -108,23 +111,23 @@ impl Cut {
     }
 }
 
-/// How many validators a side has: twins are one.
+/// Returns the number of validators on a side, counting both twins as one.
 const fn seats(side: Side) -> u32 {
     let twins = side & TWINS == TWINS;
     side.count_ones() - twins as u32
 }
 
-/// How the views are parted, one after the other.
+/// The partition of each of the three views, in order.
 type Path = [Cut; VIEWS];
 
-/// The one that stands for all that are the same but for names.
+/// Returns the canonical form of a sequence of partitions, up to swapping the twins or the sides.
 fn normal(path: Path) -> Path {
     let path = path.map(Cut::normal);
     let exchanged = path.into_iter().find_map(Cut::tells_twins).unwrap_or(false);
     if exchanged { path.map(Cut::exchanged) } else { path }
 }
 
-/// All that are not the same but for names, in order.
+/// All canonical sequences of partitions, in a fixed order.
 static PATHS: LazyLock<Vec<Path>> = LazyLock::new(|| {
     let cuts: Vec<_> = Cut::all().filter(|cut| cut.normal() == *cut).collect();
     let mut paths = vec![[Cut::NONE; VIEWS]];
@@ -144,25 +147,27 @@ fn count() -> u64 {
     (REPLICAS * PATHS.len()) as u64
 }
 
-/// Whose key is doubled, and how the views are parted. Any hundred numbers in a row are a sample of all.
+/// Returns the twinned validator and the partitions of plan `index`. Any hundred consecutive indices sample
+/// all plans evenly.
 fn decode(index: u64) -> (usize, Path) {
     let stirred = (index * STIR % count()) as usize;
     (stirred / PATHS.len(), PATHS[stirred % PATHS.len()])
 }
 
-/// What there is to know of a scenario whose seeds are numbers of plans.
+/// The parameters of a scenario whose seeds enumerate a finite set of fault plans.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Enumeration {
-    /// How many plans there are: 0 to this are all; then they come again, with other delays.
+    /// Number of plans. The seeds below it cover all plans, and higher seeds repeat them with different
+    /// delays.
     pub plans: u64,
-    /// Validators.
+    /// Number of validators that the plans are made for.
     pub replicas: usize,
-    /// Heights in flight.
+    /// Maximum number of heights in flight.
     pub window: u64,
 }
 
 impl Scenario {
-    /// What its seeds go over, if they are numbers of plans.
+    /// Returns the parameters of the enumeration, if this scenario's seeds enumerate its plans.
     #[must_use]
     pub fn enumeration(&self) -> Option<Enumeration> {
         let all = || Enumeration { plans: count(), replicas: REPLICAS, window: WINDOW };
@@ -170,12 +175,13 @@ impl Scenario {
     }
 }
 
-/// The scenario of these plans.
+/// Returns the scenario that enumerates the Twins plans.
 pub(super) const fn scenario() -> Scenario {
     Scenario { name: "twins-enumerated", about: "one key on two nodes, all partitions of three views", plan }
 }
 
-/// The plan whose number the stream was seeded with. More validators than four are where others of these are.
+/// Returns the plan whose number is the seed of `random`. Validators beyond the first four share the
+/// positions of those four.
 fn plan(random: &mut Random, n: usize, _: usize) -> Plan {
     let (twinned, path) = decode(random.seed() % count());
     let mut plan = Plan {
@@ -192,7 +198,7 @@ fn plan(random: &mut Random, n: usize, _: usize) -> Plan {
     plan
 }
 
-/// Who is on a side, of `n` validators and the second one of the twins.
+/// Converts a side to a bit mask of nodes, for `n` validators and the second twin.
 fn nodes(n: usize, twinned: usize, side: Side) -> Nodes {
     let place = |node: usize| match (node + REPLICAS - twinned) % REPLICAS {
         _ if node == n => OTHER_TWIN,
@@ -202,13 +208,14 @@ fn nodes(n: usize, twinned: usize, side: Side) -> Nodes {
     (0..=n).filter(|node| side >> place(*node) & 1 == 1).map(|node| 1 << node).sum()
 }
 
-/// Parts one view.
+/// Adds the message filters that implement the partition `cut` in one view.
 fn part(gaps: &mut Vec<Gap>, random: &mut Random, view: u64, cut: Cut, nodes: impl Fn(Side) -> Nodes) {
     const COMMITS: Kinds = COMMIT | CHAIN;
     const WHOLE: Kinds = PROPOSAL | PREPARE | COMMITS | VIEW_CHANGE | NEW_VIEW | BODY;
     let all = nodes(Side::MAX);
     let but = |place: Place| all & !nodes(1 << place);
-    // A P that one alone has counts only above something committed, and beside another block (R7).
+    // A prepared certificate that only one node has matters only above a committed block and next to a
+    // competing one (R7).
     let depth_min = if matches!(cut, Cut::PreparesTo(_)) { 2 } else { 0 };
     let depth = random.below(DEPTH_MAX + 1).max(depth_min);
     let early = random.below(2);
@@ -240,8 +247,8 @@ mod tests {
     use super::*;
     use std::collections::BTreeSet;
 
-    /// What of a plan follows from its number: whose key is doubled, and which messages of which view go from whom to
-    /// whom.
+    /// The part of a plan that its number determines: the twinned validator, and the view, message kinds,
+    /// senders and receivers of each filter.
     type Frame = (usize, Vec<(u64, Kinds, Nodes, Nodes)>);
 
     fn frame(seed: u64) -> Frame {
@@ -264,8 +271,8 @@ mod tests {
         }
     }
 
-    /// Thirty cuts, of which sixteen tell no twin from the other. Of all their paths, those in which the twins'
-    /// names are exchanged are there once (Burnside).
+    /// Checks the number of plans with Burnside's lemma. There are thirty partitions, sixteen of which treat
+    /// the twins alike, and sequences that differ only by swapping the twins count once.
     #[test]
     fn all_paths_are_there_but_for_names() {
         let cuts: BTreeSet<_> = Cut::all().map(Cut::normal).collect();
@@ -288,7 +295,7 @@ mod tests {
     fn only_partitions_without_a_quorum_stand_for_others() {
         let whole = (0..1 << PLACES).map(Cut::Whole);
         let stands: BTreeSet<_> = whole.clone().map(Cut::normal).collect();
-        // Sixteen but for the names of the sides; in three, two face two.
+        // Swapping sides leaves sixteen partitions. In three of them, two validators face two.
         assert_eq!((whole.count(), stands.len()), (32, 14));
         for side in [0b11010, 0b11001, 0b11100, 0b00101, 0b00110, 0b00011] {
             assert_eq!(Cut::Whole(side).normal(), Cut::Whole(0b11010));

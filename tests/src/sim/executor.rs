@@ -1,5 +1,5 @@
-//! The ledger and the pool of a running node, and the jobs that wait for them: one after the other, as on a
-//! node's own thread.
+//! The ledger and mempool of a running node, and their job queue. Jobs run one at a time, as on a real node's
+//! executor thread.
 
 use super::clients::{self, BATCH_MAX, next_nonce};
 use super::membership::Waiting;
@@ -16,17 +16,17 @@ use quorate_types::{
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-/// Transactions that are sent to the other validators at once (R33).
+/// Maximum number of transactions that are relayed to the other validators at once (R33).
 const RELAYED_MAX: usize = 64;
 
-/// What the executor is asked for.
+/// A job for a node's executor.
 #[derive(Clone)]
 pub(super) enum Job {
-    /// Make a body durable; answered when it is, or not at all.
+    /// Make a block body durable. The flag selects whether the core gets an acknowledgement.
     Store(SealedBlock, bool),
-    /// Check a fresh block by R6.
+    /// Validate a newly proposed block (R6).
     Validate(SealedBlock),
-    /// Execute on its parent's state.
+    /// Execute a block on its parent's state.
     Execute(SealedBlock),
     /// Make a block final.
     Commit(SealedBlock, CommitCertificate, Vec<Header>),
@@ -45,7 +45,7 @@ pub(super) struct Executor {
     pub(super) uncommitted: Vec<SealedBlock>,
     pub(super) jobs: VecDeque<Job>,
     pub(super) running: Option<Job>,
-    /// What the core was told of the pool last.
+    /// The state of the mempool that was last reported to the consensus core.
     pub(super) told: Pending,
     /// Each account's next nonce at the tip.
     nonces: BTreeMap<AccountId, Nonce>,
@@ -72,7 +72,7 @@ impl Executor {
         self.ledger.tip()
     }
 
-    /// From now on its state roots leave something out.
+    /// Injects a bug that leaves one bucket out of this node's state roots from now on.
     pub(super) const fn skip_bucket(&mut self) {
         self.ledger.skip_bucket();
     }
@@ -85,7 +85,7 @@ impl Executor {
         self.ledger.append_body(block.block()).map(|()| self.uncommitted.push(block.clone()))
     }
 
-    /// The highest block that no loss of power takes.
+    /// Returns the height of the highest block that would survive a power loss.
     pub(super) fn durable(&self) -> Height {
         let tip = self.ledger.tip().height;
         if self.ledger.is_unsynced() { Height(tip.0.saturating_sub(1)) } else { tip }
@@ -95,7 +95,8 @@ impl Executor {
         self.ledger.sync()
     }
 
-    /// R6. With `verify` every signature is checked, else the clients are believed.
+    /// Validates a block (R6). Unless `verify` is set, the signatures of known client transactions are not
+    /// checked.
     pub(super) fn validate(&self, block: &SealedBlock, verify: bool) -> Result<(), String> {
         let authentic = |id| !verify && clients::is_authentic(id);
         let validate = || self.ledger.validate(block.block(), authentic).map_err(|error| error.to_string());
@@ -103,8 +104,8 @@ impl Executor {
         if verify || !has_parent { validate() } else { self.changes.validate(block, validate) }
     }
 
-    /// `None` when its parent was dropped meanwhile, by a commit or with its view: the block is executed
-    /// again if it is ever needed.
+    /// Executes a block. Returns `None` if a commit or a view change has discarded its parent in the
+    /// meantime. The block is then executed again if it is ever needed.
     pub(super) fn execute(&mut self, block: &SealedBlock) -> Result<Option<ExecutedBlock>, LedgerError> {
         match self.ledger.execute(block.block()) {
             Ok(executed) => Ok(Some(executed)),
@@ -124,7 +125,7 @@ impl Executor {
         jobs.any(|job| matches!(job, Job::Execute(block) if block.hash() == hash))
     }
 
-    /// R23.
+    /// Discards the tentative execution of a block (R23).
     pub(super) fn discard(&mut self, block: BlockHash) {
         self.ledger.discard(block);
     }
@@ -146,7 +147,7 @@ impl Executor {
         Ok(committed)
     }
 
-    /// Writes some of what the store lacks, as a node's own thread does now and then.
+    /// Writes up to `entries` pending state entries to the store, as a node's background thread does.
     pub(super) fn write_behind(&self, entries: usize) -> Result<(), LedgerError> {
         self.ledger.write_behind(entries).map(drop)
     }
@@ -156,7 +157,8 @@ impl Executor {
         self.ledger.checkpoint()
     }
 
-    /// Here and below, changes of seats are judged by `clock`; without it none is taken (R51).
+    /// Selects the transactions for a child of `parent`. Validator set changes are admitted by the time
+    /// `clock`. Without a clock, none is selected (R51).
     pub(super) fn batch(
         &mut self,
         parent: BlockHash,
@@ -171,7 +173,7 @@ impl Executor {
         self.pool.batch(height, BATCH_MAX, bytes, |account| next_nonce(&state, account), |_| true)
     }
 
-    /// Takes a transaction into the pool; false if it has no business there.
+    /// Adds a transaction to the mempool. Returns false if the mempool rejects it.
     pub(super) fn insert(&mut self, transaction: &Transaction) -> bool {
         if transaction.is_decision() {
             return self.changes.insert(&self.ledger, transaction);
@@ -186,7 +188,8 @@ impl Executor {
         sound && self.pool.insert(transaction.clone(), *next, TimestampMs(0)).is_ok()
     }
 
-    /// Which transactions wait that the block above the tip could hold.
+    /// Returns the pending transactions that the next block could include. Validator set changes need a
+    /// `clock`.
     pub(super) fn pending(&self, clock: Option<TimestampMs>) -> Pending {
         let height = self.ledger.tip().height.next();
         let next = |account| self.nonces.get(&account).copied();
@@ -200,13 +203,13 @@ impl Executor {
         Pending::Some { oldest, full: self.pool.fills(BATCH_MAX, usize::MAX) }
     }
 
-    /// R40.
+    /// Marks a transaction so that its omission no longer counts as censorship by the primary (R40).
     pub(super) fn excuse(&mut self, transaction: TransactionId) {
         self.pool.excuse(transaction);
         self.changes.excuse(transaction);
     }
 
-    /// Waiting transactions, for the other validators: this one first.
+    /// Returns pending transactions to relay to the other validators, starting with `first`.
     pub(super) fn relayed(&self, first: Option<TransactionId>) -> Vec<Transaction> {
         self.pool
             .relayed(first, TimestampMs(u64::MAX))
@@ -230,7 +233,8 @@ impl Executor {
         self.nonces.get(&body.account).is_some_and(|next| *next > body.nonce)
     }
 
-    /// Transactions committed here: each used a nonce.
+    /// Returns the number of client transactions that this node has committed, which is the sum of the
+    /// nonces.
     pub(super) fn committed(&self) -> usize {
         self.nonces.values().map(|nonce| nonce.0 as usize).sum()
     }
@@ -239,7 +243,7 @@ impl Executor {
         self.pool.len()
     }
 
-    /// A body, committed or not.
+    /// Returns a stored block body, whether or not it is committed.
     pub(super) fn body(&self, hash: BlockHash) -> Result<Option<SealedBlock>, LedgerError> {
         Ok(self.ledger.body(hash)?.and_then(SealedBlock::new))
     }

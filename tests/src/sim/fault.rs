@@ -1,196 +1,196 @@
-//! What can go wrong.
+//! The faults that the simulator can inject.
 
 use super::random::Random;
 use serde::{Deserialize, Serialize};
 
-/// Nodes, a bit each.
+/// A set of nodes as a bit mask.
 pub type Nodes = u128;
 
-/// Something that goes wrong.
+/// A fault that the simulator injects at a planned time.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Fault {
-    /// A process ends and starts again after so many milliseconds. What was not synced is kept, lost or torn.
+    /// A node crashes and restarts after `down_ms`. Its unsynced writes are kept, lost or partially written.
     Crash {
-        /// Which node.
+        /// Index of the affected node.
         node: usize,
-        /// How long it is down.
+        /// Downtime in milliseconds.
         down_ms: u64,
     },
-    /// The same for the primary of the highest view.
+    /// The primary of the highest view crashes and restarts after `down_ms`.
     CrashPrimary {
-        /// How long it is down.
+        /// Downtime in milliseconds.
         down_ms: u64,
     },
-    /// The power fails for all at once. What was not synced is lost or torn.
+    /// All nodes lose power at once. Their unsynced writes are lost or partially written.
     PowerLoss {
-        /// How long.
+        /// Downtime in milliseconds.
         down_ms: u64,
     },
-    /// Messages between the two groups are lost, in one direction or both.
+    /// Messages between `side` and the other nodes are lost, in one direction or both.
     Partition {
-        /// Nodes of one side, a bit each; a list in a file.
+        /// The nodes on one side, as a bit mask. In JSON, they are a list of indices.
         #[serde(with = "node_list")]
         side: Nodes,
-        /// Whether the side still hears the others.
+        /// Whether `side` still receives messages from the other nodes.
         one_way: bool,
-        /// How long.
+        /// Duration in milliseconds.
         for_ms: u64,
     },
-    /// A node that hears nobody, or nobody hears, or both.
+    /// A node cannot receive messages, cannot send them, or both.
     Isolate {
-        /// Which node.
+        /// Index of the affected node.
         node: usize,
-        /// Whether it still hears the others.
+        /// Whether the node still receives messages.
         hears: bool,
-        /// Whether the others still hear it.
+        /// Whether the node's messages still reach the others.
         heard: bool,
-        /// How long.
+        /// Duration in milliseconds.
         for_ms: u64,
     },
-    /// So many messages of a hundred are lost, and as many doubled, the second one late.
+    /// A percentage of messages is lost, and the same percentage is duplicated with a delayed copy.
     Lossy {
-        /// Percent.
+        /// Percentage of messages that are lost.
         percent: u64,
-        /// How long.
+        /// Duration in milliseconds.
         for_ms: u64,
     },
-    /// Messages take up to so long.
+    /// All messages are delayed by up to `delay_ms`.
     Slow {
-        /// Longest delay.
+        /// Maximum delay in milliseconds.
         delay_ms: u64,
-        /// How long.
+        /// Duration in milliseconds.
         for_ms: u64,
     },
-    /// Messages between two nodes take up to so long.
+    /// Messages between two nodes are delayed by up to `delay_ms`.
     SlowLink {
-        /// The two.
+        /// Indices of the two nodes.
         nodes: [usize; 2],
-        /// Longest delay.
+        /// Maximum delay in milliseconds.
         delay_ms: u64,
-        /// How long.
+        /// Duration in milliseconds.
         for_ms: u64,
     },
-    /// Each sync of this node takes up to so long.
+    /// Each disk sync of a node takes up to `sync_ms`.
     SlowDisk {
-        /// Which node.
+        /// Index of the affected node.
         node: usize,
-        /// How long a sync takes at most.
+        /// Maximum time per sync in milliseconds.
         sync_ms: u64,
-        /// How long.
+        /// Duration in milliseconds.
         for_ms: u64,
     },
-    /// Each execution of this node takes up to so long.
+    /// Each block execution of a node takes up to `execute_ms`.
     SlowExecutor {
-        /// Which node.
+        /// Index of the affected node.
         node: usize,
-        /// How long an execution takes at most.
+        /// Maximum time per execution in milliseconds.
         execute_ms: u64,
-        /// How long.
+        /// Duration in milliseconds.
         for_ms: u64,
     },
-    /// The clock that this node's timers go by stands still, and goes on from there.
+    /// A node's monotonic clock pauses, and later continues from the same value.
     StalledClock {
-        /// Which node.
+        /// Index of the affected node.
         node: usize,
-        /// How long.
+        /// Duration in milliseconds.
         for_ms: u64,
     },
-    /// This node crashes in the moment between a record's sync and the message that waits for it, or before
-    /// the sync: at its next persist point.
+    /// A node crashes at its next vote log write: either before the sync, or between the sync and the sending
+    /// of the message that waits for it.
     CrashAtPersist {
-        /// Which node.
+        /// Index of the affected node.
         node: usize,
         /// Whether the record became durable.
         synced: bool,
-        /// How long it is down.
+        /// Downtime in milliseconds.
         down_ms: u64,
     },
     /// Any node may crash at any effect that it carries out, in the middle of a broadcast too.
     Flaky {
-        /// Crashes for a thousand effects.
+        /// Number of crashes per thousand effects.
         permille: u64,
-        /// How long.
+        /// Duration in milliseconds.
         for_ms: u64,
     },
-    /// This node's disk is full after so many more bytes; the node stops, and starts when there is space.
+    /// A node's disk fills up after `more_bytes`. The node stops, and restarts when space is available.
     FullDisk {
-        /// Which node.
+        /// Index of the affected node.
         node: usize,
         /// How many bytes still fit.
         more_bytes: u64,
-        /// How long.
+        /// Duration in milliseconds.
         for_ms: u64,
     },
     /// This node's next sync fails; the node stops.
     FailedSync {
-        /// Which node.
+        /// Index of the affected node.
         node: usize,
-        /// How long it is down.
+        /// Downtime in milliseconds.
         down_ms: u64,
     },
-    /// The power goes in the middle of one of this node's next writes or syncs: what it was at is torn.
+    /// A node loses power during one of its next writes or syncs, which leaves that data partially written.
     PowerCut {
-        /// Which node.
+        /// Index of the affected node.
         node: usize,
-        /// In which operation from now on.
+        /// The disk operation, counted from now, during which the power fails.
         operation: u64,
-        /// How long it is down.
+        /// Downtime in milliseconds.
         down_ms: u64,
     },
-    /// A bit of one of this node's journals turns while it is down. It must notice when it starts; then it
-    /// stays down, or its disk is wiped.
+    /// One bit flips in one of a node's journals while the node is down. The node must detect that at
+    /// startup. It then stays down, or its disk is wiped.
     BitFlip {
-        /// Which node.
+        /// Index of the affected node.
         node: usize,
-        /// Whether its disk is wiped then.
+        /// Whether the disk is wiped after the damage is detected.
         wiped: bool,
-        /// How long it is down.
+        /// Downtime in milliseconds.
         down_ms: u64,
     },
     /// A copy of this node's disk is made, as a backup.
     Backup {
-        /// Which node.
+        /// Index of the affected node.
         node: usize,
     },
-    /// This node starts again with the copy of its disk, keys and all (R47).
+    /// A node restarts from the backup of its disk, including its keys and vote log (R47).
     OldDisk {
-        /// Which node.
+        /// Index of the affected node.
         node: usize,
-        /// How long it is down.
+        /// Downtime in milliseconds.
         down_ms: u64,
     },
-    /// This node starts again without its chain, but with its vote record: it goes through the epochs again, and
-    /// signs nothing else than it did (R46).
+    /// A node restarts without its chain but with its vote log. It passes through the epochs again, and must
+    /// sign nothing that differs from its earlier votes (R46).
     LostChain {
-        /// Which node.
+        /// Index of the affected node.
         node: usize,
-        /// How long it is down.
+        /// Downtime in milliseconds.
         down_ms: u64,
     },
-    /// This validator turns faulty long after everything is well again: it asks for the next view and stops for
-    /// good, which nobody else may follow (R26).
+    /// A validator becomes faulty long after the network has healed: it asks for the next view and stops
+    /// permanently. No other validator may follow it (R26).
     AskLast {
-        /// Which node.
+        /// Index of the affected node.
         node: usize,
     },
-    /// This node starts again with an empty disk; a key without its record never votes (R47).
+    /// A node restarts with an empty disk. Without its vote log, it never votes with that key again (R47).
     Wipe {
-        /// Which node.
+        /// Index of the affected node.
         node: usize,
-        /// How long it is down.
+        /// Downtime in milliseconds.
         down_ms: u64,
     },
 }
 
-/// A wall clock is wrong by an hour: a kind of fault that lasts for a whole run.
+/// Counter name for a wall clock that is wrong by an hour for the whole run.
 pub(super) const SKEW: &str = "clock an hour wrong";
-/// A clock runs too fast or too slowly: as well.
+/// Counter name for a clock that runs too fast or too slowly for the whole run.
 pub(super) const DRIFT: &str = "clock drift";
-/// The node is off from the start to the end: as well.
+/// Counter name for a node that is offline for the whole run.
 pub(super) const SILENT: &str = "silent node";
 
 impl Fault {
-    /// Its kind, for counting.
+    /// Returns the name under which this kind of fault is counted.
     #[must_use]
     pub const fn kind(&self) -> &'static str {
         match self {
@@ -220,7 +220,7 @@ impl Fault {
         }
     }
 
-    /// One that any node survives.
+    /// Returns a random fault from which every node can recover.
     pub(super) fn random(random: &mut Random, n: usize) -> Self {
         let node = random.below(n as u64) as usize;
         let for_ms = random.between(100, 2_500);
@@ -251,7 +251,7 @@ impl Fault {
         }
     }
 
-    /// One that is bound to show within its time.
+    /// Returns a fault of the given kind that is certain to take effect while it lasts.
     pub(super) fn sure(random: &mut Random, n: usize, kind: usize) -> Self {
         let for_ms = random.between(600, 2_000);
         match kind {
@@ -262,23 +262,23 @@ impl Fault {
         }
     }
 
-    /// How many kinds of those there are.
+    /// Number of kinds of fault that `Fault::sure` can return.
     pub(super) const SURE: usize = 4;
 }
 
-/// Some of `n` nodes, neither none nor all.
+/// Picks a random subset of `n` nodes that is neither empty nor complete.
 fn some_nodes(random: &mut Random, n: usize) -> Nodes {
     let all = all_nodes(n);
     let drawn = (Nodes::from(random.next()) << 64 | Nodes::from(random.next())) & all;
     if drawn == 0 || drawn == all { 1 } else { drawn }
 }
 
-/// All of `n` nodes.
+/// Returns the bit mask of all `n` nodes.
 pub(super) const fn all_nodes(n: usize) -> Nodes {
     if n >= Nodes::BITS as usize { Nodes::MAX } else { (1 << n) - 1 }
 }
 
-/// Nodes as a list of their numbers.
+/// Serializes a bit mask of nodes as a list of their indices.
 pub(super) mod node_list {
     use super::Nodes;
     use serde::{Deserialize, Deserializer, Serializer, de::Error};

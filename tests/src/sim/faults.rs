@@ -1,4 +1,4 @@
-//! Faults as they happen, crashes and starts, and the healing of everything.
+//! Applies faults to the simulated network, crashes and restarts nodes, and finally heals all faults.
 
 use super::chart::Mark;
 use super::checker::Violation;
@@ -17,11 +17,11 @@ use quorate_types::Height;
 
 /// How long a node that could not start waits before it tries again, milliseconds.
 const RETRY_MS: u64 = 150;
-/// Its kind, for counting.
+/// Counter name for crashes that are triggered by sending a message.
 const TRAP: &str = "crash with a message";
-/// The same.
+/// Counter name for planned shutdowns in which the node gave back its voting lease.
 const LEASE_GIVEN_BACK: &str = "lease given back";
-/// Bytes that fit at most when a node starts on a full disk.
+/// Maximum number of free bytes when a node starts on a full disk.
 const NEARLY_FULL_BYTES: u64 = 3_000;
 
 impl World {
@@ -39,7 +39,7 @@ impl World {
         self.client(self.transactions, None)
     }
 
-    /// All faults that pass are over.
+    /// Ends all temporary faults.
     pub(super) fn calm(&mut self) -> Result<(), Violation> {
         (self.weather, self.gaps) = (Weather::default(), Gaps::default());
         for node in 0..self.nodes.len() {
@@ -93,7 +93,8 @@ impl World {
         }
     }
 
-    /// S3, R10: what was said to be durable is there.
+    /// Checks that a restarted node has all blocks and vote records that were acknowledged as durable (S3,
+    /// R10).
     fn check_durable(&mut self, node: usize) -> Result<(), Violation> {
         let one = &mut self.nodes[node];
         let record = one.journal().map(|journal| (journal.key, journal.synced()));
@@ -109,7 +110,7 @@ impl World {
                     found.0, found.1
                 )));
             }
-            // The bit that turned was nobody's.
+            // The flipped bit was in unused space.
             Standing::BitFlip { .. } if all_there => self.nodes[node].standing = Standing::Honest,
             // The last records look as if they had never been synced: no journal can tell that (R47).
             Standing::BitFlip { .. } => self.nodes[node].standing = Standing::OldDisk,
@@ -139,7 +140,8 @@ impl World {
         }
     }
 
-    /// A node without a record of its votes follows, and never votes with its key (R47).
+    /// Restarts a node with an empty disk. Without its vote log, it follows the chain but never votes with
+    /// its key (R47).
     fn wipe(&mut self, node: usize) -> Result<(), Violation> {
         let seed = self.random.next();
         let one = &mut self.nodes[node];
@@ -149,7 +151,8 @@ impl World {
         self.boot(node)
     }
 
-    /// Ends a node's process, and maybe its power; false if it is down, or nothing may go wrong any more.
+    /// Crashes a node, possibly with a power loss. Returns false if the node is already down or the network
+    /// has healed.
     pub(super) fn crash(&mut self, node: usize, down_ms: u64) -> bool {
         let loss = match self.random.below(4) {
             0 => PowerLoss::Keep,
@@ -159,7 +162,8 @@ impl World {
         self.crash_with(node, down_ms, loss)
     }
 
-    /// The same; but every other end is planned, so that a lease is given back first (R10). The power may still take that record.
+    /// Stops a node like `crash`, but half of the stops are planned shutdowns, which first give back the
+    /// voting lease (R10). A power loss may still discard that record.
     pub(super) fn stop(&mut self, node: usize, down_ms: u64) -> Result<bool, Violation> {
         let is_planned = down_ms.is_multiple_of(2) && self.healed.is_none();
         if let Some(process) = self.nodes[node].process.as_mut().filter(|_| is_planned) {
@@ -172,7 +176,7 @@ impl World {
         Ok(self.crash(node, down_ms))
     }
 
-    /// A process ends in the middle of what it does.
+    /// Crashes the node of a triggered trap, or cuts the power of all nodes if the trap requires that.
     pub(super) fn spring(&mut self, trap: &Trap) -> Result<(), Violation> {
         if let Some(down_ms) = trap.down_ms.filter(|_| trap.all) {
             return self.fault(Fault::PowerLoss { down_ms });
@@ -191,7 +195,7 @@ impl World {
             return false;
         }
         let loss = match self.nodes[node].disk_fault {
-            // The power did go.
+            // A power cut never keeps all unsynced writes.
             Some(DiskFault::PowerCut(_)) if loss == PowerLoss::Keep => PowerLoss::Drop,
             _ => loss,
         };
@@ -255,7 +259,7 @@ impl World {
         Ok(())
     }
 
-    /// What lasts for a while; it counts when somebody feels it.
+    /// Starts a fault that lasts for some time. It is counted only when it affects a node.
     fn condition(&mut self, fault: &Fault) {
         let (kind, now_ms, all) = (fault.kind(), self.now_ms, all_nodes(self.nodes.len()));
         match *fault {
@@ -289,7 +293,7 @@ impl World {
         }
     }
 
-    /// The disk of a running node is told to fail; it counts when the node stops for it.
+    /// Arms a disk fault on a running node. It is counted when the node stops because of it.
     fn order_disk_fault(&mut self, fault: &Fault) {
         let (node, ordered) = match *fault {
             Fault::FullDisk { node, for_ms, .. } => (node, DiskFault::Full(self.now_ms + for_ms)),
@@ -319,7 +323,8 @@ impl World {
         }
     }
 
-    /// What leaves a node with another disk than it had; of those the plan has at most f.
+    /// Applies a fault that backs up, replaces or damages a node's disk. A plan changes the disks of at most
+    /// f nodes.
     fn change_disk(&mut self, fault: &Fault) -> Result<(), Violation> {
         let failed = |error: std::io::Error| Violation(format!("driver: the disk can't be copied: {error}"));
         match *fault {

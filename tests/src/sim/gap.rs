@@ -1,6 +1,7 @@
-//! Faults that follow a view instead of the clock: messages of a view that only some get, or get late, and
-//! processes that end when they send something in it. So certificates come about that only some can form, and
-//! restarts fall between a record and the message that rests on it.
+//! Faults that are triggered by a view instead of the clock. A *gap* drops or delays a view's messages for
+//! some nodes, and a *trap* crashes a node when it sends a certain message in a view. They produce
+//! certificates that only some nodes can assemble, and restarts between a vote record and the message that
+//! depends on it.
 
 use super::fault::{Nodes, node_list};
 use super::wire::Wire;
@@ -9,76 +10,77 @@ use quorate_types::{Height, View};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// Kinds of messages, a bit each.
+/// A set of message kinds as a bit mask.
 pub(super) type Kinds = u16;
 
-/// Proposals.
+/// Selects proposals.
 pub(super) const PROPOSAL: Kinds = 1;
-/// Prepares.
+/// Selects Prepares.
 pub(super) const PREPARE: Kinds = 1 << 1;
-/// Commits.
+/// Selects Commits.
 pub(super) const COMMIT: Kinds = 1 << 2;
-/// `ViewChanges`, of the view that they ask for.
+/// Selects `ViewChange` messages, which belong to the view that they ask for.
 pub(super) const VIEW_CHANGE: Kinds = 1 << 3;
-/// `NewViews`.
+/// Selects `NewView` messages.
 pub(super) const NEW_VIEW: Kinds = 1 << 4;
-/// Certificates, and committed blocks, of the view that their sender is in.
+/// Selects certificates and committed blocks, which belong to their sender's current view.
 pub(super) const CHAIN: Kinds = 1 << 5;
-/// Bodies that were asked for, of the view that their sender is in.
+/// Selects requested block bodies, which belong to their sender's current view.
 pub(super) const BODY: Kinds = 1 << 6;
-/// Asks and Suspects, of the view that their sender is in.
+/// Selects Asks and Suspects, which belong to their sender's current view.
 pub(super) const ASK: Kinds = 1 << 7;
 
-/// Transactions that clients submit or replicas relay, of the view that their sender is in.
+/// Selects submitted and relayed transactions, which belong to their sender's current view.
 pub(super) const TRANSACTIONS: Kinds = 1 << 8;
 
-/// Whatever goes over a wire.
+/// Selects all network traffic.
 pub(super) const EVERYTHING: Kinds = Kinds::MAX;
 
-/// Whether it is of one of these kinds.
+/// Returns whether a message is of one of the given kinds.
 pub(super) fn is_of(kinds: Kinds, wire: &Wire) -> bool {
     kinds == EVERYTHING || Place::of_wire(wire).is_some_and(|place| place.kind & kinds != 0)
 }
 
-/// Messages of one view that some nodes do not get, or get late.
+/// A rule that drops or delays certain messages of one view between certain nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Gap {
-    /// The view.
+    /// The view whose messages are affected.
     pub view: u64,
-    /// Which messages.
+    /// The affected kinds of message, as a bit mask.
     pub(super) kinds: Kinds,
-    /// From whom, a bit each.
+    /// The affected senders, as a bit mask.
     #[serde(with = "node_list")]
     pub from: Nodes,
-    /// To whom, a bit each.
+    /// The affected receivers, as a bit mask.
     #[serde(with = "node_list")]
     pub to: Nodes,
-    /// Only from so many heights above the lowest of the view.
+    /// The rule applies only from this many heights above the view's lowest height.
     pub above: u64,
-    /// They come up to so many milliseconds late; `None` if they are lost.
+    /// Maximum delay of the messages in milliseconds, or `None` to drop them.
     pub late_ms: Option<u64>,
 }
 
-/// A process ends when it sends its first message of a kind in a view.
+/// A rule that crashes a node when it sends its first message of a given kind in a given view.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Trap {
-    /// Which node.
+    /// Index of the node that crashes.
     pub node: usize,
-    /// The view.
+    /// The view in which the node crashes.
     pub view: u64,
-    /// One of [`PREPARE`], [`COMMIT`], [`VIEW_CHANGE`], [`NEW_VIEW`] and [`PROPOSAL`].
+    /// The kind of message that triggers the crash: one of [`PREPARE`], [`COMMIT`], [`VIEW_CHANGE`],
+    /// [`NEW_VIEW`] and [`PROPOSAL`].
     pub(super) kind: Kinds,
-    /// Whether the message still leaves.
+    /// Whether the message is sent before the crash.
     pub sent: bool,
-    /// Whether the power fails for all.
+    /// Whether all nodes lose power, instead of only this one crashing.
     pub all: bool,
-    /// How long it is down; `None` for ever, of which a plan has at most f.
+    /// Downtime in milliseconds. `None` stops the node permanently, which a plan does to at most f nodes.
     pub down_ms: Option<u64>,
 }
 
-/// Gaps and traps of a run.
+/// The view-triggered message filters and crashes of a run.
 #[derive(Default)]
 pub(super) struct Gaps {
     gaps: Vec<Gap>,
@@ -87,7 +89,7 @@ pub(super) struct Gaps {
     lowest: BTreeMap<u64, Height>,
 }
 
-/// A message's kind, and the view and height that it is of.
+/// A message's kind, and the view and height that it belongs to.
 struct Place {
     kind: Kinds,
     view: Option<View>,
@@ -103,7 +105,7 @@ impl Place {
         Self { kind, view: Some(view), height: None }
     }
 
-    /// Of the view that its sender is in.
+    /// Describes a message that names no view, and so belongs to its sender's current view.
     const fn anywhere(kind: Kinds) -> Self {
         Self { kind, view: None, height: None }
     }
@@ -151,11 +153,11 @@ impl Place {
     }
 }
 
-/// What a gap does to a message.
+/// The effect of a gap on a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Loss {
     Lost,
-    /// Up to so many milliseconds.
+    /// The message is delayed by up to this many milliseconds.
     Late(u64),
 }
 
@@ -164,7 +166,7 @@ impl Gaps {
         Self { gaps, traps, lowest: BTreeMap::new() }
     }
 
-    /// What happens to a message from a node that is in `view`.
+    /// Returns whether a gap drops or delays a message whose sender is in `view`.
     pub(super) fn loss(&mut self, (from, to): (usize, usize), view: View, wire: &Wire) -> Option<Loss> {
         if self.gaps.is_empty() {
             return None;
@@ -185,7 +187,7 @@ impl Gaps {
         gap.map(|gap| gap.late_ms.map_or(Loss::Lost, Loss::Late))
     }
 
-    /// The trap into which a node steps with this message.
+    /// Returns the trap that a node triggers by sending this message, if any.
     pub(super) fn spring(&mut self, node: usize, outgoing: &Outgoing) -> Option<Trap> {
         if self.traps.is_empty() {
             return None;

@@ -25,9 +25,9 @@ const SHORT_ID_BYTES: u64 = 16;
 pub(super) struct Geography {
     /// Each node's one-way delay in milliseconds, or 0 where it is left out. A link has the larger delay of its two ends.
     delay_ms: Vec<u64>,
-    /// The bytes that each node can send per millisecond, over all its links. 0 means no limit.
+    /// Upload bandwidth of each node over all its links, in bytes per millisecond. 0 means no limit.
     bytes_per_ms: u64,
-    /// The size that a transaction counts for.
+    /// Assumed size of a transaction in bytes.
     transaction_bytes: u64,
     /// Whether the first primary must be replaced (`true`), or must keep its view (`false`), by R60.
     replaces_primary: Option<bool>,
@@ -67,11 +67,12 @@ impl Geography {
 pub(super) struct Uplink {
     votes_us: u64,
     all_us: u64,
-    /// The same for its last bulk data of each kind to each node.
+    /// For each receiver and kind of bulk data, when the latest such message will have been sent, in
+    /// microseconds.
     bulk_us: BTreeMap<(usize, u8), u64>,
 }
 
-/// Returns 0 for a message that is always sent.
+/// Returns a number for the message's kind of bulk data, or 0 for a message that is always sent.
 fn bulk_kind(wire: &Wire) -> u8 {
     match wire {
         Wire::Blocks(_) => 1,
@@ -153,7 +154,7 @@ impl World {
         }
     }
 
-    /// R60: the first primary was replaced if, and only if, the plan says so.
+    /// Checks that the first primary was replaced if and only if the scenario requires it (R60).
     pub(super) fn check_primary(&self) -> Result<(), Violation> {
         match (self.geography.as_ref().and_then(|geography| geography.replaces_primary), self.outcome.view) {
             (Some(true), 0) => {
@@ -173,10 +174,10 @@ pub(super) const CONTINENTS: Scenario = Scenario {
     about: "random faults on long links of limited bandwidth",
     plan: Plan::random,
 };
-/// A primary that is slow, but within the timeout.
+/// The scenario with a primary that is slow but stays within the timeout.
 pub(super) const DISTANT_PRIMARY: Scenario =
     Scenario { name: "distant-primary", about: "R60: it must be replaced", plan: |_, _, _| quiet() };
-/// A primary that only some see as slow, or only briefly.
+/// The scenario with a primary that only some validators see as slow, or only briefly.
 pub(super) const GOOD_PRIMARY: Scenario = Scenario {
     name: "good-primary",
     about: "R60: f validators and brief delays must not depose it",
@@ -222,7 +223,7 @@ impl Geography {
     }
 }
 
-/// Two minutes without a fault.
+/// Returns a plan that runs for two minutes without a fault.
 fn quiet() -> Plan {
     Plan { heal_ms: 120_000, loyal: true, ..Plan::default() }
 }

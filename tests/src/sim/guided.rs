@@ -1,6 +1,6 @@
-//! Plans that look for forks: view after view fails halfway through its pipeline, with certificates that only
-//! some can form, one replica that is a view behind, view changes without those who know most, and restarts in
-//! between. Short, so that there can be many.
+//! Guided fault plans that search for forks. Successive views fail halfway through their pipeline, with
+//! certificates that only some nodes can assemble, one replica that lags by a view, view changes without the
+//! most advanced replicas, and restarts in between. The plans are short so that many can run.
 
 use super::byzantine::Kind;
 use super::fault::{Fault, Nodes, all_nodes};
@@ -15,33 +15,33 @@ use super::scenario::Scenario;
 use super::settings::Settings;
 use super::situations;
 
-/// Heights in flight: the more there are, the more there is to lose.
+/// Maximum number of heights in flight. A larger window puts more blocks at risk in a view change.
 const WINDOW: u64 = 8;
-/// Views that are planned for.
+/// Number of views for which a plan has faults.
 const VIEWS: u64 = 5;
 const HOUR_MS: i64 = 3_600_000;
-/// The deepest height of a view at which it fails.
+/// Maximum number of heights that a view reaches before it fails.
 const DEPTH_MAX: u64 = 4;
 
-/// What finds a mutation.
+/// Returns the simulator settings for the runs that search for an injected bug.
 #[must_use]
 pub fn settings(mutation: Mutation) -> Settings {
     Settings { mutation: Some(mutation), ..Settings::new(mutation.replicas(), WINDOW) }
 }
 
-/// The scenario of these plans.
+/// Returns the scenario with the guided plans.
 #[must_use]
 pub const fn scenario() -> Scenario {
     Scenario { name: "guided", about: "view after view fails halfway through its pipeline", plan }
 }
 
-/// The same with a Byzantine validator.
+/// Returns the scenario that adds a Byzantine validator to the guided plans.
 #[must_use]
 pub const fn with_liars() -> Scenario {
     Scenario { name: "guided-liars", about: "the same, and one validator lies", plan: liars_plan }
 }
 
-/// Nobody goes for ever, so that one may lie.
+/// Returns a guided plan with one Byzantine validator. No node stops permanently, so at most f are faulty.
 fn liars_plan(random: &mut Random, n: usize, f: usize) -> Plan {
     const KINDS: [Kind; 4] = [Kind::ViewLiar, Kind::ViewLiar, Kind::Equivocator, Kind::DoubleVoter];
     let mut plan = situations::draw(random, n).unwrap_or_else(|| failing_views(random, n, f));
@@ -52,18 +52,18 @@ fn liars_plan(random: &mut Random, n: usize, f: usize) -> Plan {
     plan
 }
 
-/// A plan for `n` validators of which `f` may be faulty.
+/// Returns a guided plan for `n` validators, of which `f` may be faulty.
 fn plan(random: &mut Random, n: usize, f: usize) -> Plan {
     let mut plan = situations::draw(random, n).unwrap_or_else(|| failing_views(random, n, f));
     if plan.traps.iter().all(|trap| trap.down_ms.is_some()) && plan.liar.is_none() {
-        // No draw: what is drawn after it stays as it is.
+        // Draw no random number here, so that later draws are unaffected.
         let first = plan.heal_ms as usize;
         plan.faults.splice(0..0, (first..first + f).map(|node| (0, Fault::AskLast { node: node % n })));
     }
     plan
 }
 
-/// Whatever makes views fail.
+/// Returns a plan with a randomly chosen pattern of failing views.
 fn failing_views(random: &mut Random, n: usize, f: usize) -> Plan {
     let heal_ms = random.between(1_500, 3_500);
     let transactions = Some(random.between(16, 40) as usize);
@@ -91,7 +91,8 @@ fn failing_views(random: &mut Random, n: usize, f: usize) -> Plan {
 }
 
 impl Plan {
-    /// From everybody and for good, unless said otherwise.
+    /// Adds a gap that drops these messages from all senders, and returns it so that the caller can adjust
+    /// it.
     pub(super) fn gap(&mut self, view: u64, kinds: Kinds, to: Nodes, above: u64) -> &mut Gap {
         self.gaps.push(Gap { view, kinds, from: Nodes::MAX, to, above, late_ms: None });
         let last = self.gaps.len() - 1;
@@ -99,13 +100,13 @@ impl Plan {
     }
 }
 
-/// Some of the nodes, or none.
+/// Picks a random, possibly empty subset of the nodes.
 fn any(random: &mut Random, n: usize) -> Nodes {
     Nodes::from(random.next()) & all_nodes(n)
 }
 
-/// One replica alone can form P of a view that fails. The others go on without it, and commit; it comes back for
-/// the view change after that, and has heard of no commit.
+/// Plans a failing view in which only one replica can assemble a prepared certificate. The others commit in
+/// the next view without it. It rejoins for the following view change without having seen any commit.
 fn left_behind(plan: &mut Plan, random: &mut Random, n: usize) {
     let behind = random.below(n as u64) as usize;
     let (one, others) = (1 << behind, all_nodes(n) & !(1 << behind));
@@ -133,7 +134,7 @@ fn left_behind(plan: &mut Plan, random: &mut Random, n: usize) {
     plan.gap(view + 1, CHAIN | BODY, one, 0).late_ms = Some(random.between(1, 600));
 }
 
-/// View after view fails somehow, and one replica lags.
+/// Plans a random failure for each view, and makes one replica lag.
 fn all_fail(plan: &mut Plan, random: &mut Random, n: usize) {
     let straggler = random.below(n as u64) as usize;
     for view in 0..VIEWS {
@@ -143,8 +144,8 @@ fn all_fail(plan: &mut Plan, random: &mut Random, n: usize) {
     lags(plan, random, n, straggler);
 }
 
-/// Asks reach one replica alone, often the primary: it falls silent for a view that nobody else goes to, and has
-/// transactions that nobody else has.
+/// Plans for Asks to reach only one replica, often the primary. That replica stops voting for a view change
+/// that no other joins, and holds transactions that no other has.
 fn silenced_alone(plan: &mut Plan, random: &mut Random, n: usize) {
     let view = random.below(2);
     let primary = view as usize % n;
@@ -160,8 +161,8 @@ fn silenced_alone(plan: &mut Plan, random: &mut Random, n: usize) {
     plan.loyal = true;
 }
 
-/// The next primary is heard by one other only, which goes on to the view after that; then it stops for good, and
-/// the targets of the rest part.
+/// Plans for the next primary to reach only one other replica, which moves on to the following view. The
+/// primary then stops permanently, and the remaining replicas ask for different views.
 fn splits(plan: &mut Plan, random: &mut Random, n: usize) {
     let (all, view) = (all_nodes(n), random.below(2));
     for before in 0..view {
@@ -182,7 +183,8 @@ fn splits(plan: &mut Plan, random: &mut Random, n: usize) {
     plan.traps.push(Trap { node: stops, view, kind: VIEW_CHANGE, sent, all: false, down_ms: None });
 }
 
-/// Nobody hears of the commits of a view, and then the power fails for all: before or in the next one.
+/// Plans for a view's Commits to reach nobody, and for all nodes to lose power before or during the next
+/// view.
 fn all_restart(plan: &mut Plan, random: &mut Random, n: usize) {
     let (all, view) = (all_nodes(n), random.below(2));
     for before in 0..view {
@@ -219,7 +221,7 @@ fn fails_at(plan: &mut Plan, random: &mut Random, n: usize, view: u64, depth: u6
     }
 }
 
-/// One hears of no commit for a view or more.
+/// In half of the plans, makes a node miss all commits for one or more views.
 fn lags(plan: &mut Plan, random: &mut Random, n: usize, node: usize) {
     if random.chance(50) {
         let first = random.below(VIEWS);
@@ -232,7 +234,8 @@ fn lags(plan: &mut Plan, random: &mut Random, n: usize, node: usize) {
     }
 }
 
-/// Somebody's `ViewChange` comes too late to count, and the `NewView` does not come to all.
+/// May delay one node's `ViewChange` until it is too late to count, and may withhold the `NewView` from some
+/// nodes.
 fn view_change(plan: &mut Plan, random: &mut Random, n: usize, target: u64) {
     let all = all_nodes(n);
     if random.chance(60) {
@@ -246,7 +249,7 @@ fn view_change(plan: &mut Plan, random: &mut Random, n: usize, target: u64) {
     }
 }
 
-/// Up to f stop for good, with a message that some wait for.
+/// Makes up to f nodes stop permanently as they send a message that others are waiting for.
 fn dies(plan: &mut Plan, random: &mut Random, n: usize, f: usize) {
     let first = random.below(n as u64) as usize;
     for node in (first..first + f).map(|node| node % n) {
@@ -256,7 +259,7 @@ fn dies(plan: &mut Plan, random: &mut Random, n: usize, f: usize) {
     }
 }
 
-/// Processes end with what they send, at a persist point, or all at once; disks and executors are slow.
+/// Adds crashes when sending, at a vote log write, or of all nodes at once, and slow disks and executors.
 fn restarts(plan: &mut Plan, random: &mut Random, n: usize) {
     for _ in 0..random.below(4) {
         let kind = [PREPARE, COMMIT, VIEW_CHANGE, VIEW_CHANGE][random.below(4) as usize];
@@ -279,7 +282,8 @@ fn restarts(plan: &mut Plan, random: &mut Random, n: usize) {
     plan.faults.sort_by_key(|(at, _)| *at);
 }
 
-/// A few runs have an epoch's end, or clocks an hour apart, or a network slower than the first time-out.
+/// In a few plans, adds an epoch change, clocks an hour apart, or a network latency above the initial
+/// timeout.
 fn surroundings(plan: &mut Plan, random: &mut Random, n: usize) {
     match random.below(20) {
         0 | 1 => {

@@ -1,4 +1,4 @@
-//! The search for known mistakes: guided runs, seed after seed, until one shows it.
+//! Searches for injected bugs by running guided plans with consecutive seeds until one run detects the bug.
 
 use super::guided;
 use super::mutation::Mutation;
@@ -7,16 +7,17 @@ use super::world::run_scenario;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
 
-/// A mistake that was found.
+/// The run that detected an injected bug.
 #[derive(Clone, Debug)]
 pub struct Find {
-    /// The first seed that shows it.
+    /// The lowest seed that detects the bug.
     pub seed: u64,
-    /// What the checker says.
+    /// The violation that the checker reported.
     pub violation: String,
 }
 
-/// Runs seeds from 1 on until one shows the mutation, on so many threads.
+/// Runs up to `seeds` seeds, starting at 1, on `threads` threads. Returns the first that detects the injected
+/// bug.
 #[must_use]
 pub fn hunt(mutation: Mutation, seeds: u64, threads: usize) -> Option<Find> {
     let (settings, scenario) = (guided::settings(mutation), mutation.scenario());
@@ -31,7 +32,7 @@ pub fn hunt(mutation: Mutation, seeds: u64, threads: usize) -> Option<Find> {
                         return;
                     }
                     let Some(violation) = run_scenario(seed, settings, scenario).violation else { continue };
-                    // A run that fails on the right core too is another find, and a worse one.
+                    // A run that also fails without the injected bug has found a real bug.
                     let right = Settings { mutation: None, ..settings };
                     let right = run_scenario(seed, right, scenario).violation;
                     let violation =
@@ -48,14 +49,14 @@ pub fn hunt(mutation: Mutation, seeds: u64, threads: usize) -> Option<Find> {
     found.into_inner().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Head of the table of all finds.
+/// Header of the Markdown table of search results.
 pub const TABLE_HEAD: &str = "\
     | mutation | rule | made by | n | seeds | the checker says | schedule | scenario | seconds |\n\
     | --- | --- | --- | --- | --- | --- | --- | --- | --- |";
-/// Characters of a violation in that table.
+/// Maximum number of characters of a violation in the table of results.
 const SAYS_MAX: usize = 70;
 
-/// A mutation's row in that table: found or not, in at most so many seeds and so many seconds.
+/// Formats the table row for one injected bug, given the search's result, seed limit and duration in seconds.
 #[must_use]
 pub fn table_row(mutation: Mutation, found: Option<&Find>, (seeds, seconds): (u64, f64)) -> String {
     let seeds = found.map_or_else(|| format!("not in {seeds}"), |find| find.seed.to_string());

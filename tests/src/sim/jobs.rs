@@ -1,5 +1,6 @@
-//! What a node's threads do beside its core: the executor, job by job, and the vote journal, group by group.
-//! What is written is in the files at once, and durable when the sync that began after it has ended.
+//! Simulates a node's threads other than consensus: the executor, which runs one job at a time, and the vote
+//! log writer, which syncs in groups. A write reaches the files at once, and is durable when a sync that
+//! began after it has ended.
 
 use super::chart::Mark;
 use super::checker::Violation;
@@ -14,17 +15,17 @@ use quorate_consensus::{Input, PersistId, Record, Replica, SealedBlock};
 use quorate_ledger::LedgerError;
 use quorate_types::{CommitCertificate, Header};
 
-/// The writer of a store writes fewer entries than this after a commit.
+/// Exclusive upper bound on the number of entries that are written to the store after a commit.
 const SLICE_ENTRIES: usize = 23;
-/// Of a hundred commits, after how many the store is made durable.
+/// Percentage of commits that are followed by a checkpoint of the store.
 const CHECKPOINT_PERCENT: u64 = 5;
 
-/// A sync takes less than so long when nothing is wrong, milliseconds.
+/// Exclusive upper bound on the duration of a sync without faults, in milliseconds.
 const SYNC_MS: u64 = 3;
-/// An execution takes less than so long when nothing is wrong, milliseconds.
+/// Exclusive upper bound on the duration of a block execution without faults, in milliseconds.
 const EXECUTE_MS: u64 = 3;
 
-/// What has ended.
+/// The kind of background work that has completed: an executor job or a vote log sync.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Done {
     Job,
@@ -36,7 +37,7 @@ impl World {
         self.nodes[node].process.as_mut().map(|process| &mut process.executor)
     }
 
-    /// When a sync that begins now is done.
+    /// Returns the time at which a disk sync that starts now will complete.
     fn synced_at(&mut self, node: usize) -> u64 {
         let slow_disk = &mut self.nodes[node].slow_disk;
         let (sync_ms, felt) = slow_disk.draw(self.now_ms, SYNC_MS, &mut self.random);
@@ -58,7 +59,7 @@ impl World {
         self.begin_job(node)
     }
 
-    /// Begins the next job if none runs.
+    /// Starts the executor's next job, unless one is running.
     fn begin_job(&mut self, node: usize) -> Result<(), Violation> {
         let Some(executor) = self.executor(node).filter(|executor| executor.running.is_none()) else {
             return Ok(());
@@ -115,7 +116,8 @@ impl World {
         }
     }
 
-    /// The job's work and its answer. The inner result is the disk's.
+    /// Completes an executor job and returns the resulting input for the core. The inner error is a disk
+    /// error.
     fn finish(&mut self, node: usize, job: Job) -> Result<Result<Option<Input>, LedgerError>, Violation> {
         let (verify, clock) = (self.settings.verify, self.clock_for_changes(node));
         let is_lazy =
@@ -160,13 +162,13 @@ impl World {
         certificate: CommitCertificate,
         path: Vec<Header>,
     ) -> Result<Result<Option<Input>, LedgerError>, Violation> {
-        // Each copies the store, so a chain of many epochs has fewer.
+        // Each checkpoint copies the store, so chains with many epochs make fewer.
         let is_due = self.checker.height().0.is_multiple_of(1 + self.roster.last().0 / 300);
         let checkpoint = self.random.chance(CHECKPOINT_PERCENT) && is_due;
         let Some(process) = &mut self.nodes[node].process else { return Ok(Ok(None)) };
         let Process { replica, executor, .. } = process;
         let committed = executor.commit(block, certificate, path);
-        // Somewhere within what blocks have changed, another place each time.
+        // Write only part of the changed entries, and vary the number each time.
         let entries = (block.height().0 as usize * 7 + node) % SLICE_ENTRIES;
         let committed = committed.and_then(|one| executor.write_behind(entries).map(|()| one));
         let committed =
@@ -184,7 +186,8 @@ impl World {
             }
         }
         let ended = tip.epoch > replica.epoch();
-        // Synced with the next body or commit. A node also syncs when nothing comes for a while; here the power may go.
+        // The commit is synced with the next body or commit. A real node also syncs when idle, but here the
+        // power may fail first.
         self.note_durable(node);
         if block.block().transactions.len() < BATCH_MAX {
             self.reply(node, 0, Answer::Input(Box::new(Input::Room(block.height()))));
@@ -199,7 +202,7 @@ impl World {
         Ok(self.enter(node, context).map(Some))
     }
 
-    /// S3: what must be there after any crash.
+    /// Records the height that must survive any crash of the node (S3).
     fn note_durable(&mut self, node: usize) {
         if let Some(executor) = self.executor(node) {
             self.nodes[node].durable = executor.durable();
@@ -215,7 +218,7 @@ impl World {
         self.begin_sync(node)
     }
 
-    /// Writes what waits, if no sync runs, and begins one.
+    /// Writes the queued vote records and starts a sync, unless one is running.
     fn begin_sync(&mut self, node: usize) -> Result<(), Violation> {
         let Some(process) = &mut self.nodes[node].process else { return Ok(()) };
         let votes = &mut process.votes;
@@ -260,7 +263,7 @@ impl World {
         self.crash(node, down_ms);
     }
 
-    /// Ledger or vote journal can't go on: the node stops, for a reason that was ordered.
+    /// Stops a node whose ledger or vote log has failed. The failure must be one that the plan injected.
     pub(super) fn storage_failed(&mut self, node: usize, error: &LedgerError) -> Result<(), Violation> {
         let ordered = self.nodes[node].disk_fault;
         let is_full = error.to_string().contains("no storage space");

@@ -1,5 +1,5 @@
-//! What went wrong in other implementations of PBFT and its kin, as plans: each brings the network to the
-//! point at which they stood still or forked.
+//! Fault plans that reproduce known bugs of other PBFT-style implementations. Each drives the network to the
+//! point at which those implementations stalled or forked.
 
 use super::fault::Fault;
 use super::plan::Plan;
@@ -9,8 +9,8 @@ use super::settings::TIMEOUT_BASE_MS;
 const SECOND_MS: u64 = 1_000;
 const HOUR_MS: u64 = 3_600 * SECOND_MS;
 
-/// The new primary gets one set of view changes, others see another: whoever computes the new view from what
-/// it has itself, and not from what the NewView carries, gets another anchor (R25).
+/// Plans for the new primary and the backups to see different sets of ViewChanges. A replica that computed
+/// the new view from its own set, instead of the NewView's, would get a different anchor (R25).
 pub(super) fn different_sets(random: &mut Random, n: usize, _: usize) -> Plan {
     let mut faults = Vec::new();
     for round in 0..5 {
@@ -23,7 +23,7 @@ pub(super) fn different_sets(random: &mut Random, n: usize, _: usize) -> Plan {
     Plan { faults, heal_ms: 8_000, ..Plan::default() }
 }
 
-/// The primary has committed what its backups can't yet, and proposes beyond what they take; then it dies.
+/// Plans for the primary to commit ahead of its slow backups, propose beyond their window, and then crash.
 pub(super) fn window_moves_first(random: &mut Random, n: usize, _: usize) -> Plan {
     let slow = |node, random: &mut Random| {
         let execute_ms = random.between(150, 400);
@@ -34,7 +34,8 @@ pub(super) fn window_moves_first(random: &mut Random, n: usize, _: usize) -> Pla
     Plan { faults, heal_ms: 7_000, ..Plan::default() }
 }
 
-/// A ViewChange that was long on its way arrives when what it speaks of has been committed and forgotten.
+/// Plans for a delayed ViewChange to arrive after the heights that it refers to were committed and pruned
+/// from memory.
 pub(super) fn view_change_after_forgetting(random: &mut Random, n: usize, _: usize) -> Plan {
     let late = random.below(n as u64) as usize;
     let links = (0..n).filter(|other| *other != late);
@@ -45,12 +46,12 @@ pub(super) fn view_change_after_forgetting(random: &mut Random, n: usize, _: usi
     Plan { faults, heal_ms: 8_000, ..Plan::default() }
 }
 
-/// When the plan `caught-up-and-needed` takes f away for whom the one that has caught up must
-/// stand in, milliseconds.
+/// Time in milliseconds at which the plan `caught-up-and-needed` stops f validators, so that the replica that
+/// has just caught up is needed for a quorum.
 pub const NEEDED_AT_MS: u64 = 6_500;
 
-/// A replica misses a view change, catches up with the blocks, and must then vote in a view that it never saw
-/// start: f others are gone.
+/// Plans for a replica to miss a view change and catch up on blocks. Then f others stop, so it must vote in a
+/// view whose start it never saw.
 pub(super) fn caught_up_and_needed(_: &mut Random, n: usize, f: usize) -> Plan {
     let away = n - 1;
     let mut faults = vec![
@@ -61,8 +62,8 @@ pub(super) fn caught_up_and_needed(_: &mut Random, n: usize, f: usize) -> Plan {
     Plan { faults, heal_ms: NEEDED_AT_MS + 4 * TIMEOUT_BASE_MS, ..Plan::default() }
 }
 
-/// Old messages of earlier views come again and again, late: whoever takes the primary from the last message
-/// that it heard follows one that is none.
+/// Plans for messages of earlier views to arrive repeatedly and late. A replica that took the primary from
+/// its latest message would follow the wrong validator.
 pub(super) fn late_echoes(random: &mut Random, n: usize, _: usize) -> Plan {
     let mut faults = vec![(500, Fault::Lossy { percent: 30, for_ms: 6_000 })];
     for round in 0..5 {
@@ -74,15 +75,16 @@ pub(super) fn late_echoes(random: &mut Random, n: usize, _: usize) -> Plan {
     Plan { faults, heal_ms: 8_000, ..Plan::default() }
 }
 
-/// Two halves for an hour: nobody commits, time-outs double all the while; then it is healed.
+/// Plans a partition into two halves for an hour, during which nothing commits and the timeouts keep
+/// doubling.
 pub(super) fn split_for_an_hour(_: &mut Random, n: usize, _: usize) -> Plan {
     let side = (1 << (n / 2)) - 1;
     let faults = vec![(2_000, Fault::Partition { side, one_way: false, for_ms: HOUR_MS })];
     Plan { faults, heal_ms: 2_000 + HOUR_MS, ..Plan::default() }
 }
 
-/// The clocks that timers go by stand still at f+1 validators while primaries die: a virtual machine that was
-/// moved, or a clock that is set back.
+/// Plans for the monotonic clocks of f+1 validators to pause while primaries crash, as when a virtual machine
+/// is migrated or a clock is set back.
 pub(super) fn stalled_clocks(random: &mut Random, n: usize, f: usize) -> Plan {
     let first = random.below(n as u64) as usize;
     let mut faults = Vec::new();
@@ -97,8 +99,7 @@ pub(super) fn stalled_clocks(random: &mut Random, n: usize, f: usize) -> Plan {
     Plan { faults, heal_ms: 7_000, ..Plan::default() }
 }
 
-/// One replica after the other dies at a persist point and replays its journal, again and again: a replay must
-/// not sign anew.
+/// Plans repeated crashes at vote log writes. A replica that replays its log must not sign anything new.
 pub(super) fn replays(random: &mut Random, n: usize, _: usize) -> Plan {
     let one = |i: u64, random: &mut Random| {
         let (node, synced) = (random.below(n as u64) as usize, random.chance(50));

@@ -1,12 +1,14 @@
-//! A new primary that lies: it names the highest C of its NewView's claims where a P with a higher key belongs
-//! (R24). Whoever recomputes the anchor does not care, and whoever verifies the message refuses it (R25).
+//! A Byzantine new primary whose NewView names the highest commit certificate of its claims where a higher
+//! prepared certificate belongs (R24). A replica that recomputes the anchor is unaffected, and one that
+//! verifies the message rejects it (R25).
 
 use super::world::World;
 use quorate_consensus::message::KeyCertificate;
 use quorate_consensus::{Message, Unsigned};
 
 impl World {
-    /// What a node signs instead. Where messages are verified nobody would take it.
+    /// Falsifies the NewView of the designated node. It does so only in runs without verification, which
+    /// would reject it.
     pub(super) fn lie(&mut self, node: usize, mut unsigned: Unsigned) -> Unsigned {
         if self.liar == Some(node)
             && !self.settings.verify
@@ -19,9 +21,9 @@ impl World {
         unsigned
     }
 
-    /// What nobody verifies where hashes stand for signatures, whoever passes it on: the NewViews of such a
-    /// primary, and what a core with a mistake says. The other cores alone must bear the first, and the checker
-    /// see what follows from the second.
+    /// Returns whether a message skips verification in a run with simulated signatures, whoever relays it.
+    /// This applies to the falsified NewViews, which the cores must withstand on their own, and to the
+    /// messages of cores with an injected bug, whose consequences the checker must see.
     pub(super) const fn is_taken_unverified(&self, message: &Message) -> bool {
         let lie = self.liar.is_some() && matches!(message, Message::NewView(_));
         !self.settings.verify && (lie || self.settings.mutation.is_some())

@@ -1,4 +1,4 @@
-//! How soon everything must be committed after healing, and anything at all.
+//! The liveness deadlines after healing: one for the first commit, and one for committing all transactions.
 
 use super::checker::Violation;
 use super::clients::transactions;
@@ -6,21 +6,26 @@ use super::node::{SimNode, Standing};
 use super::settings::{RESUMED_TIMEOUTS, TIMEOUT_MAX_MS};
 use super::world::World;
 
-/// A clock that is wrong by more than this may make primaries unfit, milliseconds.
+/// Largest clock skew in milliseconds that cannot cause an honest primary's blocks to be rejected.
 pub(super) const SKEW_MAX_MS: i64 = 1_000;
-/// Messages one after the other that a commit takes, and a view change before it.
+/// Number of sequential message delays in a view change and the commit that follows it.
 pub(super) const ROUNDS: u64 = 8;
-/// Base time-outs that a healed network has to commit everything in one epoch, beside those of the views that
-/// must fail.
+/// Number of base timeouts in which a healed network must commit everything in one epoch, not counting the
+/// views that are bound to fail.
 const LIVENESS_TIMEOUTS: u64 = 20;
 
 impl World {
-    /// The present view may be as good as lost, and so may one for each unfit primary; after the first f each
-    /// takes twice as long as the one before (R31). Unfit are the faulty ones, and where a clock is wrong perhaps
-    /// all but one: with f silent everyone is needed, so nobody's time may be ahead of the slowest clock (R6).
-    /// Where a clock is wrong and others lie, more than f fail a primary, and a liar whose vote is needed may give
-    /// it to each block just before the time is up. A primary that is just quick enough keeps its view: that it is slow
-    /// is no reason to suspect it before ten seconds (R41).
+    /// Returns the time in milliseconds within which a healed network must commit everything.
+    ///
+    /// The current view may fail, and so may one view for each unusable primary. After the first f, each
+    /// takes twice as long as the one before (R31). Faulty primaries are unusable. With a wrong clock, all
+    /// but one may be: if f are silent, every vote is needed, so no timestamp may be ahead of the slowest
+    /// clock (R6).
+    ///
+    /// With both a wrong clock and Byzantine validators, more than f may fail a primary, and a Byzantine
+    /// validator whose vote is needed may delay it until just before each timeout. A primary that barely
+    /// meets the timeout keeps its view, because slowness is no ground for suspicion before ten seconds
+    /// (R41).
     fn liveness_bound_ms(&self) -> u64 {
         let faulty = |n: &&SimNode| self.silent.contains(&n.index) || n.standing != Standing::Honest;
         let unfit = if self.skewed { self.nodes.len() - 1 } else { self.nodes.iter().filter(faulty).count() };
@@ -34,8 +39,8 @@ impl World {
         epochs * LIVENESS_TIMEOUTS * self.base_ms + lost.sum::<u64>() + blocks * self.timeout_ms
     }
 
-    /// What was accepted before the healing and is committed after it raises the time-out, as slow as it was
-    /// (R31).
+    /// Extends the liveness deadline when a node's timeout grows after healing. A block that was accepted
+    /// before healing and committed after it raises the timeout by its slowness (R31).
     pub(super) fn watch_timeout(&mut self, timeout_ms: u64) {
         if let Some((healed, deadline)) = self.healed {
             self.timeout_ms = self.timeout_ms.max(timeout_ms);
@@ -43,9 +48,9 @@ impl World {
         }
     }
 
-    /// L: after healing, how soon anything is committed for the first time. The time-outs that count are those in
-    /// force at healing, as slow commits before may have raised them (R31), and what blocks of before the healing raise
-    /// them to where they are committed only after it. A clock that stays wrong is not healed.
+    /// Checks how soon after healing the first block is committed (invariant L). The bound uses the timeouts
+    /// in force at healing, which earlier slow commits may have raised (R31), and any increase caused by
+    /// older blocks that commit only afterwards. Runs with a permanently wrong clock are exempt.
     pub(super) fn watch_resumption(&mut self) {
         let Some((healed, _)) = self.healed else { return };
         let Some(first) = self.outcome.commits_ms.iter().find(|at| **at > healed) else { return };

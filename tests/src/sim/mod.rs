@@ -1,4 +1,5 @@
-//! A seeded network of nodes in virtual time: one number decides everything that happens.
+//! A deterministic simulation of a network of nodes in virtual time. One seed decides everything that
+//! happens.
 //!
 //! ```text
 //!   seed ─► Plan (faults, set changes) ─► World: queue of events by virtual time ─► SimNode: core, executor, votes
@@ -6,46 +7,46 @@
 //!                                           └──┴──────────── Checker ◄── signed, committed ┘
 //! ```
 //!
-//! | file | what |
+//! | File | Contents |
 //! | --- | --- |
-//! | `settings.rs` | what a run is made of beside its seed, and what became of it |
-//! | `scenario.rs` | plans with a name |
-//! | `known.rs` | plans of what went wrong elsewhere |
-//! | `byzantine/` | validators that lie |
-//! | `membership/` | seats that change: keys, operators, thieves, seals, and their stories |
-//! | `sound.rs` | whether a plan from elsewhere can be run |
-//! | `mutation.rs` `slip.rs` | known mistakes that the checker must find; those of the driver |
+//! | `settings.rs` | the settings and the outcome of a run |
+//! | `scenario.rs` | named generators of fault plans |
+//! | `known.rs` | plans that reproduce bugs of other implementations |
+//! | `byzantine/` | Byzantine validators |
+//! | `membership/` | validator set changes: keys, operators, attackers, disaster recovery |
+//! | `sound.rs` | validation of loaded and shrunk plans |
+//! | `mutation.rs` `slip.rs` | injected bugs that the checker must detect, including the driver's |
 //! | `random.rs` | the generator behind every choice |
-//! | `fault.rs` `plan.rs` | what can go wrong; which of it happens when |
-//! | `gap.rs` | faults that follow a view: messages that only some get, crashes with a message |
+//! | `fault.rs` `plan.rs` | the kinds of fault, and the plan of when each occurs |
+//! | `gap.rs` | message losses and crashes that are triggered by a view |
 //! | `liar.rs` | a new primary that names a wrong certificate |
-//! | `guided.rs` `hunt.rs` | plans that look for forks; the search for each known mistake |
-//! | `enumerate.rs` | twins and partitions of three views, all there are |
-//! | `situations.rs` | plans of one situation each, among those |
-//! | `roster.rs` | who sits where in which epoch, and with which key |
-//! | `weather.rs` | what the network does to a message |
+//! | `guided.rs` `hunt.rs` | plans that search for forks, and the search for each injected bug |
+//! | `enumerate.rs` | all combinations of twins and partitions in three views |
+//! | `situations.rs` | guided plans for single rare situations |
+//! | `roster.rs` | the validators and keys of each epoch |
+//! | `weather.rs` | message loss, delay and duplication |
 //! | `geography.rs` | distance and bandwidth, and the scenarios of slow and good primaries |
-//! | `storage.rs` | a node's disk: the journals of chain and votes, the store |
-//! | `votes.rs` | the vote journal |
-//! | `executor.rs` | ledger and pool, and the jobs that wait for them |
-//! | `node.rs` | one node: its process, what is left when that ends, what is wrong with it |
-//! | `signing.rs` | real signatures, or keyed hashes in their place; how they are verified |
-//! | `clients.rs` | accounts and who submits transactions, again and again until they are committed |
-//! | `setup.rs` | a run before it starts |
+//! | `storage.rs` | a node's disk: the chain journal, the vote logs and the store |
+//! | `votes.rs` | the vote log |
+//! | `executor.rs` | ledger and mempool, and their job queue |
+//! | `node.rs` | one node: its process, its durable state and its faults |
+//! | `signing.rs` | real signatures or keyed hashes in their place, and their verification |
+//! | `clients.rs` | accounts, and clients that resubmit transactions until they are committed |
+//! | `setup.rs` | the initial state of a run |
 //! | `world.rs` | the clock and the queue of events: safety phase, healing, liveness phase |
-//! | `liveness.rs` | how soon after healing anything, and everything, must be committed |
-//! | `aftermath.rs` | what a healthy view outlives |
-//! | `effects.rs` | what becomes of a core's effects |
-//! | `jobs.rs` | what the executor and the vote journal do, and when it is durable |
-//! | `faults.rs` | faults as they happen, crashes and starts |
-//! | `wire.rs` `describe.rs` | what goes over the network, how it is taken in, in words |
+//! | `liveness.rs` | the deadlines for commits after healing |
+//! | `aftermath.rs` | the check that a healthy view survives f late faults |
+//! | `effects.rs` | the driver that carries out a core's effects |
+//! | `jobs.rs` | the timing and durability of executor jobs and vote log writes |
+//! | `faults.rs` | applies faults, crashes and restarts |
+//! | `wire.rs` `describe.rs` | network messages, their handling and their descriptions |
 //! | `chart.rs` | a run as a sequence diagram |
-//! | `checker/` | what must never happen |
+//! | `checker/` | the safety invariants |
 //!
-//! A run goes through a phase with faults, is healed (all are up but those that are faulty for ever, nothing
-//! is lost), and must then commit every submitted transaction everywhere within a bound. The checker sees
-//! everything that anybody signed, whether or not it arrived. Cores, ledgers, pools and journals are the real
-//! ones; network, clocks and disks are simulated.
+//! A run starts with a phase of faults. The network is then healed: all nodes except the permanently faulty
+//! ones are up, and no messages are lost. Every node must then commit every submitted transaction within a
+//! time bound. The checker sees every signed message, whether or not it arrived. Cores, ledgers, mempools and
+//! journals are the real ones, while network, clocks and disks are simulated.
 
 mod aftermath;
 mod byzantine;

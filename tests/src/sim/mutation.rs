@@ -1,4 +1,4 @@
-//! Known mistakes, put back on purpose one at a time: a checker that does not find them proves nothing.
+//! Known bugs that are injected one at a time, to show that the checker detects them.
 
 use super::byzantine::CENSOR;
 use super::geography::{DISTANT_PRIMARY, GOOD_PRIMARY};
@@ -10,38 +10,38 @@ use super::slip::Slip;
 use quorate_consensus::Mistake;
 use quorate_types::mistakes::Mistake as ChainMistake;
 
-/// A mistake with a name.
+/// A named bug that can be injected into a simulation run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Mutation {
     name: &'static str,
     rule: &'static str,
-    /// What all cores do wrong.
+    /// The bugs that are injected into every consensus core.
     mistakes: &'static [Mistake],
-    /// What all drivers or ledgers do wrong.
+    /// The bug that is injected into every driver or ledger.
     slip: Option<Slip>,
-    /// What execution, ledger or seals do wrong.
+    /// The bug that is injected into execution, the ledger or disaster recovery.
     chain: Option<ChainMistake>,
     replicas: usize,
     schedule: Option<u8>,
     hunt: Hunt,
 }
 
-/// What finds it.
+/// The kind of scenario that detects an injected bug.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Hunt {
-    /// Views that fail.
+    /// Guided plans in which views fail.
     Guided,
-    /// The same, and a validator lies.
+    /// Guided plans with a Byzantine validator.
     WithLiars,
     /// A primary that censors a client.
     Censor,
     /// A primary that is slow (`true`), or only seems so (`false`).
     Primary(bool),
-    /// Seats that change.
+    /// A scripted scenario of validator set changes.
     Story(Story),
 }
 
-/// One of the cores, that four replicas show.
+/// Defines a bug in the consensus core that a run with four replicas detects.
 const fn core(name: &'static str, rule: &'static str, mistakes: &'static [Mistake]) -> Mutation {
     Mutation {
         name,
@@ -55,19 +55,20 @@ const fn core(name: &'static str, rule: &'static str, mistakes: &'static [Mistak
     }
 }
 
-/// One of the drivers or ledgers.
+/// Defines a bug in the simulator's driver or ledger.
 const fn slip(name: &'static str, rule: &'static str, slip: Slip) -> Mutation {
     Mutation { slip: Some(slip), ..core(name, rule, &[]) }
 }
 
-/// One in the product's code beside the core.
+/// Defines a bug in the product's code outside the consensus core.
 const fn chain(name: &'static str, rule: &'static str, mistake: ChainMistake) -> Mutation {
     Mutation { chain: Some(mistake), ..core(name, rule, &[]) }
 }
 
 impl Mutation {
-    /// The mutations of release 0.4: first those that `protocol.md` names, forks and then stalls, then the other gates, then
-    /// membership. The length is part of the API, so later ones are only in [`Self::all`].
+    /// The injected bugs of release 0.4: first the forks and then the stalls that `protocol.md` names, then
+    /// the other safeguards, then membership. The length is part of the API, so later ones are only in
+    /// [`Self::all`].
     pub const ALL: [Self; 66] = {
         use {ChainMistake as C, Mistake as M, Story::Years};
         [
@@ -153,55 +154,55 @@ impl Mutation {
         ])
     }
 
-    /// With these of the cores.
+    /// Also injects these bugs into the consensus cores.
     const fn and(self, mistakes: &'static [Mistake]) -> Self {
         Self { mistakes, ..self }
     }
 
-    /// Shown by so many replicas instead.
+    /// Sets the number of replicas that is needed to detect the bug.
     const fn of(self, replicas: usize) -> Self {
         Self { replicas, ..self }
     }
 
-    /// Shown only if a validator lies as well.
+    /// Marks the bug as detectable only with a Byzantine validator.
     const fn with_liars(self) -> Self {
         Self { hunt: Hunt::WithLiars, ..self }
     }
 
-    /// Shown only by a primary that censors.
+    /// Marks the bug as detectable only with a censoring primary.
     const fn with_censor(self) -> Self {
         Self { hunt: Hunt::Censor, ..self }
     }
 
-    /// Shown by a story of seats that change.
+    /// Marks the bug as detected by the given membership scenario.
     const fn by(self, story: Story) -> Self {
         Self { hunt: Hunt::Story(story), ..self }
     }
 
-    /// Found by the schedule of this number, too.
+    /// Records that the scripted schedule with this number also detects the bug.
     const fn scripted(self, schedule: u8) -> Self {
         Self { schedule: Some(schedule), ..self }
     }
 
-    /// The one with a name.
+    /// Returns the injected bug with the given name, if there is one.
     #[must_use]
     pub fn named(name: &str) -> Option<Self> {
         Self::all().find(|mutation| mutation.name == name)
     }
 
-    /// Its name on the command line.
+    /// Returns the bug's name on the command line.
     #[must_use]
     pub const fn name(self) -> &'static str {
         self.name
     }
 
-    /// The rule or invariant that it breaks.
+    /// Returns the rule or invariant that the bug violates.
     #[must_use]
     pub const fn rule(self) -> &'static str {
         self.rule
     }
 
-    /// Who makes it.
+    /// Returns the name of the component into which the bug is injected.
     #[must_use]
     pub const fn made_by(self) -> &'static str {
         use ChainMistake as C;
@@ -226,19 +227,19 @@ impl Mutation {
         }
     }
 
-    /// The validators of a run that is to find it.
+    /// Returns the number of validators in the runs that search for the bug.
     #[must_use]
     pub const fn replicas(self) -> usize {
         self.replicas
     }
 
-    /// The number of the schedule that finds it at once, if one does.
+    /// Returns the number of the scripted schedule that detects the bug directly, if there is one.
     #[must_use]
     pub const fn schedule(self) -> Option<u8> {
         self.schedule
     }
 
-    /// The scenario whose runs are to find it.
+    /// Returns the scenario whose runs are expected to detect the bug.
     #[must_use]
     pub const fn scenario(self) -> Scenario {
         match self.hunt {
@@ -253,12 +254,12 @@ impl Mutation {
 }
 
 impl Settings {
-    /// What drivers and ledgers do wrong on purpose.
+    /// Returns the bug that is injected into drivers and ledgers, if any.
     pub(super) fn slip(&self) -> Option<Slip> {
         self.mutation.and_then(|mutation| mutation.slip)
     }
 
-    /// What execution, ledger or seals do wrong on purpose.
+    /// Returns the bug that is injected into execution, the ledger or disaster recovery, if any.
     pub(super) fn chain_mistake(&self) -> Option<ChainMistake> {
         self.mutation.and_then(|mutation| mutation.chain)
     }
@@ -269,7 +270,7 @@ impl Settings {
         Some(if is_slow { u32::MAX } else { 1 })
     }
 
-    /// What the cores do wrong on purpose.
+    /// Returns the bugs that are injected into the consensus cores.
     pub(super) fn mistakes(&self) -> impl Iterator<Item = Mistake> {
         self.mutation.map_or(&[][..], |mutation| mutation.mistakes).iter().copied()
     }

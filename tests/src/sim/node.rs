@@ -1,4 +1,4 @@
-//! One simulated node: what it is while it runs, what is left when it does not, and what is wrong with it.
+//! One simulated node: its running process, its durable state and its injected faults.
 
 use super::byzantine::Liar;
 use super::clients;
@@ -18,40 +18,40 @@ use quorate_ledger::{GenesisState, LedgerError, Opened};
 use quorate_types::execution::RULES_LATEST;
 use quorate_types::{Epoch, Height, ResultHash, TimestampMs, ValidatorIndex, ValidatorSet};
 
-/// How often things are sent again in the simulator.
+/// Retransmission interval in the simulator, in milliseconds.
 const STATUS_MS: u64 = 150;
-/// How far a block's time may be ahead in the simulator.
+/// Maximum lead of a block's timestamp over the local clock in the simulator, in milliseconds.
 pub(super) const MAX_AHEAD_MS: u64 = 2_000;
 /// How long a primary waits for more transactions in the simulator.
 const BATCH_WAIT_MS: u64 = 5;
-/// What the wall clocks show at the start.
+/// Wall clock time at the start of a run, in Unix milliseconds.
 const CLOCK_START_MS: u64 = 1_700_000_000_000;
 const HOUR_MS: u64 = 3_600_000;
-/// A clock's rate is in millionths.
+/// The scale of clock rates, which are in parts per million.
 const MILLION: u64 = 1_000_000;
-/// Committed heights below the tip that the core is told at start (R17).
+/// Number of committed blocks below the tip that the core receives at startup (R17).
 const ANCESTORS: u64 = 64;
 
-/// Records on their way to the disk: those of the running sync have been written, the others wait for it.
+/// Writes vote records in groups. Records that arrive during a sync wait for the next one.
 pub(super) struct VoteWriter {
-    /// Of the key that had the last seat; without one, records are for nobody.
+    /// The vote log of the node's most recent validator key. Without one, records are discarded.
     pub(super) journal: Option<VoteJournal>,
     pub(super) waiting: Vec<(PersistId, Record)>,
     pub(super) syncing: Option<PersistId>,
 }
 
-/// What is gone when the process ends.
+/// The volatile state of a running node, which a crash discards.
 pub(super) struct Process {
     pub(super) replica: Replica,
     pub(super) executor: Executor,
     pub(super) votes: VoteWriter,
-    /// For when the next tick is scheduled.
+    /// The time for which the next tick is scheduled.
     pub(super) tick_at: Option<u64>,
-    /// Blocks that it fetches, answer by answer.
+    /// The block download that is in progress, if any.
     pub(super) fetch: Option<Fetch>,
 }
 
-/// Up to which height a node fetches blocks of whom, and the last that the present answer brought.
+/// A block download: the peer, the target height, and the last height of the latest response.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Fetch {
     pub(super) peer: usize,
@@ -59,28 +59,29 @@ pub(super) struct Fetch {
     pub(super) brought: Height,
 }
 
-/// What is ordered to go wrong with a node's disk; the error that follows is the plan's.
+/// A disk fault that the plan has armed on a node, so that the resulting error is expected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum DiskFault {
-    /// Full until then.
+    /// The disk is full until this time, in milliseconds.
     Full(u64),
-    /// Its next sync fails; the node is down for so long.
+    /// The next sync fails, and the node is then down for this many milliseconds.
     Sync(u64),
-    /// The power goes in the middle of an operation, for so long.
+    /// The power fails during a disk operation, and the node is then down for this many milliseconds.
     PowerCut(u64),
 }
 
-/// What takes up to so long until then, instead of what it usually takes.
+/// A temporary slowdown: until `until_ms`, an operation takes up to `max_ms` instead of its usual time.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Slowness {
     pub(super) max_ms: u64,
     pub(super) until_ms: u64,
-    /// Whether anything has felt it.
+    /// Whether the slowdown has affected an operation yet.
     pub(super) felt: bool,
 }
 
 impl Slowness {
-    /// How long something takes that begins now, and whether it is the first to be slow.
+    /// Draws the duration of an operation that starts now. Also returns whether it is the first that the
+    /// slowdown affects.
     pub(super) fn draw(&mut self, now_ms: u64, usual_ms: u64, random: &mut Random) -> (u64, bool) {
         let slow = now_ms < self.until_ms;
         let takes_ms = random.below(if slow { self.max_ms } else { usual_ms });
@@ -88,50 +89,51 @@ impl Slowness {
     }
 }
 
-/// Whether a node counts among the faulty ones.
+/// Whether a node is honest, or the reason why it counts as faulty.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Standing {
     Honest,
-    /// It lies.
+    /// The node is Byzantine.
     Byzantine,
-    /// Its disk is an old one: it may sign again what it does not know of.
+    /// The node was restored from an old disk, so it may sign conflicting votes.
     OldDisk,
-    /// Its disk was wiped: it never votes again with its key.
+    /// The node's disk was wiped, so it never votes with its key again.
     Wiped,
-    /// A bit of its disk has turned: nothing is known until it starts.
+    /// A bit of the node's disk has flipped. The consequence is unknown until the node starts.
     BitFlip {
-        /// Whether it is wiped then.
+        /// Whether the disk is wiped after the damage is detected.
         wiped: bool,
     },
-    /// Its disk is damaged: it stays down.
+    /// The node's disk is damaged, so it stays down.
     Damaged,
 }
 
 pub(super) struct SimNode {
     pub(super) index: usize,
     pub(super) signer: Signer,
-    /// `None` while the process is down.
+    /// The node's volatile state, or `None` while it is down.
     pub(super) process: Option<Process>,
-    /// Which start of the process; answers to an earlier one are void.
+    /// The node's restart counter. Events for an earlier start are ignored.
     pub(super) start: u64,
     pub(super) storage: Storage,
     pub(super) backup: Option<(Storage, Height)>,
     pub(super) standing: Standing,
-    /// How it lies, if it does.
+    /// The node's Byzantine behaviour, if any.
     pub(super) liar: Option<Liar>,
-    /// What must be there after any crash: the last height that was said to be durable.
+    /// The last height that was acknowledged as durable, which must survive any crash.
     pub(super) durable: Height,
-    /// Crash at the next persist point: whether the record becomes durable, and for how long.
+    /// A crash planned for the next vote log write: whether the record becomes durable, and the downtime in
+    /// milliseconds.
     pub(super) crash_at_persist: Option<(bool, u64)>,
     pub(super) disk_fault: Option<DiskFault>,
     pub(super) slow_disk: Slowness,
     pub(super) slow_executor: Slowness,
-    /// Until when the one disk is busy.
+    /// The time until which the disk is busy, if votes and blocks share one disk.
     pub(super) disk_busy_until_ms: u64,
     pub(super) skew_ms: i64,
-    /// How much faster its clocks run, millionths.
+    /// How much faster the node's clocks run, in parts per million.
     pub(super) drift: i64,
-    /// When the clock of its timers stands still.
+    /// The period during which the node's monotonic clock is paused.
     pub(super) stalled_ms: std::ops::Range<u64>,
 }
 
@@ -180,26 +182,28 @@ impl SimNode {
         Now { time: Time(own(time_ms - stood_ms)), clock: TimestampMs(clock) }
     }
 
-    /// When this node's clock shows a time.
+    /// Converts a time on this node's monotonic clock to simulation time.
     pub(super) const fn when(&self, own: Time) -> u64 {
         let time_ms = (own.0 * MILLION).div_ceil(self.rate());
-        // As far as it is known now: it may yet come to a stand.
+        // This considers only the known pause. The clock may still pause later.
         let stands =
             if time_ms > self.stalled_ms.start { self.stalled_ms.end - self.stalled_ms.start } else { 0 };
         time_ms + stands
     }
 
-    /// The vote record that is open.
+    /// Returns the node's open vote log, if any.
     pub(super) fn journal(&self) -> Option<&VoteJournal> {
         self.process.as_ref()?.votes.journal.as_ref()
     }
 
-    /// The own key that has a seat in this set (R47).
+    /// Returns the node's validator index and key number in this set, if it holds one of the set's keys
+    /// (R47).
     pub(super) fn seated(&self, set: &ValidatorSet) -> Option<(ValidatorIndex, u16)> {
         self.storage.keys.keys().find_map(|key| Some((set.index_of(public_key(*key))?, *key)))
     }
 
-    /// Starts from its ledger, whose next block is of `context`, as a node does.
+    /// Starts the node's process from its opened ledger, whose next block belongs to `context`, as a real
+    /// node does.
     pub(super) fn open(
         &self,
         time_ms: u64,
@@ -243,7 +247,7 @@ impl SimNode {
         Ok((Process { replica, executor, votes, tick_at: None, fetch: None }, effects))
     }
 
-    /// The process ends, and maybe the power with it.
+    /// Stops the node's process. `loss` decides which unsynced writes survive.
     pub(super) fn end(&mut self, loss: PowerLoss) {
         self.process = None;
         self.start += 1;
@@ -251,7 +255,7 @@ impl SimNode {
         self.disk_busy_until_ms = 0;
     }
 
-    /// Transactions committed here; none while it is down.
+    /// Returns the number of transactions that the node has committed, or 0 while it is down.
     pub(super) fn committed(&self) -> usize {
         self.executor().map_or(0, Executor::committed)
     }
@@ -260,7 +264,7 @@ impl SimNode {
         self.executor().map_or(Height::ZERO, |executor| executor.tip().height)
     }
 
-    /// Where it stands, for whoever looks for the cause of a stall.
+    /// Describes the node's state, for diagnosing a stall.
     pub(super) fn describe(&self) -> String {
         let (index, standing) = (self.index, self.standing);
         let Some(Process { replica, executor, .. }) = &self.process else {
@@ -297,7 +301,7 @@ fn config(context: EpochContext, me: Option<ValidatorIndex>, settings: &Settings
     }
 }
 
-/// What every node of a run starts from.
+/// The genesis state and its result hash, from which every node of a run starts.
 pub(super) struct Start {
     pub(super) genesis: GenesisState,
     pub(super) result: ResultHash,

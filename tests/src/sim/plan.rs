@@ -1,4 +1,5 @@
-//! Which faults happen when, and how the validator set changes; all from the seed.
+//! The fault plan of a run: when each fault occurs and how the validator set changes, all derived from the
+//! seed.
 
 use super::byzantine::Kind;
 use super::fault::Fault;
@@ -10,73 +11,76 @@ use super::roster::SetChangePlan;
 use super::settings::TIMEOUT_BASE_MS;
 use serde::{Deserialize, Serialize};
 
-/// How wrong a clock is.
+/// One hour in milliseconds, which is the skew of a wrong clock.
 const HOUR_MS: i64 = 3_600_000;
-/// How much too fast or too slow a clock is at most, millionths.
+/// Maximum clock drift in parts per million.
 const DRIFT_MAX: u64 = 10_000;
-/// Percent of the runs that have liars.
+/// Percentage of runs that have Byzantine validators.
 const LIARS_PERCENT: u64 = 50;
-/// Percent of those in which as many lie as may.
+/// Percentage of the runs with Byzantine validators that have the maximum of f.
 const ALL_LIE_PERCENT: u64 = 70;
-/// Percent of the others that may be faulty and are.
+/// Percentage of the remaining fault budget that is spent on silent nodes and lost disks.
 const LOST_PERCENT: u64 = 60;
-/// Every run gets so high, however few transactions wait: the last set change is below it.
+/// Upper bound on the height of the last validator set change. Every run reaches it, however few transactions
+/// it has.
 pub(super) const LAST_CHANGE_MAX: u64 = 26;
 
-/// What happens in one run.
+/// The faults and conditions of one simulation run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Plan {
-    /// When which fault begins, ascending.
+    /// The faults with their start times in milliseconds, in ascending order.
     pub faults: Vec<(u64, Fault)>,
-    /// Which messages of which view reach whom.
+    /// Rules that drop or delay the messages of particular views.
     pub gaps: Vec<Gap>,
-    /// Which processes end with what they send.
+    /// Rules that crash nodes when they send particular messages.
     pub traps: Vec<Trap>,
-    /// A node whose NewViews lie; it counts among the faulty ones.
+    /// A node that sends falsified NewViews. It counts as faulty.
     pub liar: Option<usize>,
-    /// Whether a client goes on asking the same node.
+    /// Whether a client always resubmits to the same node.
     pub loyal: bool,
-    /// What each message takes longer than usual, also after healing, milliseconds.
+    /// Extra latency of every message in milliseconds, which also applies after healing.
     pub latency_ms: u64,
-    /// Transactions that clients submit while there are faults, if not the usual number.
+    /// Number of transactions that clients submit during the faults, or `None` for the default.
     pub transactions: Option<usize>,
-    /// Nodes that are off from the start to the end; at most f for a run that must succeed.
+    /// Nodes that are offline for the whole run. A run can only succeed with at most f.
     pub silent: Vec<usize>,
-    /// Validators that lie, and how.
+    /// The Byzantine validators and their behaviours.
     pub byzantine: Vec<(usize, Kind)>,
-    /// Whether twins both hear everybody and are heard; if not, each is in touch with one half.
+    /// Whether both twins are connected to all nodes. Otherwise, each is connected to one half.
     pub whole_twins: bool,
-    /// What each node's wall clock is ahead, milliseconds; 0 where left out.
+    /// Lead of each node's wall clock in milliseconds. Missing entries are 0.
     pub skew_ms: Vec<i64>,
-    /// How much faster each node's clocks run, millionths; 0 where left out.
+    /// How much faster each node's clocks run, in parts per million. Missing entries are 0.
     pub drift: Vec<i64>,
-    /// When the faults end.
+    /// The time at which the faults end, in milliseconds.
     pub heal_ms: u64,
-    /// Whether a node's votes and blocks wait for one disk, or each for its own.
+    /// Whether a node's votes and blocks share one disk, so that their syncs wait for each other.
     pub one_disk: bool,
     /// How the validator set changes, ascending by height.
     pub changes: Vec<SetChangePlan>,
-    /// Nodes beside the first validators: they follow from the start, and may get a seat.
+    /// Number of extra nodes, which follow the chain from the start and may become validators.
     pub spares: usize,
-    /// What members and thieves do, step by step. The faults end with it, whatever `heal_ms` is.
+    /// A scripted membership scenario. The faults end when it does, regardless of `heal_ms`.
     pub story: Option<Story>,
 }
 
 impl Plan {
-    /// What a view takes at least: the first time-out, or the rounds of a slow network, milliseconds.
+    /// Returns the minimum time to allow for a view in milliseconds: the initial timeout plus the extra
+    /// network latency.
     #[must_use]
     pub const fn base_ms(&self) -> u64 {
         TIMEOUT_BASE_MS + ROUNDS * self.latency_ms
     }
 
-    /// Whether some clock is so wrong that honest primaries may be unfit (R6), also after healing.
+    /// Returns whether a clock is so wrong that honest primaries' blocks may be rejected (R6), even after
+    /// healing.
     #[must_use]
     pub fn is_skewed(&self) -> bool {
         self.skew_ms.iter().any(|skew| skew.abs() > SKEW_MAX_MS)
     }
 
-    /// A plan for `n` validators of which at most `f` are faulty.
+    /// Generates a random plan for `n` validators, of which at most `f` are faulty.
     #[must_use]
     pub fn random(random: &mut Random, n: usize, f: usize) -> Self {
         let heal_ms = random.between(4_000, 12_000);
@@ -85,7 +89,7 @@ impl Plan {
             plan.add_changes(random, n);
         }
         let nodes = n + plan.spares;
-        // A smaller set bears fewer.
+        // A smaller validator set tolerates fewer faults.
         plan.add_faulty(random, n, f.min(plan.least_f(n)));
         plan.add_clocks(random, nodes, f);
         let first = random.below(Fault::SURE as u64) as usize;
@@ -101,12 +105,13 @@ impl Plan {
         plan
     }
 
-    /// Validators that lie in half of the runs, and nodes that are silent or lose their disk: at most `f` together.
+    /// Makes at most `f` nodes faulty. In half of the runs some are Byzantine, and others may be silent or
+    /// lose their disk.
     fn add_faulty(&mut self, random: &mut Random, n: usize, f: usize) {
         let mut nodes: Vec<usize> = (0..n + self.spares).collect();
         let mut left = f;
         if random.chance(LIARS_PERCENT) {
-            // With all of them the others need each other.
+            // With f Byzantine validators, every honest one is needed for a quorum.
             let count = if random.chance(ALL_LIE_PERCENT) { f } else { random.between(1, f as u64) as usize };
             for _ in 0..count {
                 let node = nodes.swap_remove(random.below(nodes.len() as u64) as usize);
@@ -124,7 +129,7 @@ impl Plan {
         }
     }
 
-    /// A node is silent, or loses its disk.
+    /// Makes a node silent, or plans for it to lose its disk.
     fn lose(&mut self, random: &mut Random, node: usize) {
         let at = random.between(500, self.heal_ms - 1_000);
         let down_ms = random.between(10, 900);
@@ -156,7 +161,7 @@ impl Plan {
         }
     }
 
-    /// One to three changes: each renews, removes, replaces or adds a seat.
+    /// Plans one to three changes, each of which rotates a key, or removes, replaces or adds a validator.
     pub(super) fn add_changes(&mut self, random: &mut Random, n: usize) {
         let count = random.between(1, 3);
         let mut seated: Vec<usize> = (0..n).collect();
@@ -170,7 +175,7 @@ impl Plan {
                 1 | 2 => change.removed = Some(seated.remove(place)),
                 _ => {}
             }
-            // Four at least, so that one may fail.
+            // Keep at least four validators, so that one may fail.
             if kind >= 2 || seated.len() < 4 {
                 change.added = Some(n + self.spares);
                 seated.push(n + self.spares);

@@ -1,25 +1,25 @@
-//! SplitMix64: small, fast, the same everywhere.
+//! The simulator's random number generator, SplitMix64, which is small, fast and identical on all platforms.
 
-/// Where the stream of seed 0 starts.
+/// The generator's initial state for seed 0.
 const START: u64 = 0x5851_f42d_4c95_7f2d;
 
-/// A stream of numbers that follows from its seed.
+/// A deterministic pseudo-random number generator.
 #[derive(Clone, Debug)]
 pub struct Random(u64);
 
 impl Random {
-    /// The stream of a seed.
+    /// Creates a generator from a seed.
     #[must_use]
     pub const fn new(seed: u64) -> Self {
         Self(seed ^ START)
     }
 
-    /// The seed of a stream of which nothing was drawn yet.
+    /// Returns the generator's seed, provided that no number has been drawn yet.
     pub(super) const fn seed(&self) -> u64 {
         self.0 ^ START
     }
 
-    /// The next number.
+    /// Draws the next random number.
     pub const fn next(&mut self) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut z = self.0;
@@ -28,7 +28,7 @@ impl Random {
         z ^ (z >> 31)
     }
 
-    /// A number below `bound` ≥ 1.
+    /// Draws a number below `bound`, which must be at least 1.
     pub const fn below(&mut self, bound: u64) -> u64 {
         self.next() % bound
     }
@@ -38,12 +38,12 @@ impl Random {
         low + self.below(high - low + 1)
     }
 
-    /// True `percent` times of a hundred.
+    /// Returns true with a probability of `percent` in 100.
     pub const fn chance(&mut self, percent: u64) -> bool {
         self.below(100) < percent
     }
 
-    /// Two different ones of `count` ≥ 2 things.
+    /// Draws two different indices below `count`, which must be at least 2.
     pub const fn two_of(&mut self, count: usize) -> [usize; 2] {
         let one = self.below(count as u64) as usize;
         [one, (one + self.between(1, count as u64 - 1) as usize) % count]

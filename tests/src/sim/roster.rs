@@ -1,4 +1,4 @@
-//! Who sits where in which epoch, and with which key.
+//! Tracks which nodes are validators in each epoch, and with which keys.
 
 use quorate_types::validator::fixture::{card, consensus_key, identity_key, validator_set};
 use quorate_types::validator::{SeatChange, VALIDATORS_MAX, Validator, ValidatorSet};
@@ -6,24 +6,25 @@ use quorate_types::{Epoch, PublicKey, ValidatorIndex};
 use serde::{Deserialize, Serialize};
 use std::sync::{Arc, OnceLock};
 
-/// A change of one seat: it gets new keys, or is taken away, given, or both.
+/// A planned validator set change, which rotates a validator's keys, or removes, adds or replaces a
+/// validator.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct SetChangePlan {
-    /// It is sent when the next block has this height, and the change before it is done.
+    /// The change is submitted when the next block has this height and the previous change is complete.
     pub height: u64,
     /// The node that gets new keys.
     pub rotated: Option<usize>,
-    /// The node that loses its seat.
+    /// The node that is removed from the validator set.
     pub removed: Option<usize>,
-    /// The node that gets a seat.
+    /// The node that is added to the validator set.
     pub added: Option<usize>,
 }
 
-/// A node's seat: the node, and the number of its keys.
+/// A validator, as its node index and its key number.
 type Seat = (usize, u16);
 
-/// Who loses a seat, and who gets one with which keys.
+/// A validator set change: the node that leaves, and the node that joins with its key number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Change {
     pub(super) leaves: Option<usize>,
@@ -31,12 +32,12 @@ pub(super) struct Change {
 }
 
 impl Change {
-    /// The node that only gets new keys.
+    /// Returns the node whose keys are rotated, if the change is only a key rotation.
     pub(super) fn renewed(self) -> Option<usize> {
         self.leaves.filter(|node| self.joins.is_some_and(|(other, _)| other == *node))
     }
 
-    /// Gives it to a function as the chain knows it.
+    /// Calls `function` with this change in the chain's own representation.
     pub(super) fn with<T>(self, function: impl FnOnce(SeatChange<'_>) -> T) -> T {
         let card = self.joins.map(|(node, key)| card(node as u16, key));
         let leaves = self.leaves.map(|node| identity_key(node as u16).public());
@@ -44,32 +45,33 @@ impl Change {
     }
 }
 
-/// The sets of the epochs that somebody has entered.
+/// The validator set of each epoch that some node has entered.
 pub(super) struct Roster {
     epochs: Vec<(Vec<Seat>, Arc<ValidatorSet>)>,
 }
 
-/// The seats of all nodes that there can be, checked once.
+/// Returns the validator entries of all possible nodes, which are validated only once per process.
 fn candidates() -> &'static [Validator] {
     static ALL: OnceLock<ValidatorSet> = OnceLock::new();
     ALL.get_or_init(|| validator_set(VALIDATORS_MAX as u16)).validators()
 }
 
-/// The public key of a number, made once for all runs of a process.
+/// Returns the public key for a key number. Keys are derived once per process.
 pub(super) fn public_key(number: u16) -> PublicKey {
     static ALL: [OnceLock<PublicKey>; 1 << u16::BITS] = [const { OnceLock::new() }; _];
     *ALL[usize::from(number)].get_or_init(|| consensus_key(number).public())
 }
 
 impl Roster {
-    /// So many validators, each with the keys of its own number.
+    /// Creates the roster of `replicas` genesis validators, whose key numbers equal their node indices.
     pub(super) fn new(replicas: usize) -> Self {
         let set = ValidatorSet::new(candidates()[..replicas].to_vec())
             .unwrap_or_else(|_| validator_set(replicas as u16));
         Self { epochs: vec![((0..replicas).map(|node| (node, node as u16)).collect(), Arc::new(set))] }
     }
 
-    /// The seats after a change of the last ones; reckoned apart from the chain's own way.
+    /// Returns the validators that result from applying a change to the latest set, computed independently of
+    /// the chain's code.
     pub(super) fn after(&self, change: Change) -> Vec<Seat> {
         let seats = self.seats(self.last()).iter();
         let changed =
@@ -77,7 +79,7 @@ impl Roster {
         changed.chain(change.joins.filter(|_| change.leaves.is_none())).collect()
     }
 
-    /// Adds an epoch, if its set is what the change makes.
+    /// Adds an epoch if `set` is the expected result of the change, and returns whether it is.
     pub(super) fn enter(&mut self, change: Change, set: &Arc<ValidatorSet>) -> bool {
         let seats = self.after(change);
         let wanted = seats.iter().map(|(node, key)| (candidates()[*node].identity, public_key(*key)));
@@ -88,7 +90,7 @@ impl Roster {
         fits
     }
 
-    /// From the first to the last.
+    /// Returns all epochs so far, in ascending order.
     pub(super) fn epochs(&self) -> impl DoubleEndedIterator<Item = Epoch> + use<> {
         (0..=self.last().0).map(Epoch)
     }
@@ -105,7 +107,7 @@ impl Roster {
         Epoch(self.epochs.len() as u64 - 1)
     }
 
-    /// The node's seat and the number of its key.
+    /// Returns a node's validator index and key number in an epoch, if it is a validator then.
     pub(super) fn seat(&self, epoch: Epoch, node: usize) -> Option<(ValidatorIndex, u16)> {
         let seats = self.seats(epoch);
         let index = seats.iter().position(|(other, _)| *other == node)?;
@@ -116,7 +118,7 @@ impl Roster {
         self.seats(epoch).get(usize::from(seat.0)).map(|(node, _)| *node)
     }
 
-    /// The nodes with a seat.
+    /// Returns the nodes that are validators in an epoch.
     pub(super) fn nodes(&self, epoch: Epoch) -> impl Iterator<Item = usize> {
         self.seats(epoch).iter().map(|(node, _)| *node)
     }

@@ -1,4 +1,4 @@
-//! Plans with a name, for the command line and for tests.
+//! Named generators of fault plans, for the command line and for tests.
 
 use super::byzantine::SCENARIOS;
 use super::enumerate;
@@ -14,19 +14,19 @@ use super::settings::TIMEOUT_BASE_MS;
 
 const HOUR_MS: i64 = 3_600_000;
 
-/// A plan with a name.
+/// A named generator of fault plans.
 #[derive(Clone, Copy, Debug)]
 pub struct Scenario {
-    /// Its name on the command line.
+    /// The scenario's name on the command line.
     pub name: &'static str,
-    /// What happens.
+    /// A one-line description of the scenario.
     pub about: &'static str,
     /// Makes the plan for n validators of which f may be faulty.
     pub plan: fn(&mut Random, usize, usize) -> Plan,
 }
 
 impl Scenario {
-    /// Those that are not about one kind of Byzantine validator.
+    /// The scenarios other than the Byzantine and the membership ones.
     const OTHERS: [Self; 25] = [
         Self { name: "random", about: "whatever the seed wants", plan: Plan::random },
         guided::scenario(),
@@ -67,15 +67,15 @@ impl Scenario {
         geography::GOOD_PRIMARY,
     ];
 
-    /// Whatever the seed wants.
+    /// The default scenario, with random faults.
     pub const RANDOM: Self = Self::OTHERS[0];
 
-    /// All of them.
+    /// Returns all scenarios.
     pub fn all() -> impl Iterator<Item = Self> + Clone {
         Self::OTHERS.into_iter().chain(SCENARIOS).chain(STORIES)
     }
 
-    /// The one with a name.
+    /// Returns the scenario with the given name, if there is one.
     #[must_use]
     pub fn named(name: &str) -> Option<Self> {
         Self::all().find(|scenario| scenario.name == name)

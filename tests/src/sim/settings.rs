@@ -1,50 +1,51 @@
-//! What a run is made of beside its seed, and what became of it.
+//! The settings and the outcome of a simulation run.
 
 use super::checker::Violation;
 use super::mutation::Mutation;
 use std::collections::BTreeMap;
 
-/// First time-out of a view in the simulator, milliseconds.
+/// Initial view timeout in the simulator, in milliseconds.
 pub const TIMEOUT_BASE_MS: u64 = 300;
-/// Largest time-out in the simulator, milliseconds.
+/// Maximum view timeout in the simulator, in milliseconds.
 pub const TIMEOUT_MAX_MS: u64 = 10_000;
 
-/// After healing, the first commit must come within so many time-outs, whatever f validators do.
+/// Number of timeouts within which the first commit must follow healing, whatever f validators do.
 pub const RESUMED_TIMEOUTS: u64 = 20;
 
-/// What a run is made of, beside its seed.
+/// The parameters of a simulation run, other than its seed.
 #[derive(Clone, Copy, Debug)]
 pub struct Settings {
-    /// Validators at first, 4 to 100.
+    /// Initial number of validators, from 4 to 100.
     pub replicas: usize,
-    /// W.
+    /// The window W, which is the maximum number of heights in flight.
     pub window: u64,
-    /// Real signatures, and every message, transaction and certificate is verified as a node would; slower.
+    /// Whether to use real signatures and verify every message, transaction and certificate as a node does.
+    /// This is slower.
     pub verify: bool,
-    /// A mistake that is made on purpose.
+    /// The bug to inject, if any.
     pub mutation: Option<Mutation>,
-    /// Nodes that are off for the whole run, beside those of the plan.
+    /// Number of nodes that are offline for the whole run, in addition to those of the plan.
     pub silent: usize,
-    /// An empty block after so long without any, milliseconds; 0 is never.
+    /// Idle time in milliseconds after which the primary proposes an empty block. 0 disables empty blocks.
     pub max_idle_ms: u64,
-    /// Whether the events are kept as text.
+    /// Whether to record the events as a text trace.
     pub trace: bool,
 }
 
 impl Settings {
-    /// The usual ones.
+    /// Returns the default settings for this number of validators and this window.
     #[must_use]
     pub const fn new(replicas: usize, window: u64) -> Self {
         Self { replicas, window, verify: false, mutation: None, silent: 0, max_idle_ms: 0, trace: false }
     }
 }
 
-/// What became of a run.
+/// The result and statistics of a simulation run.
 #[derive(Clone, Debug, Default)]
 pub struct Outcome {
-    /// What must never happen and did.
+    /// The invariant or rule that the run violated, if any.
     pub violation: Option<Violation>,
-    /// Hash over everything that happened.
+    /// Hash of all events of the run. Identical runs have the same hash.
     pub trace_hash: String,
     /// The events as a sequence diagram, if asked for.
     pub trace: Vec<String>,
@@ -54,19 +55,19 @@ pub struct Outcome {
     pub commits_ms: Vec<u64>,
     /// The highest view of any epoch.
     pub view: u64,
-    /// The last epoch.
+    /// The last epoch that the run reached.
     pub epoch: u64,
-    /// Messages delivered.
+    /// Number of messages that were delivered.
     pub delivered: u64,
     /// Virtual time of the run, milliseconds.
     pub time_ms: u64,
     /// How long after healing everything was committed everywhere, milliseconds.
     pub recovery_ms: u64,
-    /// The same as a share of what is allowed, percent.
+    /// `recovery_ms` as a percentage of the permitted time.
     pub recovery_percent: u64,
-    /// How long after healing anything was committed for the first time, milliseconds.
+    /// Time from healing to the first commit, in milliseconds.
     pub resumed_ms: u64,
-    /// Faults that showed, by kind.
+    /// Number of faults that took effect, by kind.
     pub faults: BTreeMap<&'static str, u64>,
 }
 

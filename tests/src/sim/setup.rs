@@ -1,4 +1,4 @@
-//! A run before it starts: who is there, and what is planned.
+//! Builds the initial state of a run from its settings and fault plan.
 
 use super::byzantine::{Kind, LIE_EVERY_MS, Liar, Library};
 use super::chart::Chart;
@@ -43,7 +43,7 @@ impl World {
         let start = Start::new(&settings, &roster);
         let context = first_context(&roster, &start);
         let mut silent = plan.silent.clone();
-        // All over the order of primaries, the first one included.
+        // Spread the silent nodes evenly over the order of primaries, including the first primary.
         let more = (0..settings.silent).map(|i| i * settings.replicas / settings.silent);
         silent.extend(more.filter(|node| !plan.silent.contains(node)));
         let second = settings.replicas + plan.spares;

@@ -11,17 +11,18 @@ use quorate_types::{PublicKey, Signature, ValidatorIndex};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Signatures that a thread remembers.
+/// Maximum number of verified signatures that each thread caches.
 const HELD_MAX: usize = 50_000;
 
-/// How one node signs.
+/// Signs one node's messages, with real signatures or with hashes in their place.
 pub(super) struct Signer {
     real: bool,
-    /// By number, made when first needed.
+    /// Secret keys by key number, derived on first use.
     keys: BTreeMap<u16, SecretKey>,
 }
 
-/// A seat and its key, for hashes: whoever has none of its own could make them too, but nobody here does.
+/// A validator index and public key that "sign" by hashing. Anyone could forge such a signature, but no
+/// simulated node does.
 struct Stamp(ValidatorIndex, PublicKey);
 
 fn stamp(key: PublicKey, bytes: &[u8]) -> Signature {
@@ -34,18 +35,18 @@ fn is_stamp(key: PublicKey, bytes: &[u8], signature: &Signature) -> bool {
     stamp(key, bytes) == *signature
 }
 
-/// How signatures are verified where they are real, or hashes.
+/// Returns the verification function for real signatures or for their hash substitutes.
 pub(super) const fn check(real: bool) -> SignatureCheck {
     if real { is_strict } else { is_stamp }
 }
 
 thread_local! {
-    /// Signatures that hold.
+    /// Hashes of the signatures that this thread has verified successfully.
     static HELD: RefCell<BTreeSet<[u8; 32]>> = const { RefCell::new(BTreeSet::new()) };
 }
 
-/// A node's check. All that a thread verifies again it has verified once: a certificate's signatures came as
-/// votes before.
+/// Verifies a signature as a node does, with a per-thread cache. The cache helps because a certificate's
+/// signatures were verified earlier as votes.
 fn is_strict(key: PublicKey, bytes: &[u8], signature: &Signature) -> bool {
     let mut hasher = blake3::Hasher::new();
     let one = *hasher.update(&key.0).update(&signature.0).update(bytes).finalize().as_bytes();
@@ -66,7 +67,7 @@ impl Signer {
         Self { real, keys: BTreeMap::new() }
     }
 
-    /// Signs from a seat with the key of a number.
+    /// Signs a message as the validator at index `seat`, using the key with number `key`.
     pub(super) fn sign(&mut self, (seat, key): (ValidatorIndex, u16), unsigned: Unsigned) -> Message {
         if self.real {
             let key = self.keys.entry(key).or_insert_with(|| consensus_key(key));
@@ -76,7 +77,7 @@ impl Signer {
     }
 }
 
-/// Signs a key's last word (R49).
+/// Signs the claims of a key's final statement for disaster recovery (R49).
 pub(super) fn sign_claims(real: bool, key: u16, claims: &ViewChangeClaims) -> Signature {
     if real {
         consensus_key(key).sign(Domain::ViewChange, CHAIN, claims)
@@ -121,7 +122,7 @@ mod tests {
             else {
                 unreachable!("a Prepare becomes one")
             };
-            // The second time it is remembered.
+            // The second verification uses the cache.
             assert!(holds(Message::Prepare(right.clone())) && holds(Message::Prepare(right.clone())));
             let mut broken = right.clone();
             broken.signature.0[7] ^= 1;

@@ -1,19 +1,19 @@
-//! Guided plans of one situation each, that chance brings about too seldom. Each has its share of the seeds; what
-//! is open in them is drawn.
+//! Guided plans for particular situations that random plans reach too rarely. Each gets a share of the seeds,
+//! which choose its remaining details.
 
 use super::fault::all_nodes;
 use super::gap::{CHAIN, COMMIT, PREPARE, PROPOSAL, Trap, VIEW_CHANGE};
 use super::plan::Plan;
 use super::random::Random;
 
-/// One seed of so many has one of these plans.
+/// One out of this many seeds gets one of these plans.
 const SHARE: u64 = 12;
-/// The deepest height of a view at which it fails.
+/// Maximum number of heights that a view reaches before it fails.
 const DEPTH_MAX: u64 = 3;
 
-/// A plan for `n` validators, for the share of the seeds that have one.
+/// Returns a plan for `n` validators, if this seed is among those that get one.
 pub(super) fn draw(random: &Random, n: usize) -> Option<Plan> {
-    // A stream of its own, so that the other seeds go on as they would without these.
+    // Use a separate generator, so that the plans of the other seeds are unaffected.
     let mut aside = Random::new(random.clone().next());
     if aside.below(SHARE) > 0 {
         return None;
@@ -28,24 +28,24 @@ pub(super) fn draw(random: &Random, n: usize) -> Option<Plan> {
     Some(plan)
 }
 
-/// A block reaches nobody, and later ones of the same window reach all; then their primary goes for good, and
-/// that block with it.
+/// Plans for one block to reach nobody while later blocks of the same window reach everybody. The primary
+/// then stops permanently, so the block is lost.
 fn hole(plan: &mut Plan, random: &mut Random, n: usize) {
     let (view, depth) = (random.below(2), random.between(1, DEPTH_MAX));
     if view > 0 {
         let before = random.below(DEPTH_MAX);
         plan.gap(0, PROPOSAL, all_nodes(n), before);
     }
-    // Of the gaps that fit the first counts: this one lets pass what is above the hole.
+    // The first matching gap applies, and this one lets the blocks above the missing one pass.
     plan.gap(view, PROPOSAL, all_nodes(n), depth + 1).late_ms = Some(random.between(1, 50));
     plan.gap(view, PROPOSAL, all_nodes(n), depth);
     let (node, sent) = (view as usize % n, random.chance(50));
     plan.traps.push(Trap { node, view: view + 1, kind: VIEW_CHANGE, sent, all: false, down_ms: None });
 }
 
-/// Commits of a view that has failed come late, and only to some, which have prepared the same blocks again in the
-/// next view; of that one's commits, a single replica gets only the lowest, and the view change after it lacks
-/// one that knows more.
+/// Plans for the Commits of a failed view to arrive late, and only at some replicas, which have prepared the
+/// same blocks again in the next view. A single replica receives only the lowest commit of that next view,
+/// and the following view change omits a replica that is further ahead.
 fn late_commits(plan: &mut Plan, random: &mut Random, n: usize) {
     let (all, view) = (all_nodes(n), random.below(2));
     if view > 0 {

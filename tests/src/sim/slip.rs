@@ -1,61 +1,64 @@
-//! Mistakes that the simulator's driver makes on purpose: persistence and recall are its part of the protocol.
+//! Bugs that can be injected into the simulator's driver, which is responsible for persisting and restoring
+//! consensus state.
 //!
-//! A restart that forgets would be found out by the other replicas (R47), so those that forget also vote
-//! unasked. That a restart forgets single votes is not among them: with an honest primary, whose lease keeps
-//! it from proposing twice (R10), nobody is ever offered a second block for a slot.
+//! Other replicas would detect a restart that forgets state (R47), so such a bug also skips that startup
+//! check. Forgetting individual votes is not among the bugs. An honest primary's lease keeps it from
+//! proposing twice (R10), so no replica would be offered a second block for a slot.
 
 use quorate_consensus::DurableState;
 use quorate_types::View;
 
-/// A mistake of every driver, or every operator, of a run.
+/// A bug that is injected into every driver or every operator of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Slip {
-    /// Records are said to be durable before they are (R10–R12).
+    /// Vote records are acknowledged before they are durable (R10–R12).
     SendsBeforePersist,
-    /// Bodies are said to be durable long before they are (R10).
+    /// Block bodies are acknowledged long before they are durable (R10).
     BodyBeforePersist,
-    /// Votes leave the process some time after the core has let them go (R13).
+    /// Votes are sent some time after the core has released them (R13).
     LateVotes,
-    /// A restart keeps nothing of the vote journal (R47).
+    /// A restart discards the whole vote log (R47).
     ForgetsAll,
     /// A restart forgets that a view was asked for (R14).
     ForgetsViewChange,
-    /// A restart forgets the highest P (R19).
+    /// A restart forgets the highest prepared certificate (R19).
     ForgetsPrepared,
     /// A restart forgets the view entered last (R12).
     ForgetsView,
-    /// A restart knows its view, but not on which block that started (R12).
+    /// A restart keeps the view, but forgets the anchor block on which it started (R12).
     ForgetsAnchor,
-    /// A restart forgets the lease (R10).
+    /// A restart forgets the lease, which keeps a primary from proposing twice for a slot (R10).
     ForgetsLease,
     /// The state root leaves out what changes in one bucket of sixteen.
     SkipsBucket,
     /// The first bodies of an epoch are not synced, which would make the end of the one before durable as well (R10, R45).
     OpensUnsynced,
-    /// A leaver is switched off as soon as it has left (R46).
+    /// A removed validator is switched off as soon as its epoch ends (R46).
     LeaverGoesAtOnce,
-    /// Nobody sends to a leaver any more (R46).
+    /// No node sends messages to a removed validator (R46).
     LeaverHearsNothing,
-    /// A change is sent without a look at who is there (R46b).
+    /// A validator set change is submitted without checking that the next set is reachable (R46b).
     NoRollCall,
-    /// A key whose disk was lost is put back, with an empty record (R47).
+    /// A key whose disk was lost is restored with an empty vote log (R47).
     LostRecordVotes,
-    /// Only the present set and the one before are admitted (R50).
+    /// Only the current and the previous validator set are admitted as peers (R50).
     AdmitsTwoSets,
-    /// A primary takes in a change whoever can read it (R51).
+    /// A primary proposes a validator set change even if too few validators can decode it (R51).
     ProposesUnreadable,
     /// New keys are made while the intruder is still there (R54).
     KeysBeforeCleanStart,
-    /// Seats do not recover by the clock: all that holds is that no more than f are broken into at a time (R55).
+    /// Validators do not recover on a schedule, so the only guarantee is that at most f are compromised at a
+    /// time (R55).
     FAtATime,
-    /// A seat waits for as long as its node says that a validator is missing (R55).
+    /// A validator postpones its recovery for as long as its node reports a missing validator (R55).
     WaitsForEver,
-    /// The window is taken for the life of one key, not of two (R55).
+    /// The window of vulnerability is computed from the lifetime of one key instead of two (R55).
     HalfWindow,
 }
 
 impl Slip {
-    /// Whether the others would notice it if they were asked.
+    /// Returns whether a restarted node with this bug must skip asking its peers what it signed, because
+    /// their responses would expose the bug.
     pub(super) const fn votes_unasked(self) -> bool {
         matches!(
             self,
@@ -70,7 +73,7 @@ impl Slip {
         )
     }
 
-    /// What a restarted process makes of its vote journal.
+    /// Applies this bug to the state that a restarted node reads from its vote log.
     pub(super) fn forget(self, mut state: DurableState) -> DurableState {
         match self {
             Self::ForgetsAll => {

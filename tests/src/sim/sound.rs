@@ -1,4 +1,4 @@
-//! Whether a plan from elsewhere, a file or a part of another one, can be run, and what it holds.
+//! Validates and summarises fault plans that were loaded from a file or produced by shrinking.
 
 use super::fault::{DRIFT, Fault, SILENT, SKEW};
 use super::plan::{LAST_CHANGE_MAX, Plan};
@@ -6,15 +6,15 @@ use quorate_types::quorum::Quorum;
 use quorate_types::validator::VALIDATORS_MAX;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Fewer validators can do without nobody.
+/// Minimum number of validators. A smaller set tolerates no fault.
 const SEATS_MIN: usize = 4;
 
 impl Plan {
-    /// Whether it can be run with so many validators.
+    /// Checks that the plan can be run with `replicas` validators.
     ///
     /// # Errors
     ///
-    /// What is wrong with it.
+    /// Returns a description of the first problem in the plan.
     pub fn check(&self, replicas: usize) -> Result<(), String> {
         let nodes = replicas + self.spares;
         if nodes > VALIDATORS_MAX {
@@ -41,7 +41,7 @@ impl Plan {
         self.seated(replicas).map(|_| ())
     }
 
-    /// Whether at most f validators of each epoch are faulty for ever, so that a run must succeed.
+    /// Returns whether at most f validators of each epoch are permanently faulty, so that a run must succeed.
     #[must_use]
     pub fn is_bearable(&self, replicas: usize) -> bool {
         let lost = self.faults.iter().filter(|(_, fault)| fault.is_for_ever()).flat_map(|(_, f)| f.nodes());
@@ -51,13 +51,14 @@ impl Plan {
         })
     }
 
-    /// Who lies, or goes for ever with a message.
+    /// Returns the nodes that are Byzantine or that a trap stops permanently.
     fn liars(&self) -> impl Iterator<Item = usize> {
         let gone = self.traps.iter().filter(|trap| trap.down_ms.is_none()).map(|trap| trap.node);
         self.byzantine.iter().map(|(node, _)| *node).chain(self.liar).chain(gone)
     }
 
-    /// The f of the smallest epoch's set; 0 if the sets cannot change so.
+    /// Returns the smallest fault tolerance f of any epoch, or 0 if the plan's validator set changes are
+    /// invalid.
     pub(super) fn least_f(&self, replicas: usize) -> usize {
         let epochs = self.seated(replicas).unwrap_or_default();
         epochs.iter().map(|seats| Quorum::of(seats.len()).f()).min().unwrap_or(0)
@@ -81,7 +82,7 @@ impl Plan {
         kinds
     }
 
-    /// Who has a seat in each epoch.
+    /// Returns the validators of each epoch, or an error if the plan's validator set changes are invalid.
     fn seated(&self, replicas: usize) -> Result<Vec<BTreeSet<usize>>, String> {
         let nodes = replicas + self.spares;
         let mut seats: BTreeSet<usize> = (0..replicas).collect();
@@ -106,12 +107,12 @@ impl Plan {
 }
 
 impl Fault {
-    /// Whether its node never votes again with its key.
+    /// Returns whether the fault permanently stops its node from voting with its key.
     const fn is_for_ever(&self) -> bool {
         matches!(self, Self::BitFlip { .. } | Self::OldDisk { .. } | Self::Wipe { .. } | Self::AskLast { .. })
     }
 
-    /// Whether it slows something down by nothing.
+    /// Returns whether the fault is a slowdown of zero milliseconds, which has no effect.
     const fn is_void(&self) -> bool {
         matches!(
             self,
@@ -122,7 +123,7 @@ impl Fault {
         )
     }
 
-    /// The nodes that it names.
+    /// Returns the nodes that the fault refers to.
     fn nodes(&self) -> Vec<usize> {
         match *self {
             Self::Crash { node, .. }

@@ -10,20 +10,21 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 const CHAIN: &str = "/chain";
-/// Bytes of a segment that its longest record leaves free.
+/// Number of bytes by which a journal segment is larger than its largest record.
 const SEGMENT_OVERHEAD_BYTES: u64 = 1_024;
 
-/// A disk and a store. What is not durable is lost with the power.
+/// A simulated node's disk and state store. A power loss discards whatever is not durable.
 pub(super) struct Storage {
     disk: MemDisk,
     store: MemoryStore,
     chain: Options,
     votes: Options,
-    /// The consensus keys by number, each with how many of its vote records were said to be durable.
+    /// The consensus keys by number, each with the number of its vote records that were acknowledged as
+    /// durable.
     pub(super) keys: BTreeMap<u16, u64>,
 }
 
-/// The folder of a key's vote record.
+/// Returns the directory of a key's vote log.
 fn votes_of(key: u16) -> PathBuf {
     format!("/votes-{key}").into()
 }
@@ -33,8 +34,8 @@ const fn options(segment_bytes: u64) -> Options {
 }
 
 impl Storage {
-    /// An empty one, with segments as small as the records of so many replicas allow: a full segment is a
-    /// chance for the disk to be full.
+    /// Creates empty storage. Segments are as small as the records of this many replicas allow, because each
+    /// new segment is a chance to hit a full disk.
     pub(super) fn new(seed: u64, replicas: usize) -> Self {
         let scale = 1 + replicas as u64 / 16;
         Self {
@@ -58,19 +59,19 @@ impl Storage {
         Ledger::open_with(disk, chain, Box::new(self.store.clone()), genesis)
     }
 
-    /// Opens the vote record of a key.
+    /// Opens the vote log of a key.
     pub(super) fn open_votes(&self, key: u16) -> Result<VoteJournal, LedgerError> {
         VoteJournal::open(Arc::new(self.disk.clone()), &votes_of(key), self.votes, key)
     }
 
-    /// A key goes, and then its record.
+    /// Erases a key and then its vote log.
     pub(super) fn erase(&mut self, key: u16) {
         self.keys.remove(&key);
         // What a failing disk leaves of the record is never read.
         drop(self.clear(&votes_of(key)));
     }
 
-    /// The process ends, and maybe the power with it. Faults that were ordered are forgotten.
+    /// Simulates a process exit or a power loss, as `loss` selects, and clears all armed disk faults.
     pub(super) fn lose_power(&self, loss: PowerLoss) {
         self.disk.power_loss(loss);
         match loss {
@@ -80,7 +81,8 @@ impl Storage {
         }
     }
 
-    /// A copy as a backup makes it: of what a process sees in the files. The store is made again from it.
+    /// Copies the files as a backup would, including unsynced data. The store is not copied, so it is rebuilt
+    /// on opening.
     pub(super) fn copy(&self, seed: u64) -> io::Result<Self> {
         let disk = MemDisk::new(seed);
         let folders: Vec<_> = self.keys.keys().copied().map(votes_of).chain([CHAIN.into()]).collect();
@@ -115,7 +117,8 @@ impl Storage {
         self.disk.sync_dir(folder)
     }
 
-    /// Turns a bit of a record or of a segment's header: bit rot. `None` where there is nothing to damage.
+    /// Flips one bit in a record or a segment header. Returns a description, or `None` if there is nothing to
+    /// damage.
     pub(super) fn flip_bit(&self, random: &mut Random) -> io::Result<Option<String>> {
         let voting = self.keys.iter().rev().find(|(_, records)| **records > 0).map(|(key, _)| votes_of(*key));
         let folder = if random.chance(50) { None } else { voting };
@@ -126,7 +129,7 @@ impl Storage {
         if used == 0 {
             return Ok(None);
         }
-        // Zeros may be padding, which nothing is in.
+        // Zeros may be unused padding.
         let start = random.below(used as u64) as usize;
         let at = (start..used).find(|at| bytes[*at] != 0).unwrap_or(used - 1);
         self.disk.damage(path, at as u64, &[bytes[at] ^ 1 << random.below(8)])?;
@@ -139,13 +142,13 @@ impl Storage {
         Ok(names.iter().map(|name| folder.join(name)).collect())
     }
 
-    /// From now on the disk is full after so many more bytes.
+    /// Makes the disk report that it is full after `more_bytes` further bytes.
     pub(super) fn fill(&self, more_bytes: u64) {
         self.disk.set_capacity(0);
         self.disk.fail_writes_after(Some(more_bytes));
     }
 
-    /// There is space again, and nothing is ordered to fail.
+    /// Restores free space and clears all armed disk faults.
     pub(super) fn repair(&self) {
         self.disk.set_capacity(u64::MAX);
         self.disk.fail_writes_after(None);
@@ -158,13 +161,13 @@ impl Storage {
         self.disk.fail_syncs_after(Some(0));
     }
 
-    /// The power goes in the middle of the n-th operation from now on.
+    /// Makes the power fail during the disk operation that is `operations` from now.
     pub(super) fn cut_power_after(&self, operations: u64) {
         self.disk.cut_power_after(Some(operations));
     }
 }
 
-/// Bytes up to the last one that isn't zero.
+/// Returns the length of `bytes` without trailing zeros.
 fn used(bytes: &[u8]) -> usize {
     bytes.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1)
 }

@@ -9,12 +9,12 @@ use quorate_types::codec::{decode, encode};
 use std::path::Path;
 use std::sync::Arc;
 
-/// Kind of the journal's only records.
+/// The record kind of all entries in the vote log.
 const RECORD: u8 = 1;
-/// Records after which the state is written as one and what was before is pruned.
+/// Number of records after which the log is compacted into one snapshot record.
 const SNAPSHOT_RECORDS: usize = 150;
 
-/// The journal with the state that its records add up to.
+/// A key's vote log, and the consensus state that results from its records.
 pub(super) struct VoteJournal {
     /// The number of the key whose votes these are.
     pub(super) key: u16,
@@ -47,7 +47,7 @@ impl VoteJournal {
         Ok(Self { key, journal, state, records })
     }
 
-    /// What a restarted process makes of its records.
+    /// Returns the state that a restarted node reads from the log, after applying the injected bug, if any.
     pub(super) fn recall(&self, slip: Option<Slip>) -> DurableState {
         let state = self.state.clone();
         match slip {
@@ -68,7 +68,7 @@ impl VoteJournal {
         Ok(())
     }
 
-    /// Makes everything appended durable, and the journal short now and then, as a node does.
+    /// Makes all appended records durable, and periodically compacts the log, as a node does.
     pub(super) fn sync(&mut self) -> Result<(), LedgerError> {
         self.journal.sync()?;
         if self.records >= SNAPSHOT_RECORDS { self.snapshot() } else { Ok(()) }

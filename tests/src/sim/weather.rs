@@ -1,14 +1,14 @@
-//! What the network does to a message, for now.
+//! Temporary network faults: partitions, delays, and lost or duplicated messages.
 
 use super::fault::Nodes;
 use super::random::Random;
 
-/// Longest delay of a message when nothing is wrong, milliseconds.
+/// Maximum delay of a message without faults, in milliseconds.
 const DELAY_MAX_MS: u64 = 8;
-/// How late the second copy of a doubled message comes at most, milliseconds.
+/// Maximum delay of the second copy of a duplicated message, in milliseconds.
 const REPLAY_MAX_MS: u64 = 2_000;
 
-/// What is wrong until when, and whether a message has felt it yet.
+/// A temporary network fault, its end time, and whether it has affected a message yet.
 struct Condition<T> {
     what: T,
     until_ms: u64,
@@ -16,7 +16,8 @@ struct Condition<T> {
     felt: bool,
 }
 
-/// Messages from a node of the first to a node of the second are lost, and those the other way perhaps.
+/// A partition that drops messages from the nodes `from` to the nodes `to`, and in reverse too if `both` is
+/// set.
 #[derive(Clone, Copy)]
 struct Cut {
     from: Nodes,
@@ -30,7 +31,7 @@ impl Cut {
     }
 }
 
-/// Conditions of the network.
+/// The network faults that are currently active.
 #[derive(Default)]
 pub(super) struct Weather {
     cuts: Vec<Condition<Cut>>,
@@ -38,7 +39,7 @@ pub(super) struct Weather {
     lossy: Option<Condition<u64>>,
     slow: Option<Condition<u64>>,
     flaky: Option<(u64, u64)>,
-    /// Kinds of conditions that were felt since they were asked for last.
+    /// The kinds of fault that first affected a message since the last call of `take_felt`.
     felt: Vec<&'static str>,
 }
 
@@ -76,18 +77,18 @@ impl Weather {
         self.flaky = Some((permille, until_ms));
     }
 
-    /// What was felt for the first time since the last call.
+    /// Returns the kinds of fault that first affected a message since the last call.
     pub(super) fn take_felt(&mut self) -> Vec<&'static str> {
         std::mem::take(&mut self.felt)
     }
 
-    /// Whether a process crashes now.
+    /// Draws whether a node crashes at the effect that it is about to carry out.
     pub(super) fn strikes(&self, now_ms: u64, random: &mut Random) -> bool {
         let permille = self.flaky.filter(|(_, until)| now_ms < *until).map_or(0, |(permille, _)| permille);
         permille > 0 && random.below(1_000) < permille
     }
 
-    /// After how many milliseconds the copies of a message arrive: none, one or two.
+    /// Returns the delay in milliseconds of each copy of a message. There are zero, one or two copies.
     pub(super) fn arrivals(
         &mut self,
         now_ms: u64,

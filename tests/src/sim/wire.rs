@@ -1,4 +1,4 @@
-//! What goes over the simulated network, and how a node takes it in.
+//! The messages of the simulated network, and how a node handles them.
 
 use super::byzantine::Fate;
 use super::chart::Mark;
@@ -13,20 +13,20 @@ use quorate_ledger::CommittedBlock;
 use quorate_types::{Block, BlockHash, Epoch, Height, Transaction, View};
 use std::sync::Arc;
 
-/// Blocks of one answer to a node that catches up.
+/// Maximum number of blocks in one response to a node that is catching up.
 const SYNC_BLOCKS_MAX: usize = 8;
-/// To how many others a node passes on what clients submit.
+/// Maximum number of peers to which a node gossips a submitted transaction.
 const GOSSIP_MAX: usize = 3;
-/// Its kind, for counting.
+/// Counter name for messages that a gap dropped or delayed.
 const GAP: &str = "messages of a view for some only";
-/// How often a node without a seat asks somebody for blocks, milliseconds.
+/// Interval at which a node that is not a validator requests blocks, in milliseconds.
 pub(super) const FOLLOW_MS: u64 = 200;
 
-/// How many of a hundred wires that come or go are noticed, and within what time, milliseconds.
+/// Percentage of peers that notice a new or closed connection, which they do within `NOTICED_WITHIN_MS`.
 const NOTICED_PERCENT: u64 = 60;
 const NOTICED_WITHIN_MS: u64 = 100;
 
-/// An answer. The network knows which question it belongs to.
+/// A response, together with the request that it answers.
 #[derive(Clone)]
 pub(super) struct Answer<Q, A> {
     pub(super) asked: Q,
@@ -35,19 +35,19 @@ pub(super) struct Answer<Q, A> {
 
 #[derive(Clone)]
 pub(super) enum Wire {
-    /// Verified when it was sent, against the epoch that it is of: one check does for all receivers.
+    /// A consensus message. It was verified against its epoch when it was sent, once for all receivers.
     Consensus(Arc<Verified<Message>>),
-    /// A message of an epoch that nobody was in when it was sent, so nobody could verify it.
+    /// A message for an epoch that no node had entered when it was sent, so it could not be verified.
     UnknownEpoch(Epoch),
     WantBody(BlockHash),
     Body(Answer<BlockHash, Arc<Block>>),
-    /// Above this height.
+    /// A request for the committed blocks above this height.
     WantBlocks(Height),
     Blocks(Answer<Height, Vec<Arc<CommittedBlock>>>),
     Transactions(Arc<[Transaction]>),
-    /// No message: the sender's end of the wire is new, or gone, as the receiver notices by itself.
+    /// A local notification that the connection to the sender was opened.
     Connected,
-    /// The same.
+    /// A local notification that the connection to the sender was closed.
     Disconnected,
 }
 
@@ -69,7 +69,7 @@ impl World {
         }
     }
 
-    /// Onto the network.
+    /// Puts a message on the network, for `to` or its twins.
     pub(super) fn put(&mut self, from: usize, to: usize, wire: Wire) {
         for to in self.of_twins(from, to).into_iter().flatten() {
             self.put_one(from, to, &wire);
@@ -98,7 +98,7 @@ impl World {
         }
     }
 
-    /// The others with a seat in the epoch that a node is in.
+    /// Returns the other validators of a node's current epoch.
     pub(super) fn validators(&self, node: usize) -> Vec<usize> {
         let Some(replica) = self.nodes[node].replica() else { return Vec::new() };
         let own = self.identity(node);
@@ -128,7 +128,7 @@ impl World {
                     self.step(to, Input::OtherEpoch { peer: Peer(from as u64), epoch })
                 }
             }
-            // Whoever has come to that epoch meanwhile refuses it.
+            // A node that has entered that epoch in the meantime rejects the message.
             Wire::UnknownEpoch(epoch) if self.epoch(to) == epoch => Ok(()),
             Wire::UnknownEpoch(epoch) => self.step(to, Input::OtherEpoch { peer: Peer(from as u64), epoch }),
             Wire::WantBody(hash) => {
@@ -173,7 +173,8 @@ impl World {
         }
     }
 
-    /// R59, as a node does it. What was set aside needs no check here: it was verified when it was sent.
+    /// Passes a consensus message to a node, deferring surplus votes as a real node does (R59). Deferred
+    /// votes need no verification here, because they were verified when they were sent.
     fn hear(&mut self, from: usize, to: usize, message: Verified<Message>) -> Result<(), Violation> {
         let sender = self.own_seat(from, self.epoch(to));
         let Some(process) = &mut self.nodes[to].process else { return Ok(()) };
@@ -186,7 +187,8 @@ impl World {
         self.step(to, Input::Message(message))
     }
 
-    /// The others notice that a node's wires are new, or gone: some of them, sooner or later.
+    /// Schedules the notification that a node's connections opened or closed. It reaches only some peers,
+    /// after a random delay.
     pub(super) fn tell_wires(&mut self, from: usize, wire: &Wire) {
         for to in (0..self.nodes.len()).filter(|to| *to != from) {
             if self.random.chance(NOTICED_PERCENT) {
@@ -196,8 +198,9 @@ impl World {
         }
     }
 
-    /// Blocks of the node's epoch go to the core if they prove themselves, by the function that a node has for
-    /// it; those of later epochs are asked for again when it gets there. Else somebody else is asked.
+    /// Handles a block response. Blocks of the node's epoch go to the core if the node's real verification
+    /// accepts them, and otherwise another peer is asked. Blocks of later epochs are requested again when the
+    /// node gets there.
     fn take_blocks(
         &mut self,
         from: usize,
@@ -240,7 +243,8 @@ impl World {
         Ok(())
     }
 
-    /// As a node does: when all of an answer is committed and the core asked for more, the next is asked for.
+    /// Requests the next blocks once the previous response is fully committed and the core needs more, as a
+    /// real node does.
     pub(super) fn fetch_more(&mut self, node: usize) {
         let tip = self.nodes[node].height();
         let Some(process) = &mut self.nodes[node].process else { return };
@@ -255,7 +259,8 @@ impl World {
         }
     }
 
-    /// A node without a seat hears nothing by itself.
+    /// Periodically requests blocks for a node that is not a validator, because it receives no consensus
+    /// messages.
     pub(super) fn follow(&mut self, node: usize, start: u64) {
         if self.nodes[node].start != start {
             return;
@@ -266,7 +271,8 @@ impl World {
         }
     }
 
-    /// It has been told where today's validators are: those of its own epoch may all be gone (R50).
+    /// Requests blocks from a random validator of the latest epoch. The node is assumed to be configured with
+    /// them, because those of its own epoch may all be gone (R50).
     pub(super) fn ask_for_blocks(&mut self, node: usize) {
         let validators: Vec<_> =
             self.roster.nodes(self.roster.last()).filter(|other| *other != self.identity(node)).collect();
@@ -277,7 +283,7 @@ impl World {
         }
     }
 
-    /// Gossip: whoever takes a transaction in for the first time passes it on.
+    /// Adds transactions to a node's mempool, and gossips those that are new to it.
     pub(super) fn submit(&mut self, node: usize, transactions: &[Transaction]) -> Result<(), Violation> {
         let Some(process) = &mut self.nodes[node].process else { return Ok(()) };
         let new: Vec<_> = transactions.iter().filter(|one| process.executor.insert(one)).cloned().collect();
@@ -295,7 +301,8 @@ impl World {
         self.tell_pending(node)
     }
 
-    /// As a node does: told when it changes, and again after each commit and each new transaction.
+    /// Reports the pending transactions to a node's core. Like a real node, it does so on every change,
+    /// commit and new transaction.
     pub(super) fn tell_pending(&mut self, node: usize) -> Result<(), Violation> {
         let clock = self.clock_for_changes(node);
         let Some(process) = &mut self.nodes[node].process else { return Ok(()) };

@@ -1,4 +1,5 @@
-//! The clock and the queue of events; safety phase, healing, liveness phase.
+//! The simulator's clock and event queue, and the three phases of a run: faults, healing and the liveness
+//! check.
 
 use super::byzantine::Library;
 use super::chart::{Chart, Mark};
@@ -24,7 +25,7 @@ use quorate_types::quorum::Quorum;
 use quorate_types::{Height, mistakes};
 use std::collections::BTreeMap;
 
-/// Events after which a run is taken to be caught in a loop, for each pair of nodes.
+/// Number of events per pair of nodes after which a run is assumed to loop forever.
 const EVENTS_MAX: u64 = 150_000;
 
 pub(super) enum Event {
@@ -33,7 +34,8 @@ pub(super) enum Event {
         to: usize,
         wire: Wire,
     },
-    /// Void after a restart, like all that have a start.
+    /// A deferred driver action. Like every event with a `start`, it is ignored if the node has restarted
+    /// since.
     Answer {
         node: usize,
         start: u64,
@@ -48,7 +50,7 @@ pub(super) enum Event {
         node: usize,
         start: u64,
     },
-    /// A node without a seat asks for blocks.
+    /// A node that is not a validator requests blocks.
     Follow {
         node: usize,
         start: u64,
@@ -62,13 +64,13 @@ pub(super) enum Event {
     Fault(Box<Fault>),
     Submit {
         transaction: usize,
-        /// Who was asked last.
+        /// The node to which the client last submitted the transaction.
         asked: Option<usize>,
     },
     Heal,
-    /// Whoever wants a seat to change looks at how that goes.
+    /// The operator checks on its pending validator set change.
     Operate,
-    /// A Byzantine node speaks up.
+    /// A Byzantine node gets a chance to send unprompted messages.
     Lie {
         node: usize,
     },
@@ -80,49 +82,50 @@ pub(super) struct World {
     pub(super) roster: Roster,
     pub(super) members: Members,
     pub(super) start: Start,
-    /// Where each epoch that somebody is in started.
+    /// The context of each epoch that some node has entered.
     pub(super) contexts: Vec<EpochContext>,
     pub(super) now_ms: u64,
     pub(super) sequence: u64,
-    /// By time, then in the order in which they were made.
+    /// Pending events, ordered by time and then by creation.
     pub(super) events: BTreeMap<(u64, u64), Event>,
     pub(super) nodes: Vec<SimNode>,
     pub(super) silent: Vec<usize>,
-    /// The Byzantine nodes, and what they know.
+    /// The Byzantine nodes.
     pub(super) coalition: Vec<usize>,
-    /// Whether one of them proposes each block just before the others' time is up.
+    /// Whether a Byzantine primary proposes each block just before the others time out.
     pub(super) slow_primary: bool,
     pub(super) library: Library,
-    /// Nodes that run with one key.
+    /// Pairs of nodes that share one validator key.
     pub(super) twins: Vec<(usize, usize)>,
-    /// Whether both of them are in touch with all.
+    /// Whether both twins are connected to all nodes.
     pub(super) whole_twins: bool,
-    /// Who turns faulty when everything is well again.
+    /// The validators that become faulty long after the network has healed.
     pub(super) leaving: Vec<usize>,
     pub(super) one_disk: bool,
     pub(super) weather: Weather,
     pub(super) geography: Option<Geography>,
     pub(super) uplinks: Vec<Uplink>,
     pub(super) gaps: Gaps,
-    /// Whose NewViews lie.
+    /// The node that sends falsified NewViews, if any.
     pub(super) liar: Option<usize>,
-    /// Whether a client goes on asking the same node.
+    /// Whether a client always resubmits to the same node.
     pub(super) loyal: bool,
-    /// What a message takes longer than usual, healed or not.
+    /// Extra latency of every message in milliseconds, before and after healing.
     pub(super) latency_ms: u64,
-    /// What a view takes at least, milliseconds.
+    /// The minimum time to allow for a view, in milliseconds.
     pub(super) base_ms: u64,
     /// Whether some clock is wrong.
     pub(super) skewed: bool,
-    /// Transactions submitted while there are faults.
+    /// Number of transactions that are submitted during the faults.
     pub(super) transactions: usize,
-    /// When it healed, and until when everything must be committed.
+    /// The time of healing and the deadline by which everything must be committed, once the network has
+    /// healed.
     pub(super) healed: Option<(u64, u64)>,
-    /// Up to which height the balances have been added up.
+    /// The height up to which the sum of all balances has been checked.
     pub(super) balanced: Height,
-    /// The largest time-out of anybody since then in which a view could make progress.
+    /// The largest timeout that any node has had since healing in a view that could make progress.
     pub(super) timeout_ms: u64,
-    /// The largest time-out in force when it healed.
+    /// The largest timeout that was in force when the network healed.
     pub(super) healed_timeout_ms: u64,
     pub(super) checker: Checker,
     pub(super) chart: Chart,
@@ -130,7 +133,7 @@ pub(super) struct World {
     pub(super) outcome: Outcome,
 }
 
-/// Runs one seed with a plan that follows from it.
+/// Runs one seed with the random fault plan that it generates.
 #[must_use]
 pub fn run(seed: u64, settings: Settings) -> Outcome {
     run_scenario(seed, settings, Scenario::RANDOM)
@@ -148,8 +151,8 @@ pub fn plan_of(seed: u64, settings: Settings, scenario: Scenario) -> Plan {
     draw(seed, settings, scenario).1
 }
 
-/// Runs one seed of a scenario with another plan than its own; all that the plan leaves open is drawn as with
-/// its own.
+/// Runs one seed of a scenario with a substitute plan. All choices outside the plan are drawn as with the
+/// seed's own plan.
 #[must_use]
 pub fn run_variant(seed: u64, settings: Settings, scenario: Scenario, plan: &Plan) -> Outcome {
     let (mut random, own) = draw(seed, settings, scenario);
@@ -199,7 +202,7 @@ impl World {
         self.at(self.now_ms + delay_ms, event);
     }
 
-    /// A fault has shown.
+    /// Counts a fault of the given kind that has taken effect.
     pub(super) fn fired(&mut self, kind: &'static str) {
         *self.outcome.faults.entry(kind).or_default() += 1;
     }
@@ -223,19 +226,19 @@ impl World {
         Err(self.stall("not everything is committed after healing"))
     }
 
-    /// L: what has not come about, and where everybody stands.
+    /// Returns a liveness violation that names the missed condition and describes every node's state.
     pub(super) fn stall(&self, what: &str) -> Violation {
         let states: Vec<_> = self.nodes.iter().map(SimNode::describe).collect();
         Violation(format!("L: {what}:\n  {}", states.join("\n  ")))
     }
 
-    /// Nodes that can be up, and do not lie.
+    /// Returns the nodes that are not Byzantine, damaged or permanently offline.
     pub(super) fn up(&self) -> impl Iterator<Item = &SimNode> {
         let faulty = [Standing::Damaged, Standing::Byzantine];
         self.nodes.iter().filter(move |n| !faulty.contains(&n.standing) && !self.silent.contains(&n.index))
     }
 
-    /// From now on a node is off, after healing too.
+    /// Keeps a node offline from now on, including after healing.
     pub(super) fn silence(&mut self, node: usize) {
         self.silent.push(node);
         self.fired(SILENT);
@@ -245,12 +248,13 @@ impl World {
         self.silent.contains(&node)
     }
 
-    /// All of one height, with every submitted transaction.
+    /// Returns whether all live honest nodes are at the same height and have every submitted transaction.
     pub(super) fn is_done(&self) -> bool {
         self.all_have(self.transactions + 1)
     }
 
-    /// All of one height, with so many transactions, and no seat is about to change.
+    /// Returns whether all live honest nodes are at the same height with this many transactions, and no
+    /// validator set change is pending.
     pub(super) fn all_have(&self, transactions: usize) -> bool {
         let height = self.checker.height();
         let has_all = |node: &SimNode| {
@@ -261,7 +265,8 @@ impl World {
         self.members.are_content() && self.up().all(has_all)
     }
 
-    /// S3: what anybody ever committed, everybody has; and all came to the last epoch.
+    /// Checks at the end of a run that every live honest node has all committed blocks and is in the last
+    /// epoch (S3).
     fn check_end(&self) -> Result<(), Violation> {
         self.checker.certified_is_committed()?;
         self.check_primary()?;
@@ -324,8 +329,8 @@ impl World {
         }
     }
 
-    /// A client asks some node, and later the next one, until it is told that its transaction is committed. A
-    /// node does not send on again what it holds already, and may be none that proposes.
+    /// Submits a client's transaction to a node, and later to the next node, until it is committed. This is
+    /// needed because a node does not gossip a transaction twice and may never be the primary.
     pub(super) fn client(&mut self, transaction: usize, asked: Option<usize>) -> Result<(), Violation> {
         let up: Vec<_> = self.up().map(|node| node.index).collect();
         if up.is_empty() {
@@ -360,7 +365,7 @@ impl World {
         let (term, phase, timeout_ms) = after;
         self.outcome.view = self.outcome.view.max(term.1.0);
         let anchor = (term > before.0).then(|| replica.anchor());
-        // Not what doubles while the view changes.
+        // Ignore the timeouts that double during a view change.
         if (phase == Phase::Normal || commits) && self.healed.is_some() && timeout_ms > self.timeout_ms {
             self.watch_timeout(timeout_ms);
         }

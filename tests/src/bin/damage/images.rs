@@ -1,4 +1,4 @@
-//! Crash images, on several threads.
+//! The `crash-images` command, which checks recovery from simulated power losses on several threads.
 
 use clap::Args;
 use quorate_tests::damage::{Failure, Images, Tally};
@@ -7,23 +7,23 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Instant;
 
-/// Images between two lines of progress.
+/// Number of crash images between two progress lines.
 const PROGRESS_IMAGES: u64 = 1_000;
-/// Failing images that are told.
+/// Maximum number of failing crash images that are printed.
 const TOLD_MAX: usize = 20;
 
 #[derive(Args)]
 pub(crate) struct Arguments {
-    /// How many images.
+    /// Number of crash images to check.
     #[arg(long, default_value_t = 10_000)]
     images: u64,
-    /// Number of the first one.
+    /// Number of the first crash image.
     #[arg(long, default_value_t = 0)]
     from: u64,
-    /// This image alone.
+    /// Check only the crash image with this number.
     #[arg(long)]
     only: Option<u64>,
-    /// Threads.
+    /// Number of threads.
     #[arg(long, default_value_t = 2)]
     jobs: usize,
     /// Print one JSON object on one line instead of text.
@@ -31,7 +31,7 @@ pub(crate) struct Arguments {
     json: bool,
 }
 
-/// Whether all images are as they must be.
+/// Checks the selected crash images, and returns whether all of them recovered correctly.
 pub(crate) fn run(arguments: &Arguments) -> Result<bool, Failure> {
     let images = Images::new()?;
     let (from, count) = arguments.only.map_or((arguments.from, arguments.images), |only| (only, 1));

@@ -1,4 +1,4 @@
-//! Campaigns of damage: power that goes at any write, and rot in any file.
+//! Runs damage campaigns against the ledger: power loss at any write, and corruption in any file.
 //!
 //! ```console
 //! $ cargo run --release -p quorate-tests --bin damage -- crash-images --images 10000 --jobs 2
@@ -6,15 +6,15 @@
 //! $ cargo run --release -p quorate-tests --bin damage -- rot --flips 10000 --dir /dev/shm --jobs 2
 //! ```
 //!
-//! Exit code 1: something was not as it must be. `rot` damages one place after the other in processes of its own,
-//! so that a hang or memory that grows without end is seen too.
+//! The exit code is 1 if a check failed. `rot` tests one corruption at a time in worker processes, so that it
+//! also detects hangs and unbounded memory growth.
 //!
-//! | file | what |
+//! | File | Contents |
 //! | --- | --- |
-//! | `images.rs` | crash images, on several threads |
-//! | `rot.rs` | damaged places, in several processes |
-//! | `worker.rs` | such a process |
-//! | `report.rs` | verdicts counted |
+//! | `images.rs` | the `crash-images` command, which runs on several threads |
+//! | `rot.rs` | the `rot` command, which runs in several processes |
+//! | `worker.rs` | a worker process of `rot` |
+//! | `report.rs` | the totals of the workers' verdicts |
 
 mod images;
 mod report;
@@ -25,7 +25,7 @@ use clap::{Parser, Subcommand};
 use quorate_tests::damage::Failure;
 use std::process::ExitCode;
 
-/// Damages ledgers and looks at what becomes of them.
+/// Damages ledgers and checks that they recover or report the damage.
 #[derive(Parser)]
 struct Arguments {
     #[command(subcommand)]
@@ -34,11 +34,11 @@ struct Arguments {
 
 #[derive(Subcommand)]
 enum Campaign {
-    /// Losses of power at every write of disk and store, and in the openings that follow.
+    /// Simulate a power loss at every write to the disk and the store, and during the recovery that follows.
     CrashImages(images::Arguments),
-    /// Bits, bytes, sectors and files that are not what was written.
+    /// Corrupt bits, bytes, sectors and whole files of a data directory.
     Rot(rot::Arguments),
-    /// A process of `rot`.
+    /// Run one worker process of the `rot` command.
     #[command(hide = true)]
     RotWorker(worker::Arguments),
 }

@@ -1,13 +1,13 @@
-//! Verdicts counted.
+//! Counts and prints the verdicts of a corruption campaign.
 
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-/// Places between two lines of progress.
+/// Number of tested corruptions between two progress lines.
 const PROGRESS_PLACES: u64 = 500;
 
-/// Verdicts by kind of harm.
+/// Counts of verdicts by kind of corruption.
 #[derive(Debug, Default)]
 pub(crate) struct Report {
     counts: BTreeMap<(String, String), u64>,
@@ -17,7 +17,7 @@ pub(crate) struct Report {
 }
 
 impl Report {
-    /// Counts a worker's line; whether it is to be told.
+    /// Counts one output line of a worker. Returns whether it reports a failure that should be printed.
     pub(crate) fn add(&mut self, line: &str) -> bool {
         let mut parts = line.split('\t').skip(1);
         let (harm, verdict) = (parts.next().unwrap_or("?"), parts.next().unwrap_or("wrong"));
@@ -30,19 +30,19 @@ impl Report {
         wrong || panicked
     }
 
-    /// A line now and then.
+    /// Prints a progress line after every `PROGRESS_PLACES` verdicts, unless `quiet` is set.
     pub(crate) fn progress(&self, count: u64, quiet: bool) {
         if !quiet && self.all.is_multiple_of(PROGRESS_PLACES) {
             println!("{} of {count} places, {} wrong, {} panicked", self.all, self.wrong, self.panicked);
         }
     }
 
-    /// Whether there is a verdict for each place and none of them is wrong or a panic.
+    /// Returns whether all `count` corruptions have a verdict, and none is a wrong result or a panic.
     pub(crate) const fn is_good(&self, count: u64) -> bool {
         self.all == count && self.wrong == 0 && self.panicked == 0
     }
 
-    /// The totals.
+    /// Prints the totals as text or JSON.
     pub(crate) fn print(&self, count: u64, time: Duration, json: bool) {
         let seconds = time.as_secs_f64();
         let verdicts = self.verdicts();

@@ -1,4 +1,4 @@
-//! Damaged places, in several processes.
+//! The `rot` command, which tests corrupted data directories in several worker processes.
 
 use crate::report::Report;
 use clap::Args;
@@ -9,24 +9,25 @@ use std::process::{Child, Command, Stdio};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
 use std::time::{Duration, Instant};
 
-/// How long one place may take, all attempts together: a second or two, but the machine may be busy.
+/// Time limit for testing one corruption, including all attempts. A test normally takes a second or two, but
+/// the machine may be busy.
 const PATIENCE: Duration = Duration::from_secs(1_800);
 
 #[derive(Args)]
 pub(crate) struct Arguments {
-    /// How many places are damaged.
+    /// Number of corruptions to test.
     #[arg(long, default_value_t = 10_000)]
     flips: u64,
-    /// Number of the first one.
+    /// Number of the first corruption.
     #[arg(long, default_value_t = 0)]
     from: u64,
-    /// This place alone.
+    /// Test only the corruption with this number.
     #[arg(long)]
     only: Option<u64>,
-    /// Processes.
+    /// Number of worker processes.
     #[arg(long, default_value_t = 2)]
     jobs: u64,
-    /// Where the copies are made; memory is faster than a disk.
+    /// Directory for the damaged copies. A file system in memory is faster than a disk.
     #[arg(long)]
     dir: Option<PathBuf>,
     /// Print one JSON object on one line instead of text.
@@ -37,7 +38,7 @@ pub(crate) struct Arguments {
     verbose: bool,
 }
 
-/// Whether every damage was noticed before its value was used.
+/// Runs the campaign. Returns whether every corruption was detected before the damaged value was used.
 pub(crate) fn run(arguments: &Arguments) -> Result<bool, Failure> {
     let parent = arguments.dir.clone().unwrap_or_else(std::env::temp_dir);
     let dir = tempfile::Builder::new().prefix("quorate-rot-").tempdir_in(parent)?;
@@ -66,7 +67,8 @@ pub(crate) fn run(arguments: &Arguments) -> Result<bool, Failure> {
     Ok(report.is_good(count))
 }
 
-/// Runs workers until all of a job's places have a verdict: one that dies or hangs is a verdict too.
+/// Restarts workers until every corruption of a job has a verdict. A worker's crash or hang counts as a
+/// verdict.
 fn supervise(dir: &Path, from: u64, to: u64, step: u64, tell: impl Fn(String)) {
     let mut next = from;
     while next < to {
@@ -88,7 +90,7 @@ fn supervise(dir: &Path, from: u64, to: u64, step: u64, tell: impl Fn(String)) {
     }
 }
 
-/// Passes a worker's lines on until it ends or says nothing for too long; says which.
+/// Forwards a worker's output lines until it exits or times out, and returns which of the two happened.
 fn follow(lines: &Receiver<String>, next: &mut u64, step: u64, tell: &impl Fn(String)) -> &'static str {
     loop {
         match lines.recv_timeout(PATIENCE) {

@@ -1,4 +1,4 @@
-//! A process that damages one place after the other, and says what became of it.
+//! A worker process that tests one corruption at a time and prints each verdict.
 
 use clap::Args;
 use quorate_tests::damage::{Failure, Probe};
@@ -6,26 +6,26 @@ use rustix::process::{Resource, Rlimit, setrlimit};
 use std::io::Write;
 use std::path::PathBuf;
 
-/// Address space of the process: a store that allocates without end fails here.
+/// Address space limit of the worker, which stops a store that allocates without bound.
 const MEMORY_BYTES: u64 = 4 * 1024 * 1024 * 1024;
 
 #[derive(Args)]
 pub(crate) struct Arguments {
-    /// Number of the first place.
+    /// Number of the first corruption.
     #[arg(long)]
     pub(crate) from: u64,
-    /// Number behind the last one.
+    /// Stop before the corruption with this number.
     #[arg(long)]
     pub(crate) to: u64,
-    /// From one to the next.
+    /// Difference between the numbers of consecutive corruptions.
     #[arg(long)]
     pub(crate) step: u64,
-    /// Where the folders are.
+    /// Directory that contains the undamaged data directories.
     #[arg(long)]
     pub(crate) dir: PathBuf,
 }
 
-/// Prints number, kind of harm, verdict and place of each, a line each.
+/// Tests each corruption and prints one line with its number, kind, verdict and location.
 pub(crate) fn run(arguments: &Arguments) -> Result<bool, Failure> {
     setrlimit(Resource::As, Rlimit { current: Some(MEMORY_BYTES), maximum: Some(MEMORY_BYTES) })?;
     // A panic is a verdict.

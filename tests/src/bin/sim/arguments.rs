@@ -5,16 +5,16 @@ use quorate_tests::sim::{Mutation, Plan, Scenario, Settings, plan_of};
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-/// Every so many seeds one runs with real signatures, verified as a node would.
+/// Interval between the seeds that run with real signatures, verified as in a node.
 const VERIFIED_EVERY: u64 = 16;
 
-/// Runs in which each known mistake is to be found.
+/// Default number of guided runs within which each injected bug must be found.
 const GUIDED_RUNS: u64 = 20_000;
 
-/// A seeded network of nodes in virtual time.
+/// Simulates a network of nodes in virtual time, deterministically from a seed.
 #[derive(Parser)]
 pub(crate) struct Arguments {
-    /// How many seeds to run; 100 if no time is given.
+    /// Number of seeds to run. The default is 100, unless a duration is given.
     #[arg(long, conflicts_with = "time")]
     seeds: Option<u64>,
     /// How long to run seeds: 30s, 10m, 1h.
@@ -23,38 +23,38 @@ pub(crate) struct Arguments {
     /// The first seed.
     #[arg(long, default_value_t = 1)]
     pub(crate) from: u64,
-    /// Run just this one, twice, and compare.
+    /// Run only this seed, twice, and compare the two traces.
     #[arg(long)]
     pub(crate) seed: Option<u64>,
-    /// Run it with the plan in this file, as it is printed for a failure.
+    /// Run the seed with the fault plan in this file, in the JSON format that is printed for a failure.
     #[arg(long, value_name = "FILE", requires = "seed")]
     plan: Option<PathBuf>,
-    /// Print it as a sequence diagram, and do not shrink it.
+    /// Print the run as a sequence diagram, and do not shrink its fault plan.
     #[arg(long, requires = "seed")]
     pub(crate) trace: bool,
-    /// What happens; `list` names all.
+    /// The scenario that generates the faults. `list` prints the names of all scenarios.
     #[arg(long, value_parser = scenario, default_value = "random")]
     pub(crate) scenario: Scenario,
-    /// Validators, 4 to 100; 4 to 10 in turn if left out.
+    /// Number of validators, from 4 to 100. By default, the seeds cycle through 4 to 10.
     #[arg(long, value_parser = clap::value_parser!(u64).range(4..=100))]
     replicas: Option<u64>,
-    /// Heights in flight; 1, 4 and 8 in turn if left out.
+    /// Maximum number of heights in flight. By default, the seeds cycle through 1, 4 and 8.
     #[arg(long, value_parser = clap::value_parser!(u64).range(1..=64))]
     window: Option<u64>,
-    /// Nodes that are off, beside those of the plan.
+    /// Number of nodes that stay offline, in addition to those that the fault plan stops.
     #[arg(long, default_value_t = 0)]
     silent: usize,
-    /// Make a known mistake on purpose; the run must find it.
+    /// Inject the named bug, which the run must then detect.
     #[arg(long, value_parser = mutation)]
     pub(crate) mutation: Option<Mutation>,
-    /// Look for every known mistake, or the one that is named, in as many guided runs as it takes, and print the
-    /// table; 20,000 runs each at most if no number is given.
+    /// Search for every injected bug, or only the named one, with guided runs and print a table of the
+    /// results. By default, each search ends after 20,000 runs.
     #[arg(long, conflicts_with_all = ["seed", "time"])]
     pub(crate) mutations: bool,
-    /// How long to look for a smaller plan that breaks the same rule; 0s for not at all.
+    /// How long to search for a smaller fault plan that violates the same rule. 0s disables the search.
     #[arg(long, value_name = "TIME", value_parser = duration, default_value = "60s")]
     pub(crate) shrink_for: Duration,
-    /// Seeds that run at once; all cores if left out.
+    /// Number of seeds to run in parallel. The default is the number of cores.
     #[arg(long)]
     pub(crate) jobs: Option<usize>,
     /// Print the totals as JSON.
@@ -73,7 +73,7 @@ fn scenario(name: &str) -> Result<Scenario, String> {
     Scenario::named(name).ok_or_else(|| format!("one of\n{}", names()))
 }
 
-/// A whole number and its unit: `s`, `m` or `h`.
+/// Parses a duration that consists of a whole number and the unit `s`, `m` or `h`.
 fn duration(text: &str) -> Result<Duration, String> {
     let wrong = || format!("{text} is not a time like 30s, 10m or 1h");
     let (number, seconds) = [("s", 1), ("m", 60), ("h", 3_600)]
@@ -86,13 +86,14 @@ fn duration(text: &str) -> Result<Duration, String> {
 }
 
 impl Arguments {
-    /// After which seed to stop.
+    /// Returns the exclusive end of the range of seeds to run.
     pub(crate) fn end(&self) -> u64 {
         let default = if self.time.is_some() { u64::MAX } else { 100 };
         self.from.saturating_add(self.seeds.unwrap_or(default))
     }
 
-    /// What the seeds go over, if the scenario has only so many plans.
+    /// Describes which seeds cover the scenario's fault plans, if the scenario enumerates a finite number of
+    /// plans.
     pub(crate) fn plans(&self) -> Option<String> {
         let plans = self.scenario.enumeration()?.plans;
         let again =
@@ -100,17 +101,17 @@ impl Arguments {
         Some(format!("{} has {plans} plans, the seeds below {plans}{again}", self.scenario.name))
     }
 
-    /// How many guided runs a known mistake is looked for.
+    /// Returns the maximum number of guided runs in the search for one injected bug.
     pub(crate) fn runs(&self) -> u64 {
         self.seeds.unwrap_or(GUIDED_RUNS)
     }
 
-    /// When to stop, if there is a time.
+    /// Returns the time at which to stop, if a duration was given.
     pub(crate) fn deadline(&self) -> Option<Instant> {
         self.time.and_then(|time| Instant::now().checked_add(time))
     }
 
-    /// What is to be done, for a line of progress.
+    /// Returns the campaign's duration or number of seeds as text for the progress line.
     pub(crate) fn goal(&self) -> String {
         let time = self.time.map(|time| format!("{} s", time.as_secs()));
         time.unwrap_or_else(|| format!("{} seeds", self.end() - self.from))
@@ -132,7 +133,8 @@ impl Arguments {
         }
     }
 
-    /// The plan of a seed: what the scenario makes of it, or what the file says.
+    /// Returns the fault plan from the `--plan` file, or else the plan that the scenario generates for the
+    /// seed.
     pub(crate) fn plan(&self, seed: u64) -> Result<Plan, String> {
         let settings = self.settings(seed);
         let Some(path) = &self.plan else { return Ok(plan_of(seed, settings, self.scenario)) };

@@ -1,4 +1,4 @@
-//! Many seeds at once, taken in their order, until there is enough.
+//! Runs many seeds in parallel and reports their outcomes in seed order.
 
 use crate::arguments::Arguments;
 use quorate_tests::sim::{Outcome, Plan, Settings, Violation, run_variant};
@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::mpsc;
 use std::time::Instant;
 
-/// When no more seeds are begun.
+/// The conditions under which a campaign stops starting new seeds.
 pub(crate) struct Limits<'a> {
     pub(crate) arguments: &'a Arguments,
     pub(crate) deadline: Option<Instant>,
@@ -22,7 +22,8 @@ impl Limits<'_> {
     }
 }
 
-/// Runs one seed with its plan or another. A panic is a violation: no bytes and no fault may cause one.
+/// Runs one seed with the given fault plan. A panic counts as a violation, because no input or fault may
+/// cause one.
 pub(crate) fn run(arguments: &Arguments, seed: u64, plan: &Plan, trace: bool) -> Outcome {
     let settings = Settings { trace, ..arguments.settings(seed) };
     let outcome = catch_unwind(AssertUnwindSafe(|| run_variant(seed, settings, arguments.scenario, plan)));
@@ -33,8 +34,8 @@ pub(crate) fn run(arguments: &Arguments, seed: u64, plan: &Plan, trace: bool) ->
     })
 }
 
-/// Runs seeds, each on one thread, and gives the outcomes in order of their seeds to `take` until that has
-/// enough or a limit is reached. Seeds that have begun are finished.
+/// Runs each seed on one thread and passes the outcomes to `take` in seed order, until `take` asks to stop or
+/// a limit is reached. Seeds that have started run to completion.
 pub(crate) fn run_all(limits: &Limits<'_>, mut take: impl FnMut(u64, &Plan, &Outcome) -> bool) {
     let arguments = limits.arguments;
     let cores = std::thread::available_parallelism().map_or(1, usize::from);

@@ -1,4 +1,4 @@
-//! What is told about a seed that broke a rule.
+//! The failure report for a seed that violated a rule.
 
 use crate::arguments::Arguments;
 use crate::campaign;
@@ -10,26 +10,26 @@ use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
-/// A smaller run that breaks the same rule.
+/// A run with a smaller fault plan that violates the same rule as the original run.
 #[derive(Clone)]
 struct Smaller {
     plan: Plan,
     text: String,
     trace_hash: String,
-    /// Lines of its trace.
+    /// Number of lines in the run's trace.
     lines: usize,
-    /// Runs that it took to find it.
+    /// Number of runs that were needed to find the smaller plan.
     runs: u64,
-    /// Where the plan was written to.
+    /// The file that the plan was written to, or the reason why writing failed.
     path: Result<PathBuf, String>,
 }
 
-/// A run that broke a rule.
+/// A simulation run that violated a protocol rule or an invariant.
 #[derive(Clone)]
 pub(crate) struct Failure {
     seed: u64,
     plan: Plan,
-    /// Which rule, and how.
+    /// The violation message, which names the rule and describes how it was violated.
     pub(crate) text: String,
     trace_hash: String,
     repeat: String,
@@ -42,7 +42,7 @@ fn rule(text: &str) -> &str {
 }
 
 impl Failure {
-    /// What is known at once.
+    /// Builds the failure report of a run before shrinking. Returns `None` if the run violated no rule.
     pub(crate) fn of(arguments: &Arguments, seed: u64, plan: &Plan, outcome: &Outcome) -> Option<Self> {
         Some(Self {
             seed,
@@ -54,7 +54,7 @@ impl Failure {
         })
     }
 
-    /// Looks for a smaller plan, as long as the arguments say.
+    /// Searches for a smaller fault plan with the same violation, for at most the `--shrink-for` duration.
     pub(crate) fn shrunk(mut self, arguments: &Arguments, interrupted: &AtomicBool) -> Self {
         let until = Instant::now().checked_add(arguments.shrink_for);
         if arguments.shrink_for.is_zero() {
@@ -63,7 +63,7 @@ impl Failure {
         let (seed, mut runs) = (self.seed, 0);
         let go_on =
             || until.is_none_or(|until| Instant::now() < until) && !interrupted.load(Ordering::Relaxed);
-        // One panic has been shown; many more follow where that is what is looked for.
+        // The first panic has been printed. Suppress the many that follow while shrinking a run that panics.
         let hook = std::panic::take_hook();
         std::panic::set_hook(Box::new(|_| {}));
         let plan = shrink(&self.plan, arguments.settings(seed).replicas, go_on, |plan| {
@@ -80,7 +80,7 @@ impl Failure {
         self
     }
 
-    /// Writes a plan where it does not get in the way.
+    /// Writes a fault plan to a file in the temporary directory, and returns its path.
     fn write(&self, plan: &Plan) -> Result<PathBuf, String> {
         let path = std::env::temp_dir().join(format!("quorate-sim-{}.json", self.seed));
         let text = serde_json::to_string_pretty(plan).map_err(|error| error.to_string())?;

@@ -1,10 +1,10 @@
-//! Ctrl-C.
+//! Ctrl-C handling for the simulator.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// Set once Ctrl-C was pressed; pressed again, it ends the process at once. Without a signal handler, which the
-/// system may refuse, it does so the first time.
+/// Returns a flag that is set when Ctrl-C is pressed. A second Ctrl-C ends the process at once. If the system
+/// refuses to install the signal handler, the first one does.
 pub(crate) fn watch() -> Arc<AtomicBool> {
     let pressed = Arc::new(AtomicBool::new(false));
     let set = Arc::clone(&pressed);

@@ -1,4 +1,4 @@
-//! Runs seeds of the simulated network until one breaks a rule, and makes that run as small as it can.
+//! Runs seeds of the simulated network until one violates a rule, then shrinks that run's fault plan.
 //!
 //! ```console
 //! $ cargo run --release -p quorate-tests --bin sim -- --for 10m
@@ -6,15 +6,15 @@
 //! $ cargo run --release -p quorate-tests --bin sim -- --seed 42 --plan smaller.json --trace
 //! ```
 //!
-//! | file | what |
+//! | File | Contents |
 //! | --- | --- |
 //! | `arguments.rs` | the command line, and the command that repeats a run |
-//! | `campaign.rs` | many seeds at once, taken in their order, until there is enough |
+//! | `campaign.rs` | parallel runs of many seeds, reported in seed order |
 //! | `commit.rs` | the commit that reports name |
-//! | `interrupt.rs` | Ctrl-C |
-//! | `failure.rs` | what is told about a seed that broke a rule |
-//! | `shrink.rs` | the smallest part of a plan that still breaks it |
-//! | `mutations.rs` | the search for every known mistake |
+//! | `interrupt.rs` | Ctrl-C handling |
+//! | `failure.rs` | the report for a seed that violated a rule |
+//! | `shrink.rs` | the search for the smallest fault plan that still fails |
+//! | `mutations.rs` | the search for every injected bug |
 //! | `report.rs` | totals, as text and as JSON |
 
 mod arguments;
@@ -34,10 +34,10 @@ use report::{Progress, Totals};
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// What a shell gives for a process that Ctrl-C ended.
+/// The exit code that shells report for a process that Ctrl-C ended.
 const INTERRUPTED: u8 = 130;
 
-/// Runs one seed twice and compares.
+/// Runs one seed twice and checks that both runs produce the same trace.
 fn single(arguments: &Arguments, seed: u64, interrupted: &AtomicBool) -> Result<ExitCode, String> {
     let plan = arguments.plan(seed)?;
     let run = |trace| campaign::run(arguments, seed, &plan, trace);
@@ -50,7 +50,7 @@ fn single(arguments: &Arguments, seed: u64, interrupted: &AtomicBool) -> Result<
     }
     let failure = Failure::of(arguments, seed, &plan, &outcome);
     match &failure {
-        // Who looks at the trace has seen the rest.
+        // A user who asks for the trace has already seen the full failure report.
         Some(failure) if arguments.trace => println!("seed {seed}: {}", failure.text),
         Some(failure) => failure.clone().shrunk(arguments, interrupted).print(),
         None => {}
@@ -58,7 +58,7 @@ fn single(arguments: &Arguments, seed: u64, interrupted: &AtomicBool) -> Result<
     Ok(if same && failure.is_none() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
-/// Runs seed after seed.
+/// Runs a campaign of consecutive seeds and prints the totals.
 fn many(arguments: &Arguments, interrupted: &AtomicBool) -> ExitCode {
     let (mut totals, mut progress) = (Totals::default(), Progress::new(arguments));
     let mut failure = None;
@@ -84,7 +84,7 @@ fn many(arguments: &Arguments, interrupted: &AtomicBool) -> ExitCode {
     if failure.is_none() && interrupted.load(Ordering::Relaxed) {
         return ExitCode::from(INTERRUPTED);
     }
-    // A mistake on purpose must be found, and nothing else.
+    // Success means a failure if a bug was injected, and no failure otherwise.
     if failure.is_some() == arguments.mutation.is_some() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 

@@ -1,4 +1,4 @@
-//! The search for every known mistake, as a table.
+//! Searches for every injected bug and prints the results as a table.
 
 use crate::arguments::Arguments;
 use quorate_tests::sim::{Mutation, TABLE_HEAD, hunt, table_row};

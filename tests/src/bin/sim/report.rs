@@ -1,4 +1,4 @@
-//! Totals, as text and as JSON.
+//! Progress lines and totals of a simulation campaign, as text and as JSON.
 
 use crate::arguments::Arguments;
 use crate::commit::commit;
@@ -8,13 +8,13 @@ use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-/// How often a line says how far it is.
+/// Interval between two progress lines.
 const PROGRESS_EVERY: Duration = Duration::from_secs(10);
 
-/// How many of the seeds that took longer are named.
+/// Maximum number of slow-recovering seeds that the report lists.
 const LATE_SEEDS_MAX: usize = 20;
 
-/// Says how far it is, now and then, on standard error.
+/// Prints a campaign's progress to standard error at intervals.
 pub(crate) struct Progress {
     started: Instant,
     shown: Instant,
@@ -40,19 +40,19 @@ impl Progress {
     }
 }
 
-/// How often something that can go wrong was planned, and how often it showed.
+/// Counts how often one kind of fault was planned and how often it actually occurred.
 #[derive(Clone, Copy, Default)]
 struct Shown {
     planned: u64,
     showed: u64,
 }
 
-/// After healing, until the first commit.
+/// Recovery times of the runs, measured from the end of the faults to the first commit.
 #[derive(Default)]
 struct Resumed {
-    /// Of each run, milliseconds.
+    /// Recovery time of each run, in milliseconds.
     all_ms: Vec<u64>,
-    /// Those that took more than is meant, and their seeds.
+    /// Recovery time and seed of each run that exceeded the target time.
     late: Vec<(u64, u64)>,
 }
 
@@ -64,7 +64,7 @@ impl Resumed {
         }
     }
 
-    /// The middle run, the worst of a hundred but one, the worst.
+    /// Returns the median, the 99th percentile and the maximum of the recovery times.
     fn percentiles_ms(&self) -> [u64; 3] {
         let mut all = self.all_ms.clone();
         all.sort_unstable();
@@ -72,7 +72,7 @@ impl Resumed {
         [50, 99, 100].map(|percent| all.get(last * percent / 100).copied().unwrap_or(0))
     }
 
-    /// The worst first.
+    /// Returns the seeds that exceeded the target recovery time, slowest first.
     fn late_seeds(&self) -> Vec<u64> {
         let mut late = self.late.clone();
         late.sort_unstable();
@@ -103,7 +103,7 @@ impl Resumed {
     }
 }
 
-/// What became of all runs together.
+/// Aggregated results of all runs of a campaign.
 #[derive(Default)]
 pub(crate) struct Totals {
     seeds: u64,
@@ -115,18 +115,18 @@ pub(crate) struct Totals {
     delivered: u64,
     recovery_ms: u64,
     recovery_percent: u64,
-    /// Of the runs with right clocks.
+    /// Recovery times of the runs in which all clocks are correct.
     resumed: Resumed,
-    /// Of those with a wrong one, which stays wrong.
+    /// Recovery times of the runs in which a clock is permanently skewed.
     skewed_resumed: Resumed,
     virtual_ms: u64,
     faults: BTreeMap<&'static str, Shown>,
-    /// Over the seeds and their trace hashes, in the order of the seeds.
+    /// Hash over all seeds and their trace hashes, in seed order.
     traces: blake3::Hasher,
 }
 
 impl Totals {
-    /// Takes in a run; they come in the order of their seeds.
+    /// Adds a run to the totals. Runs must be added in seed order.
     pub(crate) fn add(&mut self, seed: u64, plan: &Plan, outcome: &Outcome) {
         self.seeds += 1;
         self.heights += outcome.height;
@@ -150,7 +150,8 @@ impl Totals {
         self.traces.update(&seed.to_le_bytes()).update(outcome.trace_hash.as_bytes());
     }
 
-    /// One digest over the traces of all seeds: equal if every run went as it did before.
+    /// Returns a digest of the traces of all seeds. Two campaigns have the same digest if all their runs were
+    /// identical.
     fn trace_digest(&self) -> String {
         self.traces.finalize().to_hex().to_string()
     }
@@ -186,7 +187,7 @@ impl Totals {
         self.skewed_resumed.print("a wrong clock");
         println!("\n{:>9} {:>9}  fault", "planned", "showed");
         for (kind, Shown { planned, showed }) in &self.faults {
-            // What no plan has follows from something that one has.
+            // A fault that no plan contains is a consequence of a planned fault.
             let planned = if *planned == 0 { "-".to_owned() } else { planned.to_string() };
             let note = if *showed == 0 { "  <- never showed" } else { "" };
             println!("{planned:>9} {showed:>9}  {kind}{note}");
@@ -232,7 +233,7 @@ mod tests {
     use clap::Parser;
     use std::sync::atomic::AtomicBool;
 
-    /// What a campaign prints as the digest of its traces.
+    /// Runs a campaign with the given options and returns the trace digest that it reports.
     fn digest(options: &str) -> Value {
         let arguments = Arguments::try_parse_from(format!("sim {options}").split(' ')).unwrap();
         let limits = Limits { arguments: &arguments, deadline: None, interrupted: &AtomicBool::new(false) };

@@ -1,13 +1,14 @@
-//! The smallest part of a plan that still fails (delta debugging: Zeller, Hildebrandt, TSE'02).
+//! Shrinks a failing fault plan to a minimal one that still fails (delta debugging: Zeller, Hildebrandt,
+//! TSE'02).
 //!
-//! It works on the plan's JSON, so that it knows every field that a plan has or will have: it leaves out whole
-//! fields, then entries of lists, and halves times. It never puts one node in another's place, and never makes
-//! a plan that no network could bear out of one that it must.
+//! The shrinker works on the plan's JSON, so it also covers fields that are added later. It removes whole
+//! fields, then list entries, and then halves times. It never substitutes one node for another, and never
+//! turns a plan that the network must tolerate into one that it cannot tolerate.
 
 use quorate_tests::sim::Plan;
 use serde_json::Value;
 
-/// Where something is in a JSON value.
+/// The path to a nested value in a JSON document.
 type Path = Vec<Step>;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -18,15 +19,15 @@ enum Step {
 
 struct Shrinker<G, F> {
     replicas: usize,
-    /// Whether the plan must succeed by the number of its faulty nodes.
+    /// Whether the plan has few enough faulty nodes that the network must tolerate it.
     bearable: bool,
-    /// The smallest one so far.
+    /// The smallest failing plan found so far, as JSON.
     best: Value,
     go_on: G,
     fails: F,
 }
 
-/// The smallest plan found that still fails; the plan itself if none is.
+/// Returns the smallest failing plan that the search finds, or the original plan if it finds no smaller one.
 pub(crate) fn shrink(
     plan: &Plan,
     replicas: usize,
@@ -48,7 +49,7 @@ pub(crate) fn shrink(
 }
 
 impl<G: FnMut() -> bool, F: FnMut(&Plan) -> bool> Shrinker<G, F> {
-    /// Takes a smaller plan if it can be run and still fails.
+    /// Keeps a candidate as the best plan if it is valid and still fails. Returns whether it was kept.
     fn accept(&mut self, candidate: Value) -> bool {
         if candidate == self.best || !(self.go_on)() {
             return false;
@@ -67,7 +68,7 @@ impl<G: FnMut() -> bool, F: FnMut(&Plan) -> bool> Shrinker<G, F> {
         })
     }
 
-    /// Whole fields, which then have their usual values.
+    /// Tries to remove each top-level field of the plan, so that the field takes its default value.
     fn leave_out_fields(&mut self) {
         let keys: Vec<String> =
             self.best.as_object().into_iter().flat_map(|fields| fields.keys().cloned()).collect();
@@ -79,7 +80,7 @@ impl<G: FnMut() -> bool, F: FnMut(&Plan) -> bool> Shrinker<G, F> {
         }
     }
 
-    /// Entries of lists: halves, then quarters, down to single ones.
+    /// Tries to remove entries from each list: first halves, then quarters, down to single entries.
     fn leave_out_entries(&mut self) {
         for path in paths(&self.best, &|value, _| value.is_array()) {
             let mut size = entries(&self.best, &path).div_ceil(2);
@@ -90,7 +91,7 @@ impl<G: FnMut() -> bool, F: FnMut(&Plan) -> bool> Shrinker<G, F> {
                     if let Some(Value::Array(list)) = at(&mut candidate, &path) {
                         list.drain(from..list.len().min(from + size));
                     }
-                    // What has moved into its place is tried next.
+                    // After a removal, the entries that moved to this position are tried next.
                     if !self.accept(candidate) {
                         from += size;
                     }
@@ -100,14 +101,14 @@ impl<G: FnMut() -> bool, F: FnMut(&Plan) -> bool> Shrinker<G, F> {
         }
     }
 
-    /// Times: nothing, then half and half again.
+    /// Tries to set each time in the plan to zero, and otherwise halves it repeatedly.
     fn shorten_times(&mut self) {
         let is_time = |value: &Value, path: &Path| {
             let key = path.iter().rev().find_map(|step| match step {
                 Step::Key(key) => Some(key),
                 Step::Entry(_) => None,
             });
-            // A number right in that list is when a fault begins.
+            // A number directly in the `faults` list is the start time of a fault.
             let of_time = key.is_some_and(|key| key.ends_with("_ms") || key == "faults");
             of_time && value.as_i64().is_some_and(|time| time != 0)
         };
@@ -128,7 +129,7 @@ impl<G: FnMut() -> bool, F: FnMut(&Plan) -> bool> Shrinker<G, F> {
     }
 }
 
-/// The paths of all values that are looked for.
+/// Returns the paths of all nested values for which `wanted` returns true.
 fn paths(value: &Value, wanted: &impl Fn(&Value, &Path) -> bool) -> Vec<Path> {
     let mut found = Vec::new();
     let mut waiting = vec![(Path::new(), value)];
@@ -150,7 +151,7 @@ fn paths(value: &Value, wanted: &impl Fn(&Value, &Path) -> bool) -> Vec<Path> {
     found
 }
 
-/// What is at a path, unless something before it was left out.
+/// Returns the value at `path`, or `None` if an earlier removal made the path invalid.
 fn at<'a>(value: &'a mut Value, path: &[Step]) -> Option<&'a mut Value> {
     path.iter().try_fold(value, |value, step| match step {
         Step::Key(key) => value.get_mut(key),
@@ -171,7 +172,8 @@ mod tests {
     use super::*;
     use quorate_tests::sim::{Fault, Mutation, Random, Scenario, Settings, plan_of, run_variant};
 
-    /// Shrinks with a rule instead of runs; gives the plan and the number of those that were tried.
+    /// Shrinks a plan with a predicate in place of simulation runs. Returns the result and the number of
+    /// candidates tried.
     fn shrunk(plan: &Plan, fails: impl Fn(&Plan) -> bool) -> (Plan, usize) {
         let mut tried = 0;
         let smaller = shrink(
@@ -227,7 +229,7 @@ mod tests {
         assert_eq!(shrink(&plan, 7, || false, |_| true), plan);
     }
 
-    /// A planted mistake is still found with a few of the faults.
+    /// Checks that an injected bug is still detected after its fault plan has shrunk to a few faults.
     #[test]
     fn a_planted_mistake_needs_few_faults() {
         let random = Scenario::RANDOM;

@@ -1,4 +1,4 @@
-//! A data folder in memory.
+//! An in-memory copy of a node's data directory.
 
 use super::probe::options;
 use crate::damage::story::{Failure, Story};
@@ -10,31 +10,33 @@ use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-/// The chain's first segment is small, so that there is a second one. That is as a node makes it.
+/// Size of the chain journal's first segment. It is small so that a second segment of the normal size
+/// follows.
 const FIRST_SEGMENT_BYTES: u64 = 256 * 1024;
-/// Votes in the vote journal.
+/// Number of votes in the vote log.
 const VOTES: u64 = 200;
-/// Whose votes they are.
+/// The owner that is recorded in the vote log's header.
 const OWNER: Owner = Owner::Votes([7; 16]);
 const VOTES_FOLDER: &str = "journal/votes";
 const CHAIN_FOLDER: &str = "journal/chain";
 
-/// A file without the zeros at its end.
+/// A file's length and its content without trailing zeros.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Content {
     pub(super) bytes: Vec<u8>,
     pub(super) length: u64,
 }
 
-/// Every file of a data folder, by its path in it.
+/// Every file of a data directory, by relative path.
 #[derive(Clone, Debug, Default)]
 pub struct Folder(pub(super) BTreeMap<PathBuf, Content>);
 
 impl Folder {
-    /// A node's folder with the story up to `height`: closed in peace, or as the process left it that was killed.
+    /// Creates a node's data directory with the scripted chain up to `height`. If `killed` is set, the files
+    /// are as a killed process would leave them. Otherwise the ledger is closed cleanly.
     ///
     /// # Errors
-    /// Those of the file system and the ledger.
+    /// Fails on a file system or ledger error.
     pub fn make(dir: &Path, story: &Story, height: Height, killed: bool) -> Result<Self, Failure> {
         let votes = Journal::open(Arc::new(FsDisk), &dir.join(VOTES_FOLDER), OWNER, Options::votes())?;
         write_votes(votes.0)?;
@@ -62,10 +64,10 @@ impl Folder {
         Self::load(dir)
     }
 
-    /// Reads every file of a folder.
+    /// Reads every file below `dir` into memory.
     ///
     /// # Errors
-    /// Those of the file system.
+    /// Fails on a file system error.
     pub fn load(dir: &Path) -> Result<Self, Failure> {
         let mut folder = Self::default();
         let mut folders = vec![dir.to_path_buf()];
@@ -85,10 +87,10 @@ impl Folder {
         Ok(folder)
     }
 
-    /// Writes the files into an empty folder, sparse.
+    /// Writes the files into an empty directory, as sparse files.
     ///
     /// # Errors
-    /// Those of the file system.
+    /// Fails on a file system error.
     pub fn write(&self, dir: &Path) -> std::io::Result<()> {
         for (path, content) in &self.0 {
             let path = dir.join(path);
@@ -102,7 +104,7 @@ impl Folder {
         Ok(())
     }
 
-    /// Without everything below a path.
+    /// Returns a copy without the files below the given path.
     #[must_use]
     pub(super) fn without(&self, below: &str) -> Self {
         let kept = self.0.iter().filter(|(path, _)| !path.starts_with(below));
@@ -122,7 +124,8 @@ fn write_votes(mut journal: Journal) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Reads the votes of a folder: so many of them are as they were written, or why they can't be read.
+/// Reads the vote log of a data directory. Returns `Ok(Ok(n))` if all `n` votes are as written, `Ok(Err(n))`
+/// if vote `n` differs, and `Err` if the log cannot be read.
 pub(super) fn read_votes(dir: &Path) -> Result<Result<u64, u64>, quorate_journal::Error> {
     let (journal, _) = Journal::open(Arc::new(FsDisk), &dir.join(VOTES_FOLDER), OWNER, Options::votes())?;
     let mut good = 0;
@@ -135,7 +138,7 @@ pub(super) fn read_votes(dir: &Path) -> Result<Result<u64, u64>, quorate_journal
     Ok(Ok(good))
 }
 
-/// How many votes there must be.
+/// Returns the number of votes in an undamaged vote log.
 pub(super) const fn votes() -> u64 {
     VOTES
 }

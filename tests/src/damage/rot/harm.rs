@@ -1,4 +1,4 @@
-//! What happens to one place of a folder.
+//! The kinds of corruption that tests apply to a data directory.
 
 use super::folder::Folder;
 use crate::sim::Random;
@@ -6,50 +6,51 @@ use std::fmt;
 use std::path::PathBuf;
 
 const SECTOR_BYTES: u64 = 512;
-/// Of a hundred places, so many are in the zeros behind the last byte of a file.
+/// Percentage of corruptions that hit the trailing zeros of a file.
 const BEHIND_PERCENT: u64 = 3;
 
-/// Damage to one place.
+/// A single corruption of a data directory.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Harm {
-    /// One bit is another.
+    /// One bit is flipped.
     Bit {
-        /// The file.
+        /// The corrupted file.
         file: PathBuf,
-        /// Which byte of it.
+        /// Offset of the corrupted byte in the file.
         offset: u64,
-        /// Which bit of the byte.
+        /// Index of the flipped bit in the byte.
         bit: u8,
     },
-    /// One byte is another.
+    /// One byte is changed.
     Byte {
-        /// The file.
+        /// The corrupted file.
         file: PathBuf,
-        /// Which byte of it.
+        /// Offset of the corrupted byte in the file.
         offset: u64,
-        /// What is flipped in it; not zero.
+        /// The bits to flip in the byte. Never zero.
         mask: u8,
     },
     /// A sector reads as zeros.
     Sector {
-        /// The file.
+        /// The corrupted file.
         file: PathBuf,
-        /// Which sector.
+        /// Index of the zeroed sector in the file.
         sector: u64,
     },
     /// The end of a file is missing.
     Truncated {
-        /// The file.
+        /// The truncated file.
         file: PathBuf,
-        /// What is left.
+        /// Length of the file after truncation, in bytes.
         length: u64,
     },
-    /// Two files have each other's name.
+    /// The names of two files are swapped.
     Swapped(PathBuf, PathBuf),
 }
 
 impl Harm {
-    /// The harm of a number: of a hundred 70 flip a bit, 10 change a byte, 10 zero a sector, 6 cut a file, 4 swap two.
+    /// Derives a corruption from `number`: 70% flip a bit, 10% change a byte, 10% zero a sector, 6% truncate
+    /// a file and 4% swap two files.
     #[must_use]
     pub fn of(number: u64, folder: &Folder) -> Self {
         let mut random = Random::new(number);
@@ -72,13 +73,14 @@ impl Harm {
         }
     }
 
-    /// Whether it can look like a loss of power: what was there reads as if it had never been written.
+    /// Returns whether the corruption can look like a power loss, because data reads as if it had never been
+    /// written.
     #[must_use]
     pub const fn can_look_unwritten(&self) -> bool {
         matches!(self, Self::Sector { .. } | Self::Truncated { .. } | Self::Swapped(..))
     }
 
-    /// The kind's name.
+    /// Returns the name of this kind of corruption.
     #[must_use]
     pub const fn name(&self) -> &'static str {
         match self {
@@ -90,7 +92,7 @@ impl Harm {
         }
     }
 
-    /// The folder after it.
+    /// Returns a copy of the data directory with this corruption applied.
     #[must_use]
     pub fn done_to(&self, folder: &Folder) -> Folder {
         let mut folder = folder.clone();

@@ -1,10 +1,11 @@
-//! Rot: one place of a node's data folder is damaged, then the ledger is opened, read whole, and goes on.
+//! Corruption tests: one place in a node's data directory is damaged, and then the ledger is opened, read
+//! completely and extended with more blocks.
 //!
-//! | file | what |
+//! | File | Contents |
 //! | --- | --- |
-//! | `folder.rs` | a data folder in memory, from which damaged copies are made |
-//! | `harm.rs` | what happens to one place, by number |
-//! | `probe.rs` | the verdict about a damaged copy, and what gets it going again |
+//! | `folder.rs` | a data directory in memory, from which damaged copies are made |
+//! | `harm.rs` | the corruptions, each derived from its number |
+//! | `probe.rs` | the verdict on a damaged copy, and the repair that it needs |
 
 mod folder;
 mod harm;

@@ -1,4 +1,4 @@
-//! The verdict about a damaged copy.
+//! Opens a corrupted copy of a data directory and classifies the outcome.
 
 use super::folder::{Folder, read_votes, votes};
 use super::harm::Harm;
@@ -12,39 +12,40 @@ use std::fs;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 
-/// Blocks in the folder.
+/// Height of the chain in the data directory.
 const HEIGHT: Height = Height(200);
-/// Blocks that follow when it is open again.
+/// Number of blocks that are committed after the damaged ledger has been opened.
 const MORE: u64 = 6;
 
-/// What became of a damaged folder.
+/// The outcome of opening and reading a corrupted data directory.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// Everything reads as it was: what was damaged is not in use.
+    /// All reads are correct, because the damaged bytes are not in use.
     Harmless,
-    /// Opening found it, made the store again and said so; everything reads as it was.
+    /// Opening detected the damage, rebuilt the store and reported that. All reads are correct.
     Repaired,
-    /// Opening took it for a torn tail and said so; what is left is the truth of an earlier height. Only for harm
-    /// that leaves nothing of what was written.
+    /// Opening treated the damage as a partially written journal tail and reported that. The ledger is
+    /// correct at an earlier height. This is permitted only for corruption that leaves no trace of the
+    /// written data.
     Shortened,
-    /// An error instead of a value, and what got it going again.
+    /// The ledger returned this error instead of a value, and worked again after this repair.
     Refused(String, Mend),
-    /// A panic instead of a value, and what got it going again.
+    /// The ledger panicked with this message, and worked again after this repair.
     Panicked(String, Mend),
-    /// Another value than the truth, nothing said, or nothing gets it going again.
+    /// The ledger returned a wrong value, did not report the damage, or could not be repaired.
     Wrong(String),
 }
 
-/// What gets a refusing ledger going again.
+/// The repair that makes a ledger work again after it has reported corruption.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mend {
-    /// It is started again: what was found was noted, and opening makes the store again.
+    /// Restart the ledger. It has recorded the damage, so opening rebuilds the store.
     Restart,
-    /// The state is moved away and made again from the journal.
+    /// Move the state away, and rebuild it from the journal.
     Rebuild,
-    /// The chain's data is moved away and the blocks are fetched from a peer.
+    /// Move the chain's data away, and fetch the blocks from a peer.
     Peer,
-    /// It is not the ledger's: the key whose votes are damaged retires (R47).
+    /// Rotate the validator's key, because the damage is in the vote log and not in the ledger (R47).
     NewKey,
 }
 
@@ -61,11 +62,11 @@ impl fmt::Display for Verdict {
     }
 }
 
-/// What the probes of a campaign share.
+/// The scripted chain and the undamaged data directories that all corruption tests of a campaign share.
 #[derive(Debug)]
 pub struct Probe {
     story: Story,
-    /// Closed in peace, and as a killed process left it.
+    /// One data directory that was closed cleanly, and one that a killed process left behind.
     folders: [Folder; 2],
     dir: PathBuf,
 }
@@ -77,10 +78,10 @@ enum Outcome {
 }
 
 impl Probe {
-    /// With folders that are made below `dir`, or found there as another process made them.
+    /// Creates the undamaged data directories below `dir`, or loads them if another process has created them.
     ///
     /// # Errors
-    /// Those of the file system and the ledger.
+    /// Fails on a file system or ledger error.
     pub fn new(dir: &Path) -> Result<Self, Failure> {
         let plan = Plan { seed: 4_711, heights: HEIGHT.0 + MORE, checkpoint_percent: 2, epoch_heights: 40 };
         let story = Story::write(plan)?;
@@ -92,7 +93,7 @@ impl Probe {
         Ok(Self { story, folders, dir: dir.to_path_buf() })
     }
 
-    /// The harm of a number; odd ones are done to the folder of a killed process.
+    /// Returns the corruption for `number`. Odd numbers apply to the data directory of a killed process.
     #[must_use]
     pub fn harm(&self, number: u64) -> Harm {
         Harm::of(number, self.folder(number))
@@ -102,10 +103,10 @@ impl Probe {
         &self.folders[(number % 2) as usize]
     }
 
-    /// Does the harm of a number to a copy, opens it, reads everything, and goes on.
+    /// Applies the corruption `number` to a copy, opens the ledger, reads everything and commits more blocks.
     ///
     /// # Errors
-    /// When a copy can't be made.
+    /// Fails if the copy cannot be made.
     pub fn run(&self, number: u64) -> Result<Verdict, Failure> {
         let harm = self.harm(number);
         let damaged = harm.done_to(self.folder(number));
@@ -129,7 +130,8 @@ impl Probe {
         })
     }
 
-    /// The vote journal is no part of the ledger: it reads as it was, or says that it does not.
+    /// Checks that the vote log, which is separate from the ledger, is either intact or reports its damage.
+    /// Returns `None` if it is intact.
     fn votes(&self, number: u64, damaged: &Folder, harm: &Harm) -> Result<Option<Verdict>, Failure> {
         let copy = self.copy(number, damaged)?;
         let read = caught(|| read_votes(&copy));
@@ -159,15 +161,15 @@ impl Probe {
         Ok(None)
     }
 
-    /// Opens a copy of the folder so many times, reads everything, goes on and reads it again; what the last time
-    /// came to. `whole`: all heights must be there.
+    /// Opens a copy of the data directory `starts` times. Each time, reads everything, commits more blocks
+    /// and reads again. Returns the last outcome. If `whole` is set, no height may be missing.
     fn attempt(&self, number: u64, folder: &Folder, whole: bool, starts: usize) -> Result<Outcome, Failure> {
         let copy = self.copy(number, folder)?;
         for _ in 1..starts {
             let _ = caught(|| self.open_and_read(&copy, whole));
         }
         let outcome = caught(|| self.open_and_read(&copy, whole));
-        // What a panicking store still holds must not fail this.
+        // A store that panicked may still hold files, which must not fail the test.
         let _ = fs::remove_dir_all(&copy);
         Ok(match outcome {
             Ok(Ok(outcome)) => outcome,
@@ -204,19 +206,19 @@ impl Probe {
 }
 
 fn made(path: &Path, story: &Story, killed: bool) -> Result<Folder, Failure> {
-    // What a killed process leaves is read while the ledger is open; it is put down as it was then.
+    // The files of a killed process are read while the ledger is open, and then written back as they were.
     let folder = Folder::make(path, story, HEIGHT, killed)?;
     fs::remove_dir_all(path)?;
     folder.write(path)?;
     Ok(folder)
 }
 
-/// Without threads of its own, so that a number always comes to the same.
+/// Returns ledger options without background threads, so that each corruption has a deterministic outcome.
 pub(super) fn options() -> LedgerOptions {
     LedgerOptions { background: false, ..LedgerOptions::default() }
 }
 
-/// What a call gives, or the message of its panic.
+/// Runs `call` and returns its result, or the panic message if it panics.
 fn caught<T>(call: impl FnOnce() -> T) -> Result<T, String> {
     catch_unwind(AssertUnwindSafe(call)).map_err(|panic: Box<dyn Any + Send>| {
         let text = panic.downcast_ref::<String>().cloned();

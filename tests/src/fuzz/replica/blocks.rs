@@ -25,7 +25,7 @@ struct Parent {
 
 static TRANSACTIONS: LazyLock<Vec<Transaction>> = LazyLock::new(|| (0..4).map(transaction).collect());
 
-/// A few transactions, the same in every run.
+/// Returns a few fixed transactions that every run uses.
 pub(super) fn transactions() -> &'static [Transaction] {
     &TRANSACTIONS
 }
@@ -40,7 +40,7 @@ fn transaction(nonce: u64) -> Transaction {
 }
 
 impl World {
-    /// A block on any known one; most of what a header says can be wrong.
+    /// Builds a block on any known parent. The fuzz input can falsify most fields of its header.
     pub(super) fn forge_block(&self, epoch: Epoch, script: &mut Script<'_>) -> Option<SealedBlock> {
         let lies = script.byte();
         let parent = match script.recent(&self.blocks, 8) {
@@ -49,7 +49,7 @@ impl World {
                 block: block.hash(),
                 timestamp_ms: block.header().timestamp_ms,
             },
-            // On what is committed: at the highest height, or at genesis.
+            // Build on a committed block: the highest one, or genesis.
             _ => self.committed_parent(if lies & 0x80 == 0 { self.oracle.height() } else { Height::ZERO }),
         };
         let true_result = self.results.get(&parent.block).copied().unwrap_or_default();

@@ -1,4 +1,5 @@
-//! What the Byzantine replica says: anything that its own key can sign, with certificates that it can form.
+//! The messages of the Byzantine replica: anything that its key can sign, with any certificate that it can
+//! assemble.
 
 use super::signing::REPLICAS;
 use super::world::World;
@@ -12,13 +13,13 @@ use quorate_types::{PreparedCertificate, TimestampMs, ValidatorIndex};
 use std::sync::Arc;
 
 impl World {
-    /// Signs as the Byzantine replica and says it at once to the nodes of a mask.
+    /// Signs a message as the Byzantine replica and delivers it immediately to the nodes in `mask`.
     fn say(&mut self, mask: u8, unsigned: Unsigned) {
         let message = self.signing.sign(self.byzantine, unsigned);
         self.tell(mask, message);
     }
 
-    /// Everybody of a mask hears a message at once.
+    /// Delivers a message immediately to every node in `mask`.
     fn tell(&mut self, mask: u8, message: Message) {
         let number = self.note(message);
         for node in self.masked(mask) {
@@ -26,24 +27,24 @@ impl World {
         }
     }
 
-    /// The epoch of the first node of a mask.
+    /// Returns the epoch of the first node in `mask`.
     fn epoch_of(&self, mask: u8) -> Epoch {
         self.masked(mask).next().map_or(Epoch::ZERO, |node| self.nodes[node].replica.epoch())
     }
 
-    /// A view around those of the nodes.
+    /// Picks a view close to the highest view of the honest nodes.
     fn view_near(&self, script: &mut Script<'_>) -> View {
         let (_, View(highest), _) = self.place();
         View((highest + script.below(5) as u64).saturating_sub(1))
     }
 
-    /// A height around the nodes' tips.
+    /// Picks a height close to the tips of the honest nodes.
     fn height_near(&self, script: &mut Script<'_>) -> Height {
         let (_, _, Height(tip)) = self.place();
         Height((tip + script.below(8) as u64).saturating_sub(2))
     }
 
-    /// A view near those of the nodes that the Byzantine replica leads.
+    /// Picks a view whose primary is the Byzantine replica, close to the views of the honest nodes.
     fn own_view(&self, epoch: Epoch, script: &mut Script<'_>) -> View {
         let (_, View(highest), _) = self.place();
         let turn = REPLICAS as u64;
@@ -57,7 +58,7 @@ impl World {
         Some((block.height(), block.hash()))
     }
 
-    /// A proposal in a view of its own.
+    /// Sends a proposal for a view in which the Byzantine replica is the primary.
     pub(super) fn propose(&mut self, mask: u8, script: &mut Script<'_>) {
         let epoch = self.epoch_of(mask);
         let view = self.own_view(epoch, script);
@@ -72,7 +73,7 @@ impl World {
         }
     }
 
-    /// A Prepare or a Commit for any known block, at its height or another, with its result or another.
+    /// Sends a Prepare or a Commit for any known block, possibly with a wrong height or result.
     pub(super) fn vote(&mut self, mask: u8, commit: bool, script: &mut Script<'_>) {
         let (epoch, view) = (self.epoch_of(mask), self.view_near(script));
         let Some((height, block)) = self.block_near(script) else { return };
@@ -90,7 +91,7 @@ impl World {
         );
     }
 
-    /// Votes as an honest replica would for the last proposals, so that the nodes need only two of them.
+    /// Votes for the latest proposals as an honest replica would, so that two honest votes complete a quorum.
     pub(super) fn support(&mut self, mask: u8, script: &mut Script<'_>) {
         let last = 1 + script.below(4);
         let proposals = self.history.iter().rev().filter_map(|message| match message {
@@ -112,7 +113,8 @@ impl World {
         self.say(mask, Unsigned::Ask(Ask { epoch, target, counter }));
     }
 
-    /// Claims with their certificates: any that it can form of lower views.
+    /// Builds a ViewChange for `target` that claims any certificates of lower views that the Byzantine
+    /// replica can assemble.
     fn claims(&self, epoch: Epoch, target: View, script: &mut Script<'_>) -> Option<Unsigned> {
         let start = self.masked(0).find(|node| self.nodes[*node].replica.epoch() == epoch)?;
         let context = self.nodes[start].context().clone();
@@ -136,7 +138,8 @@ impl World {
         }
     }
 
-    /// A NewView of its own view, of honest ViewChanges and any claims of its own.
+    /// Sends a NewView for a view that the Byzantine replica leads, built from honest ViewChanges and an
+    /// arbitrary one of its own.
     pub(super) fn new_view(&mut self, mask: u8, script: &mut Script<'_>) {
         let epoch = self.epoch_of(mask);
         let view = self.own_view(epoch, script);
@@ -179,7 +182,7 @@ impl World {
         self.say(mask, unsigned);
     }
 
-    /// Answers a node's question with anything that the node did sign.
+    /// Answers a restarted node's `Recall` request with arbitrary messages that the node really signed.
     pub(super) fn newest(&mut self, mask: u8, script: &mut Script<'_>) {
         for node in self.masked(mask) {
             let (seat, epoch) = (self.nodes[node].seat, self.nodes[node].replica.epoch());
@@ -211,7 +214,7 @@ impl World {
         }
     }
 
-    /// Shows a C that it can form.
+    /// Sends a commit certificate that the Byzantine replica can assemble.
     pub(super) fn show_certificate(&mut self, mask: u8, script: &mut Script<'_>) {
         let votes = self.oracle.commit_votes(self.epoch_of(mask), View(u64::MAX));
         let vote = script.recent(&votes, 16).copied();

@@ -1,4 +1,5 @@
-//! What of an honest replica survives a restart, and the record that it may act on (R10–R14).
+//! The simulated disk of an honest replica, and the checks that a message is backed by durable data
+//! (R10–R14).
 
 use quorate_consensus::{DurableState, Message, Record, SealedBlock};
 use quorate_types::codec::{decode, encode};
@@ -9,27 +10,27 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug)]
 pub(super) struct Committed {
     pub(super) block: SealedBlock,
-    /// Its certificate, or that of a descendant.
+    /// The commit certificate of this block or of a descendant.
     pub(super) certificate: CommitCertificate,
     pub(super) result: ResultHash,
     pub(super) ends_epoch: bool,
 }
 
-/// Three queues, each durable up to some point.
+/// A replica's vote records, block bodies and committed chain, each of which is durable up to some point.
 #[derive(Debug, Default)]
 pub(super) struct Disk {
     records: Vec<Record>,
     records_synced: usize,
-    /// What the synced records add up to.
+    /// The consensus state that results from applying the synced records.
     durable: DurableState,
     bodies: BTreeMap<BlockHash, (SealedBlock, bool)>,
-    /// Height h is at h − 1.
+    /// The committed blocks. Height h is at index h − 1.
     chain: Vec<Committed>,
     chain_synced: usize,
 }
 
 impl Disk {
-    /// Appends a record; gives how many there are.
+    /// Appends a vote record without syncing, and returns the number of records.
     pub(super) fn write_record(&mut self, record: Record) -> usize {
         self.records.push(record);
         self.records.len()
@@ -52,7 +53,7 @@ impl Disk {
         }
     }
 
-    /// Appends a committed block; gives how many there are.
+    /// Appends a committed block without syncing, and returns the number of blocks.
     pub(super) fn write_block(&mut self, committed: Committed) -> usize {
         self.chain.push(committed);
         self.chain.len()
@@ -65,8 +66,9 @@ impl Disk {
         self.bodies.retain(|_, (body, _)| body.height().0 > height);
     }
 
-    /// The process ends; of what was not synced a prefix stays, of bodies any, as `choose(n)` ≤ n says. Gives
-    /// the record, made short if asked for.
+    /// Simulates a crash, and returns the recovered consensus state, compacted if `make_short` is set. A
+    /// prefix of the unsynced records and blocks survives, and any subset of the unsynced bodies. `choose(n)`
+    /// makes each choice by returning a number up to `n`.
     pub(super) fn restart(
         &mut self,
         mut choose: impl FnMut(usize) -> usize,
@@ -92,7 +94,7 @@ impl Disk {
         self.durable.clone()
     }
 
-    /// The chain and all bodies are lost but for so many blocks; the record is not.
+    /// Discards all bodies and all but the first `kept` committed blocks. The vote records are kept.
     pub(super) fn lose_chain(&mut self, kept: usize) {
         self.chain.truncate(kept);
         self.chain_synced = self.chain_synced.min(kept);
@@ -112,7 +114,7 @@ impl Disk {
         &self.chain
     }
 
-    /// R9, R10: whether the block's body and those of its ancestors down to the tip are durable.
+    /// Returns whether the bodies of a block and of its ancestors down to the tip are durable (R9, R10).
     fn is_stored(&self, height: Height, mut hash: BlockHash) -> bool {
         let tip = self.chain.len() as u64;
         for height in (tip + 1..=height.0).rev() {
@@ -125,9 +127,10 @@ impl Disk {
         true
     }
 
-    /// R10–R12: whether everything that must be durable before the own message leaves is.
+    /// Returns whether all data that must be durable before the replica sends this message is durable
+    /// (R10–R12).
     pub(super) fn allows(&self, message: &Message) -> bool {
-        // R46: a replica whose chain was lost goes through the epoch before once more.
+        // R46: a replica that lost its chain passes through the previous epoch again.
         let previous = self.durable.previous.as_deref();
         let of_epoch = [Some(&self.durable), previous].into_iter().flatten();
         let Some(durable) = of_epoch.into_iter().find(|durable| durable.epoch == message.epoch()) else {

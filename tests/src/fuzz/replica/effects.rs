@@ -1,4 +1,5 @@
-//! What becomes of a core's effects: the duties of a driver, and what each of them must not show.
+//! Carries out the effects of a consensus core as its driver would, and checks each effect against the
+//! protocol rules.
 
 use super::disk::Committed;
 use super::node::{Answer, Wire};
@@ -96,7 +97,7 @@ impl World {
         self.reply(node, Answer::Input(Box::new(input)));
     }
 
-    /// Signs with the own key; a copy comes back as an input.
+    /// Signs a message with the node's key, and queues a copy as an input to the node itself.
     fn sign(&mut self, node: usize, unsigned: Unsigned) -> Message {
         let message = self.signing.sign(self.nodes[node].seat, unsigned);
         if let Message::Proposal(proposal) = &message {
@@ -106,7 +107,7 @@ impl World {
         message
     }
 
-    /// Sends to one or to all, after the checks of what must be true before.
+    /// Checks a message's preconditions, and sends it to one validator or, if `to` is `None`, to all.
     fn outgoing(&mut self, node: usize, outgoing: Outgoing, to: Option<ValidatorIndex>) {
         let message = match outgoing {
             Outgoing::Own(unsigned) => self.sign(node, unsigned),
@@ -115,7 +116,7 @@ impl World {
         let seat = self.nodes[node].seat;
         let is_own =
             message.signer(self.nodes[node].context()).is_some_and(|signer| usize::from(signer.0) == seat);
-        // Who has no seat gives no word that it could break; it may pass on what it has not kept.
+        // A node that is not a validator makes no commitments, so it may relay data that it has not stored.
         let has_seat = self.nodes[node].replica.seat().is_some();
         if is_own || has_seat && matches!(message, Message::NewView(_)) {
             let allowed = self.nodes[node].disk.allows(&message);
@@ -164,7 +165,7 @@ impl World {
         self.commit(node, Committed { block, certificate, result, ends_epoch });
     }
 
-    /// Everybody who has a body sends it.
+    /// Sends the node the requested block body, if another node has it.
     fn fetch(&mut self, node: usize, hash: BlockHash) {
         let others = self.nodes.iter().enumerate().filter(|(other, _)| *other != node);
         let found = others.filter_map(|(_, other)| other.disk.body(hash)).next();
@@ -173,7 +174,7 @@ impl World {
         }
     }
 
-    /// R46: shows the C that ended an epoch to whoever is in it.
+    /// Sends the commit certificate that ended an epoch to a peer that is still in that epoch (R46).
     fn show_epoch_end(&mut self, node: usize, peer: u64, epoch: quorate_types::Epoch) {
         let of_epoch = |c: &&Committed| c.ends_epoch && c.block.header().epoch == epoch;
         let Some(end) = self.nodes[node].disk.chain().iter().find(of_epoch) else { return };

@@ -1,18 +1,19 @@
-//! Three honest replicas and a Byzantine one, driven by bytes.
+//! Fuzzes the consensus core with three honest replicas and one Byzantine replica.
 //!
-//! The bytes order and lose what the honest replicas send, answer their drivers' questions late and in any
-//! order, restart them, and say whatever the fourth can sign: it sees everything, says different things to
-//! different replicas, and forms every certificate that two honest signatures and its own make (f = 1).
+//! The input bytes reorder and drop the honest replicas' messages, delay and reorder their drivers'
+//! responses, restart them, and send any message that the Byzantine replica can sign. That replica sees all
+//! messages, equivocates, and assembles every certificate that two honest signatures and its own allow (f =
+//! 1).
 //!
-//! | file | what |
+//! | File | Contents |
 //! | --- | --- |
-//! | `mod.rs` | the targets, and what a byte does |
-//! | `world.rs` | the run: nodes, history, delivery, time |
-//! | `node.rs` `disk.rs` `effects.rs` | an honest replica and the duties of its driver |
-//! | `byzantine.rs` `blocks.rs` | what the fourth says |
-//! | `oracle.rs` | what must never happen |
-//! | `novelty.rs` | what a run did, for searches |
-//! | `signing.rs` | signatures: real ones, or none for speed |
+//! | `mod.rs` | the targets, and the meaning of each input byte |
+//! | `world.rs` | one run: nodes, message history, delivery and time |
+//! | `node.rs` `disk.rs` `effects.rs` | an honest replica and its driver |
+//! | `byzantine.rs` `blocks.rs` | the messages of the Byzantine replica |
+//! | `oracle.rs` | the safety invariants |
+//! | `novelty.rs` | coarse coverage, which guides the search for inputs |
+//! | `signing.rs` | real signatures, or placeholders for speed |
 
 mod blocks;
 mod byzantine;
@@ -32,91 +33,95 @@ use quorate_types::{Epoch, ValidatorIndex};
 use signing::Signing;
 use world::World;
 
-/// Decisions of one run; what is behind them is not read.
+/// Maximum number of decisions in one run. The rest of the input is ignored.
 const DECISIONS_MAX: usize = 2_000;
-/// Deliveries of one decision.
+/// Maximum number of deliveries that one decision causes.
 const SETTLE_MAX: usize = 200;
-/// Characters of a replica's state as text: what it keeps stays bounded whatever it hears.
+/// Maximum length of a replica's state as text, which checks that its memory stays bounded for any input.
 const STATE_CHARACTERS_MAX: usize = 1_500_000;
 
-/// Drives replicas by bytes: no panic, no two payloads in one slot, no vote after a ViewChange, nothing sent
-/// before it is durable, no fork, no evidence against the honest, no ticks without end, bounded effects.
+/// Fuzzes the consensus core's safety. An honest replica must not panic, sign twice for one slot, vote after
+/// its ViewChange, send a message before it is durable, fork, or be accused by evidence. Its ticks and
+/// effects must be bounded.
 ///
 /// # Panics
-/// When a property is broken.
+/// Panics if a property is violated.
 pub fn replica_step(data: &[u8]) {
     run(data, Signing::Vouched, Watch::default());
 }
 
-/// The same with real signatures, and every message verified before it is heard: what the fourth says in
-/// [`replica_step`] is what nodes let pass.
+/// Runs [`replica_step`] with real signatures and verifies each message before delivery. This shows that real
+/// nodes would accept the Byzantine messages of that target.
 ///
 /// # Panics
-/// When a property is broken.
+/// Panics if a property is violated.
 pub fn replica_verified(data: &[u8]) {
     run(data, Signing::Real, Watch::default());
 }
 
-/// The same inputs give the same effects.
+/// Runs the input twice to check that the consensus core is deterministic.
 ///
 /// # Panics
-/// When a property is broken, or the two runs differ.
+/// Panics if a property is violated or the effects of the two runs differ.
 pub fn replica_twice(data: &[u8]) {
     let log = || Watch { log: Some(Vec::new()), novelty: None };
     let [first, second] = [log(), log()].map(|watch| run(data, Signing::Vouched, watch).watch.log);
     assert!(first == second, "the same inputs gave other effects");
 }
 
-/// [`replica_step`], and then the fourth falls silent and nothing is lost any more: all three go on together.
+/// Fuzzes liveness. After [`replica_step`], the Byzantine replica stops and no more messages are lost. All
+/// three honest replicas must then commit a new block.
 ///
 /// # Panics
-/// When a property is broken, or the network stands still.
+/// Panics if a property is violated or the network makes no progress.
 pub fn replica_heals(data: &[u8]) {
     let mut world = run(data, Signing::Vouched, Watch::default());
     world.heal();
 }
 
-/// How far a run came, for the tests that show that the bytes reach what matters.
+/// The progress of a fuzz run. Tests use it to show that the inputs reach the important parts of the
+/// protocol.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Reach {
     /// The highest committed height.
     pub height: u64,
-    /// The highest view that anybody entered.
+    /// The highest view that any replica entered.
     pub view: u64,
-    /// The highest epoch.
+    /// The highest epoch that any replica entered.
     pub epoch: u64,
-    /// Proofs of what the fourth signed twice.
+    /// Number of times that a replica proved a double signature of the Byzantine replica.
     pub evidence: u64,
-    /// Restarts of honest replicas.
+    /// Number of restarts of honest replicas.
     pub restarts: u64,
-    /// NewViews of the fourth that were entered.
+    /// Number of times that an honest replica entered a view through a Byzantine NewView.
     pub byzantine_views: u64,
 }
 
-/// Runs [`replica_step`] and says how far it came.
+/// Runs [`replica_step`] and returns the progress that the run made.
 ///
 /// # Panics
-/// When a property is broken.
+/// Panics if a property is violated.
 #[must_use]
 pub fn replica_reach(data: &[u8]) -> Reach {
     run(data, Signing::Vouched, Watch::default()).reach
 }
 
-/// Runs [`replica_step`]; true if it did something that is not among `seen`, which then has it too.
+/// Runs [`replica_step`] and adds the kinds of steps that it took to `seen`. Returns whether any of them was
+/// new.
 ///
 /// # Panics
-/// When a property is broken.
+/// Panics if a property is violated.
 pub fn replica_is_new(data: &[u8], seen: &mut Novelty) -> bool {
     let watch = Watch { novelty: Some(Novelty::default()), log: None };
     run(data, Signing::Vouched, watch).watch.novelty.is_some_and(|run| seen.add(&run))
 }
 
-/// What is kept of a run beside its end.
+/// Optional observations that are recorded during a run.
 #[derive(Debug, Default)]
 struct Watch {
     /// Every effect of every step.
     log: Option<Vec<Effect>>,
-    /// The kinds of its steps.
+    /// The kinds of steps that the run took.
     novelty: Option<Novelty>,
 }
 
@@ -139,7 +144,8 @@ fn run(data: &[u8], signing: Signing, watch: Watch) -> World {
 }
 
 impl World {
-    /// Transactions wait at all nodes, and the first messages arrive, or not.
+    /// Starts a run. The bits of `how` decide whether all nodes have pending transactions and whether the
+    /// first messages are delivered.
     fn begin(&mut self, how: u8) {
         if how & 3 > 0 {
             for node in self.masked(0) {
@@ -151,7 +157,8 @@ impl World {
         }
     }
 
-    /// What a byte does: five bits say what, three to which nodes.
+    /// Performs the next decision of the input. Five bits of a byte select the action, and three select the
+    /// nodes.
     fn decide(&mut self, script: &mut Script<'_>) {
         let byte = script.byte();
         let (kind, mask) = (byte & 31, byte >> 5);
@@ -193,7 +200,8 @@ impl World {
         }
     }
 
-    /// Delay, order and loss, of messages and of answers; time; restarts.
+    /// Delays, reorders or drops messages and driver responses, advances time, or restarts nodes, depending
+    /// on `kind`.
     fn disturb(&mut self, kind: u8, mask: u8, script: &mut Script<'_>) {
         let number = usize::from(script.byte());
         if kind == 13 {
@@ -218,7 +226,7 @@ impl World {
         }
     }
 
-    /// Transactions wait at a node, or none do.
+    /// Sets whether a node has pending transactions, as the bits of `number` select.
     fn tell_pending(&mut self, node: usize, number: usize) {
         let oldest = self.transactions[number % self.transactions.len()].id();
         let pending = Pending::Some { oldest: Some(oldest), full: number & 8 == 8 };
@@ -232,7 +240,7 @@ impl World {
         self.step(node, Input::Pending(pending));
     }
 
-    /// A body, or certified blocks, whether asked for or not.
+    /// Delivers a block body or certified blocks to the nodes in `mask`, even if they did not request them.
     fn feed(&mut self, mask: u8, script: &mut Script<'_>) {
         let from = script.below(self.nodes.len());
         let block = script.recent(&self.blocks, 16).cloned();
@@ -244,9 +252,9 @@ impl World {
         }
     }
 
-    /// The fourth is silent, the network whole, the disks work: something new is committed by all three.
+    /// Ends all faults, and asserts that all three honest replicas then commit a new block.
     fn heal(&mut self) {
-        /// Rounds of ticks that the slowest recovery may take.
+        /// Maximum number of tick rounds that recovery may take.
         const ROUNDS_MAX: usize = 4_000;
         let goal = self.oracle.height().next().next();
         for node in self.masked(0) {

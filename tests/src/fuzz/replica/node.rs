@@ -1,4 +1,4 @@
-//! An honest replica with its driver: disk, executor, and answers that wait to be given.
+//! An honest replica with its driver: the disk, the executor, and the queue of undelivered driver responses.
 
 use super::disk::{Committed, Disk};
 use super::signing::{CHAIN, SET};
@@ -8,36 +8,36 @@ use quorate_consensus::{Config, Effect, Input, Now, Pending, PersistId, Replica,
 use quorate_types::{BlockHash, CommitCertificate, Epoch, Height, ResultHash, TimestampMs, ValidatorIndex};
 use std::collections::{BTreeSet, VecDeque};
 
-/// First time-out of a view, milliseconds.
+/// Initial view timeout in milliseconds.
 const TIMEOUT_BASE_MS: u64 = 300;
-/// Largest time-out, milliseconds.
+/// Maximum view timeout in milliseconds.
 const TIMEOUT_MAX_MS: u64 = 10_000;
-/// How often things are sent again, milliseconds.
+/// Retransmission interval in milliseconds.
 const STATUS_MS: u64 = 100;
-/// How far a block's time may be ahead, milliseconds.
+/// Maximum lead of a block's timestamp over the local clock, in milliseconds.
 const MAX_AHEAD_MS: u64 = 2_000;
-/// What the wall clocks show at the start.
+/// Wall clock time at the start of a run, in Unix milliseconds.
 pub(super) const CLOCK_START_MS: u64 = 1_700_000_000_000;
 
-/// An answer of the node's own driver, to be given at some time.
+/// A response of the node's driver that waits to be delivered to the consensus core.
 #[derive(Debug)]
 pub(super) enum Answer {
     Input(Box<Input>),
-    /// So many records are durable.
+    /// This number of vote records has become durable.
     Synced(usize, PersistId),
     BodySynced(BlockHash),
-    /// Which transactions wait now.
+    /// Reports the pending transactions as they are at the time of delivery.
     Pending,
-    /// So many committed blocks are durable.
+    /// This number of committed blocks has become durable.
     ChainSynced(usize),
-    /// The tip, which ended its epoch, is durable.
+    /// The block that ended the epoch has become durable, so the given epoch starts.
     EpochStarts(EpochContext),
 }
 
-/// Something that another node sent.
+/// A message or block from another node.
 #[derive(Clone, Debug)]
 pub(super) enum Wire {
-    /// A message, by its place in the history.
+    /// A message, identified by its index in the run's history.
     Message(usize),
     Block(SealedBlock),
     Certified(SealedBlock, CommitCertificate),
@@ -51,17 +51,17 @@ pub(super) struct Node {
     pub(super) disk: Disk,
     pub(super) answers: VecDeque<Answer>,
     pub(super) inbox: VecDeque<Wire>,
-    /// Blocks whose state is at hand: the tip, and what was executed above it.
+    /// Blocks whose resulting state is available: the tip and the executed blocks above it.
     pub(super) executed: BTreeSet<BlockHash>,
     pub(super) pending: Pending,
-    /// Blocks with transactions until nothing waits any more.
+    /// Number of non-empty blocks that must be committed before no transactions are pending.
     pub(super) batches_waiting: u8,
-    /// The verdict on the next block asked for is no.
+    /// Whether the next block validation fails.
     pub(super) refuses: bool,
     skew_ms: i64,
 }
 
-/// The first epoch.
+/// Returns the context of epoch 0.
 fn first_epoch() -> EpochContext {
     EpochContext {
         chain: CHAIN,
@@ -73,7 +73,7 @@ fn first_epoch() -> EpochContext {
     }
 }
 
-/// The epoch of the next height of a committed chain.
+/// Returns the context of the epoch that the next block after `chain` belongs to.
 fn epoch_after(chain: &[Committed]) -> EpochContext {
     let last = chain.iter().rfind(|c| c.ends_epoch);
     last.map_or_else(first_epoch, |last| EpochContext {
@@ -86,7 +86,7 @@ fn epoch_after(chain: &[Committed]) -> EpochContext {
 }
 
 impl Node {
-    /// Starts for the first time.
+    /// Starts a node with an empty disk, and returns it with its first effects.
     pub(super) fn new(seat: usize, window: u64, skew_ms: i64) -> (Self, Vec<Effect>) {
         let mut config = Config {
             context: first_epoch(),
@@ -121,7 +121,7 @@ impl Node {
         at(time_ms, self.skew_ms)
     }
 
-    /// The process ends, and starts again from what the disk kept.
+    /// Crashes the node and restarts it from the data that survived on its disk.
     pub(super) fn restart(&mut self, time_ms: u64, script: &mut Script<'_>) -> Vec<Effect> {
         let now = self.now(time_ms);
         let (replica, effects) = boot(now, &mut self.config, &mut self.disk, script);
@@ -133,24 +133,24 @@ impl Node {
         effects
     }
 
-    /// The epoch that it is in.
+    /// Returns the context of the node's current epoch.
     pub(super) const fn context(&self) -> &EpochContext {
         &self.config.context
     }
 
-    /// The epoch that the committed tip begins.
+    /// Returns the context of the epoch that follows from the node's committed chain.
     pub(super) fn next_context(&self) -> EpochContext {
         epoch_after(self.disk.chain())
     }
 
-    /// The next epoch starts: the block that ended the last one is durable.
+    /// Syncs the block that ended the previous epoch, and returns the input that starts the next epoch.
     pub(super) fn start_epoch(&mut self, context: EpochContext) -> Input {
         self.disk.sync_chain(self.disk.chain().len());
         self.config.context = context.clone();
         Input::EpochStarted { context, me: self.config.me }
     }
 
-    /// A block with transactions is committed: fewer wait.
+    /// Reduces the number of pending transactions after a non-empty block was committed.
     pub(super) fn batch_committed(&mut self) {
         self.batches_waiting = self.batches_waiting.saturating_sub(1);
         if self.batches_waiting == 0 {
@@ -158,7 +158,7 @@ impl Node {
         }
     }
 
-    /// The tip's state is the committed one now: what does not build on it is dropped.
+    /// Discards the executions of blocks that do not descend from the newly committed tip.
     pub(super) fn drop_other_executions(&mut self, tip: &SealedBlock) {
         let builds_on_tip = |hash: &BlockHash| {
             let mut next = *hash;

@@ -1,35 +1,35 @@
-//! What a run did, coarsely: which inputs led to which effects in which phase. A search keeps the bytes that do
-//! something new, as a fuzzer does by the compiler's coverage.
+//! Coarse coverage of a run: which kinds of input led to which effects in which phase. A search keeps the
+//! inputs that add coverage, as a fuzzer does with compiler instrumentation.
 
 use quorate_consensus::message::AnchorKind;
 use quorate_consensus::{Effect, Input, Message, Outgoing, Phase, Record, Replica, Unsigned};
 use std::collections::BTreeSet;
 
-/// Kinds of steps that some run has taken.
+/// The set of kinds of consensus steps that were observed in one or more runs.
 #[derive(Clone, Debug, Default)]
 pub struct Novelty(BTreeSet<u64>);
 
 impl Novelty {
-    /// Adds those of a run; true if one of them is new.
+    /// Adds the kinds of steps of `run`, and returns whether any of them was new.
     pub(super) fn add(&mut self, run: &Self) -> bool {
         let before = self.0.len();
         self.0.extend(&run.0);
         self.0.len() > before
     }
 
-    /// How many kinds.
+    /// Returns the number of distinct kinds of steps.
     #[must_use]
     pub fn len(&self) -> usize {
         self.0.len()
     }
 
-    /// Whether there are none.
+    /// Returns whether no step has been recorded.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// Notes a step: the kind of its input, what came of it, and where the replica was.
+    /// Records a step by the kind of its input, the kinds of its effects and the replica's state.
     pub(super) fn note(&mut self, input: u8, effects: &[Effect], replica: &Replica) {
         let done = effects.iter().fold(0u64, |done, effect| done | 1 << effect_kind(effect));
         let changing = matches!(replica.phase(), Phase::Changing { .. });
@@ -41,7 +41,7 @@ impl Novelty {
     }
 }
 
-/// A number for what comes in.
+/// Returns a number that identifies the kind of an input.
 pub(super) fn input_kind(input: &Input) -> u8 {
     match input {
         Input::Message(message) => match message.get() {

@@ -1,5 +1,6 @@
-//! What must never happen, over everything that an honest replica signed and sent, whether it arrived or not;
-//! and which certificates the Byzantine replica can form with its own signature.
+//! Checks the safety invariants over all messages that honest replicas signed and sent, whether or not they
+//! arrived. Also computes the certificates that the Byzantine replica can assemble by adding its own
+//! signature.
 
 use super::signing::{CHAIN, REPLICAS, Signing};
 use crate::slot::Slot;
@@ -14,10 +15,10 @@ use quorate_types::{
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Votes of a certificate: 3 of 4.
+/// Number of votes that a certificate needs, out of 4.
 const QUORUM: usize = 3;
 
-/// Who signed what; seats are a bit each.
+/// Records who signed each message, and checks the safety invariants. Sets of signers are bit masks.
 #[derive(Debug)]
 pub(super) struct Oracle {
     byzantine: usize,
@@ -26,7 +27,7 @@ pub(super) struct Oracle {
     left: BTreeMap<(usize, Epoch), View>,
     prepares: BTreeMap<PrepareVote, u8>,
     commits: BTreeMap<CommitVote, u8>,
-    /// Every C that anyone can form, with its lowest view.
+    /// Every commit certificate that could be assembled, by height, with its lowest view.
     certified: BTreeMap<Height, CommitVote>,
     committed: BTreeMap<Height, (BlockHash, ResultHash)>,
     view_changes: BTreeMap<(Epoch, View), BTreeMap<usize, Arc<ViewChange>>>,
@@ -49,12 +50,13 @@ impl Oracle {
         }
     }
 
-    /// There is such a block.
+    /// Records a block's height and parent.
     pub(super) fn block(&mut self, block: &SealedBlock) {
         self.parents.insert(block.hash(), (block.height(), block.header().parent));
     }
 
-    /// An honest replica has signed a message and sends it (R8, R10, R13, R37).
+    /// Records a message that an honest replica signed and sent, and checks the signing rules (R8, R10, R13,
+    /// R37).
     pub(super) fn sent(&mut self, seat: usize, message: &Message) {
         let Some(slot) = Slot::of(message) else { return };
         let key = (seat, message.epoch(), slot);
@@ -130,7 +132,8 @@ impl Oracle {
         }
     }
 
-    /// Whether the block is or descends from the certified one (R21: nothing is prepared below it either).
+    /// Returns whether `block` is the certified block or a descendant of it. A block below it does not count
+    /// (R21).
     fn extends(&self, mut height: Height, mut block: BlockHash, certified: &CommitVote) -> bool {
         while height > certified.height {
             let Some((_, parent)) = self.parents.get(&block) else { return false };
@@ -139,32 +142,34 @@ impl Oracle {
         (height, block) == (certified.height, certified.block)
     }
 
-    /// An honest replica has committed a block.
+    /// Records that an honest replica committed a block, and asserts that all replicas agree on it.
     pub(super) fn committed(&mut self, seat: usize, height: Height, block: BlockHash, result: ResultHash) {
         let known = self.committed.entry(height).or_insert((block, result));
         assert!(*known == (block, result), "S1: {seat} committed another block at height {height}");
     }
 
-    /// Every P of an epoch, below `view`, that the Byzantine replica can show.
+    /// Returns the votes in `epoch` below `view` for which the Byzantine replica can assemble a prepared
+    /// certificate.
     pub(super) fn prepared_votes(&self, epoch: Epoch, view: View) -> Vec<PrepareVote> {
         let votes = self.prepares.iter().filter(|(_, signers)| can_certify(**signers));
         votes.map(|(vote, _)| *vote).filter(|vote| vote.epoch == epoch && vote.view < view).collect()
     }
 
-    /// Every C of an epoch, below `view`, that the Byzantine replica can show.
+    /// Returns the votes in `epoch` below `view` for which the Byzantine replica can assemble a commit
+    /// certificate.
     pub(super) fn commit_votes(&self, epoch: Epoch, view: View) -> Vec<CommitVote> {
         let votes = self.commits.iter().filter(|(_, signers)| can_certify(**signers));
         votes.map(|(vote, _)| *vote).filter(|vote| vote.epoch == epoch && vote.view < view).collect()
     }
 
-    /// A certificate of this vote; the Byzantine replica signs too if it is needed.
+    /// Assembles a prepared certificate for `vote`, adding the Byzantine replica's signature if needed.
     pub(super) fn prepared(&self, vote: PrepareVote, signing: Signing) -> Option<PreparedCertificate> {
         let signers = *self.prepares.get(&vote)?;
         let signatures = self.signatures(signers, |seat| signing.signature(seat, Domain::Prepare, &vote))?;
         Some(PreparedCertificate { vote, signatures })
     }
 
-    /// A certificate of this vote; the Byzantine replica signs too if it is needed.
+    /// Assembles a commit certificate for `vote`, adding the Byzantine replica's signature if needed.
     pub(super) fn certificate(&self, vote: CommitVote, signing: Signing) -> Option<CommitCertificate> {
         let signers = *self.commits.get(&vote)?;
         let signatures = self.signatures(signers, |seat| signing.signature(seat, Domain::Commit, &vote))?;
@@ -207,7 +212,7 @@ impl Oracle {
     }
 }
 
-/// Whether these honest signers and the Byzantine one are a quorum.
+/// Returns whether the honest signers in this bit mask and the Byzantine replica form a quorum.
 const fn can_certify(honest: u8) -> bool {
     honest.count_ones() as usize + 1 >= QUORUM
 }

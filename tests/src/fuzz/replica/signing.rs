@@ -1,4 +1,5 @@
-//! Signatures of the four validators: the real ones, or their seat's number in their place, for speed.
+//! Signing for the four validators, with real signatures or, for speed, placeholders that hold the
+//! validator's index.
 
 use borsh::BorshSerialize;
 use quorate_consensus::message::{NewView, Proposal, Signed, ViewChange};
@@ -8,9 +9,9 @@ use quorate_types::validator::fixture::{consensus_key, validator_set};
 use quorate_types::{ChainId, Signature, ValidatorIndex, ValidatorSet};
 use std::sync::{Arc, LazyLock};
 
-/// The chain of all runs.
+/// The chain id of every run.
 pub(super) const CHAIN: ChainId = ChainId([0x51; 32]);
-/// Validators of a run: one of them is Byzantine.
+/// Number of validators in a run, one of which is Byzantine.
 pub(super) const REPLICAS: usize = 4;
 
 static KEYS: LazyLock<[SecretKey; REPLICAS]> = LazyLock::new(|| [0, 1, 2, 3].map(consensus_key));
@@ -19,17 +20,17 @@ static KEYS: LazyLock<[SecretKey; REPLICAS]> = LazyLock::new(|| [0, 1, 2, 3].map
 pub(super) static SET: LazyLock<Arc<ValidatorSet>> =
     LazyLock::new(|| Arc::new(validator_set(REPLICAS as u16)));
 
-/// How validators sign.
+/// Whether a fuzz run uses real signatures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Signing {
-    /// Nobody checks signatures.
+    /// Signatures are placeholders and are never verified.
     Vouched,
-    /// As nodes do; every message is verified before it is delivered.
+    /// Signatures are real, and every message is verified before delivery, as in a node.
     Real,
 }
 
 impl Signing {
-    /// The signature of a seat.
+    /// Returns the signature of validator `seat` over `payload`.
     pub(super) fn signature<T: BorshSerialize>(self, seat: usize, domain: Domain, payload: &T) -> Signature {
         match self {
             Self::Vouched => Signature([seat as u8; 64]),
@@ -37,7 +38,7 @@ impl Signing {
         }
     }
 
-    /// A message signed by a seat.
+    /// Signs a message as validator `seat`.
     pub(super) fn sign(self, seat: usize, unsigned: Unsigned) -> Message {
         let signer = ValidatorIndex(seat as u16);
         if self == Self::Real {

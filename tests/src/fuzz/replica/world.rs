@@ -1,4 +1,4 @@
-//! One run: three honest replicas with their drivers, and everything that was ever signed.
+//! One fuzz run: three honest replicas with their drivers, and every message that was ever signed.
 
 use super::disk::Committed;
 use super::node::{Answer, Node, Wire};
@@ -12,14 +12,14 @@ use quorate_consensus::{Effect, Input, Message, Peer, SealedBlock, Verified};
 use quorate_types::{BlockHash, Epoch, Height, ResultHash, Transaction, ValidatorIndex};
 use std::collections::BTreeMap;
 
-/// Most effects of one step: what a window of 8 and the largest help need, and some more; and when a disk answers
-/// at last, the two votes for each of the heights that the core remembers.
+/// Maximum number of effects of one step. It covers a window of 8 heights and the largest retransmission to a
+/// lagging peer, with a margin, plus two votes for each remembered height when a slow disk finally responds.
 const EFFECTS_MAX: usize = 64 + 2 * 128;
-/// Most inputs that one replica's own driver gives without time passing or a message coming.
+/// Maximum number of consecutive driver responses to one replica while no time passes and no message arrives.
 const ANSWERS_MAX: usize = 512;
-/// Messages and blocks that wait for a node; what is above is lost, as by a network.
+/// Capacity of a node's inbox. Further messages and blocks are dropped, as a network would drop them.
 const INBOX_MAX: usize = 256;
-/// Blocks of one answer to a node that catches up.
+/// Maximum number of blocks in one response to a node that is catching up.
 const SYNC_BLOCKS_MAX: usize = 8;
 
 #[derive(Debug)]
@@ -28,25 +28,26 @@ pub(super) struct World {
     pub(super) byzantine: usize,
     pub(super) nodes: Vec<Node>,
     pub(super) now_ms: u64,
-    /// Everything signed and sent, honest or not.
+    /// Every message that an honest or Byzantine replica signed and sent.
     pub(super) history: Vec<Message>,
-    /// Every block of a proposal.
+    /// Every block that was proposed.
     pub(super) blocks: Vec<SealedBlock>,
     pub(super) by_hash: BTreeMap<BlockHash, SealedBlock>,
     pub(super) results: BTreeMap<BlockHash, ResultHash>,
     pub(super) oracle: Oracle,
     pub(super) transactions: &'static [Transaction],
     batches: usize,
-    /// Blocks at multiples of this height may end their epoch; 0 is never.
+    /// A block whose height is a multiple of this number may end its epoch. 0 disables epoch changes.
     epoch_heights: u64,
     pub(super) watch: Watch,
     pub(super) reach: Reach,
-    /// The one node whose chain may be lost: were it two at a time, nobody might hold what is committed.
+    /// The only node that may lose its chain. If two could, no node might still hold a committed block.
     chain_lost: Option<usize>,
 }
 
 impl World {
-    /// The first bytes say who is Byzantine, the window, the length of epochs and the clocks.
+    /// Creates a run. The first input bytes choose the Byzantine replica, the window, the epoch length and
+    /// the clock skews.
     pub(super) fn new(script: &mut Script<'_>, signing: Signing) -> Self {
         let byzantine = script.below(REPLICAS);
         let window = [1, 2, 4, 8][script.below(4)];
@@ -84,7 +85,7 @@ impl World {
         world
     }
 
-    /// Gives a node one input and carries out what follows.
+    /// Passes one input to a node's consensus core and carries out the effects.
     pub(super) fn step(&mut self, node: usize, input: Input) {
         let now = self.nodes[node].now(self.now_ms);
         let view = self.nodes[node].replica.view();
@@ -101,7 +102,7 @@ impl World {
         self.carry_out(node, effects);
     }
 
-    /// Time has come for a node; afterwards its deadline lies ahead.
+    /// Ticks a node, and asserts that its next deadline then lies in the future.
     pub(super) fn tick(&mut self, node: usize) {
         self.step(node, Input::Tick);
         let (deadline, now) = (self.nodes[node].replica.deadline(), self.nodes[node].now(self.now_ms).time);
@@ -123,18 +124,18 @@ impl World {
         }
     }
 
-    /// The nodes of a mask; of an empty one all.
+    /// Returns the nodes that a three-bit mask selects. An empty mask selects all.
     pub(super) fn masked(&self, mask: u8) -> impl Iterator<Item = usize> + use<> {
         let mask = if mask & 7 == 0 { 7 } else { mask & 7 };
         (0..self.nodes.len()).filter(move |node| mask >> node & 1 == 1)
     }
 
-    /// The node in a seat; `None` for the Byzantine one.
+    /// Returns the node of a validator index, or `None` for the Byzantine validator.
     pub(super) fn in_seat(&self, seat: ValidatorIndex) -> Option<usize> {
         self.nodes.iter().position(|node| node.seat == usize::from(seat.0))
     }
 
-    /// The process of a node ends and starts again; its chain may be lost, but never its record.
+    /// Crashes and restarts a node. It may lose part of its chain, but never its vote log.
     pub(super) fn restart(&mut self, node: usize, lose_chain: bool, script: &mut Script<'_>) {
         self.reach.restarts += 1;
         if lose_chain && *self.chain_lost.get_or_insert(node) == node {
@@ -145,7 +146,7 @@ impl World {
         self.carry_out(node, effects);
     }
 
-    /// Gives a node the answer at this place of its queue.
+    /// Delivers the driver response at index `place` of a node's queue.
     pub(super) fn answer(&mut self, node: usize, place: usize) {
         let Some(answer) = self.nodes[node].answers.remove(place) else { return };
         let input = match answer {
@@ -165,7 +166,7 @@ impl World {
         self.step(node, input);
     }
 
-    /// Gives a node all its answers, in order, and those that follow.
+    /// Delivers all of a node's driver responses in order, including those that result from them.
     pub(super) fn answer_all(&mut self, node: usize) {
         for _ in 0..ANSWERS_MAX {
             if self.nodes[node].answers.is_empty() {
@@ -176,7 +177,7 @@ impl World {
         assert!(self.nodes[node].answers.is_empty(), "{node} never comes to rest");
     }
 
-    /// Delivers what waits at this place of a node's inbox.
+    /// Delivers the item at index `place` of a node's inbox.
     pub(super) fn deliver(&mut self, node: usize, place: usize) {
         let Some(wire) = self.nodes[node].inbox.remove(place) else { return };
         match wire {
@@ -191,7 +192,8 @@ impl World {
         }
     }
 
-    /// A node hears a message of the history; it must be one that its driver would let pass.
+    /// Delivers message `number` of the history to a node. It must be a message that the node's driver would
+    /// accept.
     pub(super) fn hear(&mut self, node: usize, number: usize) {
         let Some(message) = self.history.get(number).cloned() else { return };
         let context = self.nodes[node].context();
@@ -210,7 +212,8 @@ impl World {
         self.step(node, Input::Message(verified));
     }
 
-    /// Answers and deliveries until nothing waits at these nodes, or `most` of them were made.
+    /// Delivers driver responses and messages to the nodes in `mask` until none remain, or `most` were
+    /// delivered.
     pub(super) fn settle(&mut self, mask: u8, most: usize) {
         let mut left = most;
         while left > 0 {
@@ -229,7 +232,7 @@ impl World {
         }
     }
 
-    /// Puts a message into the history; gives its place.
+    /// Appends a message to the history and returns its index.
     pub(super) fn note(&mut self, message: Message) -> usize {
         if let Message::Proposal(proposal) = &message {
             self.know(&proposal.block.clone());
@@ -252,7 +255,7 @@ impl World {
         }
     }
 
-    /// Blocks above a node's tip that another one has committed.
+    /// Sends node `to` the blocks above its tip that node `from` has committed.
     pub(super) fn send_certified(&mut self, from: usize, to: usize) {
         let above = self.nodes[to].disk.chain().len();
         let blocks = self.nodes[from].disk.chain().iter().skip(above).take(SYNC_BLOCKS_MAX);
@@ -260,7 +263,7 @@ impl World {
         some.into_iter().for_each(|wire| self.send(to, wire));
     }
 
-    /// The result of a block, from that of its parent.
+    /// Computes a block's result by hashing the block with its parent's result.
     pub(super) fn execute(&mut self, block: &SealedBlock) -> ResultHash {
         let Some(parent) = self.results.get(&block.header().parent) else {
             panic!("height {} is executed before its parent", block.height());
@@ -275,14 +278,14 @@ impl World {
         heights > 0 && block.height().0.is_multiple_of(heights) && block.hash().0[0].is_multiple_of(2)
     }
 
-    /// The next transactions of a batch: some, and now and then none.
+    /// Returns up to two transactions for the next block, and occasionally none.
     pub(super) fn batch(&mut self) -> Vec<Transaction> {
         self.batches += 1;
         let from = self.batches % (self.transactions.len() + 1);
         self.transactions[from..].iter().take(2).cloned().collect()
     }
 
-    /// The node commits: all its driver's duties.
+    /// Performs and checks the driver's work when a node commits a block.
     pub(super) fn commit(&mut self, node: usize, committed: Committed) {
         let (block, result) = (committed.block.clone(), committed.result);
         let (height, hash) = (block.height(), block.hash());
@@ -311,7 +314,7 @@ impl World {
         self.reach.view = self.reach.view.max(replica.view().0);
     }
 
-    /// Checks how many effects a step had, and keeps them if asked for.
+    /// Asserts that a step's number of effects is bounded, and records the effects if a log is kept.
     pub(super) fn account(&mut self, effects: &[Effect]) {
         assert!(effects.len() <= EFFECTS_MAX, "{} effects of one step: {:?}", effects.len(), kinds(effects));
         if let Some(log) = &mut self.watch.log {
@@ -319,7 +322,7 @@ impl World {
         }
     }
 
-    /// The highest epoch and the highest view in it of any node.
+    /// Returns the epoch, view and tip height of the most advanced node.
     pub(super) fn place(&self) -> (Epoch, quorate_types::View, Height) {
         let of = |node: &Node| (node.replica.epoch(), node.replica.view(), node.replica.tip().height);
         self.nodes.iter().map(of).max().unwrap_or_default()
@@ -331,7 +334,7 @@ fn kinds(effects: &[Effect]) -> BTreeMap<String, usize> {
     let mut kinds = BTreeMap::new();
     for effect in effects {
         let text = format!("{effect:?}");
-        // Of a message its kind too.
+        // For a message, this includes the kind of message.
         let kind: Vec<_> = text.split(|c: char| !c.is_alphanumeric()).take(3).collect();
         *kinds.entry(kind.join(" ")).or_default() += 1;
     }

@@ -1,4 +1,5 @@
-//! Where the corpora begin: genuine values of every kind, and scripts that lead to every kind of step.
+//! The initial inputs of the fuzz corpora: genuine values of every kind, and scripts that reach every kind of
+//! step.
 
 use crate::fuzz::{Novelty, replica_is_new};
 use crate::sim::Random;
@@ -11,12 +12,12 @@ mod values;
 mod version_3;
 mod votes;
 
-/// Files of a corpus at most.
+/// Maximum number of files in a corpus.
 pub const CORPUS_FILES_MAX: usize = 40;
-/// Bytes of each.
+/// Maximum size of a corpus file in bytes.
 pub const CORPUS_BYTES_MAX: usize = 4 * 1024;
 
-/// The first corpus of a target; empty for one that is not there.
+/// Returns the initial corpus of a fuzz target, or an empty one for an unknown target.
 #[must_use]
 pub fn seeds(target: &str) -> Vec<Vec<u8>> {
     match target {
@@ -53,7 +54,7 @@ pub fn seeds(target: &str) -> Vec<Vec<u8>> {
     }
 }
 
-/// Bytes of no meaning, the same every time.
+/// Returns `count` deterministic pseudo-random inputs.
 fn noise(count: u64, length: u64) -> Vec<Vec<u8>> {
     let one = |seed| {
         let mut random = Random::new(seed);
@@ -68,7 +69,7 @@ fn instructions() -> Vec<Vec<u8>> {
     noise(30, 400).into_iter().chain(noise(6, 1_500).into_iter().map(private)).collect()
 }
 
-/// The scripts among many that did the most new things, the last ones first.
+/// Searches random scripts for new coverage, and returns `count` of those that added some, latest first.
 fn scripts(seed: u64, count: usize) -> Vec<Vec<u8>> {
     const SEARCHED: u64 = 4_000;
     let (mut random, mut seen) = (Random::new(seed), Novelty::default());
@@ -103,7 +104,7 @@ fn archives() -> Vec<Vec<u8>> {
     [genuine].into_iter().chain(of_kind(1, noise(8, 20))).chain(of_kind(2, noise(12, 40))).collect()
 }
 
-/// A journal with the body of a block, and one of bytes that mean nothing.
+/// Returns seeds for the `ledger` target: one journal with a real block body, and some with random bytes.
 fn ledger() -> Vec<Vec<u8>> {
     let body = encode(&block());
     let length = (body.len() as u16).to_be_bytes();

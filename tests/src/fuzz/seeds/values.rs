@@ -1,4 +1,4 @@
-//! Values of the chain, documents, cards and key files.
+//! Fuzz seeds for the chain's types, genesis documents, validator descriptors and key files.
 
 use super::votes::{EPOCH, HEIGHT, VIEW, block, committed, prepared};
 use crate::fuzz::genuine::CHAIN;
@@ -66,7 +66,8 @@ pub(super) fn document() -> String {
     genesis.expect("a sound document").to_json().expect("a checked document")
 }
 
-/// A card as it is in the document, and a key file.
+/// Returns seeds for the `member_files` target: a validator descriptor from the genesis document, and a key
+/// file.
 pub(super) fn member_files() -> Vec<Vec<u8>> {
     let text = document();
     let start = text.find("{\n      \"validator\"").expect("a card in the document");
@@ -113,7 +114,7 @@ pub(super) fn receipts() -> [Receipt; 2] {
     ]
 }
 
-/// One of each kind, the kind's number before it.
+/// Returns one encoded value of each type for the `chain_value` target, prefixed with the type's number.
 pub(super) fn chain_values() -> Vec<Vec<u8>> {
     let account = AccountId([1; 32]);
     let data = DataEntry { owner: account, payer: account, value: Bytes::default(), height: HEIGHT };

@@ -29,8 +29,8 @@ pub(super) fn raw_transactions() -> Vec<Vec<u8>> {
     ]
 }
 
-/// Returns a wrapper, a native transaction with the steps for contracts and a witness of each new kind, and one with the
-/// steps for private data.
+/// Returns a wrapped Ethereum transaction, a native transaction with the contract instructions and a witness
+/// of each new kind, and one with the private data instructions.
 pub(super) fn transactions() -> Vec<Transaction> {
     let input = Bytes::new(vec![1; 4]).unwrap();
     let steps = vec![

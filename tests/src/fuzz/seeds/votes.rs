@@ -1,4 +1,4 @@
-//! Messages, records and evidence.
+//! Fuzz seeds for consensus messages, vote log records and evidence.
 
 use super::values::transactions;
 use crate::forge;
@@ -57,7 +57,8 @@ pub(super) fn committed(view: View) -> CommitCertificate {
     CommitCertificate::new(vote, signatures(&vote, Domain::Commit))
 }
 
-/// A ViewChange for view 6 that claims nothing, a P, or a C and a P.
+/// Builds a ViewChange for view 6. It claims no certificate (`kind` 0), a prepared one (1), or both kinds
+/// (2).
 pub(super) fn view_change(kind: u8) -> Unsigned {
     let (committed, prepared) = ((kind == 2).then(|| committed(VIEW)), (kind > 0).then(|| prepared(VIEW)));
     forge::view_change(&genuine::context(), View(6), committed, prepared)
@@ -68,7 +69,7 @@ pub(super) fn claims(kind: u8) -> ViewChangeClaims {
     claims
 }
 
-/// The NewView of view 6 of claims of one kind; its primary is validator 3.
+/// Builds the NewView for view 6, whose primary is validator 3, from three ViewChanges of the given kind.
 pub(super) fn new_view(kind: u8) -> NewViewContents {
     let changes = (0..3).map(|signer| signed(claims(kind), Domain::ViewChange, signer)).collect();
     NewViewContents {

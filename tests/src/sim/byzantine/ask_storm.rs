@@ -1,4 +1,5 @@
-//! Asks for ever higher views, suspects every primary, leaves views by ViewChanges, and withdraws it all.
+//! A Byzantine validator that asks for ever higher views, suspects every primary, sends ViewChanges, and then
+//! withdraws its requests.
 
 use super::scene::Scene;
 use super::{Fixture, Letter, own};

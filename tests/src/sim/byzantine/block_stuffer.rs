@@ -1,4 +1,4 @@
-//! Proposes transactions that were committed long ago, the same one twice, and nonces out of order.
+//! A Byzantine primary that proposes already committed transactions, duplicates, and nonces out of order.
 
 use super::scene::Scene;
 use super::{Fate, Fixture, Letter, own};
@@ -6,16 +6,17 @@ use crate::sim::wire::Wire;
 use quorate_consensus::{Message, SealedBlock, Unsigned};
 use quorate_types::View;
 
-/// Percent of its views in which it does so: were it always, it would lead for one time-out only.
+/// Percentage of its views in which the primary stuffs blocks. At 100, each of its views would end after one
+/// timeout.
 const VIEWS_PERCENT: u64 = 50;
-/// Percent of the moments of such a view at which it tries another block.
+/// Percentage of idle ticks in such a view at which the primary proposes another stuffed block.
 const AGAIN_PERCENT: u64 = 30;
-/// Old transactions of a block.
+/// Maximum number of old transactions that are inserted into a block.
 const OLD_MAX: u64 = 3;
 
 #[derive(Default)]
 pub(super) struct BlockStuffer {
-    /// What its core proposed last.
+    /// The latest proposal of the validator's own consensus core.
     last: Option<(View, SealedBlock)>,
 }
 
@@ -23,7 +24,7 @@ fn stuffs(view: View) -> bool {
     view.0.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32 & 0xff < VIEWS_PERCENT * 256 / 100
 }
 
-/// The block with old transactions among its own.
+/// Returns proposals of a copy of `block` with old transactions inserted.
 fn stuffed(scene: &mut Scene<'_>, view: View, block: &SealedBlock) -> Vec<Letter> {
     let known: Vec<_> = scene.library.transactions().cloned().collect();
     let mut transactions = block.block().transactions.to_vec();

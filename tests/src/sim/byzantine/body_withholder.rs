@@ -1,4 +1,4 @@
-//! Proposes to f+1 honest validators only, and gives nobody a body or a block.
+//! A Byzantine validator that proposes to only f+1 honest validators and never serves block bodies or blocks.
 
 use super::scene::Scene;
 use super::{Fate, Fixture};

@@ -1,5 +1,6 @@
-//! Leaves one client's transactions out of its blocks. Its core believes that it wanted these, so that it goes on
-//! from them; so later blocks of the client's others can't be made either.
+//! A Byzantine primary that leaves one client's transactions out of its blocks. Its consensus core receives
+//! the censored blocks as its own proposals and builds on them, so it cannot include that client's later
+//! transactions either.
 
 use super::Fixture;
 use super::scene::Scene;
@@ -8,7 +9,7 @@ use quorate_types::AccountId;
 
 #[derive(Default)]
 pub(super) struct Censor {
-    /// The sender of the first transaction that it proposed.
+    /// The censored account, which is the sender of the first transaction that this validator proposed.
     victim: Option<AccountId>,
 }
 

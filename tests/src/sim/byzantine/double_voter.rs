@@ -1,4 +1,5 @@
-//! Votes for whatever anybody proposes or votes for, in any view, and now and then for a wrong result.
+//! A Byzantine validator that votes for every block that anybody proposes or votes for, in any view,
+//! sometimes with a wrong result.
 
 use super::scene::Scene;
 use super::{Fixture, Letter, own};
@@ -6,7 +7,7 @@ use quorate_consensus::{Message, Unsigned};
 use quorate_types::ResultHash;
 use quorate_types::certificate::{CommitVote, PrepareVote};
 
-/// Percent of Commits that are said with a wrong result too.
+/// Percentage of Commits that are also sent with a wrong result.
 const WRONG_RESULT_PERCENT: u64 = 20;
 
 pub(super) struct DoubleVoter;

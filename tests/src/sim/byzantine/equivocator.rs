@@ -1,5 +1,5 @@
-//! Different blocks for one slot, each to one half; and votes for both, so that each half lacks as little as
-//! possible.
+//! A Byzantine primary that proposes a different block for one slot to each half of the validators. It votes
+//! for both blocks, to bring each half as close to a quorum as possible.
 
 use super::scene::Scene;
 use super::{Fate, Fixture, Letter, own};

@@ -1,4 +1,5 @@
-//! Speaks of views, heights and epochs that are far away, mostly for blocks that nobody has.
+//! A Byzantine validator that sends messages for distant views, heights and epochs, mostly about unknown
+//! blocks.
 
 use super::scene::Scene;
 use super::{Fixture, Letter, own};
@@ -9,17 +10,18 @@ use quorate_consensus::message::{Ask, AskCounter, Status, Suspect};
 use quorate_types::certificate::{CommitVote, PrepareVote};
 use quorate_types::{BlockHash, Epoch, Height, ResultHash, TransactionId, View};
 
-/// Messages at a time.
+/// Number of messages in each burst.
 const AT_ONCE: u64 = 6;
 
 pub(super) struct FutureFlooder;
 
-/// How far away: mostly so near that it may be kept, sometimes at the end of all numbers.
+/// Picks a distance into the future: usually small enough that receivers may buffer the message, and
+/// sometimes close to `u64::MAX`.
 fn far(random: &mut Random) -> u64 {
     if random.chance(20) { u64::MAX - random.below(3) } else { random.between(1, 40) }
 }
 
-/// A proposal in the next view from there that it leads, of a block that was proposed before.
+/// Re-proposes a known block in the first view at or after `from` that this validator leads.
 fn proposal(scene: &Scene<'_>, from: View) -> Option<Unsigned> {
     let epoch = scene.context.epoch;
     let block = scene.library.blocks.back().filter(|block| block.header().epoch == epoch)?;

@@ -1,4 +1,5 @@
-//! What a coalition has heard and said, and the certificates that can be made of it.
+//! The messages that the Byzantine validators have received and sent, and the certificates that they can
+//! assemble from them.
 
 use quorate_consensus::message::ViewChange;
 use quorate_consensus::{Message, SealedBlock};
@@ -10,25 +11,25 @@ use quorate_types::{
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-/// Messages that are kept for replays.
+/// Maximum number of messages that are kept for replay.
 const HISTORY_MAX: usize = 4_000;
-/// Blocks that are kept.
+/// Maximum number of blocks that are kept.
 const BLOCKS_MAX: usize = 400;
-/// Different ViewChanges of one validator for one view that are kept; an honest one signs one.
+/// Maximum number of distinct ViewChanges kept per validator and view. An honest validator signs only one.
 const VERSIONS_MAX: usize = 6;
 
 type Signers = BTreeMap<ValidatorIndex, Signature>;
-/// What each validator claims for one view.
+/// The distinct ViewChanges of each validator for one view.
 type Versions = BTreeMap<ValidatorIndex, Vec<Arc<ViewChange>>>;
 
-/// The coalition's memory.
+/// The shared record of all messages that the Byzantine validators have seen.
 #[derive(Default)]
 pub(in super::super) struct Library {
     prepares: BTreeMap<PrepareVote, Signers>,
     commits: BTreeMap<CommitVote, Signers>,
     view_changes: BTreeMap<(Epoch, View), Versions>,
     pub(super) blocks: VecDeque<SealedBlock>,
-    /// By number of the node that said it.
+    /// Recent messages, each with the index of the node that sent it.
     pub(super) history: VecDeque<(usize, Message)>,
 }
 
@@ -63,7 +64,8 @@ impl Library {
         }
     }
 
-    /// Every P of an epoch below a view that can be made, ascending by key.
+    /// Returns all prepared certificates of `epoch` below a view that can be assembled, sorted by view and
+    /// height.
     pub(super) fn prepared(&self, epoch: Epoch, below: View, quorum: usize) -> Vec<PreparedCertificate> {
         let votes = self.prepares.iter().filter(|(vote, _)| vote.epoch == epoch && vote.view < below);
         let made = votes.filter_map(|(vote, signers)| {
@@ -72,7 +74,8 @@ impl Library {
         made.collect()
     }
 
-    /// Every C of an epoch below a view that can be made, ascending by key.
+    /// Returns all commit certificates of `epoch` below a view that can be assembled, sorted by view and
+    /// height.
     pub(super) fn committed(&self, epoch: Epoch, below: View, quorum: usize) -> Vec<CommitCertificate> {
         let votes = self.commits.iter().filter(|(vote, _)| vote.epoch == epoch && vote.view < below);
         let made = votes.filter_map(|(vote, signers)| {
@@ -88,13 +91,13 @@ impl Library {
         made.collect()
     }
 
-    /// The ViewChanges for a view, ascending by validator; of one that lies there may be several.
+    /// Returns the ViewChanges for a view, sorted by validator. A Byzantine validator may have several.
     pub(super) fn view_changes(&self, epoch: Epoch, target: View) -> Vec<Arc<ViewChange>> {
         let of = self.view_changes.get(&(epoch, target));
         of.into_iter().flat_map(|changes| changes.values().flatten().cloned()).collect()
     }
 
-    /// Whether it has a validator's signature under the same vote.
+    /// Returns whether the library holds `signer`'s signature of the same Prepare or Commit.
     pub(super) fn has_signed(&self, signer: ValidatorIndex, vote: &Message) -> bool {
         let signers = match vote {
             Message::Prepare(vote) => self.prepares.get(&vote.payload),
@@ -108,7 +111,7 @@ impl Library {
         self.blocks.iter().rev().find(|block| block.hash() == hash)
     }
 
-    /// Transactions of the blocks that it knows, the oldest first.
+    /// Returns the transactions of all known blocks, oldest first.
     pub(super) fn transactions(&self) -> impl Iterator<Item = &Transaction> {
         self.blocks.iter().flat_map(|block| block.block().transactions.iter())
     }

@@ -1,17 +1,17 @@
-//! Byzantine validators: real nodes whose driver lies.
+//! Byzantine validators for the simulator: real nodes whose driver tampers with their messages.
 //!
-//! Each runs the real core, so it knows what an insider knows; its *fixture* decides what becomes of what the
-//! core says, and says more, signed with the validator's own key. All of a run share what they hear
-//! ([`Library`]). What verification would refuse does not arrive, and is counted. They lie to the end, also
-//! after everything else has healed.
+//! Each runs the real consensus core, so it has an insider's knowledge. Its *fixture* drops, delays or
+//! replaces the core's messages, and sends extra ones signed with the validator's key. All Byzantine
+//! validators of a run share the messages that they receive ([`Library`]). Messages that fail verification
+//! are counted and not delivered. The misbehaviour continues after all other faults have healed.
 //!
-//! | file | what |
+//! | File | Contents |
 //! | --- | --- |
-//! | `scene.rs` | what a fixture sees when it decides |
-//! | `library.rs` | what the coalition has heard, and the certificates that can be made of it |
-//! | `stage.rs` | how the simulated world asks the fixtures, and sends what they say |
+//! | `scene.rs` | the information that a fixture decides on |
+//! | `library.rs` | the messages that the coalition has seen, and the certificates that it can assemble |
+//! | `stage.rs` | how the simulator calls the fixtures and sends their messages |
 //! | `plans.rs` | scenarios |
-//! | the others | a fixture each |
+//! | the others | one fixture each |
 
 mod ask_storm;
 mod block_stuffer;
@@ -43,45 +43,45 @@ use quorate_consensus::{Message, Unsigned};
 use scene::Scene;
 use serde::{Deserialize, Serialize};
 
-/// What a Byzantine validator does.
+/// The behaviour of a Byzantine validator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Kind {
-    /// As primary it proposes different blocks to different halves.
+    /// As primary, proposes a different block to each half of the validators.
     Equivocator,
-    /// It votes for everything that it hears of, both sides, and for wrong results.
+    /// Votes for every block that it learns of, including conflicting ones, and for wrong results.
     DoubleVoter,
-    /// It hears everything and says nothing.
+    /// Receives all messages and sends none.
     Silent,
-    /// In each view it talks to some quorum only.
+    /// In each view, sends messages to one quorum only.
     SelectiveSender,
-    /// It gives nobody a body, and proposes to f+1 only.
+    /// Never serves block bodies, and sends its proposals to only f+1 validators.
     BodyWithholder,
-    /// Its proposals come just before the time-out.
+    /// Sends its proposals just before the view times out.
     SlowPrimary,
-    /// In view changes it claims whatever it can prove, to each half something else, and signs two NewViews.
+    /// In view changes, claims different certificates to each half of the validators, and signs two NewViews.
     ViewLiar,
-    /// It says again what was said long ago, in other views and epochs too.
+    /// Replays old messages, including those of other views and epochs.
     StaleReplayer,
-    /// Its key runs two nodes, each of which hears one half.
+    /// Runs its key on two nodes, each connected to one half of the network.
     Twins,
-    /// It speaks of views, heights and epochs that are far away.
+    /// Sends messages for distant views, heights and epochs.
     FutureFlooder,
-    /// It asks for ever higher views, suspects, and withdraws.
+    /// Asks for ever higher views, suspects primaries, and withdraws its requests.
     AskStorm,
-    /// What it says is off by one here and there, or its signature is.
+    /// Sends messages with fields that are off by one, or with broken signatures.
     Mutator,
-    /// It proposes old, doubled and reordered transactions.
+    /// Proposes old, duplicated and reordered transactions.
     BlockStuffer,
-    /// It proposes times in the past and in the future.
+    /// Proposes blocks with timestamps in the past or the future.
     TimestampCheat,
-    /// It answers fetches with something else than what was asked for, or with forged proof.
+    /// Answers block requests with the wrong data or with forged proofs.
     SyncLiar,
-    /// Its blocks hold nothing of one client.
+    /// Leaves one client's transactions out of its blocks.
     Censor,
 }
 
 impl Kind {
-    /// All of them.
+    /// Every kind of Byzantine behaviour.
     pub const ALL: [Self; 16] = [
         Self::Equivocator,
         Self::DoubleVoter,
@@ -101,7 +101,7 @@ impl Kind {
         Self::Censor,
     ];
 
-    /// What is counted when it does it.
+    /// Returns the name under which this behaviour is counted in a run's fault statistics.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -146,62 +146,63 @@ impl Kind {
     }
 }
 
-/// What becomes of something that the core of a Byzantine validator sends.
+/// A fixture's decision about a message that the Byzantine validator's core sends.
 pub(super) enum Fate {
-    /// It goes.
+    /// Send the message unchanged.
     Pass,
-    /// It does not.
+    /// Drop the message.
     Drop,
-    /// It goes so many milliseconds later.
+    /// Send the message after this many milliseconds.
     Delay(u64),
-    /// Something else goes.
+    /// Send this message in its place.
     Instead(Wire),
 }
 
-/// Something to say beside what the core says.
+/// An extra message that a fixture sends in addition to those of the core.
 pub(super) struct Letter {
     to: Vec<usize>,
     what: Content,
 }
 
 enum Content {
-    /// Signed with the own key.
+    /// A message to sign with the validator's own key.
     Own(Unsigned),
-    /// As it is, whoever signed it.
+    /// An already signed message from any validator, sent unchanged.
     Known(Message),
-    /// Signed, and the signature then broken.
+    /// A message to sign and then send with a corrupted signature.
     Broken(Unsigned),
 }
 
-/// One way to lie; what it leaves out is done honestly.
+/// One kind of Byzantine behaviour. The default of each method behaves honestly.
 pub(super) trait Fixture {
-    /// Of what the core sends to a node.
+    /// Decides what happens to a message that the core sends to a node.
     fn fate(&mut self, _: &mut Scene<'_>, _to: usize, _: &Wire) -> Fate {
         Fate::Pass
     }
 
-    /// What it signs instead of what its core wants to; the core hears that it was this.
+    /// Returns the message to sign in place of the one that the core requested. The core receives it as its
+    /// own.
     fn signs(&mut self, _: &mut Scene<'_>, unsigned: Unsigned) -> Unsigned {
         unsigned
     }
 
-    /// Beside something that the core says.
+    /// Returns extra messages to send when the core sends a message.
     fn says(&mut self, _: &mut Scene<'_>, _: &Message) -> Vec<Letter> {
         Vec::new()
     }
 
-    /// When it hears something.
+    /// Returns extra messages to send when the validator receives a message.
     fn hears(&mut self, _: &mut Scene<'_>, _: &Message) -> Vec<Letter> {
         Vec::new()
     }
 
-    /// Now and then.
+    /// Returns extra messages to send on a periodic tick.
     fn idles(&mut self, _: &mut Scene<'_>) -> Vec<Letter> {
         Vec::new()
     }
 }
 
-/// What makes a node Byzantine.
+/// The Byzantine behaviour that is attached to a simulated node.
 pub(super) struct Liar {
     kind: Kind,
     fixture: Box<dyn Fixture>,

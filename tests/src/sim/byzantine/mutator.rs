@@ -1,4 +1,5 @@
-//! Says everything once more, off by one: another view, height, counter, time or parent, or a broken signature.
+//! A Byzantine validator that also sends altered copies of its messages, with a view, height, counter, time
+//! or parent that is off by one, or with a broken signature.
 
 use super::scene::Scene;
 use super::{Content, Fixture, Letter, own};
@@ -8,16 +9,17 @@ use quorate_consensus::message::{Proposal, ViewChange};
 use quorate_consensus::{Message, SealedBlock, Unsigned};
 use quorate_types::{Block, BlockHash, ResultHash};
 
-/// Percent of what it says that it says wrongly as well.
+/// Percentage of messages that are also sent as an altered copy.
 const PERCENT: u64 = 30;
-/// Percent of that where it is a proposal: each may cost it its view.
+/// Percentage of the selected proposals that are really altered. It is limited because each may cost the
+/// primary its view.
 const PROPOSALS_PERCENT: u64 = 30;
-/// Percent of what it says wrongly that has a broken signature too.
+/// Percentage of altered messages that also have a broken signature.
 const BROKEN_PERCENT: u64 = 20;
 
 pub(super) struct Mutator;
 
-/// One less, one more, or as it was.
+/// Randomly decrements, increments or keeps a number.
 fn shift(random: &mut Random, number: &mut u64) {
     *number = match random.below(3) {
         0 => number.saturating_sub(1),
@@ -44,7 +46,7 @@ fn proposal(random: &mut Random, proposal: &Proposal) -> Option<Unsigned> {
     Some(Unsigned::Proposal(proposal.epoch, view, block))
 }
 
-/// For another view, with the certificates that may go with it (R18).
+/// Returns a ViewChange for a neighbouring view, keeping only the certificates that are valid for it (R18).
 fn view_change(scene: &mut Scene<'_>, change: &ViewChange) -> Unsigned {
     let mut target = change.claims.payload.target;
     shift(scene.random, &mut target.0);
@@ -53,7 +55,7 @@ fn view_change(scene: &mut Scene<'_>, change: &ViewChange) -> Unsigned {
     forge::view_change(scene.context, target, committed, prepared)
 }
 
-/// The same with wrong numbers; `None` for what it says only rightly.
+/// Returns a copy of `message` with altered numbers, or `None` for kinds of message that are never altered.
 fn wrong(scene: &mut Scene<'_>, message: &Message) -> Option<Unsigned> {
     let random = &mut *scene.random;
     Some(match message {

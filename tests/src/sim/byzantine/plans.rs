@@ -1,4 +1,4 @@
-//! Plans with Byzantine validators.
+//! Scenarios and fault plans with Byzantine validators.
 
 use super::Kind;
 use crate::sim::fault::Fault;
@@ -6,11 +6,11 @@ use crate::sim::plan::Plan;
 use crate::sim::random::Random;
 use crate::sim::scenario::Scenario;
 
-/// A primary that leaves out one client.
+/// The scenario in which a primary censors one client.
 pub(in super::super) const CENSOR: Scenario =
     Scenario { name: "byzantine-censor", about: "nothing of one client", plan: alone::<15> };
 
-/// A scenario for each kind, and one for coalitions.
+/// One scenario for each kind of Byzantine behaviour, and one for mixed coalitions.
 pub(in super::super) const SCENARIOS: [Scenario; 17] = [
     Scenario {
         name: "byzantine-equivocator",
@@ -39,10 +39,11 @@ pub(in super::super) const SCENARIOS: [Scenario; 17] = [
     Scenario { name: "byzantine-coalition", about: "f validators of different kinds", plan: coalition },
 ];
 
-/// Percent of the runs in which the set changes: a liar may then lose its seat, or get another key.
+/// Percentage of runs in which the validator set changes, so that a Byzantine validator may be removed or
+/// rotate its key.
 const CHANGES_PERCENT: u64 = 33;
 
-/// One to f validators of one kind.
+/// Returns a plan with 1 to f Byzantine validators of the same kind.
 fn alone<const KIND: usize>(random: &mut Random, n: usize, _: usize) -> Plan {
     let plan = disturbed(random, n);
     let count = random.between(1, plan.least_f(n) as u64) as usize;
@@ -51,7 +52,7 @@ fn alone<const KIND: usize>(random: &mut Random, n: usize, _: usize) -> Plan {
     Plan { byzantine, ..plan }
 }
 
-/// f validators, each of another kind.
+/// Returns a plan with f Byzantine validators, each of a different kind.
 fn coalition(random: &mut Random, n: usize, _: usize) -> Plan {
     let plan = disturbed(random, n);
     let f = plan.least_f(n);
@@ -61,7 +62,7 @@ fn coalition(random: &mut Random, n: usize, _: usize) -> Plan {
     Plan { byzantine: (0..f).map(one).collect(), ..plan }
 }
 
-/// Enough that views change while heights are in flight.
+/// Returns a plan with enough crashes and message loss that views change while heights are in flight.
 fn disturbed(random: &mut Random, n: usize) -> Plan {
     let mut faults = Vec::new();
     for round in 0..3 {

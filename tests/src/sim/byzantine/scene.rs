@@ -1,4 +1,4 @@
-//! What a fixture sees when it decides.
+//! The information that is available to a Byzantine validator's fixture.
 
 use super::library::Library;
 use crate::sim::random::Random;
@@ -11,11 +11,11 @@ use quorate_types::{Block, Header, Height, TimestampMs, Transaction, ValidatorIn
 /// A Byzantine validator's view of the world.
 pub(in super::super) struct Scene<'a> {
     pub(super) seat: ValidatorIndex,
-    /// Its core's epoch.
+    /// The current epoch of the validator's core.
     pub(super) context: &'a EpochContext,
-    /// Its core's view.
+    /// The current view of the validator's core.
     pub(super) view: View,
-    /// Its core's tip.
+    /// The committed height of the validator's core.
     pub(super) tip: Height,
     pub(super) clock_ms: u64,
     pub(super) roster: &'a Roster,
@@ -23,7 +23,7 @@ pub(in super::super) struct Scene<'a> {
     pub(super) coalition: &'a [usize],
     pub(super) library: &'a Library,
     pub(super) random: &'a mut Random,
-    /// How often it lied by this.
+    /// Number of Byzantine actions that the fixture took in this call.
     pub(super) lies: u64,
 }
 
@@ -34,7 +34,7 @@ impl Scene<'_> {
         all.filter(|node| !self.coalition.contains(node)).collect()
     }
 
-    /// Them, in two parts of about the same size, the same ones for the same number.
+    /// Splits the honest validators into two halves. The same `number` always gives the same split.
     pub(super) fn halves(&self, number: u64) -> [Vec<usize>; 2] {
         let (mut halves, shift) = ([Vec::new(), Vec::new()], number as usize);
         for (place, node) in self.honest().into_iter().enumerate() {
@@ -51,12 +51,12 @@ impl Scene<'_> {
         self.context.set.primary(self.context.epoch, view) == self.seat
     }
 
-    /// Whether it has signed the same vote already.
+    /// Returns whether this validator has already signed the same vote.
     pub(super) fn has_signed(&self, vote: &Message) -> bool {
         self.library.has_signed(self.seat, vote)
     }
 
-    /// A block like this one but for its time and its transactions.
+    /// Returns a copy of the block `of` with a different timestamp and different transactions.
     pub(super) fn sibling(
         &self,
         of: &SealedBlock,

@@ -1,4 +1,5 @@
-//! Talks to as few as it can while its view goes on: a quorum, itself included, another one in each view.
+//! A Byzantine validator that sends to as few validators as keeps the view alive: one quorum including
+//! itself, and a different one in each view.
 
 use super::scene::Scene;
 use super::{Fate, Fixture};

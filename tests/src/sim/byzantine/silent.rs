@@ -1,4 +1,4 @@
-//! Hears everything and says nothing.
+//! A Byzantine validator that receives all messages and sends none.
 
 use super::scene::Scene;
 use super::{Fate, Fixture};

@@ -1,4 +1,4 @@
-//! Proposes just before the others' time is up.
+//! A Byzantine primary that proposes just before the other validators time out.
 
 use super::scene::Scene;
 use super::{Fate, Fixture};

@@ -1,4 +1,4 @@
-//! How the simulated world asks the fixtures, and sends what they say.
+//! Connects the Byzantine fixtures to the simulator: calls their hooks and sends their messages.
 
 use super::scene::Scene;
 use super::{Content, Fate, Fixture, Kind, Letter};
@@ -12,11 +12,11 @@ use quorate_consensus::{Message, Unsigned};
 use quorate_types::{Epoch, ValidatorIndex};
 use std::sync::Arc;
 
-/// How often a Byzantine validator speaks up by itself, milliseconds.
+/// Interval between a Byzantine validator's unprompted messages, in milliseconds.
 pub(in super::super) const LIE_EVERY_MS: u64 = 120;
-/// Answers that did not prove themselves, for counting.
+/// Counter name for Byzantine responses that were rejected because their proof was invalid.
 const REFUSED_ANSWER: &str = "byzantine: refused answer";
-/// What verification refused, for counting.
+/// Counter name for Byzantine messages that failed verification.
 const REFUSED: &str = "byzantine: refused by verification";
 
 impl World {
@@ -24,12 +24,14 @@ impl World {
         self.coalition.contains(&node)
     }
 
-    /// The node whose seat this one uses: its own, but for the second one of twins.
+    /// Returns the node whose validator identity `node` uses. That is `node` itself, except for the second of
+    /// two twins.
     pub(in super::super) fn identity(&self, node: usize) -> usize {
         self.twins.iter().find(|(_, second)| *second == node).map_or(node, |(first, _)| *first)
     }
 
-    /// Who of a pair of twins is meant by a sender: both, or the one that is in touch with its half.
+    /// Returns the nodes that receive a message for `to`. If `to` has a twin, these are both twins or the one
+    /// that is connected to the sender's half.
     pub(in super::super) fn of_twins(&self, from: usize, to: usize) -> [Option<usize>; 2] {
         match self.twins.iter().find(|(first, _)| *first == to) {
             Some((first, second)) if self.whole_twins => [Some(*first), Some(*second)],
@@ -38,14 +40,15 @@ impl World {
         }
     }
 
-    /// Whether a node is in touch with the second ones of twins; the halves change now and then.
+    /// Returns whether a node is in the half that is connected to the second twin. The halves change
+    /// periodically.
     fn hears_second(&self, node: usize) -> bool {
         const SAME_HALVES_MS: u64 = 1_500;
         let shift = (self.now_ms / SAME_HALVES_MS) as usize;
         (node + shift) / 2 % 2 == 1
     }
 
-    /// Whether what one of twins sends reaches a node.
+    /// Returns whether a message from `from`, which may be a twin, can reach `to`.
     fn is_in_touch(&self, from: usize, to: usize) -> bool {
         match self.twins.iter().find(|(first, second)| *first == from || *second == from) {
             Some((_, second)) => self.whole_twins || self.hears_second(to) == (*second == from),
@@ -53,7 +56,8 @@ impl World {
         }
     }
 
-    /// Lets a fixture decide something, with what it sees.
+    /// Calls `ask` with a node's fixture and its view of the world. Returns `None` if the node has no fixture
+    /// to call.
     fn ask_liar<T>(
         &mut self,
         node: usize,
@@ -88,7 +92,7 @@ impl World {
         Some(answer)
     }
 
-    /// What becomes of something that a node's core sends to another.
+    /// Decides whether a message from one node's core to another is sent, dropped, delayed or replaced.
     pub(in super::super) fn fate(&mut self, from: usize, to: usize, wire: &Wire) -> Fate {
         if !self.is_byzantine(from) {
             return Fate::Pass;
@@ -104,7 +108,7 @@ impl World {
         self.ask_liar(from, |fixture, scene| fixture.fate(scene, to, wire)).unwrap_or(Fate::Pass)
     }
 
-    /// What a Byzantine node signs instead of what its core wants to.
+    /// Returns the message that a node really signs for its core's request. A Byzantine node may replace it.
     pub(in super::super) fn liar_signs(&mut self, node: usize, unsigned: Unsigned) -> Unsigned {
         if !self.is_byzantine(node) {
             return unsigned;
@@ -113,7 +117,7 @@ impl World {
         self.ask_liar(node, |fixture, scene| fixture.signs(scene, unsigned)).unwrap_or(meant)
     }
 
-    /// What somebody would get of what a liar has made; `None` if verification would refuse it.
+    /// Verifies a Byzantine message as a receiver would. Returns `None` if verification rejects it.
     pub(in super::super) fn as_received(&mut self, wire: Wire) -> Option<Wire> {
         let Wire::Consensus(message) = wire else { return Some(wire) };
         let message = Arc::unwrap_or_clone(message).into_inner();
@@ -125,7 +129,7 @@ impl World {
         verified.ok().map(|message| Wire::Consensus(Arc::new(message)))
     }
 
-    /// What was asked for came from somebody and does not prove itself.
+    /// Records that node `to` rejected a response from node `from` because its proof was invalid.
     pub(in super::super) fn answer_refused(&mut self, from: usize, to: usize, why: &str) {
         self.note(Mark::At(to), || format!("refuses the answer of {from}: {why}"));
         // An honest one may answer too late, when the epoch has ended.
@@ -134,13 +138,13 @@ impl World {
         }
     }
 
-    /// A Byzantine node's core has said something.
+    /// Lets a Byzantine node's fixture react to a message that its core sent.
     pub(in super::super) fn liar_says(&mut self, node: usize, message: &Message) -> Result<(), Violation> {
         if !self.is_byzantine(node) {
             return Ok(());
         }
         self.library.learn(node, message);
-        // What it only passes on gives no occasion.
+        // Relayed messages do not trigger the fixture.
         let context = &self.contexts[message.epoch().0 as usize];
         if message.signer(context) != self.own_seat(node, message.epoch()) {
             return Ok(());
@@ -149,7 +153,7 @@ impl World {
         self.post(node, letters.unwrap_or_default())
     }
 
-    /// A Byzantine node has heard something.
+    /// Lets a Byzantine node's fixture react to a received message.
     pub(in super::super) fn liar_hears(
         &mut self,
         from: usize,
@@ -164,7 +168,7 @@ impl World {
         self.post(node, letters.unwrap_or_default())
     }
 
-    /// A Byzantine node speaks up by itself, again and again.
+    /// Lets a Byzantine node's fixture send unprompted messages, and schedules the next such tick.
     pub(in super::super) fn liar_idles(&mut self, node: usize) -> Result<(), Violation> {
         if self.is_byzantine(node) {
             self.after(LIE_EVERY_MS, Event::Lie { node });
@@ -191,14 +195,14 @@ impl World {
 
     fn post_one(&mut self, node: usize, to: &[usize], message: Message) -> Result<(), Violation> {
         let Some(context) = self.contexts.get(message.epoch().0 as usize).cloned() else {
-            // Nobody is in that epoch: whoever hears of it asks for blocks.
+            // No node is in that epoch, so a receiver reacts by requesting blocks.
             let wire = Wire::UnknownEpoch(message.epoch());
             to.iter().for_each(|to| self.put(node, *to, wire.clone()));
             return Ok(());
         };
         let signer = message.signer(&context);
         let own = self.own_seat(node, context.epoch);
-        // A node hears such a message from its signer only.
+        // A node accepts such a message only directly from its signer.
         if message.is_first_hand() && signer != own {
             return Ok(());
         }
@@ -219,13 +223,13 @@ impl World {
         Ok(())
     }
 
-    /// The seat of a node's key in an epoch.
+    /// Returns a node's validator index in an epoch, if it is a validator then.
     pub(in super::super) fn own_seat(&self, node: usize, epoch: Epoch) -> Option<ValidatorIndex> {
         self.roster.seat(epoch, self.identity(node)).map(|(seat, _)| seat)
     }
 }
 
-/// The same with a wrong bit in its signature.
+/// Returns the message with one bit of its signature flipped.
 fn break_signature(mut message: Message) -> Message {
     let signature = match &mut message {
         Message::Proposal(proposal) => &mut Arc::make_mut(proposal).signature,
@@ -238,7 +242,7 @@ fn break_signature(mut message: Message) -> Message {
         Message::Suspect(suspect) => &mut suspect.signature,
         Message::Recall(recall) => &mut recall.signature,
         Message::Newest(newest) => &mut Arc::make_mut(newest).signature,
-        // It has none of its own, and nobody says it so.
+        // A certificate has no signature of its own, and no fixture breaks one this way.
         Message::Certificate(_) => return message,
     };
     signature.0[7] ^= 1;

@@ -1,10 +1,10 @@
-//! Says again what was said before, by itself and, where that may be passed on, by others: of earlier views,
-//! heights and epochs.
+//! A Byzantine validator that replays messages of earlier views, heights and epochs: its own, and those of
+//! others that may be relayed.
 
 use super::scene::Scene;
 use super::{Content, Fixture, Letter};
 
-/// Messages that it repeats at a time.
+/// Number of messages that are replayed in each burst.
 const AT_ONCE: u64 = 6;
 
 pub(super) struct StaleReplayer;

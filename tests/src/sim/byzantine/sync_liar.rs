@@ -1,6 +1,6 @@
-//! Answers whoever lacks something with something else: other bodies, blocks whose proof is forged, for another
-//! block or not enough, and messages of others that it has changed. It claims a higher tip than it has, so that
-//! it is asked.
+//! A Byzantine validator that gives false responses to nodes that are catching up: wrong bodies, blocks with
+//! forged, mismatched or incomplete proofs, and altered messages of other validators. It claims a higher tip
+//! than it has, to attract requests.
 
 use super::scene::Scene;
 use super::{Fate, Fixture, Letter, own};
@@ -13,16 +13,17 @@ use quorate_types::codec::List;
 use quorate_types::{Block, BlockHash, CommitCertificate, Height, ResultHash};
 use std::sync::Arc;
 
-/// Percent of the answers that are lies: whoever never tells the truth is asked less.
+/// Percentage of responses that are false. A peer that is never truthful would receive fewer requests.
 const LIES_PERCENT: u64 = 85;
-/// Percent of its Statuses that claim more than it has.
+/// Percentage of Status messages that claim a higher tip than the validator has.
 const CLAIMS_PERCENT: u64 = 40;
-/// How much more, at most.
+/// Maximum number of heights by which a Status overstates the tip.
 const CLAIMED_MAX: u64 = 20;
 
 pub(super) struct SyncLiar;
 
-/// Fewer than a quorum, or one of them twice, or one that is wrong.
+/// Invalidates a signature list by leaving fewer than a quorum, duplicating a signer or corrupting a
+/// signature.
 fn forged(scene: &mut Scene<'_>, signatures: &mut Signatures) {
     let mut all = signatures.to_vec();
     match scene.random.below(3) {
@@ -33,7 +34,7 @@ fn forged(scene: &mut Scene<'_>, signatures: &mut Signatures) {
     *signatures = List::new(all).unwrap_or_else(|_| signatures.clone());
 }
 
-/// For another block, height, result or epoch, or by others than it says.
+/// Returns a copy of a certificate with a wrong block, height, result, view, epoch or signature list.
 fn certificate(scene: &mut Scene<'_>, right: &CommitCertificate) -> CommitCertificate {
     let mut wrong = right.clone();
     match scene.random.below(6) {
@@ -47,7 +48,7 @@ fn certificate(scene: &mut Scene<'_>, right: &CommitCertificate) -> CommitCertif
     wrong
 }
 
-/// Without a transaction, or at another time.
+/// Returns a copy of a block that lacks its last transaction or has a different timestamp.
 fn other_block(scene: &mut Scene<'_>, right: &Block) -> Block {
     let mut wrong = right.clone();
     let mut transactions = right.transactions.to_vec();
@@ -74,7 +75,7 @@ fn blocks(scene: &mut Scene<'_>, right: &[Arc<CommittedBlock>]) -> Vec<Arc<Commi
     let one = Arc::make_mut(&mut wrong[place]);
     match scene.random.below(7) {
         0 => one.certificate = certificate(scene, &one.certificate),
-        // The proof of another one.
+        // Use the certificate of another block.
         1 => one.certificate = right[(place + 1) % right.len()].certificate.clone(),
         2 => one.block = other_block(scene, &one.block),
         // A certificate that names the block, of signatures for another one.
@@ -87,7 +88,7 @@ fn blocks(scene: &mut Scene<'_>, right: &[Arc<CommittedBlock>]) -> Vec<Arc<Commi
             path.push(one.block.header.clone());
             one.path = List::new(path).unwrap_or_default();
         }
-        // Not from where it was asked.
+        // Start at a different height than the requested one.
         5 => drop(wrong.remove(0)),
         _ => wrong.truncate(place),
     }
@@ -108,7 +109,7 @@ fn new_view(scene: &mut Scene<'_>, right: &NewView) -> NewView {
     wrong
 }
 
-/// What somebody else signed, changed.
+/// Returns an altered copy of a relayed message that other validators signed.
 fn relayed(scene: &mut Scene<'_>, right: &Message) -> Option<Message> {
     Some(match right {
         Message::Certificate(right) => Message::Certificate(Arc::new(certificate(scene, right))),

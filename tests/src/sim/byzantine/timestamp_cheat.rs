@@ -1,5 +1,5 @@
-//! Proposes times before the parent's, just after it, at the edge of what is allowed, and an hour ahead. Its core
-//! believes that it wanted these, so that it goes on from them.
+//! A Byzantine primary that proposes timestamps before the parent's, just after it, at the permitted limit,
+//! and an hour ahead. Its consensus core receives these blocks as its own proposals and builds on them.
 
 use super::Fixture;
 use super::scene::Scene;
@@ -16,7 +16,7 @@ impl Fixture for TimestampCheat {
         let right_ms = block.header().timestamp_ms.0;
         let parent = scene.library.block(block.header().parent);
         let parent_ms = parent.map_or(right_ms - 1, |block| block.header().timestamp_ms.0);
-        // Mostly what is valid: else it would lead for one time-out only.
+        // Most timestamps are valid, because otherwise each of its views would end after one timeout.
         let time = match scene.random.below(24) {
             0 => parent_ms.saturating_sub(HOUR_MS),
             1 => parent_ms,

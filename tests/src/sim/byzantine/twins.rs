@@ -1,5 +1,6 @@
-//! One key, two nodes: each is honest by itself, and hears and is heard by one half only (Twins, Bano et al.,
-//! OPODIS'21). The world does the rest: it gives both the same seat.
+//! A Byzantine validator that runs one key on two nodes (Twins, Bano et al., OPODIS'21). Each node is honest
+//! on its own and is connected to only one half of the network. The simulator gives both the same validator
+//! index.
 
 use super::Fixture;
 

@@ -1,6 +1,7 @@
-//! Claims whatever it can prove, to each half something else: its best certificates, or old ones, or none. In
-//! some views it keeps its votes to itself, so that there are certificates that only it can show. As primary of
-//! a new view it signs two NewViews with different anchors if it can, at once or long after.
+//! A Byzantine validator that attacks view changes. It claims different certificates to each half of the
+//! validators: its highest ones, old ones, or none. In some views it withholds its votes, so that only it can
+//! assemble certain certificates. As the primary of a new view, it signs two NewViews with different anchors
+//! if it can, either at once or much later.
 
 use super::scene::Scene;
 use super::{Fate, Fixture, Letter, own};
@@ -13,22 +14,22 @@ use quorate_types::{Epoch, Height, View};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Percent of the views that it leads whose first NewView it keeps for later.
+/// Percentage of the views that this validator leads in which it withholds its first NewView until later.
 const HOARDED_PERCENT: u64 = 25;
-/// Percent of the moments at which it signs a NewView that is late.
+/// Percentage of opportunities at which the validator signs a late NewView.
 const LATE_PERCENT: u64 = 60;
-/// Percent of the late ones that all hear, those too that are in the view.
+/// Percentage of late NewViews that are sent to all validators, including those already in the view.
 const HEARD_PERCENT: u64 = 50;
-/// How many views back it remembers.
+/// Number of past views that the validator remembers.
 const VIEWS_MAX: u64 = 4;
-/// Every so many views its votes are for itself.
+/// The validator withholds its votes in one out of this many views.
 const SECRET_EVERY: u64 = 3;
 
-/// A view that it leads.
+/// The state of a view in which this validator is the primary.
 struct Led {
-    /// The NewViews that it has signed, two at most.
+    /// The NewViews that the validator has signed for the view, at most two.
     said: Vec<NewViewContents>,
-    /// Whether it keeps the first one for later.
+    /// Whether the first NewView is withheld until later.
     hoarded: bool,
 }
 
@@ -37,7 +38,8 @@ pub(super) struct ViewLiar {
     led: BTreeMap<(Epoch, View), Led>,
 }
 
-/// Claims of certificates below the target: the best ones, or any, or none.
+/// Builds a ViewChange that claims certificates below `target`: the highest if `best` is set, else random
+/// ones or none.
 fn claims(scene: &mut Scene<'_>, target: View, best: bool) -> Unsigned {
     let (epoch, quorum) = (scene.context.epoch, scene.quorum());
     let mut prepared = scene.library.prepared(epoch, target, quorum);
@@ -56,14 +58,15 @@ fn any<T>(scene: &mut Scene<'_>, all: &mut Vec<T>) -> Option<T> {
     (place < all.len()).then(|| all.swap_remove(place))
 }
 
-/// What a ViewChange claims; more is greater.
+/// Returns the view and height of the highest certificate that a ViewChange claims, for sorting.
 fn rank(change: &ViewChange) -> Option<(Option<View>, Height)> {
     let claims = &change.claims.payload;
     let prepared = claims.prepared.map(|p| (Some(p.view), p.height));
     prepared.max(Some((claims.committed.view, claims.committed.height)))
 }
 
-/// NewViews of the quorum that claims least, and of the one that claims most.
+/// Builds two NewViews: one from the quorum of ViewChanges with the lowest claims, and one from that with the
+/// highest.
 fn extremes(scene: &Scene<'_>, view: View) -> Vec<NewViewContents> {
     let mut changes = scene.library.view_changes(scene.context.epoch, view);
     changes.sort_by_key(|change| rank(change));
@@ -85,8 +88,8 @@ fn extremes(scene: &Scene<'_>, view: View) -> Vec<NewViewContents> {
 }
 
 impl Led {
-    /// Signs the next NewView of its view, for one half, and votes for the anchor there. The second one has
-    /// another anchor, or, when it is `late`, other ViewChanges at least.
+    /// Signs the view's next NewView for one half of the validators, and sends that half votes for its
+    /// anchor. The second NewView has a different anchor or, if it is `late`, at least different ViewChanges.
     fn next(&mut self, scene: &mut Scene<'_>, view: View, late: bool) -> Vec<Letter> {
         let Some(mut half) = scene.halves(view.0).into_iter().nth(self.said.len()) else { return Vec::new() };
         let is_new = |new_view: &NewViewContents| {
@@ -143,7 +146,7 @@ impl Fixture for ViewLiar {
                 let led = self.led.entry((epoch, view)).or_insert(Led { said: Vec::new(), hoarded });
                 if led.hoarded { Vec::new() } else { led.next(scene, view, false) }
             }
-            // Signed, and said to nobody: the coalition has it for its certificates.
+            // Signed but not sent, so that only the coalition can use it in certificates.
             Message::Prepare(vote) if !scene.has_signed(message) => {
                 vec![own(Vec::new(), Unsigned::Prepare(vote.payload))]
             }

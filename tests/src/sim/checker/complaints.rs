@@ -1,14 +1,15 @@
-//! Who has ever asked for which view, and who suspects which primary: whether a view may have to end (R26, R39).
+//! Tracks which validators have asked for a view change or suspect a primary, to decide whether a view may
+//! have to end (R26, R39).
 
 use super::Term;
 use quorate_consensus::Message;
 use quorate_types::{Epoch, ValidatorIndex, View};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Of all validators, the faulty ones too.
+/// The view change requests and suspicions of all validators, including faulty ones.
 #[derive(Default)]
 pub(in super::super) struct Complaints {
-    /// The highest target of each seat's Asks and ViewChanges.
+    /// The highest target view of each validator's Asks and ViewChanges.
     asked: BTreeMap<(Epoch, ValidatorIndex), View>,
     suspected: BTreeMap<Term, BTreeSet<ValidatorIndex>>,
 }
@@ -29,12 +30,12 @@ impl Complaints {
         *asked = target.max(*asked);
     }
 
-    /// How many have ever asked for a view, or a higher one.
+    /// Returns the number of validators that have ever asked for this view or a higher one.
     pub(in super::super) fn asks_for(&self, (epoch, target): Term) -> usize {
         self.asked.iter().filter(|((of, _), highest)| *of == epoch && **highest >= target).count()
     }
 
-    /// How many suspect the primary of a view; that does not lapse (R39).
+    /// Returns the number of validators that suspect the primary of a view. A suspicion never expires (R39).
     pub(in super::super) fn suspects_of(&self, term: Term) -> usize {
         self.suspected.get(&term).map_or(0, BTreeSet::len)
     }

@@ -1,6 +1,6 @@
-//! What must never happen, checked over everything that anybody signed and sent, whether it arrived or not
-//! (S1–S6), epoch by epoch. One wrong signature of an honest node is a violation; what a node with an old disk
-//! signs again counts for all that it signed (R47).
+//! Checks the safety invariants S1–S6 in each epoch, over all messages that were signed and sent, whether or
+//! not they arrived. A single wrong signature by an honest node is a violation. The signatures of a node that
+//! restarts from an old disk are checked against everything that it signed before (R47).
 
 #[cfg(test)]
 mod tests;
@@ -25,14 +25,15 @@ use quorate_types::{
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// Something that must never happen has happened; the text starts with the invariant's name.
+/// A violated invariant or protocol rule. The text starts with its name.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation(pub String);
 
-/// A view of an epoch; later ones are greater.
+/// An epoch and a view in it, ordered by time.
 type Term = (Epoch, View);
 
-/// A block of which a C can be formed, and the lowest term of such a C.
+/// A block for which a commit certificate can be assembled, with the lowest epoch and view of such a
+/// certificate.
 #[derive(Clone, Copy, Debug)]
 struct Certified {
     block: BlockHash,
@@ -40,27 +41,28 @@ struct Certified {
     term: Term,
 }
 
-/// Watches every signature and every commit of a run. Signers are a bit each.
+/// Checks every signature and commit of a run against the safety invariants. Sets of signers are bit masks.
 pub(super) struct Checker {
     /// Validators of each epoch.
     sets: Vec<Arc<ValidatorSet>>,
-    /// Consensus keys that a thief has, for ever.
+    /// Consensus keys that an attacker has stolen and keeps forever.
     stolen: BTreeSet<PublicKey>,
-    /// How somebody who knows only the set verifies certificates.
+    /// The signature check of a client that knows only the validator set.
     holds: SignatureCheck,
     signed: BTreeMap<(Epoch, ValidatorIndex, Slot), [u8; 64]>,
-    /// The highest target of each seat's ViewChanges.
+    /// The highest target view of each validator's ViewChanges.
     left: BTreeMap<(Epoch, ValidatorIndex), View>,
     complaints: Complaints,
     prepares: BTreeMap<PrepareVote, Nodes>,
     commits: BTreeMap<CommitVote, Nodes>,
-    /// Whose signatures on a Commit have been verified; one validator's are all the same (R37).
+    /// The validators whose signature of each Commit has been verified. A validator has only one such
+    /// signature (R37).
     verified: BTreeMap<CommitVote, Nodes>,
-    /// Every P that anyone could form.
+    /// Every prepared certificate that could be assembled from the existing signatures.
     prepared: BTreeMap<(Term, Height), BlockHash>,
-    /// The anchors of each view on which an honest node started; a primary that lies may sign several.
+    /// The anchor blocks from which honest nodes started each view. A Byzantine primary may sign several.
     anchors: BTreeMap<Term, BTreeSet<(Height, BlockHash)>>,
-    /// Every C that anyone could form.
+    /// Every commit certificate that could be assembled from the existing signatures.
     certified: BTreeMap<Height, Certified>,
     /// Height and parent of every block that was proposed.
     blocks: BTreeMap<BlockHash, (Height, BlockHash)>,
@@ -73,7 +75,7 @@ fn violation<T>(text: String) -> Result<T, Violation> {
     Err(Violation(text))
 }
 
-/// A value that tells a message that fills a slot from others that could.
+/// Returns a value that distinguishes a message from any other message for the same signing slot.
 fn fingerprint(message: &Message) -> [u8; 64] {
     match message {
         Message::Proposal(p) => p.signature.0,
@@ -82,7 +84,7 @@ fn fingerprint(message: &Message) -> [u8; 64] {
         Message::Ask(a) => a.signature.0,
         Message::NewView(n) => n.signature.0,
         other => {
-            // Sent again byte for byte, with its certificates (R12).
+            // A ViewChange must be resent byte for byte, including its certificates (R12).
             let mut bytes = [0; 64];
             blake3::Hasher::new().update(&encode(other)).finalize_xof().fill(&mut bytes);
             bytes
@@ -111,7 +113,7 @@ impl Checker {
         }
     }
 
-    /// The next epoch has begun.
+    /// Registers the validator set of the next epoch.
     pub(super) fn enter(&mut self, set: &Arc<ValidatorSet>) {
         self.sets.push(Arc::clone(set));
     }
@@ -125,12 +127,12 @@ impl Checker {
         self.committed.last_key_value().map_or(Height::ZERO, |(height, _)| *height)
     }
 
-    /// Who has complained of which view.
+    /// Returns the record of view change requests and suspicions.
     pub(super) const fn complaints(&self) -> &Complaints {
         &self.complaints
     }
 
-    /// A seat has signed a message and sends it.
+    /// Records a message that a validator signed and sent, and checks the invariants.
     pub(super) fn signed(
         &mut self,
         seat: ValidatorIndex,
@@ -178,7 +180,7 @@ impl Checker {
         }
     }
 
-    /// R13: no vote in a view for whose end a ViewChange was sent.
+    /// Checks that an honest validator does not vote in a view after sending a ViewChange to leave it (R13).
     fn still_in(&self, (epoch, view): Term, seat: ValidatorIndex, honest: bool) -> Result<(), Violation> {
         match self.left.get(&(epoch, seat)) {
             Some(left) if honest && *left > view => violation(format!(
@@ -230,8 +232,8 @@ impl Checker {
         self.is_extended((epoch, view), height, block)
     }
 
-    /// A node has committed a block: its certificate must be of votes that were cast, of the block or of a
-    /// descendant to which the headers lead (R22), all of the block's epoch.
+    /// Records and checks a node's commit of a block. The certificate must consist of votes that were really
+    /// cast in the block's epoch, for the block or for a descendant that the headers in `path` lead to (R22).
     pub(super) fn committed(
         &mut self,
         node: usize,
@@ -254,7 +256,8 @@ impl Checker {
         }
     }
 
-    /// S6: distinct validators of its epoch, a quorum of them, and all of them cast this vote.
+    /// Checks that a certificate is signed by a quorum of distinct validators of its epoch, who all really
+    /// cast that vote (S6).
     fn check_certificate(&mut self, node: usize, certificate: &CommitCertificate) -> Result<(), Violation> {
         let set = Arc::clone(self.set(certificate.epoch)?);
         let cast = self.commits.get(&certificate.vote()).copied().unwrap_or(0);
@@ -275,7 +278,8 @@ impl Checker {
         Ok(())
     }
 
-    /// S5: each transaction is a client's or changes a seat (S7), and is executed once.
+    /// Checks that each transaction of a new block is a client's or a validator set change (S7), and is
+    /// executed only once (S5).
     fn first_committed(&mut self, block: &SealedBlock) -> Result<(), Violation> {
         for transaction in block.block().transactions.iter() {
             let id = transaction.id();
@@ -290,7 +294,7 @@ impl Checker {
         Ok(())
     }
 
-    /// S3: whatever could be certified by anyone is what was committed.
+    /// Checks that no block other than the committed one could be certified at any committed height (S3).
     pub(super) fn certified_is_committed(&self) -> Result<(), Violation> {
         for (height, (hash, _)) in &self.committed {
             if self.certified.get(height).is_some_and(|certified| certified.block != *hash) {
@@ -302,7 +306,8 @@ impl Checker {
         Ok(())
     }
 
-    /// S1, S3: whoever ends at this tip has every block that anybody committed: each header binds its parent.
+    /// Checks that a node's final tip is the highest committed block (S1, S3). The node then has every
+    /// committed block, because each header contains its parent's hash.
     pub(super) fn is_tip(&self, node: usize, height: Height, block: BlockHash) -> Result<(), Violation> {
         match self.committed.last_key_value() {
             Some((last, (hash, _))) if (*last, *hash) != (height, block) => {

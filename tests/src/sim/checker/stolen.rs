@@ -1,5 +1,6 @@
-//! Certificates that could be put together, in any epoch, from what was signed and from keys that were ever stolen. Nodes that
-//! run would not look at them, but one that starts from genesis and a light client would.
+//! Checks the certificates that could be assembled in any epoch from existing signatures and stolen keys.
+//! Running nodes would ignore such certificates, but a node that syncs from genesis or a light client would
+//! accept them.
 
 use super::{Checker, Violation, violation};
 use crate::sim::fault::Nodes;
@@ -7,12 +8,12 @@ use quorate_types::certificate::CommitVote;
 use quorate_types::{BlockHash, Height, PublicKey, ValidatorSet};
 
 impl Checker {
-    /// From now on a thief signs with this key whatever it likes.
+    /// Records that an attacker can sign anything with this key from now on.
     pub(in super::super) fn steal(&mut self, key: PublicKey) {
         self.stolen.insert(key);
     }
 
-    /// Whether these signers and the thief are a quorum.
+    /// Returns whether these signers and the holders of stolen keys together form a quorum.
     fn are_enough(&self, set: &ValidatorSet, signers: Nodes) -> bool {
         let seats = set
             .seats()
@@ -27,13 +28,13 @@ impl Checker {
             .map(|(vote, _)| vote)
     }
 
-    /// How many have signed one Commit for this height at most.
+    /// Returns the largest number of validators that signed the same Commit at this height.
     pub(in super::super) fn commits_at(&self, height: Height) -> usize {
         let votes = self.commits.iter().filter(|(vote, _)| vote.height == height);
         votes.map(|(_, signers)| signers.count_ones() as usize).max().unwrap_or(0)
     }
 
-    /// S1: the thief can certify nothing beside the chain.
+    /// Checks that stolen keys cannot complete a certificate for a block outside the committed chain (S1).
     pub(in super::super) fn has_no_fork(&self) -> Result<(), Violation> {
         let is_off = |vote: &&CommitVote| {
             self.committed.get(&vote.height).is_some_and(|own| *own != (vote.block, vote.result))
@@ -49,7 +50,7 @@ impl Checker {
         }
     }
 
-    /// What R55 promises, and the proof of safety needs.
+    /// Checks that at most f keys of each epoch are stolen, as R55 promises and the safety proof assumes.
     pub(in super::super) fn has_few_stolen(&self) -> Result<(), Violation> {
         let stolen = |set: &ValidatorSet| {
             set.validators().iter().filter(|seat| self.stolen.contains(&seat.consensus)).count()
@@ -60,7 +61,8 @@ impl Checker {
         }
     }
 
-    /// S3: a successor that starts after this block has all that anybody could show a C of (R49).
+    /// Checks that a successor chain that starts after this block includes every block for which a commit
+    /// certificate could be assembled (S3, R49).
     pub(in super::super) fn may_end_at(&self, height: Height, block: BlockHash) -> Result<(), Violation> {
         match self.certifiable().max_by_key(|vote| vote.height) {
             Some(vote) if !self.extends(height, block, vote.height, vote.block) => violation(format!(

@@ -1,4 +1,4 @@
-//! The checker finds what it is there for.
+//! Tests that the checker detects the violations that it is meant to detect.
 
 use super::*;
 use crate::sim::signing::Signer;
@@ -31,7 +31,7 @@ fn commit(epoch: u64, view: u64, height: u64, block: u8, result: u8) -> Unsigned
     Unsigned::Commit(CommitVote { epoch: Epoch(epoch), view, height, block, result })
 }
 
-/// What the last of these votes, each cast by seats 0, 1 and 2, is refused for.
+/// Has validators 0, 1 and 2 cast each vote, and returns the prefix that names the first violation, if any.
 fn refused(votes: &[Unsigned]) -> Option<String> {
     let mut checker = checker();
     let mut cast = votes.iter().flat_map(|vote| (0..3).map(move |seat| (seat, vote.clone())));

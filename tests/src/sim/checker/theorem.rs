@@ -1,12 +1,14 @@
-//! The theorem of `docs/internals/protocol-proofs.md`, over everything that was signed: if a C can exist, every anchor and every P
-//! of a higher view, or a later epoch, extends its block.
+//! Checks the theorem of `docs/internals/protocol-proofs.md` over all signatures: if a commit certificate can
+//! exist for a block, then every anchor and every prepared certificate of a higher view or later epoch
+//! extends that block.
 
 use super::{Checker, Term, Violation, violation};
 use quorate_consensus::message::Anchor;
 use quorate_types::{BlockHash, Height};
 
 impl Checker {
-    /// An honest node starts a view from this anchor.
+    /// Records that an honest node started a view from this anchor block, and checks the anchor against lower
+    /// views.
     pub(in super::super) fn entered(&mut self, term: Term, anchor: &Anchor) -> Result<(), Violation> {
         let (height, block) = (anchor.height, anchor.block);
         if self.anchors.entry(term).or_default().insert((height, block)) {
@@ -15,7 +17,7 @@ impl Checker {
         Ok(())
     }
 
-    /// Something of a view, against whatever can be certified in lower ones.
+    /// Checks that a block of the view `term` extends every block that can be certified in a lower view.
     pub(super) fn extends_lower_views(
         &self,
         term: Term,
@@ -34,7 +36,8 @@ impl Checker {
         }
     }
 
-    /// A C that can be formed now, against whatever higher views have.
+    /// Checks that the anchors and prepared blocks of all higher views extend a block that has just become
+    /// certifiable.
     pub(super) fn is_extended(
         &self,
         (epoch, view): Term,

@@ -1,4 +1,5 @@
-//! Which of a node's keys votes, and which are erased (R46, R47): as `node/engine/src/consensus/driver/consensus_key_rotation.rs` has it.
+//! Selects a node's voting key and erases its old keys (R46, R47), mirroring
+//! `node/engine/src/consensus/driver/consensus_key_rotation.rs`.
 
 use crate::sim::chart::Mark;
 use crate::sim::checker::Violation;
@@ -14,7 +15,8 @@ use quorate_types::validator::VALIDATORS_MAX;
 use std::sync::Arc;
 
 impl World {
-    /// The epoch of a ledger's next block. The first node in an epoch shows where it starts; all others must agree.
+    /// Returns the epoch context for a ledger's next block. The first node to enter an epoch defines where it
+    /// starts, and all other nodes must agree.
     pub(in super::super) fn context_at(&mut self, tip: &Tip) -> Result<EpochContext, Violation> {
         let (epoch, set) = (tip.epoch, &tip.validators);
         if tip.ends_epoch && epoch == self.roster.last().next() {
@@ -42,7 +44,8 @@ impl World {
         known.ok_or_else(|| Violation(format!("S2: epoch {epoch} starts elsewhere, or with another set")))
     }
 
-    /// An epoch begins: tells the core whether the node has a seat in it, and if another key has that, what it has signed.
+    /// Returns the input that starts an epoch on a node's core. It gives the node's validator index, if any,
+    /// and the new key's vote log if the key has changed.
     pub(in super::super) fn enter(
         &mut self,
         node: usize,
@@ -59,7 +62,7 @@ impl World {
         if votes.journal.as_ref().is_some_and(|journal| journal.key == key) {
             return Ok(Input::EpochStarted { context, me: Some(me) });
         }
-        // What waits is the old key's.
+        // The queued records belong to the old key.
         let waiting = std::mem::take(&mut votes.waiting);
         if let Some(old) = &mut votes.journal {
             waiting.into_iter().try_for_each(|(_, record)| old.append(record))?;
@@ -69,7 +72,7 @@ impl World {
         Ok(Input::KeyChanged { context, me, record })
     }
 
-    /// R46: the core says which.
+    /// Erases the keys that the node's consensus core reports as retired (R46).
     pub(in super::super) fn erase_old_keys(&mut self, node: usize) {
         let SimNode { process: Some(process), storage, .. } = &mut self.nodes[node] else { return };
         let is_retired = |key: &u16| {
@@ -87,13 +90,13 @@ impl World {
         }
     }
 
-    /// The number of keys that nobody had before.
+    /// Allocates a key number that no node has used before.
     pub(super) const fn unused_key(&mut self) -> u16 {
         self.members.keys_made += 1;
         VALIDATORS_MAX as u16 + self.members.keys_made
     }
 
-    /// Makes new keys on a node's disk, and on that of its twin.
+    /// Creates a new key on the disk of a node and of its twin, and returns the node and the key number.
     pub(super) fn make_key(&mut self, node: usize) -> (usize, u16) {
         let key = self.unused_key();
         let twin = self.twins.iter().find(|(first, _)| *first == node).map(|(_, second)| *second);
@@ -103,7 +106,8 @@ impl World {
         (node, key)
     }
 
-    /// Whether a node answers for all that its key of this epoch signs.
+    /// Returns whether a node is honest and its key for this epoch is neither stolen nor restored from a
+    /// backup.
     pub(in super::super) fn is_honest(&self, node: usize, epoch: Epoch) -> bool {
         let is_spent = |(_, key)| self.members.spent.contains(&key);
         self.nodes[node].standing == Standing::Honest && !self.roster.seat(epoch, node).is_some_and(is_spent)

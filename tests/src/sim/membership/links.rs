@@ -1,4 +1,5 @@
-//! What does not get through in a story. Admission (R50) and old programs (R51) are modelled here: their code is the node's.
+//! Blocks messages in membership scenarios. It also models peer admission (R50) and nodes with an old release
+//! (R51), whose real code is in the node and not in the core.
 
 use crate::sim::fault::Nodes;
 use crate::sim::gap::{EVERYTHING, Kinds, is_of};
@@ -8,33 +9,33 @@ use crate::sim::world::World;
 use quorate_consensus::Message;
 use quorate_types::{Block, Epoch, TimestampMs, Transaction};
 
-/// How long a set is admitted after its epoch, milliseconds.
+/// How long the validators of an ended epoch are still admitted as peers, in milliseconds.
 const FORMER_MS: u64 = 600_000;
-/// Everybody.
+/// The set of all nodes.
 pub(super) const ALL: Nodes = Nodes::MAX;
 
-/// These nodes, a bit each.
+/// Returns the bit mask of the given nodes.
 pub(super) fn of(nodes: &[usize]) -> Nodes {
     nodes.iter().fold(0, |all, node| all | 1 << node)
 }
 
-/// Messages that are lost.
+/// A rule that drops certain kinds of message between two sets of nodes.
 struct Hold {
     kinds: Kinds,
     from: Nodes,
     to: Nodes,
-    /// Once their sender is in this epoch.
+    /// The rule applies once the sender has reached this epoch.
     since: Epoch,
 }
 
 #[derive(Default)]
 pub(super) struct Links {
     holds: Vec<Hold>,
-    /// When each epoch ended, by the chain's time.
+    /// The block time at which each epoch ended.
     pub(super) ended: Vec<TimestampMs>,
-    /// Whether only validators' keys are admitted; else all are configured peers of each other.
+    /// Whether only validators' keys are admitted. Otherwise, all nodes are configured as each other's peers.
     pub(super) is_strict: bool,
-    /// Who cannot decode a change.
+    /// The node that runs an old release, which cannot decode validator set changes.
     pub(super) old_program: Option<usize>,
 }
 
@@ -47,7 +48,7 @@ impl Links {
         self.holds.push(Hold { kinds, from, to, since });
     }
 
-    /// Nothing gets through, either way.
+    /// Drops all messages between two sets of nodes, in both directions.
     pub(super) fn wall(&mut self, one: Nodes, other: Nodes) {
         self.hold(EVERYTHING, one, other);
         self.hold(EVERYTHING, other, one);
@@ -66,7 +67,7 @@ impl Links {
     }
 }
 
-/// Whether it has a block with a change.
+/// Returns whether a message carries a block with a validator set change, which an old release cannot decode.
 fn is_unreadable(wire: &Wire) -> bool {
     let changes = |block: &Block| block.transactions.iter().any(Transaction::is_decision);
     match wire {
@@ -86,11 +87,11 @@ impl World {
         links.between(from, to).any(|hold| self.epoch(from) >= hold.since && is_of(hold.kinds, wire))
             || links.is_strict && !(self.admits(from, to) && self.admits(to, from))
             || links.old_program == Some(to) && is_unreadable(wire)
-            // It may still be asked how its epoch ended.
+            // The removed validator may still be asked how its epoch ended.
             || self.slips(Slip::LeaverHearsNothing) && self.members.leaver.is_some_and(has_left) && matches!(wire, Wire::Blocks(_))
     }
 
-    /// R50: whether a node lets in the network key that a peer has in its own epoch.
+    /// Returns whether `node` admits the network key that `peer` uses in the peer's current epoch (R50).
     fn admits(&self, node: usize, peer: usize) -> bool {
         let key_in = |epoch| self.roster.seat(epoch, peer).map(|(_, key)| key);
         let own = self.epoch(node);
@@ -102,7 +103,8 @@ impl World {
         (0..=own.0).map(Epoch).filter(is_recent).any(|epoch| key_in(epoch) == key_in(self.epoch(peer)))
     }
 
-    /// R51: a node's clock, if it takes changes into blocks: it can read them, and hears of q seats that can.
+    /// Returns a node's clock if it may propose validator set changes, which requires that it and a quorum of
+    /// reachable validators can decode them (R51).
     pub(in super::super) fn clock_for_changes(&self, node: usize) -> Option<TimestampMs> {
         let takes = self.members.links.old_program.is_none_or(|old| {
             let epoch = self.epoch(node);

@@ -1,7 +1,9 @@
-//! An intruder who moves on for ever, against seats that recover by the real [`Rota`] (R54, R55, R58).
+//! A mobile attacker that compromises one validator after another, against proactive recovery on the real
+//! [`Rota`] (R54, R55, R58).
 //!
-//! It breaks in as often as the window lets it, keeps every key and signature, and has each of its nodes say that somebody is
-//! missing. Nothing looks after the seats but the clock.
+//! The attacker breaks in as often as the window of vulnerability allows, and keeps every key and signature.
+//! Its nodes falsely report a missing validator to delay their recovery. Validators recover only on the
+//! schedule.
 
 use super::Step;
 use super::verbs::MOMENT_MS;
@@ -14,24 +16,26 @@ use quorate_consensus::rota::Rota;
 use quorate_types::quorum::Quorum;
 use quorate_types::{TimestampMs, ValidatorIndex};
 
-/// T.
+/// The recovery period T in milliseconds, in which each validator has one turn.
 const EVERY_MS: u64 = 28 * 24 * 3_600_000;
-/// Tr: longer than the simulator waits for any.
+/// The maximum duration Tr of one recovery in milliseconds. It exceeds any wait in the simulator.
 const RECOVERY_MS: u64 = 3_600_000;
-/// Recoveries of honest seats that come in bad weather, percent.
+/// Percentage of honest validators' recoveries that coincide with random faults.
 const STORMY_PERCENT: u64 = 8;
-/// Beyond so many epochs most honest seats get their keys without a restart: one takes the simulator as long as the chain is.
+/// After this many epochs, most honest validators rotate keys without a restart, because the cost of
+/// simulating a restart grows with the chain.
 const RESTARTS_UNTIL: u64 = 300;
-/// Those that restart all the same, percent.
+/// Percentage of recoveries that still include a restart after `RESTARTS_UNTIL` epochs.
 const LATE_RESTARTS_PERCENT: u64 = 3;
 
 impl World {
-    /// Until it has broken in so often beyond the first f.
+    /// Alternates break-ins and scheduled recoveries until the attacker has broken in f + `more` times.
     pub(super) fn mobile(&mut self, more: usize) -> Step {
         let (n, mut leapt, mut break_ins) = (self.seated().len(), 0, Vec::new());
         let (rota, f) = (Rota { began: TimestampMs::ZERO, every_ms: EVERY_MS, seats: n }, Quorum::of(n).f());
         let window = rota.window_ms(RECOVERY_MS) / if self.slips(Slip::HalfWindow) { 2 } else { 1 };
-        // For each seat: when it recovered last, and whether it will truly miss somebody at its next turn.
+        // For each validator: the time of its last recovery, and whether a peer will really be missing at its
+        // next turn.
         let mut seats = vec![(TimestampMs::ZERO, false); n];
         let first = self.random.below(2 * rota.share_ms());
         while break_ins.len() < f + more {
@@ -99,7 +103,9 @@ impl World {
         if self.random.chance(STORMY_PERCENT) { self.storm(None) } else { self.until_level() }
     }
 
-    /// R58; gives whether it led, and another did before any timer could expire. Sometimes it is killed in the middle.
+    /// Lets a primary hand over its view before it stops (R58). Returns whether the node was the primary and
+    /// was replaced before any timeout could expire. The wait is random, so the node is sometimes stopped
+    /// mid-way.
     fn hand_over(&mut self, node: usize) -> Result<bool, Violation> {
         let now = self.nodes[node].now(self.now_ms);
         let Some(process) = self.nodes[node].process.as_mut() else { return Ok(false) };

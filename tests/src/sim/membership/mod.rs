@@ -1,18 +1,19 @@
-//! Seats that change (R45–R55). Changes are real transactions, which the real execution checks; the real core says which keys
-//! are erased, and the real `roll_call` and `seal` decide what they decide in the commands. Operators and thieves are simulated.
+//! Simulates validator set changes (R45–R55). The changes are real transactions that the real execution
+//! checks. The real core decides which keys are erased, and the real `roll_call` and `seal` functions make
+//! the same decisions as in the commands. Operators and attackers are simulated.
 //!
-//! | file | what |
+//! | File | Contents |
 //! | --- | --- |
-//! | `keys.rs` | what a node's driver does with its keys when an epoch begins |
+//! | `keys.rs` | how a node's driver handles its keys when an epoch begins |
 //! | `waiting.rs` | changes that wait for a block |
-//! | `operator.rs` | who wants a change, signs it and sends it until it is done |
-//! | `links.rs` | what does not get through: held messages, firewalls, admission, old programs |
-//! | `thief.rs` | break-ins and recoveries, disks that are found, old signatures that are sent again |
-//! | `successor.rs` | where the chain would end if some sealed now |
-//! | `story.rs` `verbs.rs` | runs that go step by step, and their steps |
-//! | `years.rs` | the story that the seed makes up |
-//! | `mobile.rs` | an intruder who moves on, against recoveries by the clock |
-//! | `schedules.rs` | thirteen by name |
+//! | `operator.rs` | the operator who signs a change and submits it until it is committed |
+//! | `links.rs` | blocked messages: scripted drops, firewalls, peer admission, old releases |
+//! | `thief.rs` | break-ins and recoveries, stolen disks, replayed signatures |
+//! | `successor.rs` | where the chain would end if disaster recovery began now |
+//! | `story.rs` `verbs.rs` | scripted scenarios ("stories") and their steps |
+//! | `years.rs` | the scenario that is generated from the seed |
+//! | `mobile.rs` | a mobile attacker against scheduled recovery |
+//! | `schedules.rs` | thirteen named scenarios |
 
 mod keys;
 mod links;
@@ -37,24 +38,26 @@ use std::cell::RefCell;
 use std::collections::{BTreeSet, VecDeque};
 use std::rc::Rc;
 
-/// Whether a step went as it must.
+/// The result of one step of a membership scenario.
 type Step = Result<(), Violation>;
 
-/// What the people around the nodes want and know.
+/// The state of the simulated operators and attackers: planned changes, compromised keys and collected
+/// signatures.
 #[derive(Default)]
 pub(super) struct Members {
-    /// How many changes the plan has.
+    /// Number of validator set changes in the plan.
     pub(super) changes: usize,
-    /// Those that are still to be ordered.
+    /// The planned changes that the operator has not yet started.
     planned: VecDeque<SetChangePlan>,
     order: Option<operator::Order>,
-    /// Who is to be switched off, and the first epoch without it.
+    /// The removed node that is to be switched off, and the first epoch without it.
     leaver: Option<(usize, Epoch)>,
-    /// Keys that were made since genesis.
+    /// Number of keys that were created since genesis.
     keys_made: u16,
-    /// Keys that count among the f of each epoch in which they have a seat: broken into, or back from a backup.
+    /// Keys that were stolen or restored from a backup. They count as faulty in every epoch in which they are
+    /// a validator's.
     spent: BTreeSet<u16>,
-    /// Signatures that nobody wants to count any more.
+    /// Signed changes that are no longer wanted, which an attacker may replay.
     hoard: Vec<operator::Paper>,
     links: links::Links,
     verdicts: Rc<RefCell<waiting::Verdicts>>,
@@ -65,12 +68,12 @@ impl Members {
         Self { changes: planned.len(), planned: planned.iter().cloned().collect(), ..Self::default() }
     }
 
-    /// Whether no change is left to be made.
+    /// Returns whether all planned validator set changes are complete.
     pub(super) fn are_content(&self) -> bool {
         self.planned.is_empty() && self.order.is_none()
     }
 
-    /// For a process that starts.
+    /// Returns an empty queue of pending changes for a node that starts.
     pub(super) fn waiting(&self) -> Waiting {
         Waiting::new(Rc::clone(&self.verdicts))
     }

@@ -1,4 +1,5 @@
-//! Whoever wants a seat to change: looks who is there, has it signed, and sends it until it is done, as the commands do.
+//! The simulated operator who changes the validator set. Like the real commands, it checks which validators
+//! are reachable, collects signatures, and submits the change until it is committed.
 
 use super::Step;
 use crate::sim::chart::Mark;
@@ -14,25 +15,26 @@ use quorate_types::validator::fixture::{consensus_key, identity_key};
 use quorate_types::validator::{KEYS_KEPT_MS, PRESENCE_MS, ValidatorSet};
 use quorate_types::{Instruction, TimestampMs, Transaction};
 
-/// How often it looks, milliseconds.
+/// Interval at which the operator checks on its change, in milliseconds.
 const OPERATE_MS: u64 = 40;
 
-/// The one change that is wanted now.
+/// The validator set change that the operator is currently carrying out.
 pub(super) struct Order {
     pub(super) change: Change,
-    /// The next set, until its roll has been called with success.
+    /// The next validator set, until the check that its members are reachable has passed.
     pub(super) unchecked: Option<ValidatorSet>,
-    /// What was signed for it, and for which time.
+    /// The transactions that were signed for this change, each with its signing time.
     sent: Vec<(TimestampMs, Transaction)>,
 }
 
-/// Signatures under a change. They name no epoch, and whoever holds them can put them in the order of another set.
+/// The signatures that approve a change. They name no epoch, so their holder can reorder them for another
+/// validator set.
 #[derive(Clone)]
 pub(super) struct Paper {
     pub(super) change: Change,
     pub(super) approvers: Vec<usize>,
     approved: TimestampMs,
-    /// When the new key signed; `None` if a thief has it, who signs whenever it likes.
+    /// The time at which the new key signed, or `None` if an attacker has that key and can sign at any time.
     pub(super) attended: Option<TimestampMs>,
 }
 
@@ -47,18 +49,20 @@ impl World {
         self.nodes[node].now(self.now_ms).clock.max(tip.unwrap_or_default())
     }
 
-    /// So much time passes on all wall clocks, in which nothing happens.
+    /// Advances all wall clocks by `ms` milliseconds, without processing any event.
     pub(super) fn leap(&mut self, ms: u64) {
         self.nodes.iter_mut().for_each(|node| node.skew_ms += ms as i64);
     }
 
-    /// A change, signed at this time by all who have a say.
+    /// Returns the approvals of a change, signed at time `at` by every validator that is entitled to approve
+    /// it.
     pub(super) fn paper(&self, change: Change, at: TimestampMs) -> Paper {
         let approvers = change.renewed().map_or_else(|| self.seated(), |node| vec![node]);
         Paper { change, approvers, approved: at, attended: Some(at) }
     }
 
-    /// The transaction for the last epoch; `None` if nobody who has approved has a seat there.
+    /// Builds the change's transaction for the latest epoch. Returns `None` if no approver is a validator in
+    /// it.
     pub(super) fn transaction(&self, paper: &Paper) -> Option<Transaction> {
         let epoch = self.roster.last();
         let (set, attended) = (self.roster.set(epoch), paper.attended.unwrap_or_else(|| self.time_at(0)));
@@ -81,10 +85,11 @@ impl World {
         clients::ending(epoch, instruction?)
     }
 
-    /// From now on this change is wanted; if it `looks`, once the next set is there.
+    /// Makes the operator start this change. If `looks` is set, it first waits until the next validator set
+    /// is reachable.
     pub(super) fn order(&mut self, change: Change, looks: bool) {
         self.note(Mark::All, || format!("{change:?}"));
-        // R53: new keys wait until the last ones are old enough by every clock.
+        // R53: a key rotation waits until the previous keys are old enough on every clock.
         let seat = change
             .renewed()
             .and_then(|node| self.roster.seats(self.roster.last()).iter().find(|seat| seat.0 == node));
@@ -107,7 +112,7 @@ impl World {
             && let Some(plan) = self.members.planned.pop_front()
         {
             let joins = plan.rotated.or(plan.added).map(|node| self.make_key(node));
-            // A plan knows that each set bears its faulty ones, newcomers among them.
+            // The plan ensures that each set tolerates its faulty validators, including new ones.
             self.order(Change { leaves: plan.rotated.or(plan.removed), joins }, false);
         }
         let Some(mut order) = self.members.order.take() else { return Ok(()) };
@@ -122,7 +127,8 @@ impl World {
         sent.into_iter().try_for_each(|(node, transaction)| self.submit(node, &[transaction]))
     }
 
-    /// Signed again whenever no signature is fresh by the node's time.
+    /// Returns the change's transaction for a node, signing it again if no signature is fresh by that node's
+    /// clock.
     fn signed_for(&self, order: &mut Order, node: usize) -> Option<Transaction> {
         let at = self.time_at(node);
         let is_fresh = |(signed, _): &&(TimestampMs, _)| signed.0.abs_diff(at.0) < PRESENCE_MS / 2;
@@ -139,7 +145,8 @@ impl World {
         order.sent.iter().find(is_fresh).map(|(_, transaction)| transaction.clone())
     }
 
-    /// R46b: the look at the next set. A liar says that all is well.
+    /// Returns whether enough of the next validator set is reachable (R46b). Byzantine nodes always report
+    /// that they are.
     fn is_there(&self, change: Change, next: &ValidatorSet) -> bool {
         let newcomer = change.joins.map(|(node, _)| node).filter(|_| change.renewed().is_none());
         let runs = |node: usize| self.nodes[node].process.is_some();
@@ -156,7 +163,7 @@ impl World {
         .is_ok()
     }
 
-    /// R46: a leaver is switched off the moment that it may be.
+    /// Switches a removed validator off as soon as that is permitted (R46).
     pub(super) fn watch_leaver(&mut self) {
         let Some((node, epoch)) = self.members.leaver else { return };
         let Some(replica) = self.nodes[node].replica().filter(|replica| replica.epoch() >= epoch) else {

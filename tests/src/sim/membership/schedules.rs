@@ -1,5 +1,6 @@
-//! Thirteen schedules, each of which needs one rule; the sixth has two parts. They are told for any number of validators: D is
-//! the last one, E a newcomer, and Z are as many as a quorum can do without, so that all others are needed when they are silent.
+//! Thirteen scripted membership scenarios, each of which fails without one particular rule. The sixth has two
+//! parts. They work for any number of validators. D is the last validator, E is a new one, and Z is a group
+//! as large as a quorum can spare, so every other validator is needed while Z is silent.
 
 use super::Step;
 use super::links::{ALL, of};
@@ -14,19 +15,21 @@ use quorate_consensus::Replica;
 use quorate_journal::PowerLoss;
 use quorate_types::{Epoch, View};
 
-/// A schedule that does not get where it is meant to shows nothing.
+/// Fails the scenario unless it has reached the intended situation, because it would otherwise test nothing.
 fn as_told(holds: bool, what: &str) -> Step {
     if holds { Ok(()) } else { Err(Violation(format!("script: it is not so that {what}"))) }
 }
 
 impl World {
-    /// D, E and Z.
+    /// Returns the scenario's roles: the last validator D, the new validator E, and the group Z that a quorum
+    /// can spare.
     fn cast(&self) -> (usize, usize, Vec<usize>) {
         let n = self.settings.replicas;
         (n - 1, n, (n - 1 - dispensable(n)..n - 1).collect())
     }
 
-    /// 1. D, replaced, holds the only C of that; Z is silent.
+    /// Scenario 1: validator D is replaced, and only D has the commit certificate of that change. The group Z
+    /// is silent.
     pub(super) fn leaver_took_it_along(&mut self) -> Step {
         let (d, e, z) = self.cast();
         self.reseat(Some(d), Some(e))?;
@@ -38,7 +41,8 @@ impl World {
         as_told(self.up().all(|node| node.index == d || self.epoch(node.index) == Epoch(0)), "only D knows")
     }
 
-    /// 2. Z alone puts the first C of the next epoch together, shows it to D and falls silent. D goes; the power fails for all.
+    /// Scenario 2: only the group Z assembles the next epoch's first commit certificate. Z sends it to the
+    /// replaced validator D and falls silent. D is switched off, and all nodes lose power.
     pub(super) fn power_fails_as_leaver_goes(&mut self) -> Step {
         let (d, e, z) = self.cast();
         self.reseat(Some(d), Some(e))?;
@@ -58,7 +62,8 @@ impl World {
         Ok(())
     }
 
-    /// 3. Z is silent and D's keys are renewed: the first C of the next epoch needs D's new vote.
+    /// Scenario 3: validator D rotates its keys while the group Z is silent, so the next epoch's first commit
+    /// certificate needs the vote of D's new key.
     pub(super) fn each_waits_for_the_other(&mut self) -> Step {
         let (d, _, z) = self.cast();
         self.switch_off(&z);
@@ -73,7 +78,8 @@ impl World {
         self.settle()
     }
 
-    /// 4. D was removed, came back and lost its disk. With new keys it passes all that on its way up from genesis.
+    /// Scenario 4: validator D is removed, added again, and loses its disk. With new keys, it syncs from
+    /// genesis through all those changes.
     pub(super) fn through_its_own_past(&mut self) -> Step {
         let (d, ..) = self.cast();
         self.removed_and_back(d)?;
@@ -82,7 +88,8 @@ impl World {
         Ok(())
     }
 
-    /// 5. A quorum of the first validators leaves, one after the other, and the disk of each is found.
+    /// Scenario 5: a quorum of the original validators leaves one by one, and an attacker obtains each one's
+    /// disk.
     pub(super) fn blind_leaver(&mut self) -> Step {
         let (_, mut newcomer, _) = self.cast();
         for node in 0..self.roster.set(Epoch(0)).quorum().q() {
@@ -94,20 +101,23 @@ impl World {
         Ok(())
     }
 
-    /// 6. E was approved and gave up; the primary lies, and proposes it.
+    /// Scenario 6a: the new validator E is approved but withdraws. A Byzantine primary proposes its admission
+    /// anyway.
     pub(super) fn newcomer_that_gave_up(&mut self) -> Step {
         self.break_into(0, Kind::DoubleVoter)?;
         self.give_up(self.cast().1)
     }
 
-    /// 6. E is to replace D, and only Z hears it. Then Z falls silent.
+    /// Scenario 6b: the new validator E is to replace D, but only the group Z can reach E. Then Z falls
+    /// silent.
     pub(super) fn newcomer_behind_a_firewall(&mut self) -> Step {
         let (d, e, z) = self.cast();
         let deaf: Vec<_> = (0..d).filter(|node| !z.contains(node)).collect();
         self.try_behind_firewall((d, e), &deaf, &z)
     }
 
-    /// 7. D has signed two renewals, and the older one's machine is stolen. That one comes second; another time, first.
+    /// Scenario 7: validator D signs two key rotations, and the machine with the older one is stolen. The
+    /// stolen rotation is submitted once after the other, and once before it.
     pub(super) fn older_card(&mut self) -> Step {
         let (d, ..) = self.cast();
         self.lose_card(d);
@@ -118,7 +128,7 @@ impl World {
         let older = self.lose_card(d);
         let newer = Change { joins: Some(self.make_key(d)), ..older };
         let void = self.paper(newer, self.time_at(d));
-        // No rule can refuse it: the seat is one of the f, until its member has signed again.
+        // No rule can reject it. The validator counts as faulty until its member has rotated the keys again.
         self.order(older, false);
         self.until_level()?;
         self.submit(0, self.transaction(&void).as_slice())?;
@@ -127,13 +137,14 @@ impl World {
         Ok(())
     }
 
-    /// 8. D is removed and comes back; the old approvals are sent again.
+    /// Scenario 8: validator D is removed and added again. An attacker replays the approvals of the removal.
     pub(super) fn removed_back_removed(&mut self) -> Step {
         self.removed_and_back(self.cast().0)?;
         self.replay()
     }
 
-    /// 9. D finds that it has lost its record, and gets new keys while it runs. Then it is needed.
+    /// Scenario 9: validator D detects that it has lost its vote log, and rotates its keys without a restart.
+    /// Its vote is then needed for a quorum.
     pub(super) fn lost_renewed_mute(&mut self) -> Step {
         let (d, _, z) = self.cast();
         self.restore_backup(d)?;
@@ -144,8 +155,8 @@ impl World {
         self.pay(1)
     }
 
-    /// 10. Some sign Commits for a block that the next view drops. Later the seats whose signatures it lacks are broken into,
-    ///     each when the one before has recovered.
+    /// Scenario 10: some validators sign Commits for a block that the next view drops. An attacker later
+    /// breaks into the validators whose signatures are missing, each after the previous one has recovered.
     pub(super) fn years_apart(&mut self) -> Step {
         let (n, few, height) = (self.settings.replicas, self.cast().2, self.checker.height().next());
         self.members.links.hold(PREPARE, ALL, !of(&few));
@@ -166,7 +177,8 @@ impl World {
         Ok(())
     }
 
-    /// 11. D's keys are renewed, then another's, while D hears nothing. It comes back with the network key of two epochs ago.
+    /// Scenario 11: the keys of validator D and then of another are rotated while D is offline. D returns
+    /// with its network key of two epochs ago.
     pub(super) fn two_epochs_in_a_second(&mut self) -> Step {
         let (d, ..) = self.cast();
         self.members.links.is_strict = true;
@@ -178,7 +190,8 @@ impl World {
         self.switch_on(&[d])
     }
 
-    /// 12. E has replaced B, and a quorum with E certifies a block. B and the rest, who never saw that epoch, seal.
+    /// Scenario 12: E replaces validator B, and a quorum with E certifies a block. B and the other survivors,
+    /// which never saw that epoch, then attempt disaster recovery.
     pub(super) fn end_that_the_dead_saw(&mut self) -> Step {
         let (d, e, z) = self.cast();
         let (b, mut survivors) = (1, (0..=z.len()).collect::<Vec<_>>());
@@ -195,7 +208,8 @@ impl World {
         Ok(())
     }
 
-    /// 13. D cannot read changes. While Z is silent one waits, and harms nothing; then D stops before it, until it is upgraded.
+    /// Scenario 13: validator D runs an old release that cannot decode changes. While the group Z is silent,
+    /// a change waits without harm. Once it commits, D halts before that block until it is upgraded.
     pub(super) fn one_old_program(&mut self) -> Step {
         let (d, _, z) = self.cast();
         self.members.links.old_program = Some(d);

@@ -1,4 +1,5 @@
-//! Runs that go step by step: each step waits for what it is about, while the seed decides delays and losses as ever.
+//! Scripted membership scenarios ("stories"). Each step waits for its intended situation, while the seed
+//! still decides delays and losses.
 
 use super::Step;
 use crate::sim::plan::Plan;
@@ -6,49 +7,51 @@ use crate::sim::scenario::Scenario;
 use crate::sim::world::World;
 use serde::{Deserialize, Serialize};
 
-/// Machines beside those of the first validators; they are off until they are to get a seat.
+/// Number of spare nodes, which stay offline until they are about to become validators.
 const SPARES: usize = 2;
 
-/// What members and thieves do in a run.
+/// A scripted scenario of validator set changes and attacks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Story {
-    /// Seats change, disks are lost, keys are stolen: whatever the seed wants.
+    /// A sequence of validator set changes, lost disks and stolen keys, generated from the seed.
     Years,
-    /// The leaver holds the only C of its leaving.
+    /// A removed validator holds the only commit certificate of its removal.
     LeaverTookItAlong,
-    /// The leaver sees a C of the next epoch first; all others restart.
+    /// A removed validator is the first to see a commit certificate of the next epoch. All others then
+    /// restart.
     PowerFailsAsLeaverGoes,
-    /// An epoch's first C needs the new key.
+    /// An epoch's first commit certificate needs the vote of a newly rotated key.
     EachWaitsForTheOther,
-    /// Who was removed and came back syncs from genesis.
+    /// A validator that was removed and added again syncs from genesis.
     ThroughItsOwnPast,
-    /// Leavers' disks are found years later.
+    /// An attacker obtains the disks of former validators years later.
     BlindLeaver,
-    /// A liar sends an approved card a day later.
+    /// A Byzantine primary proposes an approved but abandoned admission a day later.
     NewcomerThatGaveUp,
-    /// Only those hear the newcomer who then fall silent.
+    /// A new validator is reachable only by validators that then fall silent.
     NewcomerBehindAFirewall,
-    /// Of two renewals the stolen one comes second, then first.
+    /// Of two signed key rotations, the stolen one is submitted once second and once first.
     OlderCard,
-    /// The approvals of a removal are sent again.
+    /// The approvals of a validator's removal are replayed after it has rejoined.
     RemovedBackRemoved,
-    /// A lost record, then new keys without a restart.
+    /// A validator loses its vote log, and rotates its keys without a restart.
     LostRenewedMute,
-    /// Commits for a dropped block, and one break-in after the other.
+    /// Some validators sign Commits for a dropped block, and an attacker later breaks into the others one by
+    /// one.
     YearsApart,
-    /// Who renews its network key is two epochs behind.
+    /// A validator that rotates its network key falls two epochs behind.
     TwoEpochsInASecond,
-    /// Those seal who never saw the last epoch.
+    /// Validators that never saw the last epoch attempt disaster recovery.
     EndThatTheDeadSaw,
-    /// One validator cannot read the change.
+    /// One validator runs an old release that cannot decode a validator set change.
     OneOldProgram,
-    /// Seats recover by the clock, and an intruder breaks into more than f of them.
+    /// Validators recover on a schedule, while an attacker breaks into more than f of them over time.
     MobileIntruder,
-    /// The same for a thousand break-ins.
+    /// The `MobileIntruder` scenario with a thousand break-ins.
     Centuries,
 }
 
-/// A scenario for each, in their order.
+/// One scenario for each variant of `Story`, in the same order.
 pub(in super::super) const STORIES: [Scenario; 17] = [
     Scenario {
         name: "membership",
@@ -138,7 +141,7 @@ pub(in super::super) const STORIES: [Scenario; 17] = [
 ];
 
 impl Story {
-    /// The plan in which nothing else happens.
+    /// Returns a plan that runs this scripted scenario and has no other faults.
     #[must_use]
     pub fn plan(self) -> Plan {
         Plan { story: Some(self), spares: SPARES, transactions: Some(0), heal_ms: 1, ..Plan::default() }
@@ -146,7 +149,7 @@ impl Story {
 }
 
 impl World {
-    /// Plays a story, and heals what it leaves.
+    /// Runs a scripted scenario, and then heals any faults that it leaves behind.
     pub(in super::super) fn tell(&mut self, story: Story) -> Step {
         self.silent.extend(self.unseated());
         self.pay(1)?;

@@ -1,4 +1,5 @@
-//! Where the chain would end if some validators sealed this very moment, and all others burned (R49). The run goes on.
+//! Computes where the chain would end if some validators began disaster recovery now and all others were
+//! permanently lost (R49). The run itself continues.
 
 use crate::sim::checker::Violation;
 use crate::sim::clients::CHAIN;
@@ -11,7 +12,7 @@ use quorate_types::ValidatorSet;
 use quorate_types::codec::List;
 use quorate_types::decision::Decision;
 
-/// The set that a block begins, if it ends its epoch.
+/// Returns the next validator set, if the block ends its epoch.
 fn set_after(block: &SealedBlock, present: &ValidatorSet) -> Option<ValidatorSet> {
     match block.block().transactions.first()?.body().instructions.first()?.instruction.decision()? {
         (Decision::Seat(change), _) => change.apply(present).ok(),
@@ -20,14 +21,14 @@ fn set_after(block: &SealedBlock, present: &ValidatorSet) -> Option<ValidatorSet
 }
 
 impl World {
-    /// What a running node would write out, for the keys that it answers for.
+    /// Returns the final signed statement that a running node would write with its uncompromised keys.
     fn seal(&self, node: usize) -> Option<Seal> {
         let (one, executor) = (&self.nodes[node], self.nodes[node].executor()?);
         let (context, certificate) =
             (&self.contexts[executor.tip().epoch.0 as usize], executor.tip().certificate.as_ref());
         let keys = one.storage.keys.keys().filter(|key| !self.members.spent.contains(key));
         let words = keys.filter_map(|key| {
-            // Only the open record can hold anything of the ledger's epoch.
+            // Only the open vote log can hold votes of the ledger's epoch.
             let record =
                 one.journal().filter(|journal| journal.key == *key).map(|journal| journal.recall(None));
             let sign = |claims: &_| sign_claims(self.settings.verify, *key, claims);
@@ -40,7 +41,8 @@ impl World {
         })
     }
 
-    /// Whether the seals of these nodes are enough for a successor; if so, it must have all that is certified.
+    /// Returns whether the final statements of these nodes suffice to start a successor chain. If they do,
+    /// checks that it would include every certified block.
     pub(super) fn succeed(&mut self, nodes: &[usize]) -> Result<bool, Violation> {
         let tips = nodes.iter().filter_map(|node| Some(self.nodes[*node].executor()?.tip()));
         let Some(longest) = tips.max_by_key(|tip| tip.height) else { return Ok(false) };

@@ -1,4 +1,5 @@
-//! Who breaks into validators, finds old disks, and sends signatures that nobody wants to count; and how it is thrown out.
+//! The simulated attacker, which breaks into validators, obtains old disks and replays unwanted approvals,
+//! and the recovery that evicts it.
 
 use super::Step;
 use super::operator::Paper;
@@ -9,20 +10,20 @@ use crate::sim::slip::Slip;
 use crate::sim::world::{Event, World};
 
 impl World {
-    /// The thief gets every key that is on a node's disk.
+    /// Gives the attacker every key on a node's disk, and checks that no fork has become possible.
     fn steal_keys(&mut self, node: usize) -> Step {
         self.nodes[node].storage.keys.keys().for_each(|key| self.checker.steal(public_key(*key)));
         self.checker.has_no_fork()
     }
 
-    /// Nobody guards the disk of a member that has left.
+    /// Gives the attacker the keys on the unguarded disk of a former validator.
     pub(super) fn find_disk(&mut self, node: usize) -> Step {
         self.fired("leaver's disk stolen");
         self.steal_keys(node)
     }
 
-    /// A seat's key is about to count among the f. R55 is assumed here, and run in `mobile.rs`: if the key has shared an epoch with f
-    /// such keys, its seat has recovered before this happens.
+    /// Marks a validator's key as faulty. R55 is assumed here and tested in `mobile.rs`: if the key has
+    /// shared an epoch with f faulty keys, the validator first recovers and rotates it.
     pub(super) fn spend_key(&mut self, node: usize) -> Step {
         let key = |world: &Self| world.roster.seat(world.roster.last(), node).map(|(_, key)| key);
         let is_full = |epoch| {
@@ -38,19 +39,20 @@ impl World {
         Ok(())
     }
 
-    /// The thief takes a node's keys, and makes it lie.
+    /// Steals a node's keys and makes the node Byzantine, keeping each epoch within f faulty keys.
     pub(super) fn break_into(&mut self, node: usize, kind: Kind) -> Step {
         self.spend_key(node)?;
         self.intrude(node, kind)
     }
 
-    /// Any way of lying that needs no second machine.
+    /// Picks a random Byzantine behaviour that needs no second machine.
     pub(super) fn some_kind(&mut self) -> Kind {
         let kinds: Vec<_> = Kind::ALL.into_iter().filter(|kind| *kind != Kind::Twins).collect();
         kinds[self.random.below(kinds.len() as u64) as usize]
     }
 
-    /// A break-in that nobody has made room for.
+    /// Steals a node's keys and makes the node Byzantine, without ensuring that each epoch stays within f
+    /// faulty keys.
     pub(super) fn intrude(&mut self, node: usize, kind: Kind) -> Step {
         self.fired("break-in");
         (self.nodes[node].standing, self.nodes[node].liar) = (Standing::Byzantine, Some(Liar::new(kind)));
@@ -59,7 +61,7 @@ impl World {
         self.steal_keys(node)
     }
 
-    /// R54: a clean start, then new keys.
+    /// Recovers a compromised node by a clean restart followed by a key rotation (R54).
     pub(super) fn recover(&mut self, node: usize) -> Step {
         self.fired("recovery");
         let early = self.slips(Slip::KeysBeforeCleanStart).then(|| self.make_key(node));
@@ -73,7 +75,7 @@ impl World {
         Ok(())
     }
 
-    /// A member signs for new keys on a machine that is then stolen.
+    /// Signs a key rotation on a machine that is then stolen, and returns the change.
     pub(super) fn lose_card(&mut self, node: usize) -> Change {
         self.fired("signed card stolen");
         let key = self.unused_key();
@@ -85,7 +87,7 @@ impl World {
         change
     }
 
-    /// Sends a change to all; liars propose it, valid or not.
+    /// Sends an unwanted change to all validators. Byzantine ones propose it even if it is invalid.
     pub(super) fn smuggle(&mut self, paper: &Paper) -> Step {
         let Some(transaction) = self.transaction(paper) else { return Ok(()) };
         self.fired("unwanted change sent");
@@ -100,7 +102,7 @@ impl World {
         self.settle()
     }
 
-    /// Sends each hoarded change that fits the seats, once.
+    /// Replays once each collected change that applies to the current validator set.
     pub(super) fn replay(&mut self) -> Step {
         let seated = self.seated();
         let fits = |paper: &mut Paper| paper.change.leaves.is_none_or(|node| seated.contains(&node));

@@ -1,4 +1,4 @@
-//! The steps that stories are made of.
+//! The steps from which scripted membership scenarios are built.
 
 use super::Step;
 use super::links::of;
@@ -14,16 +14,16 @@ use quorate_consensus::Replica;
 use quorate_types::quorum::Quorum;
 use quorate_types::validator::{KEYS_KEPT_MS, PRESENCE_MS};
 
-/// How long anything may take that must come about, milliseconds.
+/// Time limit for any condition that a scenario waits for, in milliseconds.
 const PATIENCE_MS: u64 = 3 * TIMEOUT_MAX_MS;
-/// Time between two things that members do, milliseconds.
+/// Time between two operator actions, in milliseconds.
 pub(super) const PAUSE_MS: u64 = KEYS_KEPT_MS + 2 * PRESENCE_MS;
-/// Longer than a liar can date a block back (R6), milliseconds.
+/// One day in milliseconds, which is longer than a Byzantine primary can backdate a block (R6).
 const DAY_MS: u64 = 24 * 3_600_000;
-/// Long enough for a few blocks where nothing is wrong, milliseconds.
+/// Time in milliseconds that suffices for a few blocks when there are no faults.
 pub(super) const MOMENT_MS: u64 = 200;
 
-/// How many of `n` a quorum can do without.
+/// Returns how many of `n` validators a quorum can do without.
 pub(super) fn dispensable(n: usize) -> usize {
     n - Quorum::of(n).q()
 }
@@ -34,12 +34,12 @@ impl World {
         self.roster.nodes(self.roster.last()).collect()
     }
 
-    /// All other nodes.
+    /// Returns the nodes that are not validators in the latest epoch.
     pub(super) fn unseated(&self) -> Vec<usize> {
         (0..self.nodes.len()).filter(|node| self.own_seat(*node, self.roster.last()).is_none()).collect()
     }
 
-    /// Lets things happen for so long, or until something has come about; gives whether it has.
+    /// Runs the simulation for `ms` milliseconds or until `done` returns true, and returns whether it did.
     pub(super) fn run_for(&mut self, ms: u64, done: impl Fn(&Self) -> bool) -> Result<bool, Violation> {
         let end_ms = self.now_ms + ms;
         while !done(self) {
@@ -59,7 +59,7 @@ impl World {
         self.run_for(ms, |_| false).map(drop)
     }
 
-    /// L: something must come about.
+    /// Runs the simulation until `done` returns true. Exceeding the time limit is a liveness violation.
     pub(super) fn until(&mut self, what: &str, done: impl Fn(&Self) -> bool) -> Step {
         if self.run_for(PATIENCE_MS, done)? {
             Ok(())
@@ -68,17 +68,18 @@ impl World {
         }
     }
 
-    /// Until the first node has ended the epoch.
+    /// Runs until the first node has committed the pending validator set change.
     pub(super) fn until_changed(&mut self) -> Step {
         self.until("the seat changes", |world| world.members.are_content())
     }
 
-    /// Until all who are on have everything.
+    /// Runs until all running honest nodes have every block and transaction.
     pub(super) fn until_level(&mut self) -> Step {
         self.until("all have everything", |world| world.all_have(world.transactions))
     }
 
-    /// The same; then each of them votes with its seat, and no past epoch can be forked.
+    /// Runs until all running honest nodes are up to date. Then checks that each validator among them can
+    /// vote, and that no past epoch can be forked.
     pub(super) fn settle(&mut self) -> Step {
         self.until_level()?;
         let seated = self.seated();
@@ -91,7 +92,7 @@ impl World {
         self.checker.has_no_fork()
     }
 
-    /// Clients send so many more transactions.
+    /// Makes clients submit `count` more transactions.
     pub(super) fn pay(&mut self, count: usize) -> Step {
         for _ in 0..count.min(TRANSACTIONS - self.transactions) {
             self.transactions += 1;
@@ -112,14 +113,15 @@ impl World {
         nodes.iter().try_for_each(|node| self.boot(*node))
     }
 
-    /// Orders new keys for a seat.
+    /// Starts a key rotation for a validator.
     pub(super) fn renew(&mut self, node: usize) {
         self.fired("keys renewed");
         let joins = Some(self.make_key(node));
         self.order(Change { leaves: Some(node), joins }, true);
     }
 
-    /// Orders that a seat is taken away, given, or both. The newcomer catches up first; the leaver goes as soon as it may.
+    /// Starts a change that removes, adds or replaces a validator. The new validator catches up first, and
+    /// the removed one is switched off as soon as permitted.
     pub(super) fn reseat(&mut self, leaves: Option<usize>, newcomer: Option<usize>) -> Step {
         self.leap(PAUSE_MS);
         self.switch_on(newcomer.as_slice())?;
@@ -144,7 +146,7 @@ impl World {
         self.boot(node)
     }
 
-    /// A validator starts again from a backup that lacks its last votes.
+    /// Restarts a validator from a backup that lacks its latest votes.
     pub(super) fn restore_backup(&mut self, node: usize) -> Step {
         self.spend_key(node)?;
         self.fault(Fault::Backup { node })?;
@@ -152,12 +154,12 @@ impl World {
         self.until_level()?;
         self.fault(Fault::OldDisk { node, down_ms: 0 })?;
         self.boot(node)?;
-        // It is the key that counts as faulty.
+        // The key counts as faulty, not the node.
         self.nodes[node].standing = Standing::Honest;
         self.pass(MOMENT_MS)
     }
 
-    /// A newcomer is approved, signs, and gives up; a day later somebody sends that.
+    /// Approves a new validator that then withdraws. An attacker submits the signed admission a day later.
     pub(super) fn give_up(&mut self, newcomer: usize) -> Step {
         self.fired("newcomer gave up");
         let change = Change { leaves: None, joins: Some((newcomer, self.unused_key())) };
@@ -166,8 +168,8 @@ impl World {
         self.smuggle(&paper)
     }
 
-    /// A newcomer that the `deaf` do not hear is to replace a validator, and is given up if the command refuses. Either way the
-    /// chain must go on without the `absent`.
+    /// Tries to replace a validator with a new one that the nodes in `deaf` cannot reach, and gives up if the
+    /// command refuses. In both cases, the chain must then continue without the nodes in `absent`.
     pub(super) fn try_behind_firewall(
         &mut self,
         (leaves, newcomer): (usize, usize),

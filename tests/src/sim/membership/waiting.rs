@@ -1,4 +1,5 @@
-//! Changes of seats that wait beside a node's pool. Each is alone in its block, if the chain's own admission lets it in.
+//! Pending validator set changes, which are kept next to a node's mempool. Each gets a block of its own, if
+//! the chain's admission check accepts it.
 
 use crate::sim::clients::CHAIN;
 use quorate_consensus::SealedBlock;
@@ -9,28 +10,29 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// For how long an admission is taken to stay as it is, milliseconds.
+/// How long the result of an admission check is cached, in milliseconds.
 const SAME_FOR_MS: u64 = 4_000;
 
-/// What one node has found out for all of a run: a change's signatures are always real, and would take most of its time.
+/// Validation results that all nodes of a run share. Changes always have real signatures, whose verification
+/// would otherwise dominate the run time.
 #[derive(Default)]
 pub(super) struct Verdicts {
-    /// By transaction and time. Within an epoch nothing else that it depends on changes.
+    /// Admission results by transaction and time. Their other inputs do not change within an epoch.
     admitted: BTreeMap<(TransactionId, u64), bool>,
     valid: BTreeSet<BlockHash>,
 }
 
-/// Those of one process.
+/// The pending validator set changes of one running node.
 pub(in super::super) struct Waiting {
     changes: Vec<Transaction>,
-    /// What a liar proposes, valid or not.
+    /// A change that a Byzantine primary proposes even if it is invalid.
     pub(super) forced: Option<Transaction>,
-    /// R40.
+    /// Changes whose omission no longer counts as censorship by the primary (R40).
     pub(in super::super) excused: BTreeSet<TransactionId>,
     verdicts: Rc<RefCell<Verdicts>>,
 }
 
-/// Whether it is meant to end the ledger's epoch.
+/// Returns whether a change is meant to end the ledger's current epoch.
 fn is_due(change: &Transaction, ledger: &Ledger) -> bool {
     change.body().nonce.0 == ledger.tip().epoch.0
 }
@@ -44,7 +46,7 @@ impl Waiting {
         &self.changes
     }
 
-    /// False if it is known, or for another epoch.
+    /// Adds a pending change. Returns false if it is already known or is for another epoch.
     pub(in super::super) fn insert(&mut self, ledger: &Ledger, change: &Transaction) -> bool {
         let is_new = is_due(change, ledger) && !self.changes.contains(change);
         self.changes.extend(is_new.then(|| change.clone()));
@@ -60,7 +62,7 @@ impl Waiting {
         self.forced.take_if(|change| !is_due(change, ledger));
     }
 
-    /// Those that a child of `parent` could hold, if it were made at this time.
+    /// Returns the pending changes that a child of `parent` could include at the time `clock`.
     pub(in super::super) fn ready<'a>(
         &'a self,
         ledger: &'a Ledger,
@@ -86,7 +88,7 @@ impl Waiting {
         self.forced.iter().chain(self.changes.iter().filter(move |change| is_admitted(change) == Some(true)))
     }
 
-    /// A block with a change is found valid once for all.
+    /// Validates a block, caching the result for all nodes if it is a valid block with a change.
     pub(in super::super) fn validate(
         &self,
         block: &SealedBlock,

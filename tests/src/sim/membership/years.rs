@@ -1,7 +1,8 @@
-//! The life of a consortium as the seed makes it up: one episode after the other, most of them a change in bad weather.
+//! The generated membership scenario: a random sequence of episodes, most of which change the validator set
+//! during faults.
 //!
-//! Members see to it that a quorum of each set is honest and on, and that at most f keys of an epoch are broken into or come
-//! back from a backup. All else is for the rules to bear.
+//! The scenario keeps a quorum of each set honest and online, and at most f keys of each epoch stolen or
+//! restored from a backup. The protocol must tolerate everything else.
 
 use super::Step;
 use super::links::{ALL, of};
@@ -12,11 +13,12 @@ use crate::sim::roster::Change;
 use crate::sim::world::World;
 use quorate_types::quorum::Quorum;
 
-/// Episodes of a run.
+/// Number of episodes in a run.
 const EPISODES: usize = 6;
-/// Moments of a storm at which faults begin, clients pay and survivors seal.
+/// Number of points in a period of faults at which new faults begin, clients submit and disaster recovery is
+/// checked.
 const GUSTS: usize = 4;
-/// Fewer validators can do without nobody.
+/// Minimum number of validators. A smaller set tolerates no fault.
 const SEATS_MIN: usize = 4;
 
 impl World {
@@ -57,7 +59,7 @@ impl World {
             (9..=11, Some(_)) => self.reseat(Some(node), newcomer)?,
             (12 | 13, Some(newcomer)) => return self.unwanted(node, newcomer),
             (14, _) => {
-                // The second one may be the first block of its epoch.
+                // The second change may be in the first block of its epoch.
                 let other = self.some_honest(1, &[node])[0];
                 self.renew(other);
                 self.until_changed()?;
@@ -71,7 +73,7 @@ impl World {
         self.storm(None)
     }
 
-    /// A change that must not come about.
+    /// Attempts a validator set change that must not take effect.
     fn unwanted(&mut self, node: usize, newcomer: usize) -> Step {
         let n = self.seated().len();
         match self.random.below(3) {
@@ -91,8 +93,8 @@ impl World {
         }
     }
 
-    /// Faults while the change that is ordered takes its course. It must be done before the absent are back, and without the
-    /// old key of the `unfit`.
+    /// Injects faults while the pending change proceeds. The change must complete before the stopped
+    /// validators return, and without the old key of the node `unfit`.
     pub(super) fn storm(&mut self, unfit: Option<usize>) -> Step {
         let (seated, leaver) = (self.seated(), self.members.leaver.map(|(node, _)| node));
         let change = self.members.order.as_ref().map(|order| order.change);
@@ -101,7 +103,7 @@ impl World {
         let spare = dispensable(seated.len()).min(dispensable(next))
             - self.coalition.len()
             - usize::from(unfit.is_some());
-        // Nobody goes who may be the only one to know how the last epoch began.
+        // Stop no node that may be the only one to know how the last epoch began.
         let count =
             if self.random.chance(40) && self.up().all(|node| self.epoch(node.index) == self.roster.last()) {
                 spare
@@ -137,14 +139,14 @@ impl World {
         leaver.map_or(Ok(()), |node| self.find_disk(node))
     }
 
-    /// So many of these, or all.
+    /// Picks `count` of the given nodes at random, or all if there are fewer.
     fn some(&mut self, count: usize, mut nodes: Vec<usize>) -> Vec<usize> {
         (0..count.min(nodes.len()))
             .map(|_| nodes.swap_remove(self.random.below(nodes.len() as u64) as usize))
             .collect()
     }
 
-    /// So many honest validators, but none of these.
+    /// Picks `count` honest validators at random, excluding those in `but`.
     fn some_honest(&mut self, count: usize, but: &[usize]) -> Vec<usize> {
         let mut nodes = self.seated();
         nodes.retain(|node| !self.is_byzantine(*node) && !but.contains(node));
