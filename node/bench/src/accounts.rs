@@ -13,42 +13,44 @@ use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-/// The most that an account is given, in units of the native asset. Each pays one unit a transfer and gets as much.
+/// The maximum amount with which a sending account is funded, in units of the native asset. Each account pays
+/// one unit per transfer and receives as much.
 const FUNDS: u128 = 1_000;
 /// The balance below which an account is funded, unless there are very many accounts.
 const FUNDS_LOW: u128 = 20;
-/// The sum of the lowest balances of very many accounts. It is several times the capacity of a mempool.
+/// The minimum total balance of all sending accounts if there are very many. It is several times the capacity
+/// of a mempool.
 const FUNDS_LOW_TOTAL: u128 = 400_000;
 /// The number of funding transactions that are pending at a time, because a mempool limits those of one account.
 const FUNDING_BATCH: usize = 128;
-/// How long funding may stand still.
+/// The time without progress after which funding fails.
 const PATIENCE: Duration = Duration::from_secs(20);
-/// Accounts between two looks at the stop signal.
+/// The number of accounts that are processed between two checks of the stop signal.
 const LOOK_EVERY: usize = 64;
 
-/// An account that sends.
+/// An account that sends benchmark transactions.
 #[derive(Debug)]
 pub(crate) struct Account {
-    /// Its key.
+    /// The account's signing key.
     pub(crate) key: SecretKey,
     /// The key that signs in place of `key`, if the account is an Ethereum wallet.
     pub(crate) wallet: Option<Secp256k1Key>,
-    /// Its address.
+    /// The account's address.
     pub(crate) address: AccountId,
-    /// The nonce of its next transaction.
+    /// The nonce of the account's next transaction.
     pub(crate) nonce: Nonce,
 }
 
-/// All of them; account `a` sends by lane `a % lanes`.
+/// All sending accounts. Account `a` uses the connection (lane) `a % lanes`.
 #[derive(Debug)]
 pub(crate) struct Accounts(pub(crate) Vec<Account>);
 
 impl Accounts {
-    /// Makes the keys, asks for the accounts, and funds those that hold too little. The first `wallets` accounts
-    /// are Ethereum wallets.
+    /// Derives the keys, queries the accounts, and funds those whose balance is too low. The first `wallets`
+    /// accounts are Ethereum wallets.
     ///
     /// # Errors
-    /// When a node fails, the funds do not suffice, or the chain takes no new accounts.
+    /// Fails if a request fails, the funds are insufficient, or the chain accepts no new accounts.
     pub(crate) fn prepare(
         network: &Network,
         count: usize,
@@ -74,10 +76,10 @@ impl Accounts {
         Ok(accounts)
     }
 
-    /// Asks for every account's nonce; gives what each holds of the native asset.
+    /// Refreshes every account's nonce from the nodes, and returns the balances of the native asset.
     ///
     /// # Errors
-    /// When a node fails.
+    /// Fails if a request to a node fails.
     pub(crate) fn ask(&mut self, network: &Network, stop: &AtomicBool) -> Result<Vec<u128>, BenchError> {
         let each = self.0.len().div_ceil(network.nodes.len()).max(1);
         let parts = self.0.chunks_mut(each).zip(&network.nodes);
@@ -130,7 +132,8 @@ fn lowest_balance(count: usize) -> u128 {
     (FUNDS_LOW_TOTAL / count.max(1) as u128).clamp(2, FUNDS_LOW)
 }
 
-/// What each may be given, so that half of the funds stay.
+/// Returns the amount with which each account is funded, so that the funding account keeps at least half of
+/// its balance.
 fn share(held: u128, count: usize, low: u128) -> Result<u128, BenchError> {
     let each = (held / 2 / count as u128).min(FUNDS);
     if each >= low {
@@ -143,7 +146,7 @@ fn share(held: u128, count: usize, low: u128) -> Result<u128, BenchError> {
     )))
 }
 
-/// Transfers to all of these, as many in a transaction as it takes, and waits for the commits.
+/// Funds these accounts, with as many transfers per transaction as fit, and waits for the commits.
 fn fund(
     network: &Network,
     poor: &[AccountId],
@@ -199,7 +202,7 @@ pub(crate) fn commit(
     wait_until_all_are_at(network, last, stop)
 }
 
-/// Calls again while the node is busy, or limits what this address may ask, until the run is stopped.
+/// Retries a call while the node is busy or rate-limits this address, until the run is stopped.
 fn patiently<T>(stop: &AtomicBool, call: impl Fn() -> Result<T, ClientError>) -> Result<T, ClientError> {
     let deadline = Instant::now() + PATIENCE;
     loop {
@@ -214,7 +217,7 @@ fn patiently<T>(stop: &AtomicBool, call: impl Fn() -> Result<T, ClientError>) ->
     }
 }
 
-/// Waits until all are committed; gives the last height that was seen.
+/// Waits until all the transactions are committed, and returns the last height that was seen.
 fn wait_for(
     node: &Client,
     mut from: Height,
@@ -248,7 +251,8 @@ fn wait_for(
     Ok(from.previous())
 }
 
-/// An older node lacks the calls that this command needs.
+/// Converts a client error, and explains the case of an older node that lacks the calls that the benchmark
+/// needs.
 pub(crate) fn explain(error: ClientError) -> BenchError {
     match error.reason() {
         Some("unknown_method") => BenchError::Invalid(
@@ -276,7 +280,8 @@ fn funding_failed(node: &Client, id: TransactionId) -> BenchError {
     BenchError::Invalid(format!("a transaction that funds the sending accounts failed ({why}){next}"))
 }
 
-/// Every node must know the accounts before it takes their transactions.
+/// Waits until every node has reached `height`, because a node rejects transactions from accounts that it
+/// does not know yet.
 fn wait_until_all_are_at(network: &Network, height: Height, stop: &AtomicBool) -> Result<(), BenchError> {
     let deadline = Instant::now() + PATIENCE;
     for node in &network.nodes {

@@ -12,31 +12,32 @@ use std::time::{Duration, Instant};
 
 /// How long a node is asked to wait for a block.
 const WAIT: Duration = Duration::from_millis(500);
-/// After a node did not answer.
+/// The pause after a node has failed to respond.
 const PAUSE: Duration = Duration::from_millis(50);
 
-/// What the follower works with.
+/// The commit watcher, which follows the chain and records when each transaction of the run is committed.
 pub(crate) struct Follower<'a> {
-    /// All nodes: one is asked at a time, the next if it does not answer.
+    /// All nodes. The watcher uses one at a time, and switches to the next if it does not respond.
     pub(crate) nodes: &'a [Node],
     /// The first height that may hold a transaction of the run.
     pub(crate) from: Height,
-    /// Which transaction an id is.
+    /// The mapping from transaction ids to their numbers in the run.
     pub(crate) numbers: &'a Numbers,
-    /// When they were due.
+    /// The schedule, which gives the time at which each transaction was due.
     pub(crate) schedule: Schedule,
     /// When the run started.
     pub(crate) start: Instant,
-    /// Where each transaction is.
+    /// The state of each transaction of the run.
     pub(crate) tally: &'a Tally,
-    /// Latencies; the lock is held once a block.
+    /// The recorded latencies. The lock is taken once per block.
     pub(crate) timeline: &'a Mutex<Timeline>,
     /// Set when the run is over.
     pub(crate) over: &'a AtomicBool,
 }
 
 impl Follower<'_> {
-    /// Follows until the run is over; gives how many blocks held transactions of the run.
+    /// Follows the chain until the run is over, and returns the number of blocks that held transactions of
+    /// the run.
     pub(crate) fn run(&self) -> u64 {
         let (mut height, mut blocks) = (self.from, 0);
         let mut nodes = self.nodes.iter().cycle();
@@ -59,7 +60,7 @@ impl Follower<'_> {
         blocks
     }
 
-    /// Whether any of them is of this run.
+    /// Records the committed transactions of one block, and returns whether any of them belongs to this run.
     fn see(&self, transactions: &[(TransactionId, bool)], seen: Duration) -> bool {
         let mut timeline = self.timeline.lock().unwrap_or_else(PoisonError::into_inner);
         let mut any = false;

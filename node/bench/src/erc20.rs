@@ -32,7 +32,7 @@ const SHARE: u128 = 1 << 64;
 pub(crate) struct Token {
     chain: ChainId,
     evm_chain_id: u64,
-    /// `None` until the contract is created.
+    /// The token contract's address, or `None` until the contract is created.
     address: Option<Address>,
 }
 

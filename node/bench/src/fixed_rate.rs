@@ -21,18 +21,19 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-/// From when everything is ready until the first transaction is due.
+/// The delay between the end of the preparations and the time at which the first transaction is due.
 const LEAD: Duration = Duration::from_millis(100);
-/// How often the run is looked at.
+/// The interval at which the run's progress is checked.
 const LOOK_EVERY: Duration = Duration::from_millis(20);
-/// How long nothing may be committed after Ctrl-C before the rest counts as lost.
+/// The time without a commit after Ctrl-C at which the remaining transactions count as lost.
 const SETTLE_STOPPED: Duration = Duration::from_secs(2);
-/// How long after the last instant a single run may still send what was due.
+/// How long after the end of its schedule a single run may still send overdue transactions.
 const OVERTIME: Duration = Duration::from_secs(120);
-/// The overtime of a run with `--in-flight`, which is meant to fall behind its schedule.
+/// How long a run with `--in-flight` may continue after the end of its schedule. Such a run is meant to fall
+/// behind.
 const OVERTIME_WITH_WINDOW: Duration = Duration::from_secs(86_400);
 
-/// What all runs have in common.
+/// The network, accounts and options that all runs of one benchmark share.
 pub(crate) struct Bench<'a> {
     pub(crate) options: &'a Options,
     pub(crate) network: &'a Network,
@@ -45,33 +46,35 @@ pub(crate) struct Bench<'a> {
     pub(crate) stop: &'a AtomicBool,
 }
 
-/// What the threads of a run share.
+/// The state that the threads of one run share.
 struct Run<'a> {
     bench: &'a Bench<'a>,
     work: &'a Work,
     schedule: Schedule,
     tally: Tally,
     timeline: Mutex<Timeline>,
-    /// The follower ends.
+    /// Set to stop the commit watcher.
     over: AtomicBool,
     start: Instant,
 }
 
 impl Bench<'_> {
-    /// The run that the options ask for: all that becomes due is sent, however late.
+    /// Performs the single run that the options describe. Every scheduled transaction is sent, even if it is
+    /// late.
     pub(crate) fn run_alone(&mut self) -> Result<Figures, BenchError> {
         let overtime = if self.options.in_flight.is_some() { OVERTIME_WITH_WINDOW } else { OVERTIME };
         self.run(self.options.rate, overtime)
     }
 
-    /// A run at this rate; what is not sent so long after the last instant stays unsent.
+    /// Performs one run at `rate` transactions per second. Transactions that are still unsent `overtime`
+    /// after the end of the schedule stay unsent.
     pub(crate) fn run(&mut self, rate: u32, overtime: Duration) -> Result<Figures, BenchError> {
         let schedule = Schedule::new(rate, self.options.duration, self.lanes);
         let Options { mix, payload, .. } = self.options;
         let recipe = Recipe { chain: self.network.chain, mix, payload: *payload, token: self.token };
         self.output.progress(&format!("signing {} transactions before the run", schedule.count()));
         let work = sign(recipe, &self.accounts, schedule, self.stop)?;
-        // Of nodes elsewhere nobody here knows what they share.
+        // Whether remote nodes share processors is unknown.
         let local = self.network.nodes.iter().all(|node| node.process.is_some());
         // The bound is measured with Ed25519, so it says nothing about Ethereum transactions.
         let applies = local && self.token.is_none();
@@ -88,7 +91,7 @@ impl Bench<'_> {
         run.go(rate, overtime).map(|figures| Figures { signatures_per_s, ..figures })
     }
 
-    /// Asks for the accounts' nonces anew: the last run may have left a gap.
+    /// Queries the accounts' nonces again, because the previous run may have left a gap.
     pub(crate) fn refresh(&mut self) -> Result<(), BenchError> {
         self.accounts.ask(self.network, self.stop).map(|_| ())
     }
@@ -177,8 +180,8 @@ impl Run<'_> {
         Instant::now().saturating_duration_since(self.start)
     }
 
-    /// Until all is sent and settled, nothing moves any more, or it is stopped. Gives what was submitted and what
-    /// the processes used, second by second.
+    /// Monitors the run until all transactions are sent and settled, progress stops, or the run is
+    /// interrupted. Returns the submissions and each process's resource usage per second.
     fn watch(&self, all_sent: impl Fn() -> bool) -> (Vec<u64>, Vec<(String, Usage)>) {
         let mut processes = Processes::new(&self.bench.network.nodes);
         processes.sample();

@@ -14,21 +14,22 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 /// The maximum number of hostile connections.
 pub const HOSTILE_MAX: u32 = 64;
-/// Transactions of a request.
+/// The number of transactions in one hostile request.
 const REQUEST: u64 = 256;
-/// Requests of each kind, sent again and again: each nonce is within what may wait.
+/// The number of prepared requests of each kind, which are sent repeatedly. All their nonces are within the
+/// range that a mempool accepts.
 const REQUESTS: u64 = 8;
 
-/// What became of what they sent.
+/// The counts of the transactions that hostile clients have sent, by outcome.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Hostilities {
     /// Transactions sent.
     pub(crate) sent: u64,
-    /// Those that a node took, to wait for the one that is missing.
+    /// The number of transactions that a node accepted, and that wait behind the nonce gap.
     pub(crate) taken: u64,
-    /// Those that were refused one by one.
+    /// The number of transactions that were rejected individually.
     pub(crate) refused: u64,
-    /// Those of requests that were turned away as a whole.
+    /// The number of transactions in requests that were rejected as a whole.
     pub(crate) turned_away: u64,
 }
 
@@ -43,17 +44,17 @@ impl Hostilities {
     }
 }
 
-/// A connection to one node with what it sends, ready made.
+/// A hostile client with its prepared requests.
 #[derive(Debug)]
 pub(crate) struct Hostile {
     requests: Vec<Vec<u8>>,
 }
 
 impl Hostile {
-    /// Makes the requests of an account that exists.
+    /// Prepares the hostile requests for an existing account.
     ///
     /// # Errors
-    /// None that an account's own key could cause.
+    /// Fails only if a transaction cannot be built, which does not happen with the account's own key.
     pub(crate) fn new(account: &Account, chain: ChainId) -> Result<Self, BenchError> {
         let made = |number: u64, wrong: bool| {
             let memo = Bytes::default();
@@ -63,7 +64,7 @@ impl Hostile {
             let nonce = Nonce(account.nonce.0 + 1 + number);
             let body = TransactionBody::new(chain, account.address, nonce, vec![transfer])?;
             let mut signature = account.key.sign(Domain::Transaction, chain, &body);
-            // In its first half, so that it stays a signature by its form.
+            // Flip a bit in the first half, so that the signature stays well-formed.
             signature.0[0] ^= u8::from(wrong);
             Transaction::with_signatures(body, vec![(account.key.public(), signature)])
         };
@@ -83,7 +84,7 @@ impl Hostile {
         Ok(Self { requests })
     }
 
-    /// Sends all of it to a node, again and again.
+    /// Sends the prepared requests to a node repeatedly, until the run is over.
     pub(crate) fn run(&self, node: &Node, over: &AtomicBool) -> Hostilities {
         let mut all = Hostilities::default();
         for request in self.requests.iter().cycle() {

@@ -3,9 +3,9 @@
 use hdrhistogram::Histogram;
 use std::time::Duration;
 
-/// The longest latency that is told from longer ones, µs.
+/// The highest latency that the histogram can distinguish, in microseconds.
 const LONGEST_US: u64 = 3_600_000_000;
-/// Decimal digits that are exact.
+/// The number of significant decimal digits that the histogram keeps.
 const DIGITS: u8 = 3;
 
 /// Latencies in µs.
@@ -13,7 +13,7 @@ const DIGITS: u8 = 3;
 pub(crate) struct Latencies(Option<Histogram<u64>>);
 
 impl Latencies {
-    /// None yet.
+    /// Creates an empty histogram.
     pub(crate) fn new() -> Self {
         // The bounds are constants that the histogram takes; a test makes one.
         Self(Histogram::new_with_bounds(1, LONGEST_US, DIGITS).ok())
@@ -32,44 +32,44 @@ impl Latencies {
         }
     }
 
-    /// How many.
+    /// Returns the number of recorded latencies.
     pub(crate) fn count(&self) -> u64 {
         self.0.as_ref().map_or(0, Histogram::len)
     }
 
-    /// The latency that this share of all (0 to 100 %) does not exceed, ms.
+    /// Returns the latency at a percentile from 0 to 100, in milliseconds.
     pub(crate) fn percentile_ms(&self, percent: f64) -> f64 {
         self.0.as_ref().map_or(0.0, |histogram| histogram.value_at_percentile(percent) as f64 / 1000.0)
     }
 
-    /// The longest, ms.
+    /// Returns the highest latency, in milliseconds.
     pub(crate) fn max_ms(&self) -> f64 {
         self.0.as_ref().map_or(0.0, |histogram| histogram.max() as f64 / 1000.0)
     }
 
-    /// The mean, ms.
+    /// Returns the mean latency, in milliseconds.
     pub(crate) fn mean_ms(&self) -> f64 {
         self.0.as_ref().map_or(0.0, |histogram| histogram.mean() / 1000.0)
     }
 }
 
-/// A second of a run.
+/// The commit count and latencies of one second of a run.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(crate) struct Second {
-    /// Commits that were seen in it.
+    /// The number of commits that were seen in this second.
     pub(crate) committed: u64,
-    /// Of these, the median latency, ms.
+    /// The median latency of this second's commits, in milliseconds.
     pub(crate) p50_ms: f64,
-    /// The 99th percentile, ms.
+    /// The 99th percentile latency of this second's commits, in milliseconds.
     pub(crate) p99_ms: f64,
 }
 
-/// What the follower writes.
+/// The commit latencies of a run, in total and per second, as the commit watcher records them.
 #[derive(Clone, Debug)]
 pub(crate) struct Timeline {
-    /// Of the whole run.
+    /// The latencies of the whole run.
     pub(crate) all: Latencies,
-    /// The seconds that are over.
+    /// The statistics of each completed second.
     pub(crate) seconds: Vec<Second>,
     /// Commits that were seen within the run's duration.
     pub(crate) in_time: u64,
@@ -82,15 +82,15 @@ pub(crate) struct Timeline {
 }
 
 impl Timeline {
-    /// Of a run of this duration.
+    /// Creates an empty timeline for a run of the given duration.
     pub(crate) fn new(window: Duration) -> Self {
         let (all, current) = (Latencies::new(), Latencies::new());
         let (pause, blocks_seen) = Default::default();
         Self { all, seconds: Vec::new(), in_time: 0, pause, window, current, blocks_seen }
     }
 
-    /// A transaction that was due at `due` was seen in a block at `seen`, both from the start. Instants come in
-    /// their order.
+    /// Records that a transaction that was due at `due` was seen in a block at `seen`. Both times count from
+    /// the start of the run, and `seen` must not decrease between calls.
     pub(crate) fn record(&mut self, due: Duration, seen: Duration) {
         self.close_until(seen);
         let latency = seen.saturating_sub(due);
@@ -103,17 +103,17 @@ impl Timeline {
         self.pause = self.pause.max(seen.saturating_sub(due.max(self.blocks_seen[0])));
     }
 
-    /// The run is stopped at this instant; what is seen later was not in time.
+    /// Ends the measurement window early, at `now`. Later commits do not count towards the throughput.
     pub(crate) fn cut(&mut self, now: Duration) {
         self.window = self.window.min(now);
     }
 
-    /// How long transactions became due.
+    /// Returns the length of the period in which transactions were scheduled.
     pub(crate) const fn window(&self) -> Duration {
         self.window
     }
 
-    /// Closes the seconds that are over at an instant.
+    /// Finalises the statistics of all seconds that have ended by `now`.
     pub(crate) fn close_until(&mut self, now: Duration) {
         while (self.seconds.len() as u64) < now.as_secs() {
             let (p50_ms, p99_ms) = (self.current.percentile_ms(50.0), self.current.percentile_ms(99.0));

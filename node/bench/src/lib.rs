@@ -42,7 +42,7 @@ use quorate_platform::interruption::stop_flag;
 use quorate_platform::output::Output;
 use target_network::Network;
 
-/// Connections to a node, unless it is said otherwise.
+/// The default number of connections per node.
 const CLIENTS_EACH: usize = 2;
 
 /// Runs the benchmark and prints its results.
@@ -51,7 +51,7 @@ const CLIENTS_EACH: usize = 2;
 /// Fails if no node responds, if the sending accounts cannot be funded, or if nothing was committed.
 pub fn run(options: &Options, output: Output) -> Result<(), BenchError> {
     let stop = stop_flag()?;
-    // Sooner than after the run.
+    // Check the report's path now instead of failing after the run.
     options.report.as_deref().map_or(Ok(()), |path| files::check_out(path, html_report::is_one))?;
     let network = Network::open(options, output)?;
     let lanes = options.clients.map_or(network.nodes.len() * CLIENTS_EACH, |clients| clients as usize);

@@ -8,22 +8,23 @@ use std::cmp::Ordering::Equal;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-/// Most rates that are tried.
+/// The maximum number of rates that the search tries.
 const STEPS_MAX: usize = 16;
 /// The lowest rate that is tried.
 const RATE_LOWEST: u32 = 10;
-/// The highest.
+/// The highest rate that the search tries, in transactions per second.
 const RATE_HIGHEST: u32 = 1_000_000;
-/// Good and bad rate are near enough when the bad one is at most so many percent above.
+/// The search ends when the lowest failed rate is at most this many percent above the highest sustained one.
 const NEAR_PERCENT: u32 = 6;
 
-/// Runs at a rate decide by the most: one that fails may have met a merge, or somebody else's work on the machine.
+/// The number of runs per rate, of which the majority decides. A single run may fail because of a snapshot
+/// merge or other load on the machine.
 const TRIALS: usize = 3;
 
-/// How long after the last instant a run may still send what was due.
+/// How long after the end of its schedule a trial run may still send overdue transactions.
 const OVERTIME: Duration = Duration::from_secs(2);
 
-/// Which rate comes next.
+/// The state of the search for the highest sustained rate.
 #[derive(Clone, Copy, Debug, Default)]
 struct Search {
     good: Option<u32>,
@@ -35,7 +36,7 @@ impl Search {
         if sustained { self.good = Some(rate) } else { self.bad = Some(rate) }
     }
 
-    /// `None` once it is known well enough.
+    /// Returns the next rate to try, or `None` once the peak is known precisely enough.
     fn next(self) -> Option<u32> {
         match (self.good, self.bad) {
             (None, None) => None,
@@ -57,7 +58,8 @@ struct Trials {
 }
 
 impl Trials {
-    /// The verdict, once more runs could not change it; the next rate then begins anew.
+    /// Records one run. Returns whether the rate is sustained once further runs cannot change that, and then
+    /// resets for the next rate.
     fn note(&mut self, sustained: bool) -> Option<bool> {
         if sustained {
             self.sustained += 1
@@ -69,11 +71,11 @@ impl Trials {
     }
 }
 
-/// Tries rates; gives the best run at the highest that was sustained, or else the run with the most commits, and all
-/// steps.
+/// Searches for the peak rate. Returns the best run at the highest sustained rate, or the run with the most
+/// commits if no rate was sustained, together with all steps.
 pub(crate) fn find(bench: &mut Bench<'_>) -> Result<(Figures, Vec<Step>), BenchError> {
     let (mut search, mut trials, mut steps) = (Search::default(), Trials::default(), Vec::new());
-    // Of all rates, with its rate's verdict; of this rate.
+    // The best run overall with its rate's verdict, and the best run at the current rate.
     let (mut best, mut current) = (None::<(bool, Figures)>, None::<Figures>);
     let mut next = Some(bench.options.rate);
     while let Some(rate) = next.filter(|_| steps.len() < STEPS_MAX * TRIALS) {
@@ -121,7 +123,7 @@ fn rank(figures: &Figures) -> (bool, f64) {
 mod tests {
     use super::*;
 
-    /// The rates that are tried of a network that sustains `peak`.
+    /// Returns the rates that the search tries on a network that sustains `peak`, and the rate that it finds.
     fn tried(from: u32, peak: u32) -> (Vec<u32>, Option<u32>) {
         let (mut search, mut rates, mut next) = (Search::default(), Vec::new(), Some(from));
         while let Some(rate) = next.filter(|_| rates.len() < STEPS_MAX) {

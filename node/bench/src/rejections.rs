@@ -4,22 +4,22 @@ use quorate_rpc_client::RpcError;
 use serde_json::Value;
 use std::time::Duration;
 
-/// After a refusal that says no time of its own.
+/// The retry delay after a rejection that does not specify one.
 const PAUSE: Duration = Duration::from_millis(200);
 
 /// What to do with a refused transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Verdict {
-    /// The node has it already.
+    /// The node already has the transaction.
     Taken,
-    /// The same bytes may be taken after this time.
+    /// The rejection is temporary, so submit the same transaction again after this time.
     Again(Duration),
-    /// Never.
+    /// The rejection is permanent.
     Final,
 }
 
 impl Verdict {
-    /// Of what the node says.
+    /// Classifies a node's error response.
     pub(crate) fn of(error: &RpcError) -> Self {
         let number = |name: &str| error.data.get(name).and_then(Value::as_u64);
         match error.reason() {

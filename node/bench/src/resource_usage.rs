@@ -5,7 +5,7 @@ use rustix::param::{clock_ticks_per_second, page_size};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-/// A process that is looked at.
+/// A process whose resource usage is sampled.
 #[derive(Debug)]
 struct Process {
     name: String,
@@ -21,7 +21,7 @@ pub(crate) struct Usage {
     pub(crate) cpu_percent: Vec<f64>,
     /// Resident memory, MiB.
     pub(crate) rss_mib: Vec<f64>,
-    /// Processor time of all of it.
+    /// The total CPU time over all samples.
     pub(crate) cpu: Duration,
 }
 
@@ -31,19 +31,19 @@ impl Usage {
         self.cpu_percent.iter().sum::<f64>() / self.cpu_percent.len().max(1) as f64
     }
 
-    /// The most memory, MiB.
+    /// Returns the peak resident memory, in MiB.
     pub(crate) fn rss_max(&self) -> f64 {
         self.rss_mib.iter().copied().fold(0.0, f64::max)
     }
 }
 
-/// All processes that are looked at.
+/// All processes whose resource usage is sampled.
 #[derive(Debug)]
 pub(crate) struct Processes(Vec<Process>);
 
 impl Processes {
-    /// The nodes whose processes run here, and this program last. A number that another program has by now is left
-    /// out.
+    /// Selects the node processes on this machine, followed by this program. A process id that now belongs to
+    /// another program is skipped.
     pub(crate) fn new(nodes: &[Node]) -> Self {
         let of_node = |node: &Node| {
             let (pid, home) = node.process.as_ref()?;
@@ -57,12 +57,12 @@ impl Processes {
         Self(nodes.iter().filter_map(of_node).chain([own]).collect())
     }
 
-    /// Looks at all of them, once a second; the first time is where they begin.
+    /// Samples all processes. Call it once per second. The first call only sets the baseline.
     pub(crate) fn sample(&mut self) {
         self.0.iter_mut().for_each(Process::sample);
     }
 
-    /// What they used, with their names; nothing where there is no `/proc`.
+    /// Returns each process's name and resource usage. The list is empty on a system without `/proc`.
     pub(crate) fn usages(self) -> Vec<(String, Usage)> {
         let seen = self.0.into_iter().filter(|process| !process.usage.rss_mib.is_empty());
         seen.map(|process| (process.name, process.usage)).collect()
@@ -87,7 +87,7 @@ impl Process {
     }
 }
 
-/// Processor time and resident bytes.
+/// Reads a process's CPU time and resident bytes from its directory in `/proc`.
 fn read(folder: &Path) -> Option<(Duration, u64)> {
     let stat = std::fs::read_to_string(folder.join("stat")).ok()?;
     let statm = std::fs::read_to_string(folder.join("statm")).ok()?;
@@ -95,7 +95,8 @@ fn read(folder: &Path) -> Option<(Duration, u64)> {
     Some((cpu_time(&stat, clock_ticks_per_second())?, pages * page_size() as u64))
 }
 
-/// Of `/proc/PID/stat`: its 14th and 15th fields, counted from behind the name, which may hold anything.
+/// Parses the CPU time from fields 14 and 15 of `/proc/PID/stat`. Fields are counted from the end of the
+/// process name, which may contain any character.
 fn cpu_time(stat: &str, ticks_per_second: u64) -> Option<Duration> {
     let (_, fields) = stat.rsplit_once(')')?;
     let ticks: u64 = fields.split_whitespace().skip(11).take(2).map(|field| field.parse().unwrap_or(0)).sum();

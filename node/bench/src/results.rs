@@ -8,42 +8,43 @@ use quorate_platform::output::table;
 use serde_json::{Value, json};
 use std::time::Duration;
 
-/// A run's figures.
+/// The results of one benchmark run.
 #[derive(Clone, Debug)]
 pub(crate) struct Figures {
-    /// Transactions due each second.
+    /// The offered rate, in transactions per second.
     pub(crate) rate: u32,
-    /// How long they became due.
+    /// The length of the period in which transactions were scheduled.
     pub(crate) duration: Duration,
-    /// Until everything was settled, or the run was stopped.
+    /// The time until all transactions were settled or the run was stopped.
     pub(crate) elapsed: Duration,
     /// Whether it was stopped early.
     pub(crate) interrupted: bool,
-    /// What became of the transactions.
+    /// The number of transactions with each outcome.
     pub(crate) account: Account,
-    /// How long they took.
+    /// The commit latencies, in total and per second.
     pub(crate) timeline: Timeline,
-    /// Blocks that held some of them.
+    /// The number of blocks that held transactions of the run.
     pub(crate) blocks: u64,
-    /// Handed over, second by second.
+    /// The number of transactions that were submitted in each second.
     pub(crate) submitted: Vec<u64>,
-    /// What clients that mean harm sent.
+    /// The counts of the transactions that hostile clients sent.
     pub(crate) hostilities: Hostilities,
-    /// What the processes used.
+    /// The name and resource usage of each process.
     pub(crate) usages: Vec<(String, Usage)>,
     /// The mean size of a transaction, in bytes.
     pub(crate) transaction_bytes: f64,
-    /// What signatures alone would have allowed, if all nodes run here: transactions a second.
+    /// The throughput that signature operations alone would allow, in transactions per second. It is measured
+    /// only if all nodes run on this machine.
     pub(crate) signatures_per_s: Option<f64>,
 }
 
 impl Figures {
-    /// Commits seen while transactions became due, by the length of that time.
+    /// Returns the commits per second during the period in which transactions were scheduled.
     pub(crate) fn committed_per_s(&self) -> f64 {
         self.timeline.in_time as f64 / self.timeline.window().as_secs_f64().max(0.001)
     }
 
-    /// The same without the first second, in whole seconds; 0 of a run that has no more.
+    /// Returns the commits per second over the whole seconds after the first one, or 0 if the run has none.
     pub(crate) fn steady_per_s(&self) -> f64 {
         let whole = usize::try_from(self.timeline.window().as_secs()).unwrap_or(usize::MAX);
         let seconds: Vec<_> = self.timeline.seconds.iter().take(whole).skip(1).collect();
@@ -54,7 +55,8 @@ impl Figures {
         self.timeline.pause.as_secs_f64() * 1_000.0
     }
 
-    /// Processor time of this program for each submitted transaction, µs; signing was before.
+    /// Returns this program's CPU time per submitted transaction in microseconds. It excludes signing, which
+    /// happens before the run.
     fn own_cpu_us(&self) -> f64 {
         let own = self
             .usages
@@ -64,7 +66,7 @@ impl Figures {
         own.as_secs_f64() * 1e6 / self.account.submitted.max(1) as f64
     }
 
-    /// For people.
+    /// Renders the results as human-readable text.
     pub(crate) fn text(&self, steps: &[Step]) -> String {
         let (account, all) = (&self.account, &self.timeline.all);
         let ms = |percent| format!("{:.1} ms", all.percentile_ms(percent));
@@ -172,7 +174,7 @@ impl Figures {
         rows
     }
 
-    /// For programs.
+    /// Renders the results as JSON.
     pub(crate) fn json(&self, steps: &[Step]) -> Value {
         let (account, all) = (&self.account, &self.timeline.all);
         let round = |value: f64| (value * 1000.0).round() / 1000.0;
@@ -232,7 +234,7 @@ impl Figures {
     }
 }
 
-/// The steps, and what they come to.
+/// Renders the steps of a peak search and its conclusion as text.
 fn peak_text(steps: &[Step]) -> String {
     if steps.is_empty() {
         return String::new();
@@ -258,7 +260,7 @@ pub(crate) mod tests {
     use super::*;
     use std::collections::BTreeMap;
 
-    /// Of 4 transactions: two committed, one refused, one lost.
+    /// Returns the results of a run with four transactions: two committed, one rejected and one lost.
     pub(crate) fn figures() -> Figures {
         let mut timeline = Timeline::new(Duration::from_secs(2));
         timeline.record(Duration::ZERO, Duration::from_millis(5));
@@ -335,10 +337,10 @@ pub(crate) mod tests {
 /// The share of the offered rate that must be committed while it is offered, percent.
 const FOLLOWS_PERCENT: f64 = 97.0;
 
-/// A rate that was tried.
+/// The result of one rate that the peak search has tried.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Step {
-    /// Transactions due each second.
+    /// The offered rate, in transactions per second.
     pub(crate) rate: u32,
     /// Commits each second.
     pub(crate) committed_per_s: f64,
@@ -346,11 +348,12 @@ pub(crate) struct Step {
     pub(crate) p50_ms: f64,
     /// 99th percentile, ms.
     pub(crate) p99_ms: f64,
-    /// Whether the commits followed.
+    /// Whether the network sustained the offered rate.
     pub(crate) sustained: bool,
 }
 
-/// Whether the commits followed: nothing is lost or refused, and what was due was committed while it was offered.
+/// Decides whether a run sustained its rate. It did if no transaction was lost or rejected, and commits kept
+/// up while the load was offered.
 pub(crate) fn judge(figures: &Figures) -> Step {
     let account = &figures.account;
     let committed_per_s = figures.committed_per_s();

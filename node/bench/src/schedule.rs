@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-/// The instants of a run.
+/// The times at which a run's transactions are due, and the connection (lane) that sends each.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Schedule {
     rate: u32,
@@ -14,7 +14,7 @@ pub(crate) struct Schedule {
 }
 
 impl Schedule {
-    /// `rate` transactions a second for so long, sent by so many lanes.
+    /// Creates a schedule of `rate` transactions per second for `duration`, spread over `lanes` connections.
     pub(crate) fn new(rate: u32, duration: Duration, lanes: usize) -> Self {
         let count = duration.as_millis() * u128::from(rate) / 1000;
         Self { rate, count: usize::try_from(count).unwrap_or(usize::MAX), lanes: lanes.max(1) }
@@ -25,7 +25,7 @@ impl Schedule {
         self.count
     }
 
-    /// How many lanes.
+    /// Returns the number of sending connections (lanes).
     pub(crate) const fn lanes(self) -> usize {
         self.lanes
     }
@@ -37,12 +37,12 @@ impl Schedule {
         Duration::from_secs(number / rate) + part
     }
 
-    /// How many transactions a lane sends.
+    /// Returns the number of transactions that one connection (lane) sends.
     pub(crate) const fn of_lane(self, lane: usize) -> usize {
         (self.count + self.lanes - 1 - lane) / self.lanes
     }
 
-    /// The transaction at a place in a lane.
+    /// Returns the run-wide number of the transaction at a position in a lane.
     pub(crate) const fn number(self, lane: usize, place: usize) -> usize {
         lane + place * self.lanes
     }

@@ -16,11 +16,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-/// Most bytes of a request: fewer than a node takes.
+/// The maximum size of a submit request in bytes, which is below the node's limit.
 const REQUEST_BYTES_MAX: usize = 900 * 1024;
-/// Longest sleep: so soon the stop signal is seen.
+/// The maximum sleep of a sender, which bounds the time until it notices the stop signal.
 const SLEEP_MAX: Duration = Duration::from_millis(50);
-/// After a node did not answer.
+/// The pause after a node has failed to respond.
 const PAUSE: Duration = Duration::from_millis(200);
 /// The time between two checks of a full window.
 const WINDOW_PAUSE: Duration = Duration::from_millis(2);
@@ -34,47 +34,48 @@ pub(crate) struct Window {
     pub(crate) patience: Duration,
 }
 
-/// What a lane works with.
+/// One sending connection of the benchmark, with its transactions and schedule.
 pub(crate) struct Lane<'a> {
-    /// Its number.
+    /// The index of this lane.
     pub(crate) number: usize,
-    /// Its transactions.
+    /// The signed transactions that this lane sends.
     pub(crate) work: &'a LaneWork,
-    /// When they are due.
+    /// The schedule, which gives the time at which each transaction is due.
     pub(crate) schedule: Schedule,
-    /// All nodes; the lane begins with the one of its number.
+    /// All nodes. The lane's index selects the one that it starts with.
     pub(crate) nodes: &'a [Node],
-    /// Where each transaction is.
+    /// The state of each transaction of the run.
     pub(crate) tally: &'a Tally,
     /// When the run starts.
     pub(crate) start: Instant,
-    /// When the lane ends though it has not sent everything.
+    /// The deadline at which the lane stops, even if it has unsent transactions.
     pub(crate) end: Instant,
     /// The limit on open transactions, if there is one.
     pub(crate) window: Option<Window>,
-    /// Ends it at once.
+    /// Set to stop the lane immediately.
     pub(crate) stop: &'a AtomicBool,
 }
 
-/// What a lane remembers.
+/// The progress of one sending connection.
 #[derive(Default)]
 struct Progress {
-    /// The place of the next one that was not handed over.
+    /// The position in the lane of the next transaction that has never been submitted.
     next: usize,
     /// The place of the oldest open transaction, which is tracked only with a window.
     oldest: usize,
     /// The time since which the window has been full.
     full_since: Option<Instant>,
-    /// Places to be handed over once more, and when.
+    /// The transactions to retry, as the retry time and the position in the lane.
     again: BTreeSet<(Instant, usize)>,
-    /// Why the last refusal of each was, by transaction number.
+    /// The reason for each transaction's last rejection, by transaction number.
     reasons: BTreeMap<usize, String>,
-    /// Turns to other nodes.
+    /// The number of times that the lane has switched to another node.
     turns: usize,
 }
 
 impl Lane<'_> {
-    /// Sends until all are taken or refused for good, or it is time to end; gives why each refused one was.
+    /// Sends until every transaction is accepted or permanently rejected, or the deadline has passed. Returns
+    /// the reason for each rejection, by transaction number.
     pub(crate) fn run(&self) -> BTreeMap<usize, String> {
         let mut progress = Progress::default();
         let all = self.schedule.of_lane(self.number);
@@ -91,7 +92,7 @@ impl Lane<'_> {
                 self.send(&mut progress, &places);
             }
         }
-        // Neither taken nor refused for good: the last word stands.
+        // For a transaction that still waits for a retry, the last response counts.
         for (_, place) in std::mem::take(&mut progress.again) {
             self.tally.refuse(self.schedule.number(self.number, place));
         }
@@ -137,7 +138,7 @@ impl Lane<'_> {
         next.saturating_duration_since(now).min(SLEEP_MAX)
     }
 
-    /// What is due and fits into a request: first what was refused, then fresh ones.
+    /// Returns the positions of the due transactions that fit into one request, with retries first.
     fn due(&self, progress: &mut Progress, now: Instant) -> Vec<usize> {
         let (mut places, mut bytes) = (Vec::new(), 0);
         let all = self.schedule.of_lane(self.number);
@@ -193,8 +194,8 @@ impl Lane<'_> {
         }
     }
 
-    /// The request as a whole failed. A busy node is given time; from any other one the lane turns to the next, with
-    /// all that is open: what the other had taken may be gone with it.
+    /// Handles a request that failed as a whole. A busy node is retried later. After any other failure, the
+    /// lane resends all its open transactions to the next node, because the failed node may have lost them.
     fn turn(&self, progress: &mut Progress, places: &[usize], error: &ClientError) {
         let again = Instant::now() + PAUSE;
         let reason = error.reason().unwrap_or("unreachable").to_owned();

@@ -6,12 +6,13 @@ use quorate_types::crypto::{Domain, SecretKey, SignedMessage, signed_bytes, veri
 use quorate_types::{ChainId, Signature};
 use std::time::{Duration, Instant};
 
-/// How long it is measured.
+/// The duration of the signature throughput measurement.
 const FOR: Duration = Duration::from_millis(500);
 /// Signatures verified together, as a busy node does.
 const TOGETHER: usize = 256;
 
-/// Transactions a second, with so many validators on this machine.
+/// Measures the transactions per second that signature operations alone would allow if `validators`
+/// validators shared this machine.
 pub(crate) fn limit_per_s(validators: usize) -> f64 {
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     let start = Instant::now();
@@ -22,7 +23,7 @@ pub(crate) fn limit_per_s(validators: usize) -> f64 {
     counted as f64 / start.elapsed().as_secs_f64()
 }
 
-/// Transactions that one thread signs and verifies until the time is over.
+/// Returns the number of transactions that one thread signs and verifies during the measurement.
 fn count(validators: usize, start: Instant) -> usize {
     let (chain, key) = (ChainId([1; 32]), |number: usize| SecretKey::from_seed(&[number as u8; 32]));
     // As many keys as a batch has signatures: accounts differ. They are remembered, as a node remembers those of the load.

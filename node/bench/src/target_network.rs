@@ -14,36 +14,36 @@ use std::time::Duration;
 
 /// How long a node may take to answer.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(15);
-/// Where a devnet is unless it is said otherwise.
+/// The default directory of a devnet.
 const DEFAULT_DEVNET: &str = ".quorate/devnet";
 
-/// A node.
+/// A node that the benchmark sends transactions to.
 #[derive(Debug)]
 pub(crate) struct Node {
-    /// What the figures call it.
+    /// The node's name in the results.
     pub(crate) name: String,
-    /// Where it is called.
+    /// The client for the node's API.
     pub(crate) client: Client,
-    /// Its process and folder, if it runs on this machine.
+    /// The node's process id and home directory, if it runs on this machine.
     pub(crate) process: Option<(u32, PathBuf)>,
 }
 
-/// All that is known of the network.
+/// The network under test, with its nodes and its funding account.
 #[derive(Debug)]
 pub(crate) struct Network {
     /// The nodes that answer.
     pub(crate) nodes: Vec<Node>,
     /// The chain.
     pub(crate) chain: ChainId,
-    /// The account with funds.
+    /// The key of the account that funds the sending accounts.
     pub(crate) funder: SecretKey,
 }
 
 impl Network {
-    /// Asks the nodes that the options name.
+    /// Connects to the nodes that the options name.
     ///
     /// # Errors
-    /// When none answers, or they are not of one chain.
+    /// Fails if no node responds, or if the nodes belong to different chains.
     pub(crate) fn open(options: &Options, output: Output) -> Result<Self, BenchError> {
         let (all, key) = match (options.rpc.is_empty(), &options.key) {
             (false, Some(key)) => (by_urls(&options.rpc)?, key.clone()),
@@ -80,7 +80,7 @@ impl Network {
         }
     }
 
-    /// The account with funds.
+    /// Returns the address of the account that funds the sending accounts.
     pub(crate) fn funder_address(&self) -> AccountId {
         self.funder.public().into()
     }

@@ -19,36 +19,37 @@ pub(crate) struct Tally {
     moved: AtomicU64,
 }
 
-/// How many ended how: `submitted = committed + rejected + lost`, and `submitted + unsent` is all.
+/// The number of a run's transactions with each outcome. `submitted = committed + rejected + lost`, and
+/// `submitted + unsent` is the total.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Account {
-    /// Handed to a node at least once.
+    /// The number of transactions that were sent to a node at least once.
     pub(crate) submitted: u64,
-    /// Seen in a block.
+    /// The number of transactions that were seen in a block.
     pub(crate) committed: u64,
-    /// Of these, without effect: their receipt says why.
+    /// The number of committed transactions whose execution failed, as their receipts show.
     pub(crate) failed: u64,
-    /// Refused for good, by reason.
+    /// The number of permanently rejected transactions, by reason.
     pub(crate) rejected: BTreeMap<String, u64>,
-    /// Taken, or handed over without an answer, and not seen in a block.
+    /// The number of transactions that were accepted, or sent without a response, but never seen in a block.
     pub(crate) lost: u64,
-    /// Never handed over.
+    /// The number of transactions that were never sent.
     pub(crate) unsent: u64,
-    /// Handed over once more, because the node could not take them at first.
+    /// The number of resubmissions of transactions that a node could not accept at first.
     pub(crate) retried: u64,
-    /// How often a connection turned to another node.
+    /// The number of times that a connection switched to another node.
     pub(crate) moved: u64,
 }
 
 impl Account {
-    /// All that were refused.
+    /// Returns the total number of permanently rejected transactions.
     pub(crate) fn rejected(&self) -> u64 {
         self.rejected.values().sum()
     }
 }
 
 impl Tally {
-    /// Of so many transactions.
+    /// Creates a tally for `count` transactions, all unsent.
     pub(crate) fn new(count: usize) -> Self {
         Self {
             states: (0..count).map(|_| AtomicU8::new(WAITING)).collect(),
@@ -59,7 +60,7 @@ impl Tally {
         }
     }
 
-    /// It is handed over now, for the first time or once more.
+    /// Records that a transaction is being submitted, for the first time or as a retry.
     pub(crate) fn send(&self, number: usize) {
         match self.advance(number, WAITING, SENT) {
             true => self.submitted.fetch_add(1, Ordering::Relaxed),
@@ -67,12 +68,13 @@ impl Tally {
         };
     }
 
-    /// It was refused for good.
+    /// Records that a transaction was permanently rejected.
     pub(crate) fn refuse(&self, number: usize) {
         self.advance(number, SENT, REFUSED);
     }
 
-    /// It is in a block; whether it is seen there for the first time.
+    /// Records that a transaction is in a block, and returns whether this is the first time that it is seen
+    /// there.
     pub(crate) fn commit(&self, number: usize, succeeded: bool) -> bool {
         let Some(state) = self.states.get(number) else { return false };
         let state = state.swap(if succeeded { COMMITTED } else { FAILED }, Ordering::Relaxed);
@@ -83,27 +85,27 @@ impl Tally {
         first
     }
 
-    /// A connection turned to another node.
+    /// Records that a connection has switched to another node.
     pub(crate) fn turn(&self) {
         self.moved.fetch_add(1, Ordering::Relaxed);
     }
 
-    /// Whether it was handed over and nothing is known of its end.
+    /// Checks whether a transaction was submitted and has no final outcome yet.
     pub(crate) fn is_open(&self, number: usize) -> bool {
         self.states.get(number).is_some_and(|state| state.load(Ordering::Relaxed) == SENT)
     }
 
-    /// How many were handed over so far.
+    /// Returns the number of transactions that have been submitted so far.
     pub(crate) fn submitted(&self) -> u64 {
         self.submitted.load(Ordering::Relaxed)
     }
 
-    /// How many were seen in blocks so far.
+    /// Returns the number of transactions that have been seen in blocks so far.
     pub(crate) fn committed(&self) -> u64 {
         self.committed.load(Ordering::Relaxed)
     }
 
-    /// Whether nothing that was handed over is still open.
+    /// Checks whether every submitted transaction has a final outcome.
     pub(crate) fn is_settled(&self) -> bool {
         self.submitted() == self.committed() || !(0..self.states.len()).any(|number| self.is_open(number))
     }
@@ -113,7 +115,7 @@ impl Tally {
         state.compare_exchange(from, to, Ordering::Relaxed, Ordering::Relaxed).is_ok()
     }
 
-    /// The account at the end; `reasons` are those of the refusals, by number.
+    /// Returns the final counts. `reasons` has the reason for each rejection, by transaction number.
     pub(crate) fn close(&self, reasons: &BTreeMap<usize, String>) -> Account {
         let mut account = Account {
             retried: self.retried.load(Ordering::Relaxed),
@@ -177,7 +179,7 @@ mod tests {
         assert!(tally.is_settled());
     }
 
-    /// A transaction that another run left in a pool may be seen before it is handed over.
+    /// A transaction that an earlier run left in a mempool may be committed before this run submits it.
     #[test]
     fn what_is_seen_in_a_block_counts_as_submitted() {
         let tally = Tally::new(1);

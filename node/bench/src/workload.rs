@@ -20,17 +20,18 @@ use std::sync::atomic::{AtomicBool, Ordering};
 pub(crate) const SIGNED_AHEAD_MAX: usize = 25_000_000;
 /// The bytes of the length prefix before each transaction.
 const LENGTH_BYTES: usize = size_of::<u32>();
-/// Data entries of an account: the state does not grow with the run.
+/// The number of data entries that each account overwrites in turn, so that the state does not grow during a
+/// run.
 const DATA_KEYS: u64 = 16;
-/// Transactions between two looks at the stop signal.
+/// The number of transactions that are signed between two checks of the stop signal.
 const LOOK_EVERY: usize = 256;
 
-/// What a lane sends: transactions one after the other, each with its length before it, so that any stretch of them
-/// is the inside of a request.
+/// The signed transactions of one sending connection. They are stored back to back with length prefixes, so
+/// that any run of them can be copied into a request as it is.
 #[derive(Debug, Default)]
 pub(crate) struct LaneWork {
     bytes: Vec<u8>,
-    /// Where each ends.
+    /// The end offset of each transaction in the buffer.
     ends: Vec<usize>,
 }
 
@@ -69,12 +70,12 @@ impl Numbers {
     }
 }
 
-/// All that a run sends.
+/// All signed transactions of a run.
 #[derive(Debug)]
 pub(crate) struct Work {
-    /// By lane.
+    /// The transactions of each sending connection (lane).
     pub(crate) lanes: Vec<LaneWork>,
-    /// Which transaction an id is.
+    /// The mapping from transaction ids to their numbers in the run.
     pub(crate) numbers: Numbers,
 }
 
@@ -87,12 +88,12 @@ impl Work {
     }
 }
 
-/// What all transactions of a run have in common.
+/// The settings from which all transactions of a run are built.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Recipe<'a> {
     /// The chain.
     pub(crate) chain: ChainId,
-    /// The kinds, which take turns.
+    /// The kinds of transaction, which are used in rotation.
     pub(crate) mix: &'a [Kind],
     /// Bytes of memo or value.
     pub(crate) payload: usize,
@@ -100,10 +101,10 @@ pub(crate) struct Recipe<'a> {
     pub(crate) token: Option<Token>,
 }
 
-/// Signs everything that the schedule asks for, on all cores.
+/// Signs all transactions of the schedule, using all cores.
 ///
 /// # Errors
-/// When it is too much, or was told to stop.
+/// Fails if there are too many transactions, or if the run is stopped.
 pub(crate) fn sign(
     recipe: Recipe<'_>,
     accounts: &Accounts,
@@ -183,8 +184,8 @@ fn random_value(account: AccountId, nonce: Nonce, bytes: usize) -> Vec<u8> {
     value
 }
 
-/// Transaction `number`. Its receiver is the next account of the same lane, so that what an account receives comes
-/// as fast as what it sends.
+/// Builds transaction `number`. Its receiver is the next account of the same lane, so that each account
+/// receives funds as fast as it spends them.
 fn make(
     recipe: Recipe<'_>,
     accounts: &[Account],

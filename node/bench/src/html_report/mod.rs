@@ -14,7 +14,7 @@ const STYLE: &str = include_str!("style.css");
 const PERCENTILES: [f64; 13] =
     [0.0, 10.0, 25.0, 50.0, 75.0, 90.0, 95.0, 99.0, 99.5, 99.9, 99.95, 99.99, 100.0];
 
-/// The page.
+/// Renders the HTML report.
 pub(crate) fn page(options: &Options, network: &Network, best: &Figures, steps: &[Step]) -> String {
     let mix: Vec<_> = options.mix.iter().map(|kind| kind.name()).collect();
     let about = format!(
@@ -28,7 +28,7 @@ pub(crate) fn page(options: &Options, network: &Network, best: &Figures, steps: 
     render(&about, best, steps)
 }
 
-/// Whether a text is such a page.
+/// Checks whether a text is an HTML report that this program has written.
 pub(crate) fn is_one(text: &str) -> bool {
     text.contains("<title>quorate bench</title>")
 }
@@ -73,7 +73,7 @@ fn latencies(figures: &Figures) -> Plot {
     Plot::new("Commit latency over time", "second", "ms").with("p50", p50).with("p99", p99)
 }
 
-/// The axis has as much room for each further nine.
+/// Plots latency by percentile. On the axis, each further nine (90, 99, 99.9) gets the same width.
 fn percentiles(figures: &Figures) -> Plot {
     let nines = |percent: f64| -((100.0 - percent).max(0.001) / 100.0).log10();
     let points = PERCENTILES.map(|percent| (nines(percent), figures.timeline.all.percentile_ms(percent)));

@@ -8,13 +8,13 @@ const LEFT: f64 = 70.0;
 const RIGHT: f64 = 20.0;
 const TOP: f64 = 30.0;
 const BOTTOM: f64 = 40.0;
-/// Marks on an axis.
+/// The number of tick marks on an axis.
 const TICKS: u32 = 5;
-/// Told apart without red and green beside each other.
+/// The line colours, ordered so that red and green are never adjacent.
 const COLOURS: [&str; 8] =
     ["#0969da", "#d4730b", "#6f42c1", "#1a7f5a", "#bf3989", "#8c6d1f", "#57606a", "#0f8a9d"];
 
-/// Lines that share two axes; both begin at zero.
+/// A plot of lines that share two axes, both of which start at zero.
 #[derive(Debug)]
 pub(super) struct Plot {
     title: &'static str,
@@ -25,24 +25,24 @@ pub(super) struct Plot {
 }
 
 impl Plot {
-    /// Without lines; the axes are named with their units.
+    /// Creates an empty plot. The axis labels `across` and `up` include their units.
     pub(super) const fn new(title: &'static str, across: &'static str, up: &'static str) -> Self {
         Self { title, across, up, lines: Vec::new(), ticks: None }
     }
 
-    /// With one more line.
+    /// Adds a line to the plot.
     pub(super) fn with(mut self, name: &str, points: Vec<(f64, f64)>) -> Self {
         self.lines.push((name.to_owned(), points));
         self
     }
 
-    /// With these marks on the lower axis instead of even ones.
+    /// Replaces the evenly spaced ticks of the horizontal axis with these.
     pub(super) fn with_ticks(mut self, ticks: Vec<(f64, String)>) -> Self {
         self.ticks = Some(ticks);
         self
     }
 
-    /// The figure.
+    /// Renders the plot as a figure with inline SVG.
     pub(super) fn markup(&self) -> Markup {
         let points = || self.lines.iter().flat_map(|(_, points)| points);
         let most_across = points().map(|(x, _)| *x).fold(0.0, f64::max).max(1.0);
@@ -79,7 +79,7 @@ impl Plot {
     }
 }
 
-/// The next number of one digit (or 25 and its like) and zeros.
+/// Rounds an axis maximum up to a round number, such as 300 or 2,500.
 fn round_up(most: f64) -> f64 {
     if most <= 0.0 {
         return 1.0;
