@@ -11,7 +11,7 @@ use std::io::Write;
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
-/// Most tokens of a node.
+/// The maximum number of API tokens of a node.
 const TOKENS_MAX: usize = 1_024;
 /// Maximum number of collections that one token names.
 const TOKEN_COLLECTIONS_MAX: usize = 256;
@@ -93,7 +93,7 @@ pub fn is_open(home: &Path) -> Result<bool, ConfigError> {
     Ok(file(home)?.is_none_or(|file| file.is_open()))
 }
 
-/// `None`: there is no such file.
+/// Reads `tokens.toml`. Returns `None` if the file does not exist.
 pub(crate) fn file(home: &Path) -> Result<Option<TokenFile>, ConfigError> {
     let path = path(home);
     let Some(text) = files::read_optional(&path, FileKind::TOKENS)? else { return Ok(None) };
@@ -210,10 +210,11 @@ fn write(home: &Path, file: &TokenFile) -> Result<(), ConfigError> {
     Ok(files::replace(&path(home), text.as_bytes())?)
 }
 
-/// The operator's token, made if there is none yet; readable by the node's user only.
+/// Returns the token of the admin API, and creates it if it is missing. Only the node's user can read its
+/// file.
 ///
 /// # Errors
-/// When it can be neither read nor written.
+/// Fails if the file can be neither read nor written.
 pub(crate) fn admin(home: &Path) -> Result<String, ConfigError> {
     let path = home.join("admin.token");
     // An empty one was left by a crash.

@@ -10,11 +10,11 @@ use serde::Deserialize;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
-/// Where clients are served if nothing says otherwise: this machine only.
+/// The default address of the client API, which is reachable only from this machine.
 pub(crate) const RPC_LISTEN: SocketAddr =
     SocketAddr::new(std::net::IpAddr::V4(std::net::Ipv4Addr::LOCALHOST), 26600);
 
-/// What is logged if nothing says otherwise.
+/// The default log filter.
 pub(crate) const LOG: &str = "info";
 
 /// The settings of `config.toml`. Every setting is optional, and relative paths start at the node directory.

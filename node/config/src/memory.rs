@@ -6,7 +6,8 @@ use crate::error::ConfigError;
 const MIB: u64 = 1024 * 1024;
 /// The default memory budget of a node, in bytes.
 const DEFAULT_BYTES: u64 = 1_536 * MIB;
-/// The smallest memory budget, in bytes. Its mempool and its tail still hold the largest block that a chain can have.
+/// The smallest memory budget, in bytes. With it, the mempool and the buffer of unsaved commits still hold
+/// the largest block that a chain can have.
 const BUDGET_BYTES_MIN: u64 = 256 * MIB;
 
 /// A node's memory budget and the limits of its parts, in bytes.

@@ -6,7 +6,7 @@ use quorate_genesis::is_host_port;
 use quorate_types::PublicKey;
 use std::str::FromStr;
 
-/// Most peers that the configuration may add.
+/// The maximum number of peers that the configuration may add.
 const CONFIGURED_PEERS_MAX: usize = 256;
 
 /// A peer that may connect to the node.
@@ -29,7 +29,7 @@ impl PeerConfig {
 impl FromStr for PeerConfig {
     type Err = String;
 
-    /// `KEY@HOST:PORT`, or `KEY` alone.
+    /// Parses `KEY@HOST:PORT`, or `KEY` alone.
     fn from_str(text: &str) -> Result<Self, String> {
         let (key, address) = match text.split_once('@') {
             Some((key, address)) => (key, Some(address.to_owned())),

@@ -1,8 +1,8 @@
 //! Reloads the API tokens, the webhooks and the `peers` setting while the node runs.
 //!
-//! A file is loaded only when two looks in a row find it unchanged. A file that is invalid, empty or missing leaves the
-//! previous state in force and is logged once. A supervised node watches the supervisor's clean copies, so a change takes
-//! effect when the operator accepts it.
+//! A file is loaded only when two consecutive polls find it unchanged. A file that is invalid, empty or
+//! missing leaves the previous state in force and is logged once. A supervised node watches the supervisor's
+//! clean copies, so a change takes effect when the operator accepts it.
 
 use crate::api_tokens;
 use crate::config_file::ConfigFile;
@@ -25,9 +25,9 @@ fn version(path: &Path) -> Version {
 #[derive(Clone, Debug)]
 struct WatchedFile {
     path: PathBuf,
-    /// The version at the last look.
+    /// The file's version at the last poll.
     seen: Version,
-    /// The version that is in force.
+    /// The version of the file that is currently applied.
     applied: Version,
     /// The last problem that was logged.
     problem: Option<String>,
@@ -89,7 +89,7 @@ impl TokenWatcher {
         Self { folder: folder.to_owned(), file, is_open: api_tokens::is_open(folder).unwrap_or(false) }
     }
 
-    /// Looks at the file, and returns the tokens if they are to replace the current ones.
+    /// Polls the file, and returns the tokens if they are to replace the current ones.
     pub fn poll(&mut self) -> Option<Tokens> {
         let advice = "To revoke all tokens, write `token = []`. To serve every client, remove the file and restart the node";
         let mut file = self.file.poll(advice, || Ok(api_tokens::file(&self.folder)?.unwrap_or_default()))?;
@@ -123,7 +123,7 @@ impl VaultWatcher {
         }
     }
 
-    /// Looks at the file, and logs that a restart is needed if the table has changed.
+    /// Polls the file, and logs that a restart is needed if the table has changed.
     pub fn poll(&mut self) {
         let now = version(&self.folder.join("config.toml"));
         if std::mem::replace(&mut self.seen, now) != now
@@ -151,7 +151,7 @@ impl WebhookWatcher {
         Self { folder: folder.to_owned(), file: WatchedFile::new(folder.join(webhooks::FILE)) }
     }
 
-    /// Looks at the file, and returns the targets if they are to replace the current ones.
+    /// Polls the file, and returns the targets if they are to replace the current ones.
     pub fn poll(&mut self) -> Option<Vec<Target>> {
         self.file.poll("To remove all webhooks, write `webhook = []`", || webhooks::load(&self.folder))
     }
@@ -173,7 +173,7 @@ impl PeerWatcher {
         (load_peers(folder).ok()? == peers).then(|| Self { folder: folder.to_owned(), file, peers })
     }
 
-    /// Looks at the file, and returns the configured peers if they have changed.
+    /// Polls the file, and returns the configured peers if they have changed.
     pub fn poll(&mut self) -> Option<Vec<PeerConfig>> {
         let peers = self.file.poll("To remove all peers, write `peers = []`", || load_peers(&self.folder))?;
         (peers != self.peers).then(|| {

@@ -23,7 +23,7 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-/// Where peers are served if nothing says otherwise.
+/// The default address for peer connections.
 const P2P_LISTEN: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(std::net::Ipv4Addr::UNSPECIFIED), 26601);
 
 /// The validated configuration from which a node starts.
@@ -48,7 +48,7 @@ pub struct NodeConfig {
     pub rpc: ServerConfig,
     /// The configuration of the Ethereum API, if it is enabled. It shares the tokens of the client API.
     pub ethereum: Option<ServerConfig>,
-    /// Where the operator is served.
+    /// The address of the admin API, if it is enabled.
     admin_listen: Option<SocketAddr>,
     /// An additional address that serves only the health probes.
     pub probe_listen: Option<SocketAddr>,
@@ -184,7 +184,8 @@ impl ConfigFile {
     }
 }
 
-/// Holds the keys against the genesis document; gives their card there, or else the own one.
+/// Checks the node's keys against the genesis document. Returns their validator descriptor from that
+/// document, or else the node's own descriptor.
 fn check_keys(
     home: &Path,
     genesis: &Genesis,
@@ -199,7 +200,8 @@ fn check_keys(
         }
         return Ok(Some(card.clone()));
     }
-    // A newcomer has no seat there either; but whoever was replaced by an impostor must not follow in silence.
+    // A newcomer is not in the genesis document either, but a validator that an impostor has replaced must
+    // not silently become an observer.
     let is_first_start =
         !home.join("data/chain").exists() && !keys.hot().is_empty() && settings.trust.is_none();
     let has_namesake = |own: &Card| {
@@ -221,7 +223,7 @@ mod tests {
     use crate::rpc_server::REQUESTS_PER_SECOND;
     use quorate_ledger::RETAIN_STATES_MAX;
 
-    /// Debian's package brings it as /etc/quorate/config.toml.
+    /// The Debian package installs the example file as `/etc/quorate/config.toml`.
     #[test]
     fn the_example_has_each_key_with_its_default() {
         let text = include_str!("../../debian/config.toml");

@@ -8,9 +8,11 @@ use std::time::Duration;
 
 /// The default maximum snapshot upload rate per peer, in bytes per second.
 pub const TRANSFER_BYTES_PER_SECOND: u32 = 32 * 1024 * 1024;
-/// Room that a node keeps on its disk if nothing says otherwise: some segments of the journal, and a checkpoint.
+/// The default free disk space below which the node pauses, in bytes. It covers a few journal segments and a
+/// checkpoint.
 pub(crate) const DISK_RESERVE_BYTES: u64 = 512 * 1024 * 1024;
-/// With less, a request would be given up before its turn comes.
+/// The lowest permitted snapshot upload rate, in bytes per second. At a lower rate, requests would time out
+/// before they are served.
 const TRANSFER_BYTES_PER_SECOND_MIN: u32 = 512 * 1024;
 
 /// The settings for state snapshots, pruning and state transfer.

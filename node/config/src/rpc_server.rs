@@ -9,7 +9,8 @@ use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
 use url::Url;
 
-/// Requests a second from one address if nothing says otherwise, where others than this machine can reach the port.
+/// The default limit on requests per second from one IP address, if the port is reachable from other
+/// machines.
 pub(crate) const REQUESTS_PER_SECOND: u32 = 1_000;
 
 /// The number of calls in a batch of the Ethereum API, which is also geth's limit.
@@ -38,10 +39,11 @@ impl ConfigFile {
         })
     }
 
-    /// How clients are served; files are named from `home` on. A copy in `clean` takes the place of its original.
+    /// Returns the configuration of the client API. Relative paths start at `home`, and a supervisor's copy
+    /// in `clean` replaces its original.
     ///
     /// # Errors
-    /// When a certificate lacks its key, or a key cannot be read.
+    /// Fails if a certificate lacks its key, or if a key cannot be read.
     pub(crate) fn rpc(&self, home: &Path, clean: Option<&Path>) -> Result<ServerConfig, ConfigError> {
         let find = |named: &Path| clean_copy(clean, named).unwrap_or_else(|| home.join(named));
         let listen = self.rpc_listen();
@@ -72,7 +74,7 @@ impl ConfigFile {
     }
 }
 
-/// Refuses what no request can name.
+/// Rejects a host name that no request's `Host` header could match.
 fn check_host(host: &str) -> Result<(), ConfigError> {
     let (name, port) = host.rsplit_once(':').unwrap_or((host, "1"));
     let is_name = name.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'-' | b'_'));
@@ -87,7 +89,7 @@ fn check_host(host: &str) -> Result<(), ConfigError> {
     )))
 }
 
-/// The same of web pages: browsers name them in one way.
+/// Rejects an origin that is not in the exact form that browsers send.
 fn check_origin(origin: &str) -> Result<(), ConfigError> {
     let named = Url::parse(origin).ok().filter(|url| matches!(url.scheme(), "http" | "https"));
     let named = named.map(|url| url.origin().ascii_serialization());
@@ -103,7 +105,7 @@ fn check_origin(origin: &str) -> Result<(), ConfigError> {
     )))
 }
 
-/// It is called as its file.
+/// Loads a demo account from its key file, and names the account after the file.
 fn demo_account(path: &Path, home: &Path, clean: Option<&Path>) -> Result<DemoAccount, ConfigError> {
     let name = path.file_stem().unwrap_or_default().to_string_lossy().into_owned();
     let key = match clean_copy(clean, path) {

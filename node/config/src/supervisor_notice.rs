@@ -53,7 +53,8 @@ impl Notice {
         let write = || {
             let mut file = unnamed_in(folder, 0o600)?;
             file.write_all(json!(self).to_string().as_bytes())?;
-            // Whatever the supervisor's mask is: the folder says who may read. It is written again at each start.
+            // Set the mode regardless of the supervisor's umask, because the directory controls who may read.
+            // The file is rewritten at each start.
             file.as_file().set_permissions(Permissions::from_mode(0o644))?;
             Ok(file.persist(&path).map(drop)?)
         };
