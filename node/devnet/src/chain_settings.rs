@@ -16,7 +16,7 @@ const IDLE_MS: u32 = 1_000;
 #[derive(Clone, Debug)]
 pub(crate) struct ChainSettings {
     pub(crate) protocol_version: u16,
-    /// `None` before protocol version 3.
+    /// The contract settings, or `None` if the chain starts before protocol version 3.
     pub(crate) contracts: Option<ContractSettings>,
     pub(crate) parameters: Parameters,
 }

@@ -14,39 +14,40 @@ use std::time::{Duration, Instant};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt};
 use tokio::net::UnixListener;
 
-/// Longest line, bytes.
+/// The maximum length of a request or response line, in bytes.
 const LINE_BYTES_MAX: u64 = 4096;
 /// How long the other end may take to write or read a line.
 pub(crate) const LINE_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long the devnet may take to answer: it may be waiting for another connection, or for a process to end.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(15);
-/// How long a validator that was started may take until it answers.
+/// How long a newly started validator may take to respond to clients.
 const START_TIMEOUT: Duration = Duration::from_secs(30);
-/// How often it is asked meanwhile.
+/// The interval at which a starting validator is polled.
 const ASK_EVERY: Duration = Duration::from_millis(50);
 
-/// What the devnet is asked for.
+/// A request to a running devnet over its control socket.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Request {
-    /// To start the validator of this index, which has died.
+    /// Restart the validator with this index, which has exited.
     Restart(u16),
-    /// The same with more options for `quorate node`; the index after the last is one more validator.
+    /// Start a validator with extra options for `quorate node`. The index after the last one adds a new
+    /// validator.
     Start { index: u16, options: Vec<String> },
 }
 
-/// What it answers.
+/// A devnet's response to a control request.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Answer {
-    /// The process that was started.
+    /// The validator's process was started.
     Started {
-        /// Its id.
+        /// The process id.
         pid: u32,
         /// The devnet's ports.
         plan: Plan,
     },
-    /// Why it was not.
+    /// The request was rejected for this reason.
     Refused(String),
 }
 
@@ -54,7 +55,8 @@ fn socket_path(dir: &Path) -> PathBuf {
     dir.join("devnet.sock")
 }
 
-/// Listens in a folder that this process has locked, so a socket that is there is a dead one's.
+/// Binds the control socket. This process has locked the directory, so an existing socket file is stale and
+/// is replaced.
 pub(crate) fn listen(dir: &Path) -> Result<UnixListener, DevnetError> {
     let path = socket_path(dir);
     match std::fs::remove_file(&path) {
@@ -69,13 +71,13 @@ pub(crate) fn listen(dir: &Path) -> Result<UnixListener, DevnetError> {
     Ok(listener)
 }
 
-/// Removes the socket: nobody listens any more.
+/// Removes the control socket's file when the devnet stops.
 pub(crate) fn close(dir: &Path) {
     // It is removed before the next devnet listens in any case.
     let _ = std::fs::remove_file(socket_path(dir));
 }
 
-/// Reads one request; `None` if what comes is none, or does not come in time.
+/// Reads one request. Returns `None` if the input is invalid or does not arrive in time.
 pub(crate) async fn read(stream: &mut tokio::net::UnixStream) -> Option<Request> {
     let mut line = String::new();
     let mut reader = tokio::io::BufReader::new(stream.take(LINE_BYTES_MAX));
@@ -84,7 +86,7 @@ pub(crate) async fn read(stream: &mut tokio::net::UnixStream) -> Option<Request>
     serde_json::from_str(&line).ok()
 }
 
-/// Answers a request; who does not read the answer goes without.
+/// Writes the response to a request. A client that does not read it is ignored.
 pub(crate) async fn answer(stream: &mut tokio::net::UnixStream, answer: &Answer) {
     if let Ok(json) = serde_json::to_string(answer) {
         let line = json + "\n";
@@ -92,7 +94,7 @@ pub(crate) async fn answer(stream: &mut tokio::net::UnixStream, answer: &Answer)
     }
 }
 
-/// Has a validator started; gives its process once it answers clients.
+/// Asks the devnet to start a validator, and returns its process id once it responds to clients.
 pub(crate) fn start(dir: &Path, index: u16, request: &Request) -> Result<u32, DevnetError> {
     let (pid, plan) = match ask(dir, request)? {
         Answer::Started { pid, plan } => (pid, plan),
@@ -117,7 +119,7 @@ pub(crate) fn start(dir: &Path, index: u16, request: &Request) -> Result<u32, De
     Ok(pid)
 }
 
-/// Fails unless a devnet runs on the folder.
+/// Connects to the control socket. Fails unless a devnet is running in the directory.
 pub(crate) fn connect(dir: &Path) -> Result<UnixStream, DevnetError> {
     let path = socket_path(dir);
     UnixStream::connect(&path).map_err(|error| match error.kind() {

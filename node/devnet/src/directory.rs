@@ -9,12 +9,12 @@ use std::fs::{File, OpenOptions, TryLockError};
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-/// Marks the folder as a devnet's; locked while one runs.
+/// The name of the file that marks a directory as a devnet's, and is locked while the devnet runs.
 const LOCK: &str = "devnet.lock";
-/// Says that generation is complete, and what was generated.
+/// The name of the file that records the devnet's size and ports once all its files have been generated.
 const MARKER: &str = "generated.json";
 
-/// A devnet's folder, locked for this process.
+/// A devnet's directory, locked by this process.
 #[derive(Debug)]
 pub(crate) struct Folder {
     given: PathBuf,
@@ -23,7 +23,8 @@ pub(crate) struct Folder {
 }
 
 impl Folder {
-    /// Locks the folder, made if it is not there. With `fresh`, all that a devnet left in it is deleted.
+    /// Locks the directory, and creates it if it is missing. With `fresh`, deletes all files of an earlier
+    /// devnet in it.
     pub(crate) fn open(dir: &Path, fresh: bool) -> Result<Self, DevnetError> {
         std::fs::create_dir_all(dir).map_err(DevnetError::file("create the directory", dir))?;
         let lock_path = dir.join(LOCK);
@@ -55,17 +56,18 @@ impl Folder {
         Ok(folder)
     }
 
-    /// The folder as it was named on the command line.
+    /// Returns the directory's path as it was given on the command line.
     pub(crate) fn given(&self) -> &Path {
         &self.given
     }
 
-    /// The folder from the root of the file system.
+    /// Returns the directory's absolute path.
     pub(crate) fn absolute(&self) -> &Path {
         &self.absolute
     }
 
-    /// The marker goes first: a folder that is deleted in part counts as half-written.
+    /// Deletes the devnet's files. The completion marker goes first, so that a partly deleted directory
+    /// counts as incomplete.
     fn clear(&self) -> Result<(), DevnetError> {
         let marker = self.absolute.join(MARKER);
         match std::fs::remove_file(&marker) {
@@ -83,7 +85,7 @@ impl Folder {
         Ok(())
     }
 
-    /// What was generated earlier; `None` where nothing was.
+    /// Returns the size and ports of the devnet that was generated earlier, or `None` if there is none.
     pub(crate) fn generated(&self) -> Result<Option<Plan>, DevnetError> {
         let path = self.absolute.join(MARKER);
         match path.try_exists().map_err(DevnetError::file("check for", &path))? {
@@ -105,7 +107,7 @@ impl Folder {
     }
 }
 
-/// Size and ports of the devnet in a folder, whoever has locked it.
+/// Reads the size and ports of the devnet in a directory, without taking its lock.
 pub(crate) fn plan_of(dir: &Path) -> Result<Plan, DevnetError> {
     Ok(read_json(&dir.join(MARKER), FileKind::DEVNET)?)
 }

@@ -23,12 +23,12 @@ const DELAY_MS_MAX: u32 = 500;
 const LEAST_MEGABITS: f64 = 0.1;
 /// The largest number of validators. Each pair takes two ports and eight file descriptors.
 const VALIDATORS_MAX: u16 = 12;
-/// The bytes that are forwarded at once without a bandwidth limit, and the number of such pieces on their way.
+/// The number of bytes that a proxy forwards at once if the bandwidth is unlimited.
 const PIECE_BYTES: usize = 32 * 1024;
 const PIECES: usize = 4_096;
-/// The time that a piece occupies a limited line.
+/// The transmission time of one forwarded chunk on a link with limited bandwidth.
 const PIECE_TIME: Duration = Duration::from_millis(4);
-/// The queue of a limited line.
+/// The length of the emulated router's queue on a link with limited bandwidth, as transmission time.
 const ROUTER_BUFFER: Duration = Duration::from_millis(20);
 
 /// One direction of a validator's connection to the network, which all its links share.

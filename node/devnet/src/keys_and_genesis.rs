@@ -17,17 +17,17 @@ use quorate_types::contracts::ContractMode;
 use quorate_types::state::Roles;
 use std::path::Path;
 
-/// Accounts to play with.
+/// The names of the demo accounts.
 const ACCOUNTS: [&str; 2] = ["demo-1", "demo-2"];
-/// What each may do: the first one everything, so that all can be tried.
+/// The roles of the demo accounts. The first has all roles, so that every feature can be tried.
 const ROLES: [Roles; 2] = [Roles::ALL, Roles::MEMBER];
-/// What each of them starts with, in units of the native asset.
+/// The initial balance of each demo account, in units of the native asset.
 pub(crate) const BALANCE: Amount = Amount(1_000_000);
 
 /// The memory budget of each validator. It is a third of the default, because the validators share a machine.
 const MEMORY_BYTES: u64 = 512 * 1024 * 1024;
 
-/// Makes everything that a start needs; the marker comes last.
+/// Generates all keys and files that a devnet needs, and writes the completion marker last.
 pub(crate) fn generate(folder: &Folder, plan: Plan, settings: ChainSettings) -> Result<(), DevnetError> {
     let dir = folder.absolute();
     let mut cards = Vec::new();
@@ -65,7 +65,7 @@ pub(crate) fn generate(folder: &Folder, plan: Plan, settings: ChainSettings) -> 
     folder.mark_generated(plan)
 }
 
-/// Gives a validator's folder what it lacks of configuration and genesis document.
+/// Writes the configuration and the genesis document into a validator's directory if they are missing.
 pub(crate) fn furnish(dir: &Path, plan: Plan, index: u16) -> Result<(), DevnetError> {
     let home = dir.join(Plan::name(index));
     std::fs::create_dir_all(&home).map_err(DevnetError::file("create the directory", &home))?;

@@ -87,7 +87,7 @@ pub struct DemoAccount {
 }
 
 impl Manifest {
-    /// Of a devnet with these processes.
+    /// Describes a devnet that runs these validator processes.
     pub(crate) fn new(genesis: &Genesis, folder: &Folder, plan: Plan, validators: &[Validator]) -> Self {
         let ethereum_url =
             |validator: &Validator| validator.ethereum().map(|address| format!("http://{address}"));
@@ -121,19 +121,19 @@ impl Manifest {
         }
     }
 
-    /// Where it is.
+    /// Returns the path of `devnet.json` in a devnet's directory.
     pub(crate) fn path(dir: &Path) -> PathBuf {
         dir.join("devnet.json")
     }
 
-    /// Writes it; readers never see half of it.
+    /// Writes `devnet.json` atomically.
     pub(crate) fn write(&self, folder: &Folder) -> Result<(), DevnetError> {
         let json =
             serde_json::to_string_pretty(self).map_err(|error| DevnetError::State(error.to_string()))?;
         Ok(replace(&Self::path(folder.absolute()), (json + "\n").as_bytes())?)
     }
 
-    /// Reads it.
+    /// Reads `devnet.json` in a devnet's directory.
     pub(crate) fn load(dir: &Path) -> Result<Self, DevnetError> {
         Self::load_file(Self::path(dir))
     }
@@ -145,7 +145,7 @@ impl Manifest {
     }
 }
 
-/// The devnet's document.
+/// Reads the devnet's genesis document.
 pub(crate) fn load_genesis(folder: &Folder) -> Result<Genesis, DevnetError> {
     Ok(Genesis::load(&genesis_path(folder.absolute()))?)
 }

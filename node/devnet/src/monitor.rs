@@ -25,10 +25,10 @@ use tokio::sync::mpsc;
 
 /// How long validators may take to stop before they are killed.
 const STOP_TIMEOUT: Duration = Duration::from_secs(10);
-/// How long a validator that is to be started again may still be dying.
+/// How long a restart request waits for the validator's old process to exit.
 const DYING_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// All that runs.
+/// The monitor of a running devnet, which owns the validator processes.
 pub(crate) struct Supervisor<'a> {
     folder: &'a Folder,
     plan: Plan,
@@ -89,7 +89,8 @@ impl<'a> Supervisor<'a> {
         Manifest { has_emulated_links: self.links.is_some(), private: self.private.clone(), ..manifest }
     }
 
-    /// Watches until it is told to stop or too few validators start; then all have ended.
+    /// Monitors the validators until a stop signal arrives or too few of them start. All have exited when it
+    /// returns.
     pub(crate) async fn run(mut self) -> Result<(), DevnetError> {
         let watched = self.watch().await;
         control_socket::close(self.folder.absolute());
@@ -148,7 +149,8 @@ impl<'a> Supervisor<'a> {
         }
     }
 
-    /// A dead validator is the user's to start again, unless the rest cannot even begin.
+    /// Reports that a validator has exited, and leaves the restart to the user. Fails if too few validators
+    /// remain for the devnet to finish starting.
     fn on_ended(&self, index: u16, status: &str) -> Result<(), DevnetError> {
         let name = Plan::name(index);
         let restart = ready_message::restart(self.folder, index);
@@ -188,7 +190,7 @@ impl<'a> Supervisor<'a> {
         Ok(())
     }
 
-    /// Starts one more, which belongs to the devnet from now on.
+    /// Starts an additional validator and adds it to the devnet.
     fn grow(&mut self, options: &[String]) -> Result<Answer, DevnetError> {
         let (index, plan) = (self.plan.validators, self.plan.one_more()?);
         let ethereum = free_ethereum_address(plan, index, self.output);
@@ -210,7 +212,7 @@ impl<'a> Supervisor<'a> {
                 "there is no validator {index} in this devnet. The highest index is {last}"
             )));
         };
-        // Who has just killed it may ask before its end has been seen.
+        // A user who has just killed the process may request the restart before its exit is noticed.
         if validator.is_running() && tokio::time::timeout(DYING_TIMEOUT, validator.ended()).await.is_err() {
             let pid = validator.pid();
             return Ok(Answer::Refused(format!(
@@ -262,12 +264,12 @@ fn free_ethereum_address(plan: Plan, index: u16, output: Output) -> Option<Socke
     None
 }
 
-/// The first validator that ends; waits for ever when none runs.
+/// Waits until a validator exits, and returns its index and exit status. Never completes if none is running.
 async fn first_ended(validators: &mut [Validator]) -> (u16, String) {
     select_all(validators.iter_mut().map(|validator| Box::pin(validator.ended()))).await.0
 }
 
-/// The next report; waits for ever after the last.
+/// Waits for the next readiness report. Never completes after the last one.
 async fn next(reports: &mut mpsc::Receiver<Report>) -> Option<Report> {
     match reports.recv().await {
         Some(report) => Some(report),

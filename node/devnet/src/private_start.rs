@@ -26,7 +26,7 @@ pub(crate) enum Progress {
     Done { connected: bool },
 }
 
-/// The steps that follow the validators' start.
+/// The setup of private data on a devnet, which runs after the validators have started.
 pub(crate) struct PrivateStart {
     setup: PrivateSetup,
     chain: ChainId,

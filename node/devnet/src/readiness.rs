@@ -7,21 +7,21 @@ use quorate_rpc_client::{Client, ClientError};
 use std::time::{Duration, Instant};
 use tokio::sync::mpsc;
 
-/// How often each validator is asked.
+/// The interval at which each validator is polled for readiness.
 const ASK_EVERY: Duration = Duration::from_millis(100);
-/// How long an answer may take.
+/// The timeout of a readiness request.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
 /// How long a ready quorum waits for the other validators' APIs, because a client may ask any of them first.
 const GRACE: Duration = Duration::from_secs(3);
-/// Reports that may wait to be read.
+/// The maximum number of queued readiness reports.
 const REPORTS_MAX: usize = 16;
 
-/// What the asking has found.
+/// The result of one round of polling the validators for readiness.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Report {
-    /// So many validators vote and see a quorum.
+    /// Only `ready` validators vote and see a quorum, and `quorum` are needed.
     Waiting { ready: usize, quorum: usize },
-    /// A quorum does: the last report of a devnet without vaults.
+    /// A quorum of validators is ready. This is the last report of a devnet without vaults.
     Ready,
     /// A quorum is ready, and the setup of private data has reached this state.
     Private(Progress),
@@ -33,7 +33,7 @@ impl Report {
     }
 }
 
-/// A client that does not wait long.
+/// Returns a client with a short timeout for the validator at `index`.
 pub(crate) fn client(plan: Plan, index: u16) -> Result<Client, ClientError> {
     Client::with_timeout(&plan.url(index), ANSWER_TIMEOUT)
 }

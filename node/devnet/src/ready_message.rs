@@ -16,7 +16,8 @@ pub fn program() -> String {
     std::env::current_exe().map_or_else(|_| "quorate".to_owned(), |path| quoted(&path))
 }
 
-/// Addresses, an account, and a command to paste; the last line starts with `ready`.
+/// Returns the message with the devnet's addresses, an account and a sample command. Its last line starts
+/// with `ready`.
 pub(crate) fn ready(manifest: &Manifest, folder: &Folder) -> String {
     let mut lines = vec![String::new()];
     lines.extend(for_ethereum_tools(manifest));
@@ -91,7 +92,8 @@ fn for_private_data(setup: &PrivateSetup, folder: &Folder) -> Vec<String> {
     lines
 }
 
-/// A transfer that can be pasted; paths as the folder was named.
+/// Returns a sample transfer command that the user can paste. Its paths use the directory as it was given on
+/// the command line.
 fn transfer(manifest: &Manifest, folder: &Folder) -> Option<String> {
     let [from, to] = manifest.accounts.first_chunk()?;
     let (key, rpc) = (account_path(folder.given(), &from.name), &manifest.validators.first()?.rpc);
@@ -103,7 +105,7 @@ fn transfer(manifest: &Manifest, folder: &Folder) -> Option<String> {
     ))
 }
 
-/// How to start a validator again.
+/// Returns the command that restarts a validator.
 pub(crate) fn restart(folder: &Folder, index: u16) -> String {
     format!("{} devnet --dir {} --restart {index}", program(), quoted(folder.given()))
 }

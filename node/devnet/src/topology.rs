@@ -9,11 +9,11 @@ use std::io::ErrorKind;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, TcpListener};
 use std::time::{Duration, Instant};
 
-/// Most validators of a devnet: each is a process.
+/// The maximum number of validators in a devnet. Each runs in its own process.
 const VALIDATORS_MAX: u16 = 32;
-/// How many there are if nothing is said.
+/// The default number of validators.
 const VALIDATORS: u16 = 4;
-/// The first port if nothing is said.
+/// The default first port.
 const BASE_PORT: u16 = 26600;
 /// The first port of the Ethereum API on a devnet with the default base port.
 const ETHEREUM_PORT: u16 = 8545;
@@ -21,20 +21,22 @@ const ETHEREUM_PORT: u16 = 8545;
 const VAULTS: u16 = 3;
 /// The number of ports that are set aside for the vaults. It is even, so that every API keeps an even offset.
 const VAULT_PORTS: u16 = 4;
-/// The plan's form.
+/// The format version of the stored `Plan`.
 const VERSION: u32 = 1;
-/// How long the validators of a devnet that was killed may hold their ports: they end with their parent.
+/// How long to wait for the ports of a killed devnet to be released. Its validators exit shortly after their
+/// parent process.
 const PORTS_FREE: Duration = Duration::from_secs(3);
-/// How often the ports are tried meanwhile.
+/// The interval between two attempts to bind ports that are still in use.
 const PORTS_RETRY: Duration = Duration::from_millis(100);
 
-/// Size and ports of a devnet; it can grow, but its ports stay: the validators' cards name them.
+/// The size and ports of a devnet. A devnet can grow, but its ports never change because the validator
+/// descriptors contain them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Plan {
-    /// The plan's form.
+    /// The format version of this structure.
     pub(crate) version: u32,
-    /// How many validators.
+    /// The number of validators.
     pub(crate) validators: u16,
     /// The first port.
     pub(crate) base_port: u16,
@@ -48,7 +50,7 @@ pub(crate) struct Plan {
 }
 
 impl Plan {
-    /// What the options say, or what was generated, if they do not contradict each other.
+    /// Combines the options with the plan of an existing devnet. Fails if they contradict each other.
     pub(crate) fn new(options: &Options, generated: Option<Self>) -> Result<Self, DevnetError> {
         let base_port = options.base_port.or(generated.map(|plan| plan.base_port)).unwrap_or(BASE_PORT);
         // Devnets with their own base ports run side by side, so they must not share a default port.
@@ -114,7 +116,7 @@ impl Plan {
         Ok(self)
     }
 
-    /// With one more validator, if its ports are free.
+    /// Returns the plan with one more validator. Fails if that validator's ports are in use.
     pub(crate) fn one_more(self) -> Result<Self, DevnetError> {
         let grown = Self { validators: self.validators + 1, ..self }.checked()?;
         grown.check_ports_from(self.validators).map(|()| grown)
@@ -125,7 +127,7 @@ impl Plan {
         0..self.validators
     }
 
-    /// What validator `index` is called, and its folder.
+    /// Returns the name of validator `index`, which is also the name of its directory.
     pub(crate) fn name(index: u16) -> String {
         format!("validator-{index}")
     }
@@ -149,12 +151,12 @@ impl Plan {
         Some((Ipv4Addr::LOCALHOST, self.vault_port.filter(|_| index < VAULTS)? + index).into())
     }
 
-    /// Where validator `index` serves clients.
+    /// Returns the address on which validator `index` serves clients.
     pub(crate) const fn rpc(self, index: u16) -> SocketAddr {
         SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), self.first_port(index))
     }
 
-    /// Where validator `index` serves peers.
+    /// Returns the address on which validator `index` accepts peers.
     pub(crate) const fn p2p(self, index: u16) -> SocketAddr {
         SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), self.first_port(index) + 1)
     }
@@ -175,17 +177,17 @@ impl Plan {
         })
     }
 
-    /// Where validator `index` is called.
+    /// Returns the URL of the client API of validator `index`.
     pub(crate) fn url(self, index: u16) -> String {
         format!("http://{}", self.rpc(index))
     }
 
-    /// How many validators commit a block.
+    /// Returns the number of validators that are needed to commit a block.
     pub(crate) fn quorum(self) -> usize {
         Quorum::of(usize::from(self.validators)).q()
     }
 
-    /// Whether all ports are free.
+    /// Fails if any of the devnet's ports is in use.
     pub(crate) fn check_ports(self) -> Result<(), DevnetError> {
         self.check_ports_from(0)
     }

@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 use std::path::Path;
 use std::process::Stdio;
 
-/// Runs this program as an operator would.
+/// A helper that runs `quorate` commands against a devnet, as an operator would.
 struct Operator<'a> {
     dir: &'a Path,
     plan: Plan,
@@ -32,7 +32,8 @@ impl<'a> Operator<'a> {
         Ok(Self { dir, plan: directory::plan_of(dir)?, manifest: Manifest::load(dir)?, output })
     }
 
-    /// The proxies of an emulated network know only the validators and keys that the devnet started with.
+    /// Rejects a validator change on a devnet with emulated links, whose proxies know only the validators and
+    /// keys that it started with.
     fn check_links(&self) -> Result<(), DevnetError> {
         let why = "a devnet with --delay or --bandwidth cannot add a validator or replace its keys. Start the devnet without these options, make the change, and then start it with them again";
         if self.manifest.has_emulated_links { Err(DevnetError::State(why.to_owned())) } else { Ok(()) }
@@ -42,7 +43,8 @@ impl<'a> Operator<'a> {
         Ok(self.output.text(&format!("\n$ quorate {}", command_line(arguments)))?)
     }
 
-    /// Gives what it prints, unless that is `shown`.
+    /// Runs this program with the given arguments and returns its standard output. With `shown`, the output
+    /// goes to the terminal instead.
     fn call(arguments: &[&str], shown: bool) -> Result<Vec<u8>, DevnetError> {
         let program = validator_process::program()?;
         let to = || if shown { Stdio::inherit() } else { Stdio::piped() };
@@ -75,7 +77,7 @@ impl<'a> Operator<'a> {
         readiness::client(self.plan, index).is_ok_and(|node| node.live().is_ok())
     }
 
-    /// A validator that runs and has a seat.
+    /// Returns a running validator that is in the validator set and is not catching up.
     fn member(&self) -> Result<&Seat, DevnetError> {
         let is_member = |seat: &&Seat| {
             let status = readiness::client(self.plan, seat.index).and_then(|node| node.status());
@@ -91,13 +93,13 @@ impl<'a> Operator<'a> {
         self.manifest.validators.iter().find(is_member).ok_or_else(none)
     }
 
-    /// What `quorate validator status` says.
+    /// Returns the JSON output of `quorate validator status`.
     fn status(&self) -> Result<Value, DevnetError> {
         let said = Self::call(&["validator", "status", "--json", "--rpc", &self.member()?.rpc], false)?;
         serde_json::from_slice(&said).map_err(|error| DevnetError::State(error.to_string()))
     }
 
-    /// Has the devnet start a node that has no chain yet.
+    /// Asks the devnet to start a node that has no ledger yet, and returns its process id.
     fn first_start(&self, index: u16) -> Result<u32, DevnetError> {
         let (status, home) = (self.status()?, self.home(index));
         let options: Vec<_> =
@@ -188,7 +190,7 @@ pub fn join(dir: &Path, output: Output) -> Result<(), DevnetError> {
     operator.report(index, pid, &format!("has joined the validator set, and serves its API at {rpc}"))
 }
 
-/// Whether a validator has lost its keys, or their record.
+/// Checks whether a validator has lost its keys or their vote log.
 fn is_wiped(home: &Path) -> bool {
     let found = HotKeys::found(home);
     found.is_ok_and(|keys| {

@@ -11,16 +11,17 @@ use std::path::{Path, PathBuf};
 use std::process::{ExitStatus, Stdio};
 use tokio::process::{Child, ChildStdin, Command};
 
-/// How much of the log's end is shown when a validator does not start, bytes.
+/// The number of bytes from the end of a validator's log that are shown when it fails to start.
 const LOG_TAIL_BYTES: u64 = 1500;
-/// The environment that validators share with the devnet; the rest of `QUORATE_…` is for single nodes.
+/// The environment variables that validators inherit from the devnet. Other `QUORATE_…` variables are meant
+/// for a single node, and are removed.
 const SHARED_ENVIRONMENT: [&str; 5] =
     ["QUORATE_COMPACT_JOURNAL", "QUORATE_HISTORY", "QUORATE_LOG", "QUORATE_LOG_JSON", "QUORATE_WORKERS"];
 
-/// Whether the allocator may use huge pages.
+/// The environment variable that controls whether the allocator uses huge pages.
 const HUGE_PAGES: &str = "MIMALLOC_ALLOW_THP";
 
-/// A validator: its folder, and its process while it runs.
+/// A devnet's validator, with its home directory and, while it runs, its process.
 #[derive(Debug)]
 pub(crate) struct Validator {
     index: u16,
@@ -30,7 +31,8 @@ pub(crate) struct Validator {
     running: Option<Running>,
 }
 
-/// Standard input is held open and apart from the child, because waiting for a child closes it.
+/// A running validator process. Its standard input is held separately, because waiting for a child would
+/// close it.
 #[derive(Debug)]
 struct Running {
     child: Child,
@@ -52,9 +54,9 @@ impl Validator {
         Ok(validator)
     }
 
-    /// Starts the process; the one before must have ended.
+    /// Starts a new process for the validator. The previous one must have exited.
     pub(crate) fn start_again(&mut self, program: &Path, options: &[String]) -> Result<(), DevnetError> {
-        // One that was wiped ends at once, and says why.
+        // A validator whose directory was deleted exits at once and logs why.
         std::fs::create_dir_all(&self.home).map_err(DevnetError::file("create the directory", &self.home))?;
         let path = self.log();
         let log = OpenOptions::new().create(true).append(true).open(&path);
@@ -78,12 +80,12 @@ impl Validator {
         Ok(())
     }
 
-    /// Its index.
+    /// Returns the validator's index.
     pub(crate) const fn index(&self) -> u16 {
         self.index
     }
 
-    /// Its folder.
+    /// Returns the validator's home directory.
     pub(crate) fn home(&self) -> &Path {
         &self.home
     }
@@ -93,22 +95,23 @@ impl Validator {
         self.ethereum
     }
 
-    /// Its last process.
+    /// Returns the id of the validator's current or most recent process.
     pub(crate) const fn pid(&self) -> u32 {
         self.pid
     }
 
-    /// Whether its process has not been seen to end.
+    /// Checks whether the validator's process is running, as far as the devnet has noticed.
     pub(crate) const fn is_running(&self) -> bool {
         self.running.is_some()
     }
 
-    /// Where its log is.
+    /// Returns the path of the validator's log file.
     pub(crate) fn log(&self) -> PathBuf {
         self.home.join("node.log")
     }
 
-    /// Waits until its process has ended; for ever if none runs. May be dropped and called again.
+    /// Waits until the validator's process exits, and returns the validator's index and exit status. Never
+    /// completes if no process is running. It is cancel safe.
     pub(crate) async fn ended(&mut self) -> (u16, String) {
         let Some(running) = &mut self.running else { return std::future::pending().await };
         let status = running.child.wait().await;
@@ -125,14 +128,14 @@ impl Validator {
         }
     }
 
-    /// Ends the process.
+    /// Kills the validator's process.
     pub(crate) async fn kill(&mut self) {
         if let Some(mut running) = self.running.take() {
             let _ = running.child.kill().await;
         }
     }
 
-    /// The last lines of its log.
+    /// Returns the last lines of the validator's log.
     pub(crate) fn log_tail(&self) -> String {
         let read = || -> std::io::Result<String> {
             let mut file = std::fs::File::open(self.log())?;
@@ -146,12 +149,12 @@ impl Validator {
     }
 }
 
-/// This very program.
+/// Returns the path of the running executable.
 pub(crate) fn program() -> Result<PathBuf, DevnetError> {
     std::env::current_exe().map_err(DevnetError::system("cannot find the path of the running program"))
 }
 
-/// A call of it without what the environment says of single nodes.
+/// Returns a command that runs `program` without the environment variables that are meant for a single node.
 pub(crate) fn command(program: &Path) -> std::process::Command {
     let mut command = std::process::Command::new(program);
     for (name, _) in std::env::vars_os() {
