@@ -1,4 +1,5 @@
-//! Stands in for a stopped validator of a test's network as a source of bases, and lies: `tests/hosts/bases.py liars` runs it.
+//! Replaces a stopped validator of a test network, and serves faulty state snapshots in its name.
+//! `tests/hosts/bases.py liars` runs it.
 
 #[path = "../../tests/src/bases/lies.rs"]
 pub mod lies;
@@ -13,17 +14,17 @@ use quorate_types::codec::decode;
 use quorate_types::validator::Card;
 use std::path::PathBuf;
 
-/// The first byte of a request for something of a base.
+/// The first byte of a request for state snapshot data.
 const BASE: u8 = 6;
 
-/// Serves the bases of a validator's folder, falsely.
+/// Serves the state snapshots in a validator's directory with an injected fault.
 #[derive(Parser)]
 struct Arguments {
-    /// The folder.
+    /// The validator's home directory.
     home: PathBuf,
-    /// On 127.0.0.1.
+    /// The port to listen on, at 127.0.0.1.
     port: u16,
-    /// Entry, Size, Silence, OtherBase, Table or Offer.
+    /// The fault to inject: Entry, Size, Silence, OtherBase, Table or Offer.
     lie: String,
 }
 

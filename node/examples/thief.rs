@@ -1,7 +1,9 @@
-//! Plays the thief of a test's validator on this machine: `tests/hosts/recovery.py` runs one for each copy of hot keys.
+//! Simulates the theft of a test validator's keys on this machine. `tests/hosts/recovery.py` runs one
+//! instance for each copy of the consensus and network keys.
 //!
-//! It joins the network by the copied network key, and signs two Prepares for each height, in whichever epoch the chain is.
-//! With the keys of other thieves it also certifies a block that is not the chain's, and prints whether that certificate holds.
+//! It joins the network by the copied network key, and signs two Prepares for each height, in whichever epoch
+//! the chain is. With the keys of other thieves it also certifies a block that is not the chain's, and prints
+//! whether that certificate is valid.
 
 use clap::Parser;
 use quorate_consensus::{Message, Unsigned};
@@ -20,14 +22,14 @@ use std::time::Duration;
 /// The first byte of a frame for the consensus core.
 const CONSENSUS: u8 = 1;
 
-/// Lies with copied keys.
+/// Sends conflicting votes with a test validator's copied keys.
 #[derive(Parser)]
 struct Arguments {
-    /// With genesis.json, and for each seat that was robbed NUMBER/keys.
+    /// The directory with genesis.json, and with NUMBER/keys for each validator whose keys were copied.
     loot: PathBuf,
-    /// Which of them this one plays.
+    /// The number of the validator whose keys this process uses.
     seat: u16,
-    /// On 127.0.0.1, of the nodes that it asks where the chain is.
+    /// The API ports, at 127.0.0.1, of the nodes that are asked for the chain's height.
     ports: Vec<u16>,
 }
 

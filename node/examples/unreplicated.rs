@@ -1,7 +1,7 @@
-//! The relay of `quorate files mount` without a chain: each change is synced to one file of this machine. It is what
-//! `tests/files/measure.py` holds the real one against, and forgets everything when it ends.
+//! Runs the relay of `quorate files mount` without a chain, and syncs each change to one local file.
+//! `tests/files/measure.py` uses it as the baseline for the real relay. Its state is lost when it exits.
 //!
-//! `unreplicated DIRECTORY LOG`; it ends with its standard input.
+//! Usage: `unreplicated DIRECTORY LOG`. It exits when its standard input is closed.
 
 use quorate_files::{Folder, Plain, Relay, Store, fuse};
 use std::sync::Arc;
