@@ -19,7 +19,8 @@ use quorate_types::{ChainId, Instruction, PublicKey, TimestampMs, ValidatorSet};
 use serde_json::json;
 use std::path::Path;
 
-/// Members' nodes that a first start is told of. One would do, if it stayed up.
+/// The number of members' nodes that a new node is given as peers for its first start. One would be enough if
+/// it stayed up.
 const PEERS_NAMED: usize = 2;
 
 /// The names and values of a table that a command prints.
@@ -36,7 +37,7 @@ pub struct ChainState {
     pub id: ChainId,
     /// The chain's parameters.
     pub parameters: Parameters,
-    /// The protocol version, and the time of the last governance decision.
+    /// The protocol version, and the time of the last governance proposal.
     pub rules: RulesView,
     /// The validator set.
     pub set: ValidatorSet,
@@ -172,7 +173,7 @@ impl ChainState {
         let up = self.status.validator.into_iter().chain(connected.iter().filter_map(|peer| peer.validator));
         let mut options = vec!["--trust".to_owned(), self.pin.to_string()];
         for seat in up.filter_map(|index| self.set.get(index)).take(PEERS_NAMED) {
-            // Without an address of its own it is as the genesis document has it.
+            // A validator without an address in the state has the one in the genesis document.
             if let Some(address) = self.seat(seat.identity)?.address {
                 options.extend(["--peer".to_owned(), format!("{}@{}", seat.network, &*address)]);
             }

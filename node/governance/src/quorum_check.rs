@@ -12,13 +12,14 @@ use quorate_types::validator::Validator;
 use quorate_types::{PublicKey, ValidatorIndex, ValidatorSet};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// See [`quorate_types::Instruction::readable_since`].
+/// The generation of the releases that can decode a validator set change. See
+/// [`quorate_types::Instruction::readable_since`].
 const READABLE_SINCE: u16 = 3;
 
 /// The validators and peers that one node can reach.
 #[non_exhaustive]
 pub struct Reachability {
-    /// The versions of the validators' programs, by identity; the node's own among them.
+    /// The program version of each reachable validator, including the queried node, by identity key.
     programs: BTreeMap<PublicKey, String>,
     /// The identity keys of the validators that vote.
     voting: BTreeSet<PublicKey>,

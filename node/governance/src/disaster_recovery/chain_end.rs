@@ -17,9 +17,9 @@ use quorate_types::{Height, TimestampMs, ValidatorSet};
 /// The assumptions about the final signed statements that the members accept.
 #[derive(Clone, Copy, Debug)]
 pub struct SealPolicy {
-    /// So many seals may hide something.
+    /// The number of final signed statements that may omit blocks.
     liars: u16,
-    /// Fewer seals than R49 asks for will do.
+    /// Whether to accept fewer final signed statements than a safe recovery requires (R49).
     too_few: bool,
 }
 
@@ -39,7 +39,8 @@ pub struct ChainEnd {
     pub validators: ValidatorSet,
     /// The time of the last block.
     pub timestamp_ms: TimestampMs,
-    /// See [`Ending::given_up`].
+    /// The height of a higher prepared or committed block that was abandoned because a block is missing. See
+    /// [`Ending::given_up`].
     pub given_up: Option<Height>,
 }
 
@@ -131,7 +132,7 @@ fn execute(old: &mut OldChain, ending: &Ending, progress: &mut dyn Progress) -> 
     if own == certified { Ok(end) } else { Err(LedgerError::Diverged { height, own, certified }.into()) }
 }
 
-/// With the next step.
+/// Describes an error in the final signed statements, together with the next step for the members.
 fn explain(error: &SealError, tip: &Tip) -> String {
     match error {
         SealError::Ahead { .. } | SealError::Missing { .. } => format!(

@@ -72,7 +72,7 @@ pub fn seal_keys(old: &OldChain, keys: &Path) -> Result<Vec<String>, GovernanceE
         let (path, record) = (hot.path(KeyKind::Consensus), hot.record());
         take_place(&path, &seal.to_bytes())
             .map_err(GovernanceError::file("write the final signed statement over the key file", &path))?;
-        // Without it, no copy of the key votes here either.
+        // Without its vote log, a restored copy of the key cannot vote here either.
         fs::remove_dir_all(&record).map_err(GovernanceError::file("remove", &record))?;
     }
     Ok(left)
@@ -102,7 +102,7 @@ fn take_place(key: &Path, seal: &[u8]) -> io::Result<()> {
     rename(key, &key.with_extension("seal"))
 }
 
-/// Durably, within a folder.
+/// Renames a file within one directory, and makes the rename durable.
 fn rename(from: &Path, to: &Path) -> io::Result<()> {
     fs::rename(from, to)?;
     to.parent().map_or(Ok(()), |folder| File::open(folder)?.sync_all())
@@ -135,7 +135,7 @@ fn seal_of(chain: ChainId, words: Vec<LastWord>, blocks: Vec<SealedBlock>) -> Re
     })
 }
 
-/// `keys/consensus*.ENDING`, by name.
+/// Returns the files `keys/consensus*.ENDING`, sorted by name.
 fn consensus_files(keys: &Path, ending: &str) -> Result<Vec<PathBuf>, GovernanceError> {
     let folder = keys.join("keys");
     let listed = fs::read_dir(&folder).and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect());

@@ -21,7 +21,8 @@ use std::io::{BufReader, Read, Seek};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-/// A final signed statement. Its size limit is more than its fullest blocks take.
+/// The file kind of a final signed statement. Its size limit allows for a statement with the largest possible
+/// blocks.
 const SEAL_FILE: FileKind =
     FileKind::binary("a final signed statement", SEAL_BLOCKS_MAX * (BLOCK_BYTES_MAX + 128 * 1024));
 
@@ -31,11 +32,11 @@ const SEAL_FILE: FileKind =
 pub struct Inputs {
     /// The validator descriptors, in the order in which they were given.
     pub cards: Vec<Card>,
-    /// Not verified yet.
+    /// The final signed statements with their paths. They are not verified yet.
     pub(super) seals: Vec<(PathBuf, Seal)>,
-    /// By first height.
+    /// The block archives, ordered by their first height.
     archives: Vec<(Height, PathBuf)>,
-    /// Of other nodes.
+    /// The home directories of other nodes.
     folders: Vec<PathBuf>,
 }
 
@@ -80,7 +81,7 @@ fn beginning(path: &Path, length: u64) -> Result<Vec<u8>, GovernanceError> {
     Ok(bytes)
 }
 
-/// Never of a pipe, which can be read only once.
+/// Checks whether a regular file starts with `magic`. A pipe is never read, because it can be read only once.
 pub(super) fn begins_with(path: &Path, magic: &[u8]) -> Result<bool, GovernanceError> {
     Ok(path.is_file() && beginning(path, magic.len() as u64)? == magic)
 }
@@ -166,7 +167,7 @@ impl OldChain {
         let before = ledger.tip().height.0;
         let cut = match import(ledger, BufReader::new(archive), total, progress) {
             Ok(_) => "",
-            // Its writer may have burnt too.
+            // The archive may be truncated because its writer failed in the same disaster.
             Err(ToolError::Archive(ArchiveError { fault: ArchiveFault::Cut, .. })) => {
                 " (the archive is truncated)"
             }
