@@ -1,12 +1,14 @@
-//! What is logged, as people write it. The library takes any word for a part of the program, and then logs nothing else: a slip
-//! in a level would silence the node.
+//! Parses and validates log filters.
+//!
+//! The `tracing` library treats any unknown word as a module name and then logs nothing else, so a misspelt
+//! level would silence the node.
 
 use super::old_targets;
 use crate::error::LogError;
 use tracing_subscriber::EnvFilter;
 
 const LEVELS: [&str; 6] = ["off", "error", "warn", "info", "debug", "trace"];
-/// What other programs call them.
+/// The names that other programs use for log levels, each with its equivalent here.
 const SYNONYMS: [(&str, &str); 10] = [
     ("none", "off"),
     ("fatal", "error"),
@@ -19,7 +21,7 @@ const SYNONYMS: [(&str, &str); 10] = [
     ("verbose", "debug"),
     ("all", "trace"),
 ];
-/// What names of the program's parts begin with, its libraries' among them.
+/// The prefixes of the log targets of this program and its libraries.
 const PARTS: [&str; 13] = [
     "quorate",
     "libp2p",
@@ -53,7 +55,7 @@ fn unknown(word: &str) -> String {
     )
 }
 
-/// One of the parts between commas.
+/// Validates and normalises one comma-separated directive of a log filter.
 fn directive(text: &str) -> Result<String, String> {
     if let Some((part, word)) = text.rsplit_once('=') {
         let level = level(word.trim()).ok_or_else(|| unknown(word.trim()))?;

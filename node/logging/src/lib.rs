@@ -27,19 +27,19 @@ use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
 use tracing_subscriber::{EnvFilter, Layer, Registry, reload};
 
-/// Lines that wait to be written; more are lost.
+/// The maximum number of log lines that wait to be written. Further lines are dropped.
 const LINES_WAITING_MAX: usize = 8_192;
-/// How often it is told what was left out.
+/// The interval at which the numbers of suppressed and dropped log lines are reported.
 const TELL_EVERY: Duration = Duration::from_secs(30);
 
 /// The log of this process.
 #[derive(Debug)]
 pub struct Log {
     filter: reload::Handle<EnvFilter, Registry>,
-    /// What it is unless config.toml says something.
+    /// The log filter at startup, which applies again if `config.toml` sets none.
     first: String,
     budget: Budget,
-    /// Lines that nobody took in time.
+    /// The number of log lines that were dropped because the output did not keep up.
     lost: ErrorCounter,
 }
 
@@ -104,7 +104,8 @@ impl Log {
         }
     }
 
-    /// What config.toml says now goes before the flags, as it is newer. A file that cannot be read changes nothing.
+    /// Reloads the log filter from `config.toml`. The file now overrides the command-line options, because it
+    /// is newer. An unreadable file changes nothing.
     async fn read_again(&self, home: PathBuf) {
         let read = tokio::task::spawn_blocking(move || ConfigFile::load(&home)).await;
         let Ok(read) = read else { return };
@@ -127,7 +128,7 @@ fn background_writer(sink: impl Write + Send + 'static) -> (NonBlocking, WorkerG
     NonBlockingBuilder::default().buffered_lines_limit(LINES_WAITING_MAX).thread_name("log").finish(sink)
 }
 
-/// Panics are told where everything else is: to standard error directly they could wait for ever.
+/// Reports a panic through the log, because writing to standard error directly could block forever.
 fn panicked(panic: &PanicHookInfo<'_>) {
     let text = panic.payload_as_str().unwrap_or("no message");
     let at = panic.location().map(ToString::to_string).unwrap_or_default();

@@ -1,5 +1,7 @@
-//! Spans by OpenTelemetry's protocol over HTTP, for builds with the feature `otel`, where the environment says where to:
-//! `OTEL_EXPORTER_OTLP_ENDPOINT`, as in `http://collector:4318`. The log's filter decides which there are.
+//! Exports tracing spans over OTLP/HTTP, in builds with the feature `otel`.
+//!
+//! Set `OTEL_EXPORTER_OTLP_ENDPOINT` to a collector, such as `http://collector:4318`, to enable it. The log
+//! filter decides which spans exist.
 
 use crate::error::LogError;
 use opentelemetry::trace::TracerProvider;
@@ -11,13 +13,13 @@ use tracing::Subscriber;
 use tracing_subscriber::Layer;
 use tracing_subscriber::registry::LookupSpan;
 
-/// What collects spans in this process and sends them.
+/// The tracer provider that collects and exports this process's spans.
 static PROVIDER: OnceLock<SdkTracerProvider> = OnceLock::new();
 
-/// The layer that hears of spans, if the environment names a collector.
+/// Returns the tracing layer that exports spans, if the environment names a collector.
 ///
 /// # Errors
-/// When the environment's settings are none.
+/// Fails if the exporter settings in the environment are invalid.
 pub(super) fn layer<S>(name: Option<&str>) -> Result<Option<impl Layer<S> + use<S>>, LogError>
 where
     S: Subscriber + for<'a> LookupSpan<'a>,
@@ -39,7 +41,7 @@ where
     Ok(Some(tracing_opentelemetry::layer().with_tracer(tracer)))
 }
 
-/// Sends what was collected last.
+/// Exports the spans that have not been sent yet.
 pub(super) fn flush() {
     if let Some(Err(error)) = PROVIDER.get().map(SdkTracerProvider::shutdown) {
         tracing::warn!(%error, "cannot export the remaining OpenTelemetry spans at shutdown");

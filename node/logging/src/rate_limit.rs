@@ -13,36 +13,38 @@ use tracing::field::{Field, Visit};
 use tracing::{Event, Level, Metadata};
 use tracing_subscriber::layer::{Context, Filter};
 
-/// Lines of one kind about one peer that are written at once.
+/// The burst allowance for log lines of one kind about one peer.
 const AT_ONCE_MAX: u32 = 60;
-/// After so long there is room for another.
+/// The interval at which one more log line of a kind is allowed once its burst is used up.
 const ONE_EVERY: Duration = Duration::from_secs(1);
-/// Kinds and peers that are told apart; what comes beyond shares a place.
+/// The maximum number of combinations of line kind and peer that are limited separately. All further ones
+/// share one limit.
 const KINDS_MAX: usize = 1_024;
 /// Characters of a line that are kept to name its kind.
 const TEXT_MAX: usize = 80;
 
-/// A clone is another handle.
+/// The rate limiter for log lines. Clones share its state.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Budget(Arc<Mutex<HashMap<Kind, Spent>>>);
 
-/// Where in the program a line comes from, and the peer that it is about. None for what shares a place.
+/// The key by which log lines are limited: their call site and the peer that they concern. `None` is the
+/// shared limit for keys beyond the maximum.
 type Kind = Option<(Identifier, u64)>;
 
 #[derive(Debug)]
 struct Spent {
-    /// Lines, as of then.
+    /// The number of lines that counted against the limit at the time `at`.
     lines: u32,
     at: Instant,
     left_out: u64,
     text: String,
 }
 
-/// Lines that were left out.
+/// A count of suppressed log lines of one kind.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct LeftOut {
     pub(super) lines: u64,
-    /// What they said, without what they were about.
+    /// The message of the suppressed lines, without their fields.
     pub(super) text: String,
 }
 
@@ -51,7 +53,7 @@ impl Spent {
         Self { lines: 0, at: now, left_out: 0, text: String::new() }
     }
 
-    /// Gives back what time has.
+    /// Restores the allowance that has accrued since the last update.
     fn refill(&mut self, now: Instant) {
         let earned = now.saturating_duration_since(self.at).as_secs() / ONE_EVERY.as_secs();
         self.lines = self.lines.saturating_sub(u32::try_from(earned).unwrap_or(u32::MAX));
@@ -84,7 +86,7 @@ impl Budget {
         fits
     }
 
-    /// What was left out since the last time.
+    /// Returns the lines that were suppressed since the last call.
     pub(super) fn left_out(&self) -> Vec<LeftOut> {
         let mut kinds = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let some = kinds.values_mut().filter(|spent| spent.left_out > 0);
@@ -101,13 +103,14 @@ impl<S> Filter<S> for Budget {
         true
     }
 
-    /// Whoever asks for more than `info` wants all of it.
+    /// Applies the rate limit to lines of level `info` and above. Lines of level `debug` and `trace` are
+    /// never suppressed.
     fn event_enabled(&self, event: &Event<'_>, _: &Context<'_, S>) -> bool {
         *event.metadata().level() > Level::INFO || self.takes(event, Instant::now())
     }
 }
 
-/// What is looked at of a line.
+/// The fields of a log line that the rate limiter uses.
 #[derive(Default)]
 struct Line {
     peer: DefaultHasher,
@@ -133,7 +136,7 @@ mod tests {
     use std::sync::atomic::{AtomicU32, Ordering};
     use tracing_subscriber::layer::{Layer, SubscriberExt};
 
-    /// Counts what gets through.
+    /// A layer that counts the log lines that pass the rate limit.
     struct Count(Arc<AtomicU32>);
 
     impl<S: tracing::Subscriber> Layer<S> for Count {
