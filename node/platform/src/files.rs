@@ -76,7 +76,7 @@ pub fn unnamed_in(folder: &Path, mode: u32) -> std::io::Result<NamedTempFile> {
     Builder::new().prefix(".quorate-").permissions(Permissions::from_mode(mode)).tempfile_in(folder)
 }
 
-/// A file beside its place, whole and durable.
+/// Writes `bytes` to a temporary file in the directory of `path`, and syncs it.
 fn prepare(path: &Path, bytes: &[u8], mode: u32) -> std::io::Result<NamedTempFile> {
     let mut file = unnamed_in(folder_of(path), mode)?;
     file.write_all(bytes)?;
@@ -86,7 +86,7 @@ fn prepare(path: &Path, bytes: &[u8], mode: u32) -> std::io::Result<NamedTempFil
 
 /// Atomically replaces a file that this program owns. Its permissions and any symbolic link to it are preserved.
 pub fn replace(path: &Path, bytes: &[u8]) -> Result<(), PlatformError> {
-    // A link stays one.
+    // Replace the target of a symbolic link, and not the link itself.
     let place = path.canonicalize().unwrap_or_else(|_| path.to_owned());
     let mode = place.metadata().map_or(0o644, |file| file.permissions().mode() & 0o777);
     let written = prepare(&place, bytes, mode).and_then(|file| Ok(file.persist(&place)?));

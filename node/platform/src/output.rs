@@ -47,7 +47,7 @@ impl Output {
     /// Prints a progress message on standard error, unless the output is JSON.
     pub fn progress(self, text: &str) {
         if !self.json {
-            // Nobody has to listen.
+            // A failure to print progress is harmless.
             let _ = writeln!(std::io::stderr(), "{}", shown_lines(text));
         }
     }
@@ -60,7 +60,7 @@ impl Output {
     }
 }
 
-/// JSON in which nothing is hidden: a terminal shows it as it is.
+/// Formats JSON with invisible characters escaped, so that a terminal shows all of it.
 fn plain_json(json: &Value) -> String {
     let text = json.to_string();
     if !text.contains(is_hidden) {
@@ -83,7 +83,7 @@ fn plain_json(json: &Value) -> String {
 fn line(text: &str) -> Result<(), PlatformError> {
     let mut stdout = std::io::stdout().lock();
     match writeln!(stdout, "{}", text.trim_end()).and_then(|()| stdout.flush()) {
-        // Whoever has read enough hangs up.
+        // A reader such as `head` closes the pipe when it has read enough.
         Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(()),
         written => written.map_err(PlatformError::system("cannot write to standard output")),
     }

@@ -20,7 +20,7 @@ pub fn end_soon() {
             "the shutdown did not finish in time, so the process exits without waiting for the remaining \
              tasks"
         );
-        // For the thread that writes the log.
+        // Give the logging thread time to flush.
         std::thread::sleep(LEFT_OVER_TIMEOUT);
         std::process::exit(1);
     };
@@ -36,7 +36,7 @@ pub struct StopSignals {
     hangup: Option<Signal>,
 }
 
-/// Whether whoever started this process wants it to outlive the terminal.
+/// Checks whether this process was started with SIGHUP ignored, as under `nohup`.
 #[cfg(target_os = "linux")]
 fn ignores_hangup() -> bool {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
