@@ -10,48 +10,50 @@ use quorate_types::{ChainId, PublicKey};
 use std::io;
 use std::time::Duration;
 
-/// Of all that is in this file.
+/// The version of the protocol between a node and its remote signer.
 pub(crate) const VERSION: u16 = 1;
-/// Longest frame, bytes: a vote record just before its snapshot, or a group of the longest records, has a third of it.
+/// The maximum size of a frame in bytes. The largest messages, a vote log just before its compaction or a
+/// group of the largest records, take a third of it.
 pub(crate) const FRAME_BYTES_MAX: usize = 32 * 1024 * 1024;
 /// The interval at which a node must send an empty write to keep its connection to a remote signer.
 pub const PING_EVERY: Duration = Duration::from_secs(1);
-/// After so long without a word the other end counts as gone.
+/// The time without any message after which the other side counts as disconnected.
 pub(crate) const PATIENCE: Duration = Duration::from_secs(10);
 
-/// A node's first frame; the answer is `()`, once the keys are this node's alone.
+/// The first frame that a node sends to its signer. The signer responds with `()` once the node has exclusive
+/// use of the keys.
 #[derive(BorshSerialize, BorshDeserialize)]
 pub(crate) struct Hello {
     pub(crate) version: u16,
     pub(crate) chain: ChainId,
 }
 
-/// The methods of [`super::custody::Signer`].
+/// A request to a remote signer. The variants correspond to the methods of the `Signer` trait.
 #[derive(BorshSerialize, BorshDeserialize)]
 #[borsh(use_discriminant = true)]
 #[repr(u8)]
 pub(crate) enum Request {
-    /// Answered by [`Keys`].
+    /// Requests the signer's keys. The response is [`Keys`].
     Keys = 1,
-    /// Answered by what the key's record adds up to.
+    /// Selects a consensus key for voting. The response is the state in that key's vote log.
     TakeUp(PublicKey, bool) = 2,
     Write(Vec<Record>) = 3,
-    /// Answered by the signature.
+    /// Requests a signature by the selected consensus key.
     Sign(Signable) = 4,
     Erase(PublicKey) = 5,
 }
 
-/// Consensus keys, and the seeds of network keys.
+/// The signer's public consensus keys, and the secret seeds of its network keys.
 pub(crate) type Keys = (Vec<PublicKey>, Vec<[u8; 32]>);
 
-/// What was asked for, or why not.
+/// The signer's response to a request, or its error message.
 pub(crate) type Answer<T> = Result<T, String>;
 
 pub(crate) fn frame<T: BorshSerialize>(content: &T) -> Vec<u8> {
     encode(&encode(content))
 }
 
-/// Room for the frame that begins so.
+/// Allocates the buffer for a frame with this length prefix. Fails if the frame exceeds the size limit.
 pub(crate) fn room(length: [u8; 4]) -> io::Result<Vec<u8>> {
     match u32::from_le_bytes(length) as usize {
         length if length <= FRAME_BYTES_MAX => Ok(vec![0; length]),

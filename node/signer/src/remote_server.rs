@@ -24,7 +24,8 @@ use tokio::task::AbortHandle;
 use tokio::time::timeout;
 use tokio_rustls::TlsAcceptor;
 
-/// Connections that have shown no certificate yet. One more ends the oldest, so that idle ones keep no node out.
+/// The maximum number of connections that have not presented a certificate yet. A further one closes the
+/// oldest, so that idle connections cannot lock the node out.
 pub(crate) const STRANGERS_MAX: usize = 64;
 
 enum Listener {
@@ -38,14 +39,14 @@ pub struct SignerServer {
     keys: Arc<Folder>,
 }
 
-/// The keys, and whether a node has them.
+/// The directory with the signer's keys, and the lock that gives one node at a time access to them.
 struct Folder {
     home: PathBuf,
     chain: ChainId,
     turn: Mutex<()>,
 }
 
-/// The socket is for its owner and group from the moment that it has its name.
+/// Binds a Unix socket that only its owner and group can use, from the moment that it appears at `path`.
 fn bind_socket(path: &Path) -> io::Result<UnixListener> {
     let is_dead = |there: fs::Metadata| {
         let refused = |error: io::Error| error.kind() == ErrorKind::ConnectionRefused;
@@ -106,7 +107,7 @@ impl SignerServer {
             Listener::Tls(listener, acceptor) => (listener, acceptor),
         };
         let (stream, peer) = listener.accept().await?;
-        // Without it answers are late, and no less right.
+        // Without `TCP_NODELAY`, responses are slower but still correct.
         let _ = stream.set_nodelay(true);
         let handshake = in_time(acceptor.accept(stream));
         strangers.retain(|one| !one.is_finished());
@@ -196,7 +197,8 @@ impl Folder {
     }
 }
 
-/// Fails where the journal does: it then does not know what it has, until it is opened again.
+/// Executes one request and returns the encoded response. Fails if the vote log fails, because its state is
+/// then unknown until it is reopened.
 fn answer(keeper: &mut LocalSigner, request: Request) -> Result<Vec<u8>, SignerError> {
     fn said<T: BorshSerialize>(done: Result<T, SignerError>) -> Vec<u8> {
         frame::<Answer<T>>(&done.map_err(|error| error.to_string()))

@@ -14,22 +14,24 @@ pub trait Signer: Send {
         None
     }
 
-    /// The keys as they are now: an operator's command may have made more.
+    /// Returns the keys that the signer holds now. An operator's command may have added some since the last
+    /// call.
     fn keys(&mut self) -> Result<HeldKeys, SignerError>;
 
-    /// Votes with this consensus key from now on. `new`: the node had no ledger before.
+    /// Selects this consensus key for voting from now on. Set `new` if the node had no ledger before.
     fn take_up(&mut self, key: PublicKey, new: bool) -> Result<Voter, SignerError>;
 
-    /// Makes records of the key that votes durable. Without one nothing is signed, so nothing has to last.
+    /// Makes records durable in the vote log of the selected key. If no key is selected, nothing is signed,
+    /// so nothing needs to be stored.
     fn write(&mut self, records: Vec<Record>) -> Result<(), SignerError>;
 
-    /// Signs with the key that votes.
+    /// Signs with the consensus key that is selected for voting.
     fn sign(&mut self, what: Signable) -> Result<Signature, SignerError>;
 
-    /// Erases a consensus key with its record and network key (R46).
+    /// Erases a consensus key, together with its vote log and its network key (R46).
     fn erase(&mut self, key: PublicKey) -> Result<(), SignerError>;
 
-    /// Votes with the key that has a seat in this set, if one has.
+    /// Selects for voting the consensus key that is in this validator set, if the signer holds one.
     fn take_seat(&mut self, set: &ValidatorSet, new: bool) -> Result<Option<Voter>, SignerError> {
         let seated = self.keys()?.consensus.into_iter().find(|key| set.index_of(*key).is_some());
         seated.map(|key| self.take_up(key, new)).transpose()

@@ -39,7 +39,8 @@ impl Served {
         Ok(())
     }
 
-    /// With a certificate of one authority, and trust in another.
+    /// Returns a TLS signer address that presents the certificate of the authority `own` and trusts the
+    /// authority `trusted`.
     fn tls(&self, port: u16, own: &str, trusted: &str) -> SignerAddress {
         let (identity, ca) = (format!("{own}.pem"), format!("{trusted}-ca.pem"));
         let address = format!("tls://127.0.0.1:{port}");

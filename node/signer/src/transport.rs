@@ -20,18 +20,19 @@ use std::sync::Arc;
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub enum SignerAddress {
-    /// Whoever may open the file is served.
+    /// A Unix socket. The signer serves any process that may open it.
     Socket(PathBuf),
-    /// `host:port`; whoever the authority has certified is served.
+    /// A TLS address as `host:port`. The signer serves any client with a certificate from the trusted
+    /// authority.
     Tls(String, Certificates),
 }
 
 /// The PEM files with which one side authenticates itself and its peer.
 #[derive(Clone, Debug)]
 pub struct Certificates {
-    /// Its own certificate and key.
+    /// The file with this side's certificate and private key.
     identity: PathBuf,
-    /// Who has signed the other end's.
+    /// The file with the certificate authority that signed the other side's certificate.
     ca: PathBuf,
 }
 
@@ -85,7 +86,8 @@ fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, SignerError
     Ok(all.into_iter().map(CertificateDer::from).collect())
 }
 
-/// Without any extension OpenSSL makes certificates of version 1, which rustls refuses in words that help nobody.
+/// Explains why rustls has rejected a certificate. Without extensions, OpenSSL creates version 1
+/// certificates, for which the message of rustls is unhelpful.
 fn unfit(error: &rustls::Error) -> String {
     format!(
         "cannot use this TLS identity: {error}. The private key must match the certificate, and the \

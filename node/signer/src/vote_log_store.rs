@@ -13,11 +13,12 @@ use std::io::ErrorKind;
 use std::path::Path;
 use std::sync::Arc;
 
-/// Kind of the journal's only records.
+/// The journal record kind of all vote log entries.
 const RECORD: u8 = 1;
-/// Records after which the state is written as one and what was before is pruned.
+/// The number of records after which the vote log is compacted, by writing its state as one record and
+/// pruning the earlier ones.
 const SNAPSHOT_RECORDS: usize = 50_000;
-/// The file that names the record's chain.
+/// The name of the file that records which chain the vote log belongs to.
 const CHAIN: &str = "CHAIN";
 
 /// An open vote log, with the state that its records add up to.
@@ -88,11 +89,13 @@ impl VoteJournal {
         self.skips_sync = true;
     }
 
-    /// Binds the record to a chain. A key votes on one: what it has signed on another would hold it back here. A record
-    /// that names none is of the chain in its data folder, if that is not new.
+    /// Binds the vote log to a chain. A key votes on only one chain, because its votes on another would block
+    /// it here. A vote log that names no chain belongs to the chain in its data directory, unless that
+    /// directory is `new`.
     ///
     /// # Errors
-    /// [`SignerError::VotedElsewhere`]; when the file that says so can be neither read nor written.
+    /// Returns [`SignerError::VotedElsewhere`] if the key has voted on another chain. Also fails if the file
+    /// that names the chain can be neither read nor written.
     fn belong_to(&self, folder: &Path, chain: ChainId, new: bool) -> Result<(), SignerError> {
         let (path, ours) = (folder.join(CHAIN), chain.to_string());
         let found = match std::fs::read_to_string(&path) {
@@ -136,7 +139,7 @@ impl VoteJournal {
         Ok(position)
     }
 
-    /// R42.
+    /// Discards the old votes that the highest Commit in the vote log makes unnecessary (R42).
     fn forget(&mut self) {
         if let Some((height, _)) = self.state.commits.last_key_value() {
             let height = *height;
@@ -192,7 +195,7 @@ mod tests {
             matches!(votes.belong_to(folder.path(), wrong, new), Err(SignerError::VotedElsewhere { .. }))
         };
         assert!(refused(true) && refused(false));
-        // One that does not say where it has voted.
+        // Simulate a vote log that does not name its chain.
         std::fs::remove_file(folder.path().join("CHAIN")).unwrap();
         assert!(refused(true));
         votes.belong_to(folder.path(), right, false).unwrap();
