@@ -28,9 +28,9 @@ use tempfile::TempDir;
 
 /// The program's name among the copies.
 pub(crate) const PROGRAM: &str = "quorate";
-/// What an operator may change.
+/// The files whose clean copies an operator may replace with `--accept`.
 pub(crate) const CHANGING: [&str; 4] = [PROGRAM, "config.toml", "tokens.toml", webhooks::FILE];
-/// What is copied once: it says which chain this is.
+/// The files that are copied only once, because they identify the chain.
 pub(crate) const LASTING: [&str; 2] = ["genesis.json", "genesis.state"];
 /// The start of the name of each copy of a file that a setting names.
 const NAMED_PREFIX: &str = "file-";
@@ -49,7 +49,7 @@ pub(crate) struct Digests {
     /// The original of each copy of a file that a setting names.
     #[serde(default)]
     pub(crate) named: BTreeMap<String, PathBuf>,
-    /// A file that is not here must not be there.
+    /// The expected digest of each clean copy. A file without an entry must not exist.
     files: BTreeMap<String, Digest>,
 }
 
@@ -66,7 +66,8 @@ impl Digests {
         }
     }
 
-    /// However large a file has become, no more of it is read than it should have.
+    /// Checks whether a file matches its recorded digest. It reads at most one byte more than the recorded
+    /// size, however large the file has become.
     fn fit(&self, name: &str, path: &Path) -> bool {
         let wanted = self.files.get(name);
         let most = wanted.map_or(0, |digest| digest.bytes + 1);
@@ -75,7 +76,8 @@ impl Digests {
     }
 }
 
-/// A plain file, if there is one: a pipe in its place would keep the supervisor for ever.
+/// Opens a regular file, or returns `None` if it does not exist. Fails for any other kind of file, because a
+/// named pipe would block the supervisor forever.
 pub(crate) fn open(path: &Path) -> io::Result<Option<File>> {
     let plain = |file: fs::Metadata| {
         if file.is_file() { Ok(()) } else { Err(io::Error::other("it is not a regular file")) }
@@ -102,7 +104,7 @@ fn copy(mut from: impl Read, to: &Path, mode: u32) -> io::Result<Digest> {
     digest(File::open(to)?)
 }
 
-/// What `--accept` calls a file.
+/// Returns the name by which `--accept` refers to a file.
 pub(crate) fn called(name: &str) -> &str {
     match name {
         PROGRAM => "program",
@@ -178,7 +180,7 @@ impl Directory {
         read_if_there(&path)?.map(read).transpose()
     }
 
-    /// Durably.
+    /// Durably writes a value as JSON to a file in the supervisor's directory.
     pub(crate) fn write(&self, name: &str, value: &impl Serialize) -> Result<(), SupervisorError> {
         let path = self.path.join(name);
         replace(
@@ -212,7 +214,8 @@ impl Directory {
         Ok(Staged { folder: self, new, digests, touched: Vec::new(), changed: Vec::new() })
     }
 
-    /// Before anything is started from the copies. Gives the originals that differ from them.
+    /// Verifies the clean copies against their digests, and reports the originals that differ from them. Call
+    /// it before starting anything from the copies.
     pub(crate) fn check(&self) -> Result<Vec<String>, SupervisorError> {
         let (digests, mut found) = (self.digests()?, Vec::new());
         for name in CHANGING.into_iter().chain(LASTING).chain(digests.named.keys().map(String::as_str)) {
@@ -305,7 +308,8 @@ impl Staged<'_> {
             }
             self.put(name, file, if name == PROGRAM { 0o555 } else { 0o444 })?;
         }
-        // Before the node can read them: each may have been a link to one of the supervisor's secrets.
+        // Validate the files before the node can read them, because each may have been a link to one of the
+        // supervisor's secrets.
         let loaded = api_tokens::load(self.path())
             .and_then(|_| webhooks::load(self.path()))
             .and_then(|_| ConfigFile::load(self.path()));

@@ -11,7 +11,7 @@ use std::io;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
-/// How deep the node's own files lie in its folder, with room to spare.
+/// The directory depth to which the node's home is cleaned up. It exceeds the depth of the node's own files.
 const LEVELS: usize = 6;
 
 /// Cleans up the node's directory, and returns the findings. `clean` is the directory of the clean copies.
@@ -73,7 +73,7 @@ fn listed(folder: &Path) -> Vec<PathBuf> {
     fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path()).collect()
 }
 
-/// A file, link or folder, if it is there.
+/// Removes a file, symbolic link or directory tree, if it exists.
 pub(crate) fn remove(path: &Path) -> Result<(), SupervisorError> {
     let Ok(there) = path.symlink_metadata() else { return Ok(()) };
     if there.is_dir() { fs::remove_dir_all(path) } else { fs::remove_file(path) }
@@ -91,8 +91,9 @@ fn erase(path: &Path) -> Result<(), SupervisorError> {
     remove(path)
 }
 
-/// Removes pipes and their like, on which a reader waits for ever, and opens what its owner was locked out of. Gives whether
-/// there was any. A link to a folder is followed only at the top, where operators put one for another disk.
+/// Removes named pipes and other special files that would block a reader, and restores the owner's
+/// permissions. Returns whether it found anything. A link to a directory is followed only at the top level,
+/// where operators use one for another disk.
 fn clear_traps(path: &Path, levels: usize) -> io::Result<bool> {
     let Ok(there) = path.metadata() else { return Ok(false) };
     if !there.is_file() && !there.is_dir() {
@@ -116,7 +117,7 @@ fn clear_traps(path: &Path, levels: usize) -> io::Result<bool> {
     Ok(found)
 }
 
-/// The files of a kind of hot keys, each with what follows the kind in its name.
+/// Lists the key files of one kind, each with the part of its file name that follows the kind.
 fn key_files(home: &Path, kind: KeyKind) -> impl Iterator<Item = (String, PathBuf)> {
     listed(&home.join("keys")).into_iter().filter_map(move |path| {
         let rest = path.file_name()?.to_str()?.strip_prefix(&kind.to_string())?.to_owned();
@@ -124,8 +125,9 @@ fn key_files(home: &Path, kind: KeyKind) -> impl Iterator<Item = (String, PathBu
     })
 }
 
-/// R47: a key whose record is not whole never votes again. Its network key stays, so that the node can fetch and send; without
-/// any, it gets one that nobody admits, to run with until the new ones are seated.
+/// Removes consensus keys whose vote log is damaged, because they must never vote again (R47). Their network
+/// keys stay, so that the node can still fetch blocks and send transactions. A node without any network key
+/// gets a placeholder that no peer admits, to run with until its key rotation is committed.
 fn drop_unsound_keys(home: &Path) -> Result<bool, SupervisorError> {
     let mut found = false;
     for kind in [KeyKind::Consensus, KeyKind::Network] {
@@ -151,12 +153,13 @@ fn drop_unsound_keys(home: &Path) -> Result<bool, SupervisorError> {
     Ok(found)
 }
 
-/// Whether an error says nothing against what is stored.
+/// Checks whether an error is caused by a resource shortage or a held lock, and so is no evidence of damaged
+/// data.
 pub(crate) fn is_of_machine(error: &LedgerError) -> bool {
     error.lack().is_some() || matches!(error, LedgerError::Locked(_))
 }
 
-/// Those whose consensus key is gone, once there are new ones.
+/// Removes the network keys whose consensus key is gone, once new keys exist.
 pub(crate) fn remove_lone_network_keys(home: &Path) -> Result<(), SupervisorError> {
     let is_lone = |(rest, path): &(String, PathBuf)| {
         let consensus = path.with_file_name(format!("{}{rest}", KeyKind::Consensus));

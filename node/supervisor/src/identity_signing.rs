@@ -13,20 +13,21 @@ use quorate_types::{ChainId, PublicKey, Signature, TimestampMs};
 use std::io::Read;
 use std::path::PathBuf;
 
-/// More than either message has.
+/// The maximum size of a message to sign, in bytes. It exceeds the size of both messages that a recovery
+/// needs.
 const MESSAGE_BYTES: u64 = 4 * 1024;
 
 /// The location of the validator's identity key.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub enum Identity {
-    /// It is read only to sign, so it may be on a disk that is plugged in for that.
+    /// A key file. It is read only for signing, so it may be on a disk that is attached just for that.
     File(PathBuf),
-    /// For `sh -c`.
+    /// A signing command, which is run with `sh -c`.
     Command(String),
 }
 
-/// What a signing command has printed.
+/// Parses the signature from the output of a signing command.
 pub(crate) fn signature_in(answer: &[u8]) -> Option<Signature> {
     let bytes = answer.try_into().ok().or_else(|| hex::decode(answer.trim_ascii()).ok()?.try_into().ok());
     bytes.map(Signature)

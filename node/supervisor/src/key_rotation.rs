@@ -24,16 +24,16 @@ use quorate_types::{AccountId, Amount, AssetId, ChainId, Instruction, Signature,
 use std::process::Command;
 use std::time::{Duration, Instant};
 
-/// How long a signing command may take: somebody may have to touch a token.
+/// The timeout of a signing command. It allows for a person who has to touch a hardware token.
 const SIGN_PATIENCE: Duration = Duration::from_secs(300);
-/// How often a change is sent until it is committed.
+/// The interval at which the key rotation is resubmitted until it is committed.
 const SEND_EVERY: Duration = Duration::from_secs(1);
-/// How long a node that has the change is left to take up its new network key by itself.
+/// How long a node that has committed the key rotation gets to switch to its new network key by itself.
 const OLD_KEY_PATIENCE: Duration = Duration::from_secs(3);
-/// The longest pause between two tries of what costs something: a signature, or a transaction.
+/// The maximum pause between two attempts at a costly operation, such as a signature or a transaction.
 const LONGEST_PAUSE: Duration = Duration::from_secs(600);
 
-/// New keys, and the identity key's word for them.
+/// The new keys of a key rotation, with the identity key's signatures for them.
 struct Renewal {
     card: Card,
     consensus: SecretKey,
@@ -67,7 +67,8 @@ impl Supervisor {
         }
     }
 
-    /// Remembers what the clean node says of the seat, unless it knows less; gives whether there still is one.
+    /// Saves this validator's entry in the validator set as the clean node reports it, unless the node is
+    /// behind the trusted checkpoint. Returns `false` if the validator has been removed from the set.
     fn learn(&mut self) -> Awaited<bool> {
         let (is_level, chain) = (self.is_level().is_ok(), ChainState::ask(&self.orders.node).map_err(words)?);
         let Some((place, validator)) = chain.set.seat_of(self.memory.validator.identity) else {
@@ -85,7 +86,7 @@ impl Supervisor {
         Ok(true)
     }
 
-    /// R53: from when on the identity key's signature counts.
+    /// Returns the earliest time at which the identity key's signature on a new key rotation is valid (R53).
     const fn renewable_from(&self) -> TimestampMs {
         TimestampMs(self.memory.keys_made_ms.0.saturating_add(KEYS_KEPT_MS))
     }
@@ -123,7 +124,7 @@ impl Supervisor {
         Ok(Renewal { card, consensus, approved: (time, signature) })
     }
 
-    /// Asks the identity key until it has signed.
+    /// Requests the identity key's signatures for a key rotation, and retries until it gets them.
     fn sign(
         &mut self,
         domain: Domain,
@@ -189,7 +190,8 @@ impl Supervisor {
         }
     }
 
-    /// Sends the change until the own node has it. False: the seat has changed otherwise, which makes this one void (R53).
+    /// Submits the key rotation until the supervised node has committed it. Returns `false` if another change
+    /// of this validator came first, which invalidates this one (R53).
     fn seat(&mut self, renewal: &Renewal) -> Result<bool, Break> {
         let (mut sent, mut lacks) = (None::<Instant>, String::new());
         self.wait(|this| {
@@ -204,7 +206,7 @@ impl Supervisor {
                 let own = this
                     .is_level()
                     .and_then(|()| this.send(renewal, &this.orders.node, Reply::Up).map_err(words));
-                // The own node is given the first try.
+                // The supervised node gets the first attempt.
                 let via = this.orders.via.iter().filter(|_| own.is_err() || sent.is_some());
                 let via: Vec<_> = via.map(|node| this.send(renewal, node, Reply::Down)).collect();
                 if via.iter().any(|has_it| matches!(has_it, Ok(true))) {
@@ -221,8 +223,9 @@ impl Supervisor {
         })
     }
 
-    /// R46b: looks first. Nothing that the node says goes into what the identity key has signed. Gives whether it says
-    /// that the change is made already.
+    /// Checks that a quorum is available (R46b), and then submits the key rotation through `node`. No data
+    /// from the node goes into what the identity key has signed. Returns whether the node reports the
+    /// rotation as already committed.
     fn send(&self, renewal: &Renewal, node: &Client, own: Reply) -> Result<bool, SupervisorError> {
         let (chain, Renewal { card, consensus, approved: (time_ms, signature) }) =
             (ChainState::ask(node)?, renewal);
@@ -260,7 +263,9 @@ impl Supervisor {
         Ok(())
     }
 
-    /// A certificate has only a quorum's signatures, and an idle chain makes no next one: so the account pays itself.
+    /// Waits until a commit certificate contains a signature by the new key. A certificate has only a
+    /// quorum's signatures and an idle chain produces no new one, so the account sends payments to itself
+    /// meanwhile.
     fn wait_for_signature(&mut self) -> Result<(), Break> {
         let (began, mut paid, mut pause) = (Instant::now(), Instant::now(), SEND_EVERY / 2);
         self.wait(|this| {
@@ -277,7 +282,7 @@ impl Supervisor {
                 .index_of(this.memory.validator.consensus)
                 .filter(|_| commit.epoch == chain.pin.epoch);
             if commit.signatures.iter().any(|signed| Some(signed.validator) == seat) {
-                // A set with a key of a moment ago is of no old fork.
+                // A validator set that contains a key created just now cannot belong to an old fork.
                 this.memory.trust = Some(chain.pin);
                 return Ok(());
             }

@@ -21,14 +21,15 @@ use std::ops::ControlFlow;
 use std::path::Path;
 use std::sync::Arc;
 
-/// What speaks against a ledger.
+/// The part of a ledger that is suspected of being damaged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Doubt {
-    /// The node has ended; maybe only for a port that was taken.
+    /// No damage is suspected. The node has exited, but perhaps only because a port was in use.
     Nothing,
-    /// It has failed its check, or crashed whoever opened it.
+    /// The state store is suspected, because the ledger failed its audit or crashed the process that opened
+    /// it.
     Store,
-    /// It has done so again, with a store that was made from the journal.
+    /// The journal is suspected, because the ledger failed again with a store that was rebuilt from it.
     Journal,
 }
 
@@ -41,7 +42,7 @@ impl Doubt {
     }
 }
 
-/// Gives what it has found.
+/// Repairs the ledger as far as `doubt` requires, and returns the findings.
 pub(crate) fn mend(home: &Path, clean: &Path, doubt: Doubt) -> Result<Vec<String>, SupervisorError> {
     let (document, data) = (load_genesis(clean)?.0, home.join("data"));
     let (genesis, mut found) = (document.load_state(&clean.join("genesis.json"))?, Vec::new());
@@ -63,7 +64,8 @@ pub(crate) fn mend(home: &Path, clean: &Path, doubt: Doubt) -> Result<Vec<String
     Ok(found.into_iter().map(str::to_owned).collect())
 }
 
-/// Whether a node would not start beside these keys, though their files are sound.
+/// Checks whether a node would refuse to start with these keys although their files are intact, because they
+/// do not match the chain.
 fn is_refused(keys: &HotKeys, genesis: &Genesis) -> bool {
     let set = genesis.validator_set();
     let seat = set.index_of(keys.consensus().public()).and_then(|index| set.get(index));
@@ -72,7 +74,8 @@ fn is_refused(keys: &HotKeys, genesis: &Genesis) -> bool {
         || matches!(record, Some(Err(SignerError::VotedElsewhere { .. })))
 }
 
-/// What the machine lacks stays an error.
+/// Converts the result of a ledger check into whether the ledger is usable. A resource shortage remains an
+/// error, because it says nothing about the ledger.
 fn passes(trial: Result<(), SupervisorError>) -> Result<bool, SupervisorError> {
     match trial {
         Ok(()) => Ok(true),
@@ -109,7 +112,7 @@ fn verify_journal(data: &Path, genesis: &GenesisState) -> Result<(), SupervisorE
 
 fn open(data: &Path, genesis: &GenesisState, clean: &Path) -> Result<(), SupervisorError> {
     let mut options = LedgerOptions { background: false, ..LedgerOptions::default() };
-    // With another level it would make indexes, or drop them.
+    // With another index level, opening the ledger would build or drop indexes.
     options.index = quorate_ledger::SledStore::noted_in(&data.join("state"))
         .map_or(options.index, |applied| applied.index);
     options.cache_bytes = ConfigFile::load(clean)?.ledger()?.cache_bytes;
@@ -119,7 +122,7 @@ fn open(data: &Path, genesis: &GenesisState, clean: &Path) -> Result<(), Supervi
     Ok(())
 }
 
-/// The vote records stay where they are.
+/// Moves the ledger aside, so that the node fetches it again. The vote logs stay in place.
 fn set_aside(data: &Path) -> Result<(), SupervisorError> {
     let aside = data.join(format!("set-aside-{}", now()));
     std::fs::create_dir_all(aside.join("journal"))

@@ -25,13 +25,14 @@ pub(crate) const NO_CHORE: &str = "no chore";
 pub(crate) enum Chore {
     /// Loads the clean copies without touching the node's directory, and returns `true`.
     Trial,
-    /// Before a clean start. Gives what it has found.
+    /// Cleans up the node's directory before a clean start, and returns the findings.
     Tidy,
-    /// After one that has failed. Gives what it has found.
+    /// Repairs the ledger after a clean start has failed, and returns the findings.
     Mend(Doubt),
-    /// Gives the seeds of a new consensus and network key.
+    /// Creates a new consensus key and network key, and returns their seeds.
     MakeKeys,
-    /// This card has the seat. Other keys go, but for the one before it: that is for the node to erase (R46).
+    /// Records that this descriptor is now in the validator set, and removes all other keys except the
+    /// previous one, which the node erases itself (R46).
     Settle(Box<Card>, PublicKey),
 }
 

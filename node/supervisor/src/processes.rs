@@ -14,7 +14,7 @@ const STOP_PATIENCE: Duration = Duration::from_secs(10);
 const KILL_PATIENCE: Duration = Duration::from_secs(10);
 /// The interval between two checks of whether a process has ended.
 const LOOK_EVERY: Duration = Duration::from_millis(5);
-/// What a pipe holds; no answer is longer.
+/// The maximum size of a helper process's output, which is the capacity of a pipe.
 const ANSWER_BYTES: u64 = 64 * 1024;
 
 /// A process as `/proc` shows it.
@@ -84,13 +84,14 @@ fn spawn(command: &mut Command) -> Result<Child, SupervisorError> {
         .map_err(SupervisorError::file("start", command.get_program().as_ref()))
 }
 
-/// All of them end when this is dropped.
+/// The node's process and all its descendants, which are killed when this is dropped.
 pub(crate) struct Processes {
     node: Option<Child>,
-    /// Children that the supervisor had from its own start, as a shell's pipe to a log.
+    /// The children that the supervisor already had when it started, such as a shell's pipe to a logger. They
+    /// are never killed.
     spared: Vec<Pid>,
-    /// All that the node starts then ends with the sandbox's first process. That one outlives the sandbox by a moment and may die of
-    /// a signal, whatever the node has done.
+    /// Whether the node runs in a sandbox. All its descendants then end with the sandbox's first process.
+    /// That process briefly outlives the sandbox and may be killed by a signal, whatever the node has done.
     is_sandboxed: bool,
 }
 
@@ -103,7 +104,7 @@ impl Processes {
         Ok(Self { node: None, spared, is_sandboxed })
     }
 
-    /// The node stops when its standard input ends, so it does not outlive the supervisor.
+    /// Starts the node. It stops when its standard input is closed, so it does not outlive the supervisor.
     pub(crate) fn start(&mut self, mut command: Command) -> Result<(), SupervisorError> {
         let node = self.node.insert(spawn(command.arg("--stop-on-stdin-eof").stdout(Stdio::null()))?);
         tracing::info!(pid = node.id(), "started the node");
@@ -114,7 +115,7 @@ impl Processes {
         self.node.is_some()
     }
 
-    /// How the node has ended, if it has by itself.
+    /// Returns the node's exit status if it has exited by itself.
     pub(crate) fn ended(&mut self) -> Option<ExitStatus> {
         self.node.as_mut()?.try_wait().ok()?
     }
@@ -194,13 +195,13 @@ impl Drop for Processes {
     }
 }
 
-/// A process that is asked one short thing; it is killed when this is dropped.
+/// A short-lived helper process that handles one request. It is killed when this is dropped.
 pub(crate) struct Errand(Child);
 
 impl Errand {
     pub(crate) fn start(mut command: Command, question: &[u8]) -> Result<Self, SupervisorError> {
         let mut child = spawn(command.stdout(Stdio::piped()))?;
-        // One that does not listen fails, and says why itself.
+        // A process that does not read its input fails and reports why by itself.
         let _ = child.stdin.take().map(|mut input| input.write_all(question));
         Ok(Self(child))
     }
@@ -211,7 +212,7 @@ impl Errand {
         self.answer()
     }
 
-    /// How it ended and what it said, once it has.
+    /// Returns the process's exit status and output, or `None` if it is still running.
     pub(crate) fn answer(&mut self) -> Option<(ExitStatus, Vec<u8>)> {
         let (status, mut answer) = (self.0.try_wait().ok()??, Vec::new());
         // Something that it started may hold the pipe open.

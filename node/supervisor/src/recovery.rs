@@ -14,21 +14,22 @@ use quorate_rpc_client::types::sync::SyncOf;
 use serde_json::json;
 use std::time::{Duration, Instant};
 
-/// Clean starts of one recovery: as it is, after a look, with a new store, with a new journal.
+/// The maximum number of clean starts in one recovery: with the ledger as it is, after checking it, with a
+/// rebuilt state store, and with a new journal.
 const STARTS: usize = 4;
-/// How long the node may take to catch up before other members' nodes are asked to seat its new keys: a thief with its old
-/// network key may be in its way.
+/// How long the node may take to catch up before its key rotation is submitted through other members' nodes.
+/// An attacker with its old network key may be keeping it from connecting.
 const FETCH_PATIENCE: Duration = Duration::from_secs(5);
 
 impl Supervisor {
     pub(crate) fn recover(&mut self) -> Result<(), Break> {
         (self.stage, self.network) = (None, None);
-        // What an earlier try has found stays; its time is not known.
+        // Keep the findings of an interrupted attempt. Its duration is unknown.
         let mended = self.memory.unfinished.take().unwrap_or_default().mended;
         self.memory.unfinished = Some(Recovered { mended, ..Recovered::default() });
         let views = self.orders.via.iter().filter_map(|node| node.ask(&RecoveryOf {}).ok());
         self.named = views.flat_map(|view| self.peers_in(&view)).collect();
-        // The node's word is reason to look, and for no more.
+        // The node's own report only triggers a check, and is not trusted beyond that.
         let mut mend = self.view().is_ok_and(|view| has_failed_check(&view)).then_some(Doubt::Nothing);
         let (mut doubt, mut starts) = (Doubt::Nothing, 1);
         loop {
@@ -88,7 +89,7 @@ impl Supervisor {
     }
 
     fn shut_down(&mut self) -> Result<(), Break> {
-        // Whoever asks from now on has reason for another one.
+        // A request that arrives from now on starts another recovery.
         let _ = std::fs::remove_file(self.folder.request());
         // The digests first, while the node still votes: it cannot write the copies.
         let found = [self.folder.check()?, self.processes.end()?].concat();
@@ -122,7 +123,7 @@ impl Supervisor {
         })
     }
 
-    /// Whether the node has what the others have.
+    /// Checks whether the node has caught up with the other validators. The error says what is still missing.
     pub(crate) fn is_level(&self) -> Awaited<()> {
         let (view, node) = (self.view()?, &self.orders.node);
         let heard = view

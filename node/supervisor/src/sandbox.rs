@@ -14,15 +14,16 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::str::FromStr;
 
-/// How those variables begin that the node inherits. The rest may be what the signing command needs.
+/// The prefixes of the environment variables that the node inherits. Other variables are withheld, because
+/// they may hold what the signing command needs.
 const INHERITED: [&str; 7] = ["QUORATE_", "MIMALLOC_", "OTEL_", "RUST_", "LD_", "PATH", "TZ"];
-/// The program that starts a node in a fresh root folder.
+/// The program that runs a node in a sandbox with a fresh root directory.
 const SANDBOX: &str = "bwrap";
-/// The supervisor's own among them.
+/// The supervisor's own environment variables, which the node does not inherit although their prefix matches.
 const WITHHELD: [&str; 3] = ["QUORATE_TOKEN", "QUORATE_VAULT_TOKEN", "QUORATE_VIA_TOKEN"];
-/// Where the node's folder and the clean copies are in a fresh root folder.
+/// The paths of the node's home directory and of the clean copies inside the sandbox.
 const INSIDE: [&str; 2] = ["/quorate/home", "/quorate/clean"];
-/// What a fresh root folder does not take from the operator's.
+/// The top-level directories that the sandbox does not take from the operator's root directory.
 const NOT_TAKEN: [&str; 6] = ["dev", "proc", "quorate", "run", "sys", "tmp"];
 
 /// A user and group id, parsed from a user name or from `UID:GID`.
@@ -35,7 +36,7 @@ pub struct User {
 impl FromStr for User {
     type Err = String;
 
-    /// A name, or `UID:GID`.
+    /// Parses a user name, or `UID:GID`.
     fn from_str(text: &str) -> Result<Self, String> {
         let ask =
             |what| String::from_utf8(Command::new("id").args([what, "--", text]).output().ok()?.stdout).ok();
@@ -51,7 +52,7 @@ impl FromStr for User {
 }
 
 impl User {
-    /// The first thing on a path that this user could change or replace.
+    /// Returns the first component of a path that this user could change or replace.
     fn reaches(self, path: &Path) -> Option<&Path> {
         const STICKY: u32 = 0o1000;
         path.ancestors().find(|part| {
@@ -140,7 +141,7 @@ impl Sandbox {
         self.user.filter(|user| user.id != 0 && user.id != geteuid().as_raw())
     }
 
-    /// Whether the node has fewer rights than the supervisor.
+    /// Checks whether the node runs with fewer privileges than the supervisor.
     pub(crate) fn is_apart(&self) -> bool {
         self.other_user().is_some()
     }
@@ -188,7 +189,8 @@ impl Sandbox {
         }
     }
 
-    /// Returns a call of the program in the directory `copies`, which is told where the node's directory and the copies are.
+    /// Returns a command that runs the program in the directory `copies`, with the paths of the node's home
+    /// directory and of the copies as arguments.
     pub(crate) fn command(
         &self,
         copies: &Path,
@@ -213,7 +215,8 @@ impl Sandbox {
         Ok(command)
     }
 
-    /// Nothing can be written there but the node's folder, and `/tmp`, which goes with the process.
+    /// Returns a command that runs in a sandbox built from `root`. Only the node's home directory and a
+    /// temporary `/tmp` are writable there.
     fn in_fresh(&self, root: &Path, copies: &Path) -> std::io::Result<Command> {
         let mut command = Command::new(SANDBOX);
         command.args([
@@ -234,7 +237,7 @@ impl Sandbox {
                 command.arg(Path::new("/").join(entry.file_name()));
             }
         }
-        // Where systemd resolves names, the file that says how is a link into /run.
+        // With systemd-resolved, the resolver's configuration file is a link into /run.
         if let Some(names) =
             root.join("etc/resolv.conf").canonicalize().ok().filter(|path| path.starts_with("/run"))
         {

@@ -14,21 +14,22 @@ use std::path::Path;
 
 const FILE: &str = "memory.json";
 
-/// But for `peers`, all of it is from the first start, the own clock, or a clean node with a verified ledger.
+/// The state that a supervisor saves across restarts. Except for `peers`, it all comes from trusted sources:
+/// the first start, the local clock, or a clean node with a verified ledger.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct Memory {
-    /// The seat as it was seen last.
+    /// This validator's entry in the validator set, as it was last seen.
     pub(crate) validator: Validator,
     pub(crate) address: Text<ADDRESS_BYTES_MAX>,
     pub(crate) keys_made_ms: TimestampMs,
     pub(crate) place: ValidatorIndex,
     pub(crate) seats: usize,
     pub(crate) trust: Option<Pin>,
-    /// When the last recovery had its new keys, or else supervising began.
+    /// The time at which the last recovery rotated the keys, or else at which supervision began.
     pub(crate) since_ms: TimestampMs,
-    /// The other validators as the node named them last, `KEY@HOST:PORT`.
+    /// The other validators as the node last reported them, each as `KEY@HOST:PORT`.
     pub(crate) peers: Vec<String>,
-    /// Whether the identity key's file was there while the node may have been broken into.
+    /// Whether the identity key file was accessible while the node may have been compromised.
     pub(crate) identity_was_here: bool,
     /// The recovery that is under way.
     pub(crate) unfinished: Option<Recovered>,
@@ -36,7 +37,8 @@ pub(crate) struct Memory {
 }
 
 impl Memory {
-    /// The first time, the card in the node's folder says whose seat it is.
+    /// Loads the saved state. At the first start, it is created from the validator descriptor in the node's
+    /// directory.
     pub(crate) fn load(folder: &Directory, home: &Path, genesis: &Genesis) -> Result<Self, SupervisorError> {
         if let Some(memory) = folder.read(FILE)? {
             return Ok(memory);

@@ -9,15 +9,16 @@ use quorate_platform::clock::now;
 use quorate_rpc_client::types::recovery::{Recovered, RecoveryView, SeatRecovery};
 use std::time::{Duration, Instant};
 
-/// Between two looks at node and clock.
+/// The interval at which the supervisor checks the node and the clock between recoveries.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
-/// A node that ends twice within so long is recovered, and not just started again. For so long it may also be silent after a start.
+/// A node that exits twice within this time is recovered instead of just restarted. A node may also be
+/// unresponsive for this long after a start.
 const SETTLED_AFTER: Duration = Duration::from_secs(60);
-/// How long a disk with the identity key may stay after a recovery, milliseconds.
+/// How long the disk with the identity key may stay attached after a recovery, in milliseconds.
 const TAKEN_AWAY_MS: u64 = 600_000;
 
 impl Supervisor {
-    /// Returns when a recovery is to begin.
+    /// Keeps the node running, and returns once a recovery must begin.
     pub(crate) fn watch(&mut self) -> Result<(), Break> {
         let (mut ended, mut told, began) = (None::<Instant>, String::new(), Instant::now());
         let why = loop {
@@ -73,11 +74,12 @@ impl Supervisor {
         Ok(self.keep()?)
     }
 
-    /// Takes the seat's turn and its peers from what the node says; gives who is missing, or recovers itself.
+    /// Updates this validator's next turn and its peers from the node's report. Returns another validator
+    /// that is unreachable or is recovering, if there is one.
     fn hear(&mut self, view: &RecoveryView) -> Option<String> {
         let own = self.own_seat(view)?;
         self.due = Rota { seats: view.seats.len(), ..self.rota() }.due(own.validator, self.memory.since_ms);
-        // More seats only make the wait shorter.
+        // A larger number of validators only shortens the wait.
         self.memory.seats = self.memory.seats.max(view.seats.len());
         let peers = self.peers_in(view);
         if peers != self.memory.peers {
@@ -99,7 +101,8 @@ impl Supervisor {
             || matches!(&self.orders.identity, Identity::File(path) if path.exists())
     }
 
-    /// It may be there during a recovery, and for a moment after it.
+    /// Records if the identity key file is accessible outside a recovery. It may be present during a recovery
+    /// and for a short time afterwards.
     pub(crate) fn look_for_identity(&mut self) -> Result<(), SupervisorError> {
         let is_fresh =
             self.memory.last.as_ref().is_some_and(|last| now().0 < last.ended_ms.0 + TAKEN_AWAY_MS);

@@ -26,20 +26,20 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-/// Between two looks at what is waited for.
+/// The initial interval at which the supervisor checks a condition that it is waiting for.
 pub(crate) const LOOK_EVERY: Duration = Duration::from_millis(25);
-/// How often it says what it waits for.
+/// The interval between two log messages about what the supervisor is waiting for.
 const TELL_EVERY: Duration = Duration::from_secs(5);
 
 /// The options of `quorate supervise`.
 #[non_exhaustive]
 pub struct Options {
     pub(crate) every: Duration,
-    /// Of the node's program.
+    /// The command-line arguments of the node.
     pub(crate) arguments: Vec<OsString>,
     pub(crate) cell: Sandbox,
     pub(crate) identity: Identity,
-    /// Sends the change.
+    /// The key of the account that submits the key rotation.
     pub(crate) account: KeyFile,
     pub(crate) node: Client,
     /// Other members' nodes, through which the key rotation can be submitted. They are not trusted.
@@ -47,15 +47,15 @@ pub struct Options {
     pub(crate) output: Output,
 }
 
-/// Why something did not come to its end.
+/// The reason why a wait or a recovery was cut short.
 pub(crate) enum Break {
     /// The supervisor is to stop.
     Stop,
-    /// A recovery has taken a whole period, so its node is not clean any more.
+    /// A recovery has lasted a whole recovery interval, so its node no longer counts as clean.
     Overdue,
     /// The node has ended by itself.
     Ended(ExitStatus),
-    /// The ledger has failed its check, or crashed a chore.
+    /// The ledger has failed its audit, or has crashed a maintenance process.
     Damaged,
     Failed(SupervisorError),
 }
@@ -66,7 +66,7 @@ impl<E: Into<SupervisorError>> From<E> for Break {
     }
 }
 
-/// What is waited for; or what it lacks, for people.
+/// The result of checking a condition: its value, or a human-readable description of what is still missing.
 pub(crate) type Awaited<T> = Result<T, String>;
 
 /// The process that runs a node and recovers it on a schedule.
@@ -77,15 +77,15 @@ pub struct Supervisor {
     pub(crate) processes: Processes,
     pub(crate) chain: ChainId,
     genesis_ms: TimestampMs,
-    /// The next turn.
+    /// The time of the next scheduled recovery.
     pub(crate) due: TimestampMs,
-    /// Of the recovery that is under way, and when that began.
+    /// The stage of the current recovery, and the time at which the recovery began.
     pub(crate) stage: Option<(&'static str, Instant)>,
-    /// Whom other members' nodes name as validators.
+    /// The validators that other members' nodes report, as peers to admit during a recovery.
     pub(crate) named: Vec<String>,
-    /// See [`Notice::waits`].
+    /// The condition that the recovery is waiting for. See [`Notice::waits`].
     pub(crate) waits: Option<String>,
-    /// See [`Notice::network`].
+    /// The new network key that the node should try. See [`Notice::network`].
     pub(crate) network: Option<PublicKey>,
     shown: Option<Notice>,
     stop: Arc<AtomicBool>,
@@ -151,7 +151,7 @@ impl Supervisor {
         }
     }
 
-    /// By the number of seats that a clean node has said.
+    /// Returns the recovery schedule, based on the number of validators that a clean node has reported.
     pub(crate) fn rota(&self) -> Rota {
         let every_ms = u64::try_from(self.orders.every.as_millis()).unwrap_or(u64::MAX);
         Rota { began: self.genesis_ms, every_ms, seats: self.memory.seats }
@@ -184,7 +184,7 @@ impl Supervisor {
         }
     }
 
-    /// Looks until something has come about, less often the longer that takes, and says now and then what it lacks.
+    /// Polls `look` at growing intervals until it succeeds, and periodically logs what is still missing.
     pub(crate) fn wait<T>(&mut self, mut look: impl FnMut(&mut Self) -> Awaited<T>) -> Result<T, Break> {
         let (mut told, began) = (Instant::now(), Instant::now());
         loop {
@@ -228,7 +228,7 @@ impl Supervisor {
         }
     }
 
-    /// What the own node says.
+    /// Requests the recovery status from the supervised node.
     pub(crate) fn view(&self) -> Awaited<RecoveryView> {
         let view = self.orders.node.ask(&RecoveryOf {}).map_err(|error| error.to_string())?;
         let is_own = view.own == Some(self.memory.validator.identity) && view.seats.len() <= VALIDATORS_MAX;
@@ -243,7 +243,7 @@ impl Supervisor {
         view.seats.iter().find(|seat| seat.identity == self.memory.validator.identity)
     }
 
-    /// The other validators that genesis does not know as they are.
+    /// Returns the other validators for which the node reports an address, each as `KEY@HOST:PORT`.
     pub(crate) fn peers_in(&self, view: &RecoveryView) -> Vec<String> {
         let others = view
             .seats
@@ -268,7 +268,8 @@ impl Supervisor {
         }
     }
 
-    /// Tells the node, and through it everybody.
+    /// Writes the current recovery status to the notice file, from which the node passes it on to its peers
+    /// and clients.
     pub(crate) fn show(&mut self) -> Result<(), SupervisorError> {
         let bound_ms = self.rota().window_ms(self.memory.last.as_ref().map_or(0, Recovered::total_ms));
         let mut notice = Notice::new(self.memory.validator.identity, self.supervised(), bound_ms);
