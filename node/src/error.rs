@@ -26,52 +26,52 @@ pub(crate) enum CliError {
     /// An argument, environment variable or combination of them makes no sense.
     #[error("{0}")]
     Usage(String),
-    /// Genesis document, key file or vote record.
+    /// A genesis document, key file or vote log could not be used.
     #[error(transparent)]
     Genesis(#[from] GenesisError),
     /// An account key could not be read or used.
     #[error(transparent)]
     Key(#[from] quorate_keys::KeyError),
-    /// A node's answer, or none.
+    /// A request to a node failed or got no response.
     #[error(transparent)]
     Client(#[from] ClientError),
-    /// A shared folder.
+    /// An operation on a shared folder failed.
     #[error(transparent)]
     Folder(#[from] quorate_files::FileError),
-    /// A node that was asked for proven answers gave none.
+    /// A node returned an error instead of the requested proof.
     #[error("the node returned an error instead of a proof, so nothing is verified: {0}. Try another node")]
     Refused(RpcError),
-    /// An answer is certified, and contradicts another block that is.
+    /// A response has a valid certificate but contradicts another certified block, so the chain has forked.
     #[error(
         "the response cannot be trusted, because there is a fork: validators have signed conflicting \
          blocks. {message}"
     )]
     Fork {
-        /// Who signed what, and what to do.
+        /// A description of the conflicting signatures, and the next step.
         message: String,
-        /// The file that shows it, if it could be written.
+        /// The file with the evidence of the fork, if it could be written.
         evidence: Option<PathBuf>,
     },
-    /// A transaction was sent, and nobody could say what became of it.
+    /// A transaction was sent, but its outcome could not be determined.
     #[error(
         "cannot tell whether transaction {id} with nonce {nonce} will be committed: {source}. Repeating the command can \
          pay twice, unless it has an --idempotency-key. To see what became of it, run: quorate tx status {id}"
     )]
     Unknown {
-        /// Which.
+        /// The transaction's id.
         id: TransactionId,
         /// The transaction's nonce.
         nonce: quorate_types::Nonce,
-        /// What happened.
+        /// The error that prevented the command from learning the outcome.
         source: Box<ClientError>,
     },
-    /// The data folder could not be opened or used.
+    /// The data directory could not be opened or used.
     #[error(transparent)]
     Ledger(#[from] LedgerError),
-    /// A tool for the ledger ended early.
+    /// A ledger command, such as an export or import, did not complete.
     #[error(transparent)]
     LedgerTool(Box<ToolError>),
-    /// A tool did its work and found damage.
+    /// A ledger check completed and found damage.
     #[error("{0}")]
     LedgerDamaged(String),
     /// The node stopped itself.
@@ -80,9 +80,9 @@ pub(crate) enum CliError {
     /// A transaction was committed, but failed.
     #[error("the transaction was committed at height {height}, but failed: {reason}")]
     ReceiptFailed {
-        /// Where it was committed.
+        /// The height of the block that contains the transaction.
         height: u64,
-        /// Why it failed.
+        /// The reason why the transaction failed.
         reason: String,
     },
     /// The node's configuration is invalid or could not be read.
@@ -138,7 +138,7 @@ fn error_json(error: &CliError) -> Value {
     let said = |rpc: &RpcError| json!({ "message": rpc.message, "code": rpc.code, "reason": rpc.reason(), "data": rpc.data });
     let more = match error {
         CliError::Client(ClientError::Rpc(rpc)) => said(rpc),
-        // This one says itself that nothing is known, and names the transaction.
+        // This error already says that the outcome is unknown, and names the transaction.
         CliError::Unknown { source, .. }
             if let ClientError::Rpc(rpc) = &**source
                 && rpc.reason() == "commit_timeout" =>

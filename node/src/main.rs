@@ -8,7 +8,8 @@ mod version;
 
 use std::process::ExitCode;
 
-/// The system's allocator takes a third of what the ledger does (docs/adr/0014-what-makes-the-ledger-cheaper.md).
+/// The global allocator. With the system's allocator, allocation takes a third of the ledger's time
+/// (`docs/adr/0014-what-makes-the-ledger-cheaper.md`).
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

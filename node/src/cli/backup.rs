@@ -27,7 +27,8 @@ use tempfile::TempDir;
 
 /// The first byte of a gzip stream.
 const GZIP: u8 = 0x1f;
-/// What a ledger is in a data folder, in the order in which it is put there: the store can be made from the others.
+/// The entries of a data directory that make up a ledger, in the order in which a restore moves them into
+/// place. The state store comes last, because it can be rebuilt from the others.
 const LEDGER: [&str; 3] = ["chain", "journal/chain", "state"];
 
 #[derive(Debug, Subcommand)]
@@ -236,7 +237,7 @@ struct Scratch {
 }
 
 impl Source {
-    /// Somebody may have unpacked it.
+    /// Opens the backup for reading, whether or not it is still compressed.
     fn open(&self) -> Result<Box<dyn Read>, CliError> {
         let raw: Box<dyn Read> = match is_piped(&self.from) {
             true => Box::new(io::stdin()),
@@ -253,7 +254,8 @@ impl Source {
         }
     }
 
-    /// Into a new data folder within another, which goes when it is dropped.
+    /// Restores the backup into a temporary data directory inside `within`, which is removed when the result
+    /// is dropped.
     fn restore(
         &self,
         genesis: &GenesisState,

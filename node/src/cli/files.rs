@@ -1,4 +1,4 @@
-//! `quorate files`: a folder that the members share.
+//! `quorate files`, which manages a shared folder whose files are stored on the ledger.
 
 mod arguments;
 mod relay;
@@ -21,7 +21,7 @@ use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-/// Between two lines of progress.
+/// The interval between two progress lines.
 const TELL_EVERY: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Subcommand)]
@@ -182,7 +182,7 @@ fn evidence(
     output: Output,
 ) -> Result<(), CliError> {
     let params = json!({ "folder": folder, "path": path });
-    // A newer one would take the place of what may be the only evidence of an older version.
+    // Never overwrite a proof, because it may be the only evidence of an older version of the file.
     check_out(out, |_| false)?;
     let trusted = network.trusted()?;
     let (saved, verified) = network.first(|node| {

@@ -107,7 +107,7 @@ pub(crate) struct MergeArgs {
     out: PathBuf,
 }
 
-/// `ADDRESS=AMOUNT[,ROLE...]`.
+/// An initial account on the command line, in the form `ADDRESS=AMOUNT[,ROLE...]`.
 #[derive(Clone, Debug)]
 struct AccountArg(GenesisAccount);
 
@@ -157,7 +157,7 @@ pub(crate) fn run(command: GenesisCommand, output: Output) -> Result<(), CliErro
     }
 }
 
-/// What a chain can be given: all of it comes from where the parameters are defined.
+/// Prints all chain parameters with their defaults and limits, which come from the parameters' definitions.
 fn parameters(output: Output) -> Result<(), CliError> {
     let defaults = json!(Parameters::default());
     let schema = json!(schemars::schema_for!(Parameters));
@@ -198,7 +198,7 @@ fn load_cards(paths: &[PathBuf]) -> Result<Vec<Card>, CliError> {
     Ok(paths.iter().map(|path| member::load_card(path)).collect::<Result<_, _>>()?)
 }
 
-/// Whether the document was made of these cards and no other.
+/// Fails unless the genesis document contains exactly these validator descriptors.
 fn made_of(genesis: &Genesis, cards: &[Card]) -> Result<(), CliError> {
     let only_in = |one: &[Card], other: &[Card], what| {
         let seats = one.iter().filter(|card| !other.contains(card)).map(|card| &card.validator);
@@ -277,7 +277,7 @@ fn merge(args: MergeArgs, output: Output) -> Result<(), CliError> {
     report(&genesis, None, &args.out, output)
 }
 
-/// The parameters that are not what they are by default.
+/// Returns the parameters that differ from their defaults, with their values.
 fn changed(parameters: &Parameters) -> Result<Vec<(String, Value)>, CliError> {
     let fields = |of: &Parameters| serde_json::to_value(of).map_err(GenesisError::from);
     let (ours, usual) = (fields(parameters)?, fields(&Parameters::default())?);

@@ -137,7 +137,8 @@ fn show(home: &Path, output: Output) -> Result<(), CliError> {
     let keys = (identity.iter().map(|key| ("identity", key)))
         .chain(hot.iter().map(|keys| ("consensus", keys.consensus())))
         .chain(network.iter().map(|key| ("network", key)));
-    // While keys are renewed there are two of a kind; programs get those of the card.
+    // During a key rotation there are two keys of each kind. The JSON output has those of the validator
+    // descriptor.
     for (name, key) in keys {
         if !object.contains_key(name) || on_card.contains(&key.public()) {
             object.insert(name.to_owned(), json!(key.public()));

@@ -17,7 +17,7 @@ pub(super) fn name(account: AccountId) -> String {
     account.wallet_address().map_or_else(|| account.bech32m(), Address::checksummed)
 }
 
-/// An account as it is typed.
+/// An account as the user gives it on the command line.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum AccountArg {
     Id(AccountId),

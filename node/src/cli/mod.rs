@@ -1,7 +1,8 @@
-//! The command line. Each command has a file with its arguments and what it prints; `--json` gives one JSON
-//! object on one line of standard output, errors go to standard error.
+//! The command-line interface. Each command has a file with its arguments and its output. With `--json`, a
+//! command prints one JSON object on one line of standard output. Errors go to standard error.
 //!
-//! Exit codes: 0 done, 1 failed (a transaction that was committed as failed, or a damaged ledger, too), 2 wrong arguments.
+//! The exit code is 0 for success, 1 for a failure and 2 for invalid arguments. A transaction that was
+//! committed but failed, and a damaged ledger, count as failures.
 
 mod abi_files;
 mod account_keys;
@@ -147,7 +148,7 @@ fn command_tree() -> clap::Command {
     help::examples::with_examples(Cli::command())
 }
 
-/// What the arguments say; else the exit code, once it is said what is wrong with them.
+/// Parses the command line. If the program must exit instead, prints why and returns the exit code.
 fn parse() -> Result<Cli, ExitCode> {
     let mut command = without_empty(command_tree());
     let read = command.try_get_matches_from_mut(std::env::args_os());
@@ -164,7 +165,8 @@ fn parse() -> Result<Cli, ExitCode> {
     })
 }
 
-/// Nothing else ends a call that is stuck in a damaged store. A node begins anew, and makes the store again.
+/// Installs a handler that ends the process if a call hangs in a damaged state store, since nothing else can
+/// interrupt such a call. A node restarts and rebuilds the store.
 fn end_when_stuck(is_node: bool, output: Output) {
     SledStore::when_stuck(move |error| {
         let error: CliError =
@@ -174,7 +176,7 @@ fn end_when_stuck(is_node: bool, output: Output) {
     });
 }
 
-/// Does what the arguments say.
+/// Parses the command line, runs the command and returns the exit code.
 pub(crate) fn run() -> ExitCode {
     let cli = match parse() {
         Ok(cli) => cli,

@@ -55,7 +55,7 @@ impl NodeAddress {
 }
 
 impl Credentials {
-    /// What a node wants to see, from the files that have it.
+    /// Collects the API token and reads the TLS files that are needed to connect to the node.
     pub(crate) fn access(&self) -> Result<Access, CliError> {
         let identity = self.tls_identity.as_deref().map(read_identity).transpose()?;
         Ok(Access {

@@ -2,7 +2,8 @@
 
 use clap::builder::Resettable;
 
-/// An empty variable counts as one that is not set: so do shells and service files leave one out.
+/// Makes the parser treat an empty environment variable as unset, because shells and service files often use
+/// an empty value for that.
 pub(crate) fn without_empty(command: clap::Command) -> clap::Command {
     let command = command.mut_args(|arg| {
         let value = arg.get_env().and_then(std::env::var_os);
@@ -11,7 +12,7 @@ pub(crate) fn without_empty(command: clap::Command) -> clap::Command {
     command.mut_subcommands(without_empty)
 }
 
-/// What is wrong, without how to call the program.
+/// Returns the message of an argument error without the usage text.
 pub(crate) fn gist(error: &clap::Error) -> String {
     error
         .render()

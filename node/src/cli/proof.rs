@@ -126,7 +126,8 @@ pub(super) fn save_to(path: &Path, saved: &SavedProof) -> Result<String, CliErro
     Ok(format!("Saved to {path}. Verify it with: quorate proof verify {path} --genesis genesis.json"))
 }
 
-/// Parameters that are numbers; all others are text, also where it has digits only.
+/// The names of the API parameters that are numbers. All others are passed as text, even if they consist of
+/// digits.
 const NUMBERS: [&str; 6] = ["height", "min_height", "max_age_ms", "page", "per_page", "limit"];
 
 /// Checks whether a file's text is a proof of this query.
@@ -244,7 +245,7 @@ fn print_verified(
     Ok(output.answer(&text, &json)?)
 }
 
-/// What evidence of a file proves, if the value is that.
+/// Describes a verified proof of a file in a shared folder. Returns `None` for any other value.
 pub(super) fn file_in_words(value: &Value) -> Option<String> {
     let (file, signers) = (FileView::deserialize(value).ok()?, value["signers"].as_array()?);
     let time = TimestampMs(value["written_ms"].as_u64()?).utc();
@@ -259,7 +260,8 @@ pub(super) fn file_in_words(value: &Value) -> Option<String> {
     Some(table(&rows))
 }
 
-/// Of evidence that has been verified.
+/// Checks that the local file `copy` matches a proof of a file in a shared folder. The proof must already be
+/// verified.
 fn check_copy(copy: &Path, saved: &SavedProof) -> Result<(), CliError> {
     let Some((_, file)) = saved.file().filter(|(_, file)| file.kind != Kind::Directory) else {
         return Err(CliError::Usage(

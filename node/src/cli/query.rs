@@ -1,5 +1,5 @@
-//! `quorate query`. With `--json` it prints what the node answered, unchanged. With `--genesis` it believes only what is
-//! proven.
+//! `quorate query`. With `--json`, it prints the node's response unchanged. With `--genesis`, it accepts only
+//! responses with a valid proof.
 
 mod block_queries;
 mod contracts;
@@ -337,7 +337,7 @@ fn show_uncommitted(node: &NodeAddress, id: TransactionId, output: Output) {
     }
 }
 
-/// `text` says the answer in words.
+/// Sends a request to the node and prints the response. `text` formats it for the text output.
 fn ask<C: Call>(
     node: &NodeAddress,
     call: &C,
@@ -351,7 +351,7 @@ fn ask<C: Call>(
     Ok(output.text(&text(&node.ask(call)?))?)
 }
 
-/// Parameters as they are typed.
+/// Parses the JSON parameters of `quorate query call`.
 fn parameters(text: &str) -> Result<Value, String> {
     quorate_input::json::check(text, quorate_input::FileKind::OTHER)
         .map_err(|error| format!("not JSON: {error}"))?;

@@ -3,7 +3,7 @@
 use quorate_types::receipt::{Event, ExecutionError};
 use serde_json::json;
 
-/// Why a transaction failed: the name that programs know, and what it means.
+/// Describes an execution error by its machine-readable name and its meaning.
 pub(crate) fn failure(error: ExecutionError) -> String {
     format!("{}: {error}", json!(error).as_str().unwrap_or_default())
 }

@@ -38,7 +38,8 @@ pub(crate) struct SignerArgs {
     signer_ca: Option<PathBuf>,
 }
 
-/// Runs until it is told to stop; all that it has answered is durable by then.
+/// Runs the signer until a shutdown signal arrives. Everything that it has acknowledged is already durable by
+/// then.
 pub(crate) fn run(args: &SignerArgs) -> Result<(), CliError> {
     let (identity, ca) = (args.signer_identity.as_deref(), args.signer_ca.as_deref());
     let link = SignerAddress::new(&args.listen, &args.home, identity, ca)?;

@@ -173,13 +173,15 @@ pub(crate) struct NodeArgs {
     stop_on_stdin_eof: bool,
 }
 
-/// Files that a node has open beside its connections: journals, store, log, the runtimes' own.
+/// The number of file descriptors that are reserved for the journals, the state store, the log and the async
+/// runtimes.
 const LEDGER_FILES_MAX: usize = 96;
-/// A peer that comes back connects before its old connection is gone.
+/// The number of connections that are reserved per peer, because a peer may reconnect before its old
+/// connection is closed.
 const CONNECTIONS_PER_PEER: usize = 2;
 /// The number of other vaults for whose connections a node with a vault keeps files free.
 const VAULT_PEERS: usize = 32;
-/// Connections of clients, however few files there are.
+/// The minimum number of client connections, however low the limit on open files is.
 const CLIENTS_MIN: usize = 16;
 
 /// `OPEN_MAX` on macOS, which may reject a higher soft limit even if the hard limit is unlimited.
@@ -191,17 +193,18 @@ fn macos_file_limit(limit: Rlimit) -> Option<u64> {
     limit.current.map(|current| current.max(allowed))
 }
 
-/// As many files and connections as the system lets this process have; gives how many those are.
+/// Raises the limit on open files as far as the system allows, and returns the resulting limit.
 fn raise_file_limit() -> usize {
     let limit = getrlimit(Resource::Nofile);
     let wanted = if cfg!(target_os = "macos") { macos_file_limit(limit) } else { limit.maximum };
-    // It goes on with fewer.
+    // If this fails, the node runs with the lower limit.
     let _ = setrlimit(Resource::Nofile, Rlimit { current: wanted, maximum: limit.maximum });
     let files = getrlimit(Resource::Nofile).current;
     files.and_then(|files| usize::try_from(files).ok()).unwrap_or(usize::MAX)
 }
 
-/// Connections that clients may have of so many files: the ledger and the peers come first.
+/// Returns how many of `files` file descriptors are left for client connections after the ledger and the
+/// peers.
 fn clients_share(files: usize, peers: usize) -> usize {
     let left = files.saturating_sub(LEDGER_FILES_MAX + CONNECTIONS_PER_PEER * peers);
     if left < CLIENTS_MIN {
@@ -214,7 +217,7 @@ fn clients_share(files: usize, peers: usize) -> usize {
     left.max(CLIENTS_MIN)
 }
 
-/// What flags and environment say.
+/// Converts the command-line options and environment variables into settings.
 pub(super) fn flags(args: NodeArgs) -> ConfigFile {
     let mut settings = ConfigFile::default();
     settings.name = args.name;
@@ -277,7 +280,7 @@ fn intended_variable(name: &str) -> Option<String> {
     (1..=2).contains(&distance).then(|| nearest.to_owned())
 }
 
-/// Runs until it is told to stop.
+/// Runs a node until a shutdown signal arrives or the node fails.
 pub(crate) fn run(args: NodeArgs) -> Result<(), CliError> {
     let (home, clean, stop_on_stdin_eof) = (args.home.clone(), args.clean.clone(), args.stop_on_stdin_eof);
     let files = raise_file_limit();

@@ -25,9 +25,9 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// How long a node may take to answer: one that never does must not hold up its own recovery.
+/// The timeout for requests to the node, so that a hung node cannot delay its own recovery.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
-/// How often `--now` looks how far the recovery is.
+/// The interval at which `--now` polls the progress of the recovery.
 const LOOK_EVERY: Duration = Duration::from_millis(50);
 
 /// Run a validator with scheduled proactive recovery.
@@ -104,7 +104,7 @@ pub(crate) struct SuperviseArgs {
     node: Vec<OsString>,
 }
 
-/// Of the hidden command by which a supervisor has something done in the node's folder.
+/// The arguments of the hidden command with which a supervisor runs maintenance in the node's directory.
 #[derive(Debug, Args)]
 pub(crate) struct ChoreArgs {
     #[arg(long)]
@@ -272,7 +272,8 @@ fn node_arguments(arguments: &[OsString]) -> Result<NodeArgs, CliError> {
         .map_err(|error| CliError::Usage(format!("the node's command after -- is invalid: {}", gist(&error))))
 }
 
-/// As a shell finds it. A link stays one: an upgrade may point it elsewhere.
+/// Finds a program in `PATH`, as a shell does. Symbolic links are not resolved, because an upgrade may point
+/// them elsewhere.
 fn in_path(program: &Path) -> Result<PathBuf, CliError> {
     let folders = std::env::var_os("PATH").filter(|_| program.components().count() == 1).unwrap_or_default();
     let found =

@@ -21,13 +21,14 @@ use std::io::{self, Read, Seek, SeekFrom};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// Of the log's end.
+/// The number of bytes from the end of the log file that go into the bundle.
 const LOG_BYTES: u64 = 1024 * 1024;
-/// The same where systemd has the log.
+/// The `journalctl` option that limits how much of the systemd journal goes into the bundle.
 const LOG_LINES: &str = "--lines=5000";
-/// Settings whose text is shown. Numbers and switches always are; all else may name hosts, files or secrets.
+/// The text settings whose values appear in the bundle. Numbers and booleans always do. All other values are
+/// redacted, because they may name hosts, files or secrets.
 const SHOWN: [&str; 5] = ["name", "index", "log", "retain_time", "trust"];
-/// Calls whose answers go in.
+/// The API methods whose responses go into the bundle.
 const CALLS: [&str; 5] = ["status", "sync", "recovery", "net_info", "consensus_state"];
 
 /// Collect diagnostic information in one file for a bug report.
@@ -52,7 +53,7 @@ pub(crate) struct SupportArgs {
     node: NodeAddress,
 }
 
-/// A file's name, and its text or why there is none.
+/// The name of a file in the bundle, with its text or the reason why it is unavailable.
 type Part = (String, Result<String, String>);
 
 pub(crate) fn run(args: &SupportArgs, output: Output) -> Result<(), CliError> {
@@ -98,7 +99,8 @@ fn versions(home: &Path) -> String {
     ])
 }
 
-/// Without comments; a parser's message would quote the file.
+/// Returns the settings with sensitive values redacted and comments removed. A parse error is not passed on,
+/// because its message would quote the file.
 fn redacted(settings: &str) -> Result<String, String> {
     let mut settings: toml::Table = settings.parse().map_err(|_| "the file is not valid TOML".to_owned())?;
     for (key, value) in &mut settings {
@@ -131,7 +133,7 @@ fn log(args: &SupportArgs) -> io::Result<String> {
 
 fn of_node(node: &Client) -> Vec<Part> {
     let mut parts = vec![("why.txt".to_owned(), node.health().map(|health| why::words(&health) + "\n"))];
-    // Each further question would wait as long.
+    // If the node is unreachable, each further request would wait just as long.
     if !matches!(parts[0].1, Err(ClientError::Unreachable { .. })) {
         parts.push(("metrics.txt".to_owned(), node.metrics()));
         let call = |method| node.call::<Value>(method, &json!({})).map(|answer| format!("{answer:#}\n"));

@@ -11,7 +11,7 @@ use quorate_rpc_client::{Client, ClientError, Saved, SavedFork, TrustFile, Verif
 use quorate_types::proof::{Fork, LightClient, Pin, ProofError};
 use std::path::{Path, PathBuf};
 
-/// Whether the node is to be believed.
+/// The options that decide whether a node's responses are trusted or verified with proofs.
 #[derive(Debug, Default, Args)]
 pub(crate) struct Trust {
     /// Verify the node's responses as a light client, with proofs that lead back to this genesis document.
@@ -22,18 +22,18 @@ pub(crate) struct Trust {
 }
 
 impl Trust {
-    /// A client that believes only what is proven; `None`: the node is believed. With a file it first learns who the validators
-    /// are by now.
+    /// Returns a client that verifies every response, or `None` if the node is trusted. With a trust file, it
+    /// first catches up on validator set changes.
     pub(crate) fn client(&self, node: &NodeAddress) -> Result<Option<VerifyingClient>, CliError> {
         if self.genesis.is_none() { Ok(None) } else { self.verifying(node.client()?) }
     }
 
-    /// The document that is believed.
+    /// Returns the path of the trusted genesis document, if one was given.
     pub(crate) fn genesis(&self) -> Option<&Path> {
         self.genesis.as_deref()
     }
 
-    /// As [`Self::client`], of any node.
+    /// Works like [`Self::client`], but for an existing client of any node.
     pub(crate) fn verifying(&self, node: Client) -> Result<Option<VerifyingClient>, CliError> {
         let Some(genesis) = &self.genesis else { return Ok(None) };
         let (trusted, file) = self.anchors.load(genesis)?;
@@ -45,7 +45,7 @@ impl Trust {
         Ok(Some(client))
     }
 
-    /// Makes a call of that client, and keeps the evidence if it meets a fork.
+    /// Makes a call through a verifying client, and saves the evidence if the call reveals a fork.
     pub(super) fn ask<T>(
         &self,
         client: &mut VerifyingClient,
@@ -55,7 +55,7 @@ impl Trust {
     }
 }
 
-/// What is known beside the genesis document.
+/// The trusted checkpoint and trust file that supplement the genesis document.
 #[derive(Debug, Default, Args)]
 pub(crate) struct Anchors {
     /// A trusted checkpoint or a trust file, to protect against stolen validator keys of past epochs. You can
@@ -71,7 +71,8 @@ pub(crate) struct Anchors {
 }
 
 impl Anchors {
-    /// Who the validators are, and where to keep what is learnt of them.
+    /// Creates a light client from the genesis document and `--trust`. Also returns the trust file in which
+    /// verified validator set changes are saved, if there is one.
     pub(crate) fn load(&self, genesis: &Path) -> Result<(LightClient, Option<TrustFile>), CliError> {
         let (pin, path) = self.sorted()?;
         let first = Genesis::load(genesis)?.to_light_client();
@@ -86,7 +87,8 @@ impl Anchors {
         Ok((trusted, file))
     }
 
-    /// Where no node is asked, a file that is not there would guard against nothing: its name may be mistyped.
+    /// Fails if the trust file does not exist. For an offline command, a missing file would protect against
+    /// nothing, and its name may be mistyped.
     pub(crate) fn check_kept(&self) -> Result<(), CliError> {
         let (None, Some(path)) = self.sorted()? else { return Ok(()) };
         path.metadata().map(drop).map_err(CliError::file("read", path))
@@ -98,7 +100,8 @@ impl Anchors {
             let text = given.to_string_lossy();
             let twice = match text.parse::<Pin>() {
                 Ok(read) => pin.replace(read).is_some(),
-                // A slip in a pin must not make a file of that name, and guard against nothing.
+                // A mistyped checkpoint must not be taken for the name of a new trust file, which would
+                // protect against nothing.
                 Err(error) if resembles_pin(&text) && !given.exists() => {
                     return Err(CliError::Usage(format!(
                         "--trust {text}: {error}. If you meant a file, put ./ before its name"
@@ -115,7 +118,8 @@ impl Anchors {
         Ok((pin, file))
     }
 
-    /// Why an answer is not believed. Evidence of a fork is kept beside the file of `--trust`, or else in the working folder.
+    /// Converts a failed verification into an error. Evidence of a fork is saved next to the file of
+    /// `--trust`, or else in the working directory.
     pub(crate) fn refusal(&self, error: ClientError, trusted: &LightClient) -> CliError {
         match error {
             ClientError::Proof(ProofError::Fork(fork)) => {
@@ -150,7 +154,8 @@ impl Anchors {
     }
 }
 
-/// Whether a text that is no pin was meant as one: a bare epoch, a bare hash, or both with a slip.
+/// Checks whether a text looks like a mistyped trusted checkpoint, such as a bare epoch, a bare hash, or both
+/// with a typo.
 fn resembles_pin(text: &str) -> bool {
     let is_path = text.contains('/') || text.ends_with(".json");
     let digits = text.chars().filter(char::is_ascii_hexdigit).count();

@@ -6,12 +6,12 @@ use crate::error::CliError;
 use quorate_types::{AccountId, Amount, AssetId};
 use std::str::FromStr;
 
-/// An amount as it is typed.
+/// An amount as the user gives it on the command line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum AmountArg {
     /// A number of the smallest units: `525`, `525 units`.
     Units(Amount),
-    /// As people count: `5.25 EUR`, `5.25`.
+    /// A decimal number with an optional asset symbol, such as `5.25 EUR` or `5.25`.
     Counted { number: String, symbol: Option<String> },
 }
 
@@ -45,8 +45,8 @@ impl FromStr for AmountArg {
 }
 
 impl AmountArg {
-    /// Of which asset, and how many of its smallest units. Without `asset` it is the one that the account holds by this symbol;
-    /// without that, the native one.
+    /// Resolves the amount to an asset and a number of its smallest units. Without `asset`, the symbol
+    /// selects one of the account's assets. Without a symbol either, the asset is the native one.
     pub(crate) fn find(
         &self,
         asset: Option<AssetId>,
@@ -73,7 +73,8 @@ impl AmountArg {
         Ok((asset, unit.read(number)?))
     }
 
-    /// Of an asset that says itself what it is.
+    /// Converts the amount to the smallest units of an asset that is being created, whose symbol and decimals
+    /// are `unit`.
     pub(crate) fn of_new(&self, unit: &Unit) -> Result<Amount, CliError> {
         match self {
             Self::Units(amount) => Ok(*amount),

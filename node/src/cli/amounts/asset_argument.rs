@@ -13,7 +13,7 @@ use quorate_types::text::shown;
 use quorate_types::{AccountId, Address, AssetId};
 use std::str::FromStr;
 
-/// An asset as it is typed.
+/// An asset as the user gives it on the command line.
 #[derive(Clone, Debug)]
 pub(crate) enum AssetArg {
     Id(AssetId),

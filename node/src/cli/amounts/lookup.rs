@@ -18,25 +18,26 @@ const ADDRESS_FIELDS: [&str; 9] =
 
 /// The source of assets' symbols and decimals.
 enum Source {
-    /// Nobody is there to ask.
+    /// No node is available for lookups.
     Nobody,
     Believed(Client),
     Proven(Box<RefCell<VerifyingClient>>),
 }
 
-/// The units of assets.
+/// A cached lookup of assets' symbols and decimals.
 pub(crate) struct Units {
     source: Source,
     known: RefCell<BTreeMap<AssetId, Option<AssetLabel>>>,
 }
 
 impl Units {
-    /// Of whatever asset but the native one: only the number of its smallest units can be said.
+    /// Creates a lookup without a node. Amounts of assets other than the native one can then be shown only in
+    /// their smallest units.
     pub(crate) fn unknown() -> Self {
         Self { source: Source::Nobody, known: RefCell::default() }
     }
 
-    /// As a node says, or proves where there is a genesis document to go by.
+    /// Creates a lookup that queries a node, and verifies its responses if a genesis document is given.
     pub(crate) fn of(node: &NodeAddress, trust: &Trust) -> Result<Self, CliError> {
         let source = match trust.client(node)? {
             Some(client) => Source::Proven(Box::new(RefCell::new(client))),
@@ -45,7 +46,7 @@ impl Units {
         Ok(Self { source, known: RefCell::default() })
     }
 
-    /// The chain of the genesis document, if there is one to go by.
+    /// Returns the chain id of the genesis document, if responses are verified against one.
     pub(crate) fn proven_chain(&self) -> Option<ChainId> {
         match &self.source {
             Source::Proven(client) => Some(client.borrow().trusted().chain()),
@@ -65,7 +66,7 @@ impl Units {
         }
     }
 
-    /// What an asset is counted in; `None`: there is no such asset, or nobody to ask.
+    /// Returns an asset's symbol and decimals, or `None` if the asset does not exist or no node is available.
     pub(crate) fn unit(&self, asset: AssetId) -> Result<Option<Unit>, CliError> {
         if asset == AssetId::NATIVE {
             return Ok(Some(Unit::native()));
@@ -101,7 +102,8 @@ impl Units {
             .map_or_else(String::new, |label| format!(" issued by {}", label.issuer.bech32m()))
     }
 
-    /// An amount in words. What cannot be looked up is counted in its smallest units, and said to be.
+    /// Formats an amount with its asset's decimals and symbol. If the lookup fails, the amount is shown in
+    /// smallest units and labelled as such.
     pub(crate) fn words(&self, asset: AssetId, amount: Amount) -> String {
         match self.unit(asset) {
             Ok(Some(unit)) => unit.count(amount) + &self.issued_by(asset),
@@ -125,14 +127,15 @@ impl Units {
         }
     }
 
-    /// JSON with its amounts in words: those of instructions and events.
+    /// Returns a copy of the JSON in which the amounts of instructions and events are formatted with their
+    /// decimals and symbols.
     pub(crate) fn in_words(&self, json: &Value) -> Value {
         match json {
             Value::Array(items) => items.iter().map(|item| self.in_words(item)).collect(),
             Value::Object(object) => {
                 let read = |name: &str| object.get(name).and_then(Value::as_str);
                 let asset = read("asset").and_then(|id| id.parse().ok());
-                // One that is just made says by itself what it is.
+                // An asset that is being created carries its own symbol and decimals.
                 let new = object.get("decimals").and_then(Value::as_u64).and_then(|n| u8::try_from(n).ok());
                 let new = new
                     .zip(read("symbol"))
@@ -157,7 +160,7 @@ impl Units {
         }
     }
 
-    /// The asset of this symbol that an account holds.
+    /// Returns the asset with this symbol that an account holds.
     pub(super) fn held(&self, account: AccountId, symbol: &str) -> Result<AssetId, CliError> {
         let account: Option<AccountView> = self.ask(Account::new(account))?;
         let (balances, all) =

@@ -12,12 +12,12 @@ pub(crate) struct Unit {
 }
 
 impl Unit {
-    /// Of the asset that genesis hands out.
+    /// Returns the unit of the native asset, which the genesis document distributes.
     pub(crate) fn native() -> Self {
         Self { symbol: NATIVE_SYMBOL.to_owned(), decimals: 0 }
     }
 
-    /// An amount as people count it.
+    /// Formats an amount for display in this unit.
     pub(crate) fn count(&self, amount: Amount) -> String {
         format!("{} {}", amount.with_decimals(self.decimals), self.symbol)
     }
@@ -52,7 +52,7 @@ impl Unit {
         }
     }
 
-    /// Whether it is called what somebody calls it.
+    /// Fails if the user has given a symbol other than this asset's.
     pub(super) fn check(&self, symbol: Option<&str>) -> Result<(), CliError> {
         match symbol.filter(|symbol| *symbol != self.symbol) {
             Some(other) => Err(CliError::Usage(format!(

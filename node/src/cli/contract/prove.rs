@@ -22,7 +22,7 @@ use quorate_types::{Address, TransactionId, Word};
 use serde_json::{Value, json};
 use std::path::PathBuf;
 
-/// Where a proof comes from, and what becomes of it.
+/// The options that select the node from which a proof is fetched, and whether it is verified or saved.
 #[derive(Debug, Args)]
 pub(crate) struct ProofArgs {
     /// The proof file to write. An existing file is overwritten only if it is an earlier proof of the same thing.

@@ -12,7 +12,8 @@ use quorate_types::proof::LightClient;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// Which nodes, and whom to believe.
+/// The options that select the nodes to use, and the genesis document that their responses are verified
+/// against.
 #[derive(Debug, Args)]
 #[command(mut_arg("genesis", |genesis| genesis.required(true).env("QUORATE_GENESIS")))]
 pub(crate) struct Network {
@@ -49,7 +50,7 @@ impl Network {
         Ok(self.rpc.iter().map(|url| Node::new(url, access.clone())).collect::<Result<_, _>>()?)
     }
 
-    /// What the first node gives that does not fail.
+    /// Sends a request to each node in turn, and returns the first successful result.
     pub(super) fn first<T>(&self, ask: impl Fn(Client) -> Result<T, CliError>) -> Result<T, CliError> {
         let access = self.credentials.access()?;
         let mut answers = self.rpc.iter().map(|url| ask(Client::with_access(url, access.clone())?));
@@ -73,7 +74,7 @@ impl Network {
     }
 }
 
-/// Which folder, and by which keys.
+/// The options that select a shared folder and the writers' keys.
 #[derive(Debug, Args)]
 pub(crate) struct FolderArgs {
     /// The shared folder's address, as printed by `quorate files init`.

@@ -1,4 +1,5 @@
-//! `quorate files mount` and `serve`: a relay, until it is told to stop.
+//! `quorate files mount` and `serve`, which run a relay between local clients and a shared folder until they
+//! are stopped.
 
 use super::arguments::FolderArgs;
 use crate::error::CliError;
@@ -17,7 +18,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 use tokio::runtime::Runtime;
 
-/// How often it is looked whether somebody else has unmounted it.
+/// The interval at which the command checks whether the folder was unmounted from outside.
 const LOOK_EVERY: Duration = Duration::from_millis(200);
 
 #[derive(Debug, Args)]
@@ -76,7 +77,7 @@ pub(crate) struct ServeArgs {
 }
 
 impl RelayArgs {
-    /// Runs `work` with the relay, and a log.
+    /// Starts logging and the relay, and then runs `work` with the relay.
     fn run(
         &self,
         work: impl FnOnce(&Runtime, Relay, String) -> Result<(), CliError>,
@@ -104,7 +105,8 @@ impl RelayArgs {
     }
 }
 
-/// Makes it, unless it would hide something.
+/// Creates the mount point if it is missing. Fails if it is not empty, because the mount would hide its
+/// content.
 fn prepare(place: &Path) -> Result<(), CliError> {
     match place.read_dir().map(|mut names| names.next().is_none()) {
         Ok(true) => Ok(()),

@@ -62,11 +62,11 @@ pub(crate) struct SucceedArgs {
     pub(super) out: PathBuf,
 }
 
-/// What was found of a successor beyond its document.
+/// The findings about a successor chain that its genesis document does not contain.
 pub(super) struct Found {
     pub(super) accounts: usize,
     pub(super) supply: Amount,
-    /// Whether seals and old ledger lead to it.
+    /// Whether the document was verified to follow from the final signed statements and the old ledger.
     pub(super) is_derived: bool,
     pub(super) has_history: bool,
     /// Whether this command has created the document, so that the members have yet to check it.
@@ -103,7 +103,7 @@ impl Found {
         Ok(found)
     }
 
-    /// For the report on the document in `path`.
+    /// Returns the table rows about the predecessor chain, for the report on the genesis document in `path`.
     pub(super) fn rows(&self, old: &Predecessor, path: &Path) -> Vec<(&'static str, String)> {
         let names: Vec<&str> = old.sealed_by.iter().map(|name| &**name).collect();
         let names = if names.is_empty() { "nobody".to_owned() } else { names.join(", ") };
@@ -161,7 +161,8 @@ fn missing(last: Height) -> String {
     )
 }
 
-/// Writes the three files, the document last: without it the others mean nothing.
+/// Writes the successor's state, history and genesis document. The document comes last, because the other
+/// files mean nothing without it.
 pub(super) fn make(args: &SucceedArgs, output: Output) -> Result<(Genesis, Found), CliError> {
     let (state_path, history_path) = (args.out.with_extension("state"), args.out.with_extension("history"));
     if [&state_path, &history_path].contains(&&args.out) {
@@ -255,7 +256,8 @@ fn warnings(outcome: &ChainEnd, cards: &[Card]) -> Vec<String> {
     moved.chain(given_up).collect()
 }
 
-/// Quotas and documents bear the old chain's times.
+/// Fails unless the new genesis time is after the old chain's last block, because inherited quotas and
+/// documents carry the old chain's timestamps.
 fn check_time(time: TimestampMs, last: TimestampMs) -> Result<(), CliError> {
     if time > last {
         return Ok(());
@@ -274,7 +276,8 @@ fn of_history(path: &Path, error: HistoryError, next: &str) -> CliError {
     }
 }
 
-/// Verifies the files beside a successor's document and, with an `old` ledger, that the seals lead to it.
+/// Verifies the files next to a successor's genesis document. With an `old` ledger, also verifies that the
+/// document follows from the final signed statements.
 pub(super) fn check(
     genesis: &Genesis,
     path: &Path,

@@ -24,12 +24,12 @@ impl HomeArgs {
     }
 }
 
-/// The state that a genesis document lays down.
+/// Loads the state at height 0 that a genesis document defines.
 pub(crate) fn genesis_state(document: &Path) -> Result<GenesisState, CliError> {
     Ok(Genesis::load(document)?.load_state(document)?)
 }
 
-/// A height as an argument: 1 or more.
+/// Parses a block height argument, which must be at least 1.
 pub(crate) fn height(text: &str) -> Result<Height, String> {
     match text.parse() {
         Ok(height) if height > 0 => Ok(Height(height)),

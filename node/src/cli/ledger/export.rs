@@ -89,7 +89,7 @@ pub(super) fn run(args: &ExportArgs, output: Output) -> Result<(), CliError> {
     Ok(output.answer(&table(&rows), &json)?)
 }
 
-/// Whether nobody reads any more.
+/// Checks whether an error means that the reader has closed the output pipe.
 fn is_of_closed_pipe(error: &ToolError) -> bool {
     let ToolError::Archive(ArchiveError { fault: ArchiveFault::Io(error), .. }) = error else { return false };
     error.kind() == ErrorKind::BrokenPipe

@@ -1,9 +1,9 @@
-//! `quorate ledger`: the ledger of a node that does not run.
+//! `quorate ledger`, which works on the ledger of a stopped node.
 //!
-//! | file | what |
+//! | File | Purpose |
 //! | --- | --- |
 //! | `verify.rs` `repair.rs` `export.rs` `import.rs` `stats.rs` | one command each |
-//! | `progress.rs` | how far it is, and Ctrl-C |
+//! | `progress.rs` | progress display and Ctrl-C handling |
 
 mod arguments;
 mod export;

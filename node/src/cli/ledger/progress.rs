@@ -1,4 +1,6 @@
-//! How far a tool is, on standard error: a bar on a terminal, else a line every few seconds. Ctrl-C stops it.
+//! Shows the progress of a ledger command on standard error, and stops the command at Ctrl-C.
+//!
+//! A terminal gets a progress bar, and any other output gets a line every few seconds.
 
 use crate::error::CliError;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
@@ -11,12 +13,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-/// Between two lines where there is no terminal.
+/// The interval between two progress lines if the output is not a terminal.
 const LINE_EVERY: Duration = Duration::from_secs(5);
-/// How often a bar is drawn where nothing can be told.
+/// The interval at which the progress bar is redrawn during a stage that reports no steps.
 const TICK_EVERY: Duration = Duration::from_millis(200);
 
-/// Shows progress and hears the signals that ask to stop.
+/// The progress display of a ledger command, which also handles stop signals.
 pub(crate) struct Meter {
     kind: Kind,
     stage: Option<Stage>,
@@ -30,12 +32,14 @@ enum Kind {
 }
 
 impl Meter {
-    /// From now on the first Ctrl-C, or SIGTERM, stops the tool at its next step. The second one ends the program at
-    /// once, for a tool that waits for its input: what is on the disk is as after a crash, which it survives.
-    /// Temporary files are removed in both cases.
+    /// Creates the display and installs the signal handlers.
+    ///
+    /// The first Ctrl-C or SIGTERM stops the command at its next step. The second one exits at once, which
+    /// helps if the command is waiting for input. The ledger is then left as after a crash, which it
+    /// survives. Temporary files are removed in both cases.
     ///
     /// # Errors
-    /// When the system refuses.
+    /// Fails if the signal handlers cannot be installed.
     pub(crate) fn new(output: Output) -> Result<Self, CliError> {
         let kind = if output.is_json() {
             Kind::Silent
@@ -47,7 +51,7 @@ impl Meter {
         Ok(Self { kind, stage: None, stop: stop_flag()? })
     }
 
-    /// Removes the bar, so that the answer stands alone.
+    /// Removes the progress bar before the result is printed.
     pub(crate) fn clear(&self) {
         if let Kind::Bar(bar) = &self.kind {
             bar.finish_and_clear();
@@ -78,7 +82,7 @@ enum Unit {
     Entries,
 }
 
-/// What a stage does, and what its steps are.
+/// Returns a stage's description and the unit in which its progress is counted.
 const fn words(stage: Stage) -> (&'static str, Unit) {
     match stage {
         Stage::Journal => ("reading the journal", Unit::Bytes),
@@ -90,7 +94,7 @@ const fn words(stage: Stage) -> (&'static str, Unit) {
     }
 }
 
-/// A line of progress.
+/// Formats one progress line.
 fn line(stage: Stage, done: u64, total: u64) -> String {
     let (name, unit) = words(stage);
     let say = |count| match unit {

@@ -4,7 +4,7 @@ use crate::error::CliError;
 use quorate_ledger::{LedgerError, OpenReport, tools::ToolError};
 use quorate_platform::output::Output;
 
-/// A tool's error, with what to do about a running node.
+/// Converts a ledger tool's error, and adds advice if a running node holds the ledger.
 pub(crate) fn explain(error: ToolError) -> CliError {
     match error {
         ToolError::Ledger(error) => locked(error),
@@ -22,7 +22,7 @@ pub(crate) fn locked(error: LedgerError) -> CliError {
     }
 }
 
-/// What opening a ledger did beside opening it.
+/// Prints any recovery or other extra work that was done while the ledger was opened.
 pub(crate) fn tell_opening(report: &OpenReport, output: Output) {
     if let Some(why) = &report.rebuilt {
         output.progress(&format!("rebuilt the state store from the journal: {why}"));
@@ -38,7 +38,7 @@ pub(crate) fn tell_opening(report: &OpenReport, output: Output) {
     }
 }
 
-/// Bytes in words, as in `1.50 MiB`.
+/// Formats a number of bytes for display, such as `1.50 MiB`.
 pub(crate) fn bytes(count: u64) -> String {
     indicatif::BinaryBytes(count).to_string()
 }

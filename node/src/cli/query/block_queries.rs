@@ -13,7 +13,8 @@ use quorate_types::proof::LightClient;
 use quorate_types::{Epoch, TimestampMs};
 use serde_json::json;
 
-/// Prints what is proven of a block; `text` gives its time as well.
+/// Queries a block or a part of one, verifies it if a genesis document is given, and prints it. `text`
+/// returns the block's time and the formatted result.
 pub(super) fn block<C: BlockCall>(
     node: &NodeAddress,
     trust: &Trust,
@@ -45,7 +46,8 @@ pub(super) fn block<C: BlockCall>(
     ))?)
 }
 
-/// A line for every 10,000 headers; a page has 100.
+/// Prints a progress line for every 10,000 headers that remain to be verified. It is called once per page of
+/// 100.
 fn headers_left(left: u64) {
     if left >= 10_000 && left % 10_000 < 100 {
         Output::new(false).progress(&format!(
@@ -54,7 +56,8 @@ fn headers_left(left: u64) {
     }
 }
 
-/// The names of an epoch's validators by seat: as proven, or as the node says. Older nodes say none.
+/// Returns the names of an epoch's validators by index, from the light client if there is one and otherwise
+/// from the node. Older nodes do not provide them.
 pub(super) fn names(node: &NodeAddress, trusted: Option<&LightClient>, epoch: Epoch) -> Option<Vec<String>> {
     if let Some(trusted) = trusted {
         return Some(

@@ -17,18 +17,18 @@ use quorate_types::{Height, TimestampMs};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-/// How long ago a block was made, in words.
+/// Formats the time since a block was created.
 pub(crate) fn age(at: TimestampMs) -> String {
     span(quorate_platform::clock::now().0.saturating_sub(at.0))
 }
 
-/// What was read of the state.
+/// The result of a state query.
 pub(crate) struct Read<T> {
     pub(crate) value: Option<T>,
     height: Height,
     pub(crate) timestamp_ms: TimestampMs,
     is_proven: bool,
-    /// For programs: what the node answered, or what is proven.
+    /// The JSON output, which is the node's response or the verified value.
     json: Value,
 }
 
@@ -119,7 +119,7 @@ fn show<T>(
     }
 }
 
-/// All of them: a page of the API has a hundred.
+/// Prints all validators, fetching as many API pages of 100 as needed.
 pub(super) fn validators(node: &NodeAddress, trust: &Trust, output: Output) -> Result<(), CliError> {
     let mut all = read(node, trust, Validators::default())?;
     let mut page = 2;
@@ -132,7 +132,7 @@ pub(super) fn validators(node: &NodeAddress, trust: &Trust, output: Output) -> R
             break;
         };
         set.validators.extend(seats);
-        // Proven, the value has a place of its own.
+        // In a verified response, the value is nested under `value`.
         let place = if all.is_proven { "/value/validators" } else { "/validators" };
         if let Some(shown) = all.json.pointer_mut(place) {
             *shown = json!(set.validators);

@@ -53,7 +53,7 @@ pub(super) fn sync(view: &SyncView) -> String {
     table(&rows.iter().map(|(name, text)| (&**name, text.clone())).collect::<Vec<_>>())
 }
 
-/// `names` are those of the block's epoch, by seat.
+/// Formats a block as text. `names` has the validator names of the block's epoch, by validator index.
 pub(super) fn block(view: &BlockView, names: Option<&[String]>) -> String {
     let block = &view.block;
     let signers: Vec<_> = block.commit.signatures.iter().map(|s| s.validator.to_string()).collect();
@@ -180,7 +180,7 @@ pub(super) fn asset(asset: &AssetView, token: Option<(&'static str, String)>) ->
     table(&rows)
 }
 
-/// Text as it is, with whatever is hidden in it written out; other bytes in hex.
+/// Formats bytes as text with invisible characters escaped, or in hex if they are not text.
 fn readable(bytes: &[u8]) -> String {
     match std::str::from_utf8(bytes) {
         Ok(text) if !text.contains('\0') => shown_lines(text).into_owned(),
@@ -251,12 +251,13 @@ pub(super) fn peers(info: &NetInfoView) -> String {
     lines.join("\n")
 }
 
-/// `next` gives an account's next nonce: what is above it waits for those between.
+/// Formats the pending transactions as text. `next` returns an account's next nonce, which shows the
+/// transactions that wait behind a nonce gap.
 pub(super) fn mempool(view: &UnconfirmedView, next: impl Fn(AccountId) -> Option<Nonce>) -> String {
     let mut lines = vec![format!("{} pending transactions", view.total)];
     let waiting: BTreeSet<_> = view.transactions.iter().map(|one| (one.account, one.nonce)).collect();
     let accounts: BTreeSet<_> = waiting.iter().map(|(account, _)| *account).collect();
-    // The first nonce that nothing waits with.
+    // The account's first nonce that no pending transaction has.
     let missing = |account: &AccountId| {
         let mut nonce = next(*account)?;
         while waiting.contains(&(*account, nonce)) {
@@ -292,7 +293,7 @@ pub(super) fn found(Searched { found, first_block }: &Searched<FoundTransactions
     lines.join("\n")
 }
 
-/// What a value is called in JSON.
+/// Returns the name that a value has in JSON.
 pub(super) fn word(value: &impl Serialize) -> String {
     json!(value).as_str().unwrap_or_default().to_owned()
 }

@@ -11,7 +11,7 @@ use quorate_types::codec::DecodeError;
 use quorate_types::{AccountId, Address, ChainId, CollectionId, Commitment, Instruction, Step};
 use std::path::PathBuf;
 
-/// How a transaction is sent.
+/// The options for submitting a transaction.
 #[derive(Debug, Args)]
 pub(crate) struct SendingArgs {
     #[command(flatten)]
@@ -21,7 +21,7 @@ pub(crate) struct SendingArgs {
     pub(super) wait: bool,
 }
 
-/// How a transaction is signed.
+/// The options for building and signing a transaction.
 #[derive(Debug, Args)]
 pub(crate) struct SigningArgs {
     /// The key file of the sending account. Repeat the option for each other key that must sign: further keys
@@ -124,7 +124,7 @@ pub(crate) fn account_id(text: &str) -> Result<AccountId, String> {
     })
 }
 
-/// For `map_err`: names what was too long or too many.
+/// Returns a function for `map_err` that reports which argument was too long or had too many items.
 pub(crate) fn bad(what: &'static str) -> impl FnOnce(DecodeError) -> CliError {
     move |error| CliError::Usage(format!("invalid value for {what}: {}", error.0))
 }

@@ -1,4 +1,4 @@
-//! One command an instruction.
+//! The subcommands of `quorate tx` that each build one instruction.
 
 use super::arguments::{SigningArgs, account_id, bad};
 use crate::cli::amounts::{AmountArg, AssetArg, Unit, Units};
@@ -279,7 +279,7 @@ impl From<Status> for AccountStatus {
     }
 }
 
-/// `KEY` or `KEY=WEIGHT`.
+/// An account key on the command line, in the form `KEY` or `KEY=WEIGHT`.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct KeyArg(AccountKey);
 
@@ -309,7 +309,7 @@ fn all(roles: &[Roles]) -> Roles {
     roles.iter().fold(Roles::NONE, |all, role| all | *role)
 }
 
-/// Makes the instruction, given the account that acts, and what assets are counted in.
+/// A function that builds an instruction from the acting account and the lookup of assets' decimals.
 pub(super) type Make = Box<dyn FnOnce(AccountId, &Units) -> Result<Instruction, CliError>>;
 
 fn fixed(instruction: Instruction) -> Make {
@@ -317,7 +317,7 @@ fn fixed(instruction: Instruction) -> Make {
 }
 
 impl InstructionCommand {
-    /// How it is signed, and what it says.
+    /// Splits the command into its signing options and the function that builds its instruction.
     #[allow(clippy::too_many_lines, reason = "one arm an instruction")]
     pub(super) fn split(self) -> (SigningArgs, Make) {
         match self {
@@ -445,7 +445,8 @@ fn data_key_bytes(
     Bytes::new(text.into_bytes()).map_err(bad("--data-key"))
 }
 
-/// Hashes the document piece by piece: it may be longer than memory.
+/// Builds the instruction that timestamps a document. The file is hashed as a stream, because it may not fit
+/// into memory.
 fn anchor(path: &Path, metadata: Option<String>) -> Result<Instruction, CliError> {
     let mut hasher = blake3::Hasher::new();
     let hashed = std::fs::File::open(path).and_then(|file| hasher.update_reader(file).map(|_| ()));

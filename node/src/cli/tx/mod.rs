@@ -258,7 +258,7 @@ fn make(
         (None, Some(key)) => {
             Payment { account, key, steps: &instructions, abi }.send(&node, transaction, output)
         }
-        // Its nonce is part of what was asked for.
+        // The user has chosen the nonce, so do not retry with another one.
         (None, None) if args.nonce.is_some() => {
             send::send(&node, &transaction()?, Signed::Now, args.sending.wait, abi, output)
         }
@@ -276,7 +276,7 @@ pub(super) fn send_alone(
     send::anew(node, || alone(node, key, instruction.clone()), true, None, output)
 }
 
-/// The same, for who has more to say than what became of it.
+/// Sends one instruction by itself and waits for its commit, but leaves the output to the caller.
 pub(super) fn commit_alone(
     node: &Client,
     key: &OpenKey,
@@ -314,7 +314,7 @@ fn alone(node: &Client, key: &OpenKey, instruction: Instruction) -> Result<Trans
     file::to_transaction(file, node)
 }
 
-/// What a step is about to move, if it moves something.
+/// Describes the amount that a step would move, if it moves any.
 fn moves(step: &Step, account: AccountId, units: &Units) -> Option<String> {
     let actor = step.actor.unwrap_or(account);
     Some(match &step.instruction {

@@ -1,7 +1,8 @@
-//! Handing a transaction to a node, until it is known what became of it.
+//! Submits a transaction to a node and retries until its outcome is known.
 //!
-//! The same bytes may be sent again and again: they are one transaction, and are committed once. Another transaction is made
-//! only when it is certain that the one before can never be committed, as its nonce went to somebody else.
+//! Sending the same bytes again is safe, because a transaction is committed at most once. A new transaction
+//! is built only when the previous one can certainly never be committed, because another transaction has used
+//! its nonce.
 
 use super::{checks, contracts};
 use crate::cli::receipts::{failure_with_advice, private_event_row};
@@ -19,12 +20,13 @@ use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-/// How long a command tries to get a nonce, or to hear what became of a transaction.
+/// How long a command keeps trying to get a free nonce, or to learn the outcome of a transaction.
 pub(super) const TRY_FOR: Duration = Duration::from_secs(30);
-/// Between two tries.
+/// The pause between two attempts.
 const PAUSE: Duration = Duration::from_millis(20);
 
-/// Makes a transaction and sends it; another one whenever its nonce was used by somebody else first.
+/// Builds and sends a transaction, and builds a new one whenever another transaction has taken its nonce
+/// first.
 pub(super) fn anew(
     node: &Client,
     make: impl Fn() -> Result<Transaction, CliError>,
@@ -62,7 +64,7 @@ fn with_next_nonce<T>(send: impl Fn() -> Result<T, CliError>) -> Result<T, CliEr
     }
 }
 
-/// Whether a transaction failed only for now, or may yet be committed.
+/// Checks whether an error is temporary, or leaves open that the transaction may still be committed.
 pub(crate) fn may_pass(error: &CliError) -> bool {
     match error {
         CliError::Client(error) => is_of_nonce(error) || error.is_transient(),
@@ -70,16 +72,16 @@ pub(crate) fn may_pass(error: &CliError) -> bool {
     }
 }
 
-/// Whether somebody may have sent a transaction before.
+/// When a transaction was signed, which decides whether it may have been sent before.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Signed {
-    /// By this command: nobody else can have sent it.
+    /// This command has just signed the transaction, so it cannot have been sent before.
     Now,
-    /// From a file.
+    /// The transaction was read from a file, so it may have been sent before.
     Before,
 }
 
-/// Sends it; waits for its commit if asked to, and says what became of it.
+/// Submits a transaction, waits for its commit if requested, and prints the outcome.
 pub(super) fn send(
     node: &Client,
     transaction: &Transaction,
@@ -111,7 +113,7 @@ pub(super) fn send(
     }
 }
 
-/// Hands it over; gives its place in the chain, if that is to be waited for.
+/// Submits a transaction. If waiting is requested, returns its position in the chain once it is committed.
 pub(super) fn deliver(
     node: &Client,
     transaction: &Transaction,
@@ -139,7 +141,7 @@ pub(super) fn deliver(
     }
 }
 
-/// Says it after a second, unless what is given is dropped before.
+/// Prints a progress message after one second, unless the returned sender is dropped first.
 fn tell_later(text: String, output: Output) -> Result<mpsc::Sender<()>, CliError> {
     let (done, waits) = mpsc::channel::<()>();
     let tell = move || {
@@ -151,8 +153,8 @@ fn tell_later(text: String, output: Output) -> Result<mpsc::Sender<()>, CliError
     spawned.map(|_| done).map_err(CliError::system("cannot start a thread"))
 }
 
-/// Calls again while nobody can say what became of the call before. From then on others may have the transaction, whatever
-/// this node says of it: only what shows that no block will have it is believed.
+/// Repeats a call while the outcome of the previous attempt is unknown. After such an attempt, other nodes
+/// may have the transaction, so a rejection counts only if it shows that no block can ever include it.
 fn until_known(
     (id, nonce): (TransactionId, Nonce),
     is_nowhere: impl Fn() -> bool,
@@ -163,7 +165,7 @@ fn until_known(
     loop {
         let error = match call() {
             Ok(done) => return Ok(done),
-            // Then the call before has done it.
+            // The previous attempt has succeeded.
             Err(error) if again && is_there(&error) => return Ok(None),
             Err(error) => error,
         };
@@ -178,12 +180,12 @@ fn until_known(
     }
 }
 
-/// Whether the node has these very bytes.
+/// Checks whether an error means that the node already has this exact transaction.
 fn is_there(error: &ClientError) -> bool {
     matches!(error.reason(), Some("duplicate" | "already_committed"))
 }
 
-/// Whether the node's chain has gone past the transaction.
+/// Checks whether an error means that the transaction has expired, or that the account's nonce has passed it.
 fn is_over(error: &ClientError) -> bool {
     let ClientError::Rpc(rpc) = error else { return false };
     match rpc.reason() {
@@ -193,12 +195,14 @@ fn is_over(error: &ClientError) -> bool {
     }
 }
 
-/// Whether the node can tell that no block has it. One without an index cannot.
+/// Checks whether the node can confirm that no block contains the transaction. A node without a transaction
+/// index cannot.
 fn is_nowhere(node: &Client, id: TransactionId) -> bool {
     node.tx(id).is_err_and(|error| error.reason() == Some("not_found"))
 }
 
-/// Whether another transaction of the account was first: this one can never be committed.
+/// Checks whether an error means that another transaction has used the nonce, so that this one can never be
+/// committed.
 pub(super) fn is_of_nonce(error: &ClientError) -> bool {
     matches!(error.reason(), Some("nonce_taken" | "wrong_nonce")) || error.known() == Some("never")
 }
@@ -247,7 +251,8 @@ mod tests {
     use quorate_rpc_client::RpcError;
     use std::cell::RefCell;
 
-    /// What a command is told, call by call, and whether it then takes the transaction for made, or may make another.
+    /// Each case lists the responses to a command's calls, and whether the command then treats the
+    /// transaction as sent or may build another.
     #[test]
     fn after_a_call_without_an_answer_only_certainty_makes_another_payment() {
         for (told, expected) in [

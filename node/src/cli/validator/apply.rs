@@ -31,7 +31,7 @@ pub(super) fn run(args: &ApplyArgs, output: Output) -> Result<(), CliError> {
     let shown = table(&decided.rows(&chain)?);
     let next = match (decided.complete(), &args.key) {
         (Err(missing), _) => missing.to_string(),
-        // Seats have commands of their own, which look whether the next set will commit.
+        // Validator set changes have their own commands, which check that the next set can commit.
         (Ok(instruction), Some(key)) if seat_change(&instruction).is_err() => {
             output.progress(&shown);
             return tx::send_alone(&chain.node, &Unlocking::default().open(key)?, &instruction, output);
@@ -40,7 +40,7 @@ pub(super) fn run(args: &ApplyArgs, output: Output) -> Result<(), CliError> {
             format!("A quorum has approved. To submit the proposal, run:  {}", sent_by(&chain, &instruction))
         }
     };
-    // Who only looks has seen what there is to see.
+    // Without a key, the command only displays the approvals.
     if args.key.is_none() {
         return Ok(output.answer(&format!("{shown}\n{next}\n"), &decided.json())?);
     }

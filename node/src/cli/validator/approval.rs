@@ -1,4 +1,4 @@
-//! A validator's approval in a file: the instruction that it is for, with this one signature.
+//! The approval file of one validator, which holds the proposed instruction with that validator's signature.
 
 use crate::error::CliError;
 use quorate_genesis::{HotKeys, KeyFile, KeyKind, member};
@@ -19,7 +19,7 @@ use std::path::{Path, PathBuf};
 #[serde(deny_unknown_fields)]
 pub(super) struct Approved {
     chain_id: ChainId,
-    /// For people; the signature says whose it is.
+    /// The validator's name, for display only. The signature determines who has approved.
     validator: String,
     pub(super) instruction: Instruction,
 }
@@ -46,7 +46,8 @@ pub(super) fn read_all(paths: &[PathBuf], chain: &ChainState) -> Result<Vec<(Pat
     paths.iter().map(|path| Ok((path.clone(), read(path, chain)?))).collect()
 }
 
-/// Those of one change of seats: `*.yes` may also name what is left of earlier decisions.
+/// Reads the approval files for one validator set change. Files for other proposals are skipped, because
+/// `*.yes` may also match leftovers of earlier ones.
 pub(super) fn read_those(
     paths: &[PathBuf],
     chain: &ChainState,
@@ -65,12 +66,13 @@ pub(super) fn read_those(
     Ok(files)
 }
 
-/// Whether this is the text of such a file: a newer approval may take its place.
+/// Checks whether a text is an approval file, which a newer approval may overwrite.
 pub(super) fn is_one(text: &str) -> bool {
     json::parse::<Approved>(text, FileKind::APPROVAL).is_ok()
 }
 
-/// A member's identity key, from its file or the member's folder, and its seat.
+/// Loads a member's identity key from a file or from its node directory, and returns it with the member's
+/// entry in the validator set.
 pub(super) fn own_seat(
     chain: &ChainState,
     file: Option<&Path>,
@@ -95,7 +97,7 @@ pub(super) fn own_seat(
     Ok((identity, seat.clone()))
 }
 
-/// Refuses the folder of another member than this one.
+/// Rejects a node directory that belongs to another validator than `own`.
 pub(super) fn check_home(home: &Path, own: &Validator, chain: &ChainState) -> Result<(), CliError> {
     let card = member::load_card(&member::card_path(home)).ok().map(|card| card.validator);
     let keys = HotKeys::found(home).unwrap_or_default();
@@ -116,12 +118,12 @@ fn list(approvals: Vec<Approval>) -> Result<Approvals, CliError> {
     List::new(approvals).map_err(|error| CliError::Usage(format!("invalid list of approvals: {}", error.0)))
 }
 
-/// In the place of approvals to come.
+/// Returns a placeholder list of approvals, for an instruction that is not signed yet.
 pub(super) fn nobody() -> Result<Approvals, CliError> {
     list(vec![Approval::default()])
 }
 
-/// The same instruction with these approvals, and no other signature.
+/// Returns a copy of the instruction that has these approvals and no other signature.
 pub(super) fn with(instruction: &Instruction, approvals: Vec<Approval>) -> Result<Instruction, CliError> {
     let approvals = list(approvals)?;
     Ok(match instruction.clone() {
@@ -144,7 +146,8 @@ pub(super) fn seat_change(instruction: &Instruction) -> Result<SeatChange<'_>, C
     }
 }
 
-/// R46b: the same change, signed by its new consensus key now.
+/// Adds a fresh signature by the new consensus key to a validator set change, which proves that the key's
+/// holder is present (R46b).
 pub(super) fn attended(
     mut instruction: Instruction,
     chain: ChainId,
@@ -157,7 +160,7 @@ pub(super) fn attended(
     Ok(instruction)
 }
 
-/// The command that sends what a quorum has approved.
+/// Returns the command line that submits this proposal once a quorum has approved it.
 pub(super) fn sent_by(chain: &ChainState, instruction: &Instruction) -> String {
     let change = seat_change(instruction).ok();
     let command = match change.and_then(|change| chain.set.seat_of(change.leaves?)) {
@@ -186,7 +189,8 @@ impl Approved {
         Ok(Self { chain_id: chain.id, validator: seat.name.to_string(), instruction })
     }
 
-    /// Its signatures, by the seats that their keys have now: seats close up when one goes.
+    /// Returns the file's signatures with their signers' current validator indices, which shift when a
+    /// validator is removed.
     pub(super) fn approvals(&self, chain: &ChainState) -> Result<Vec<Approval>, CliError> {
         let Some((decision, approvals)) = self.instruction.decision() else { return Ok(Vec::new()) };
         let reseated = |approval: &Approval| {

@@ -90,7 +90,7 @@ fn changed_contracts(args: &ApproveArgs, chain: &ChainState) -> Result<ContractS
     }
 }
 
-/// What is to be approved; of its approvals nothing counts.
+/// Builds the instruction that the arguments propose. Any approvals in it are to be ignored.
 fn wanted(args: &ApproveArgs, chain: &ChainState) -> Result<Instruction, CliError> {
     let (approvals, leaver) = (nobody()?, args.remove.as_ref().or(args.replaces.as_ref()));
     let leaves = leaver.map(|name| chain.named(name)).transpose()?.map(|seat| seat.identity);
@@ -138,7 +138,8 @@ fn wanted(args: &ApproveArgs, chain: &ChainState) -> Result<Instruction, CliErro
     })
 }
 
-/// R50: the node of this folder lets the newcomer's in. Says how.
+/// Adds a new validator to the allowlist of the node in `home`, and returns a message that explains how it is
+/// admitted (R50).
 fn admit(card: &Card, home: Option<&Path>) -> Result<String, CliError> {
     let Some(home) = home.filter(|home| home.join("data/chain").exists()) else {
         return Ok("not yet. To let the new node connect, copy its descriptor into your node's HOME/peers/"
@@ -151,7 +152,7 @@ fn admit(card: &Card, home: Option<&Path>) -> Result<String, CliError> {
     Ok(format!("your node accepts the new node's connections while {} exists", path.display()))
 }
 
-/// A name leads into no other folder.
+/// Builds a file name from a validator's name, so that the name cannot point into another directory.
 fn file_name(name: &str, ending: &str) -> PathBuf {
     format!("{}.{ending}", name.replace('/', "_")).into()
 }

@@ -1,4 +1,5 @@
-//! What `join`, `remove` and `renew` have in common: look, sign, send, and all of it again until the change has its epoch.
+//! The loop that `join`, `remove` and `renew` share. It checks the quorum, signs the validator set change and
+//! submits it, and repeats until the change has taken effect.
 
 use crate::cli::account_keys::Unlocking;
 use crate::cli::node_address::NodeAddress;
@@ -20,18 +21,19 @@ use std::path::PathBuf;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-/// Between two questions to the node.
+/// The interval at which the node is polled.
 const ASK_EVERY: Duration = Duration::from_millis(50);
-/// How long validators may be missing before the command says no: a node that has just started is dialled within that.
+/// How long the command waits for unreachable validators before it fails. A node that has just started is
+/// dialled within this time.
 const LOOK_FOR: Duration = Duration::from_secs(10);
-/// How long it goes on sending: a signature that came too late is made again twice.
+/// How long the command keeps submitting the change. This allows for replacing an expired signature twice.
 const SEND_FOR: Duration = Duration::from_millis(3 * PRESENCE_MS);
 /// How long a node that has already responded may be unreachable before the command fails.
 const RESTART_PATIENCE: Duration = Duration::from_secs(300);
-/// How often it says what it waits for.
+/// The interval between two messages about what the command is waiting for.
 const TELL_EVERY: Duration = Duration::from_secs(2);
 
-/// Who sends a change, and to which node.
+/// The options that select the account that submits a validator set change, and the node that receives it.
 #[derive(Debug, Args)]
 pub(super) struct Sender {
     /// The key file of any account on the chain, which submits the transaction.
@@ -42,7 +44,7 @@ pub(super) struct Sender {
 }
 
 impl Sender {
-    /// Reads the account's key and asks the node, once that has the chain's last blocks.
+    /// Opens the account's key, waits until the node has caught up, and queries the chain's state.
     pub(super) fn begin(&self, output: Output) -> Result<(OpenKey, ChainState), CliError> {
         let (key, node) = (Unlocking::default().open(&self.key)?, self.node.client()?);
         // A wrong address fails at once. Only a node that has responded is waited for.
@@ -101,25 +103,27 @@ pub(super) fn wait(
     Ok(())
 }
 
-/// A change of one seat, as a command wants it.
+/// A change of one validator that a command wants to commit: an addition, a removal or a key rotation.
 pub(super) trait Change {
-    /// Whether the chain has it, by whomever.
+    /// Checks whether the change has been committed, by this command or by anyone else.
     fn is_made(&self, chain: &ChainState) -> bool;
 
-    /// The validators after it.
+    /// Returns the validator set after the change.
     fn next(&self, chain: &ChainState) -> Result<ValidatorSet, CliError>;
 
-    /// What can be expected of one of them.
+    /// Returns whether a validator of the new set can be expected to vote, given the node's view of its
+    /// peers.
     fn reply(&self, heard: &Reachability, seat: &Validator) -> Reply;
 
-    /// The identity whose seat it is.
+    /// Returns the identity key of the validator that the change concerns.
     fn member(&self) -> PublicKey;
 
-    /// The instruction, with the signatures of this moment.
+    /// Builds the instruction with fresh signatures.
     fn sign(&mut self, chain: &ChainState) -> Result<Instruction, CliError>;
 }
 
-/// Gives the chain once the validators after the change have committed a block: from then on nobody needs those before (R46).
+/// Submits the change, and returns the chain's state once the new validator set has committed a block. From
+/// then on, the previous set is no longer needed (R46).
 pub(super) fn make(
     change: &mut impl Change,
     key: &OpenKey,
@@ -176,7 +180,7 @@ pub(super) fn make(
     patiently(output, || Ok(ChainState::ask(node)?))
 }
 
-/// Says that it is done, and what to do next.
+/// Prints that the change is complete, and the next steps.
 pub(super) fn report(
     chain: &ChainState,
     done: &str,

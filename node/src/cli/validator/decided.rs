@@ -1,4 +1,4 @@
-//! Who has approved something, and who has not.
+//! Determines which validators have approved a governance proposal, and which have not.
 
 use super::approval::{Approved, with};
 use crate::error::CliError;
@@ -10,22 +10,22 @@ use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
-/// What several have approved.
+/// A governance proposal with the approvals that have been collected for it.
 pub(super) struct Decided {
     pub(super) instruction: Instruction,
-    /// A file that says what.
+    /// One of the approval files, which identifies the proposal.
     file: PathBuf,
-    /// Those that count, ascending by seat.
+    /// The valid approvals, in ascending order of validator index.
     approvals: Vec<Approval>,
     needed: usize,
     approved: Vec<String>,
-    /// Whose approval counts no more.
+    /// The names of the validators whose approvals are no longer valid.
     stale: Vec<String>,
     others: Vec<String>,
 }
 
 impl Decided {
-    /// Of approvals of one thing.
+    /// Combines approval files that are all for the same proposal.
     pub(super) fn of(
         chain: &ChainState,
         files: &[(PathBuf, Approved)],
@@ -71,7 +71,8 @@ impl Decided {
         self.needed.saturating_sub(self.approvals.len())
     }
 
-    /// What changes, who has agreed, and who is missing.
+    /// Returns the table rows that show the proposed changes, the validators that have approved, and those
+    /// that have not.
     pub(super) fn rows(&self, chain: &ChainState) -> Result<Rows, CliError> {
         let mut rows = chain.changes(&self.instruction)?;
         rows.push(("approved by", self.approved.join(", ")));
@@ -91,7 +92,8 @@ impl Decided {
         })
     }
 
-    /// The instruction with its approvals; else who must do what.
+    /// Returns the instruction with its approvals. If they are too few, the error says which members must
+    /// still approve.
     pub(super) fn complete(&self) -> Result<Instruction, CliError> {
         match self.missing() {
             0 => with(&self.instruction, self.approvals.clone()),
@@ -104,7 +106,7 @@ impl Decided {
     }
 }
 
-/// What is decided, without who has signed.
+/// Returns the proposal as JSON, without its signatures.
 pub(super) fn decision_json(instruction: &Instruction) -> Value {
     let mut json = json!(instruction);
     if let Some(fields) = json.as_object_mut() {

@@ -52,7 +52,8 @@ impl Change for Join {
         Ok(chain.after(seat_change(&Decided::of(chain, &self.files, now())?.instruction)?)?)
     }
 
-    /// It is the newcomer's node that was asked: whoever answers it hears it.
+    /// Judges a validator by whether it is connected to the new validator's node, which is the node that was
+    /// queried.
     fn reply(&self, heard: &Reachability, seat: &Validator) -> Reply {
         match heard.program(seat) {
             _ if *seat == self.card.validator => Reply::Up,

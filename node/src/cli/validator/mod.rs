@@ -1,10 +1,10 @@
-//! `quorate validator`: what the members decide by their validators' identity keys.
+//! `quorate validator`, which handles governance proposals that members sign with their identity keys.
 //!
-//! | file | what |
+//! | File | Purpose |
 //! | --- | --- |
 //! | `approve.rs` `apply.rs` `join.rs` `remove.rs` `renew.rs` `status.rs` `seal.rs` | a command each |
-//! | `approval.rs` `decided.rs` | an approval in a file; who has approved, and who is missing |
-//! | `change.rs` | having a change of seats committed |
+//! | `approval.rs` `decided.rs` | approval files, and which validators have approved |
+//! | `change.rs` | submitting a validator set change until it is committed |
 
 mod apply;
 mod approval;

@@ -15,7 +15,8 @@ pub(super) enum OldKeys {
 }
 
 impl OldKeys {
-    /// Looks at the key. An erasure that the node has begun is completed here, because that reveals why it fails.
+    /// Determines the state of a retired key. An erasure that the node has begun is completed here, because
+    /// that reveals why it fails.
     pub(super) fn look(home: &Path, key: PublicKey) -> Result<Self, CliError> {
         let found = HotKeys::found(home)?;
         let erased = match found.iter().find(|keys| keys.consensus().public() == key) {

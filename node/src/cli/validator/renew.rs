@@ -1,4 +1,4 @@
-//! `quorate validator renew`: for keys that have aged, were stolen, or were lost with their disk.
+//! `quorate validator renew`, which rotates keys that have aged, were stolen, or were lost with their disk.
 
 use super::approval::{Approved, attended, check_home, nobody, own_seat};
 use super::change::{self, Change, Sender};
@@ -47,9 +47,11 @@ struct Renewal<'a> {
     identity: KeyFile,
     old: Validator,
     address: Text<ADDRESS_BYTES_MAX>,
-    /// Whether a node runs with the old keys of this folder: it takes up the new ones by itself.
+    /// Whether a node is running with the old keys in this directory. It then switches to the new ones by
+    /// itself.
     is_in_place: bool,
-    /// Made once nothing stands in the way; never those of an earlier try, which an intruder may have seen (R54).
+    /// The new keys and their descriptor, which are created once all checks have passed. Keys from an earlier
+    /// attempt are never reused, because an intruder may have seen them (R54).
     new: Option<(HotKeys, Card)>,
 }
 
@@ -87,7 +89,7 @@ impl Change for Renewal<'_> {
     }
 }
 
-/// R53: keys are kept for a while.
+/// Fails if the validator's current keys are too recent to be rotated again (R53).
 fn check_age(chain: &ChainState, seat: &Validator) -> Result<(), CliError> {
     let changed = chain.seat(seat.identity)?.changed_ms;
     let from = TimestampMs(changed.0.saturating_add(KEYS_KEPT_MS));
@@ -104,7 +106,8 @@ fn check_age(chain: &ChainState, seat: &Validator) -> Result<(), CliError> {
     )))
 }
 
-/// Keys are for their owner alone: those that root makes, the node could not read.
+/// Rejects a run as root in another user's directory, because the node could not read the keys that root
+/// would create.
 fn check_owner(home: &Path) -> Result<(), CliError> {
     let owner = home.join("keys").metadata().or_else(|_| home.metadata());
     let (owner, user) = (owner.map_err(CliError::file("inspect", home))?.uid(), rustix::process::geteuid());
@@ -118,8 +121,9 @@ fn check_owner(home: &Path) -> Result<(), CliError> {
     )))
 }
 
-/// Rejects the directory of a node whose keys are with a remote signer. New keys there would take the seat from the signer, and
-/// leave them on the machine from which the signer is meant to keep them.
+/// Rejects the directory of a node whose keys are with a remote signer. New keys there would replace the
+/// signer's keys in the validator set, and would be stored on the machine from which the signer is meant to
+/// keep them.
 fn check_keys_belong_here(home: &Path, chain: ChainId, seat: &Validator) -> Result<(), CliError> {
     let is_configured = ConfigFile::load(home).is_ok_and(|settings| settings.signer.is_some());
     // The signer may be named on the command line instead. Only with a signer does a node run without a network key, or
@@ -168,8 +172,9 @@ pub(super) fn run(args: &RenewArgs, output: Output) -> Result<(), CliError> {
     let before = HotKeys::found(home)?;
     let is_old = |keys: &HotKeys| keys.consensus().public() == old.consensus;
     let is_in_place = before.iter().any(|keys| is_old(keys) && VoteJournal::is_open(keys));
-    // These will never vote: their record is lost, or they are of earlier tries, whose signatures this one makes void (R53). A
-    // key that can is for the node to erase, which has verified the chain.
+    // These keys will never vote, because their vote log is lost or they come from earlier attempts that this
+    // one invalidates (R53). A key that can still vote is left for the node to erase, because the node has
+    // verified the chain.
     let is_useless = |keys: &&HotKeys| keys.is_lost() || !is_old(keys) && !VoteJournal::was_taken_up(keys);
     let useless: Vec<_> = before.iter().filter(is_useless).collect();
     if is_in_place && *address != *was_at {

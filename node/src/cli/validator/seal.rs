@@ -60,7 +60,7 @@ pub(super) fn run(args: &SealArgs, output: Output) -> Result<(), CliError> {
     report(&old, &seal, &left, out, output)
 }
 
-/// Whether an earlier run has written this file.
+/// Checks whether the file already holds this final signed statement from an earlier run.
 fn holds(path: &Path, seal: &Seal) -> bool {
     let bytes = seal.to_bytes();
     path.metadata().is_ok_and(|file| file.len() == bytes.len() as u64)

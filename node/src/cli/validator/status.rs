@@ -12,7 +12,7 @@ use quorate_types::ValidatorSet;
 use quorate_types::text::shown;
 use serde_json::json;
 
-/// Lines whose cells stand under each other.
+/// Formats rows as aligned columns.
 fn columns<const N: usize>(lines: &[[String; N]]) -> String {
     let width = |column: usize| lines.iter().map(|line| line[column].chars().count()).max().unwrap_or(0);
     let widths: [usize; N] = std::array::from_fn(width);
@@ -32,7 +32,7 @@ fn next_step(set: &ValidatorSet, heard: &Reachability) -> String {
     }
 }
 
-/// What those seats say that have a supervisor.
+/// Formats the proactive recovery status that each supervised validator reports.
 fn recoveries(view: &RecoveryView) -> String {
     let said = |seat: &SeatRecovery| {
         let rows = table(&seat.supervised.as_ref()?.rows(view.time_ms));
