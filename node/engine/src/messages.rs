@@ -4,7 +4,7 @@
 
 mod validator_keys;
 
-pub(crate) use validator_keys::Seats;
+pub(crate) use validator_keys::ValidatorKeys;
 
 use quorate_consensus::{CommittedTip, InFlight, Message, SealedBlock, Verified};
 use quorate_ledger::{BlockState, CommittedBlock};
@@ -140,7 +140,7 @@ pub(crate) trait Forward: Send + Sync {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct CoreStatus {
     pub(crate) epoch: Epoch,
-    pub(crate) seats: Seats,
+    pub(crate) seats: ValidatorKeys,
     pub(crate) me: Option<ValidatorIndex>,
     pub(crate) view: View,
     pub(crate) primary: ValidatorIndex,

@@ -1,8 +1,8 @@
 //! Fixtures for the engine's tests: a chain without consensus, transactions, and connected networks.
 
 use crate::messages::CoreStatus;
-use crate::network::peer_status::Neighbours;
-use crate::network::transaction_broadcast::{Outlet, Readers};
+use crate::network::peer_status::PeerStatuses;
+use crate::network::transaction_broadcast::{Readers, TransactionSender};
 use crate::network::wire_format::{Request, Said};
 use quorate_consensus::{EpochContext, Message, SealedBlock, Unsigned};
 use quorate_ledger::fixture::{block_by, commit, next_block};
@@ -149,12 +149,12 @@ pub(crate) fn proposal_at(height: Height, transactions: Vec<Transaction>) -> (Me
 
 /// Returns a `Readers` for which no peer has reported its version.
 pub(crate) fn readers() -> Readers {
-    Readers::new(watch::channel(Neighbours::new()).1)
+    Readers::new(watch::channel(PeerStatuses::new()).1)
 }
 
 /// Returns the handle through which a node sends transactions on this network.
-pub(crate) fn outlet(network: &Network) -> Outlet {
-    Outlet::new(network.clone(), readers())
+pub(crate) fn outlet(network: &Network) -> TransactionSender {
+    TransactionSender::new(network.clone(), readers())
 }
 
 /// Returns the status of a voting validator's consensus core, in a view whose primary has this key.

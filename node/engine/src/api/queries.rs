@@ -25,7 +25,7 @@ const WAITING_MAX: usize = 64;
 
 /// The task that responds to API queries in order. Each query takes microseconds or is passed to another
 /// task.
-pub(crate) struct Questions {
+pub(crate) struct QueryServer {
     pub(crate) reader: Reader,
     /// The handle to the signer, which signs attestations.
     pub(crate) votes: Votes,
@@ -37,7 +37,7 @@ pub(crate) struct Questions {
     pub(crate) set_log: SetLog,
 }
 
-impl Questions {
+impl QueryServer {
     /// Starts the task and returns the sender for queries.
     pub(crate) fn start(self, fatal: &Fatal) -> mpsc::Sender<Question> {
         let (ask, asked) = mpsc::channel(WAITING_MAX);
@@ -48,8 +48,8 @@ impl Questions {
     }
 
     /// Responds to queries until all senders are dropped.
-    async fn run(self, mut questions: mpsc::Receiver<Question>, pages: mpsc::Sender<Page>) {
-        while let Some(question) = questions.recv().await {
+    async fn run(self, mut queries: mpsc::Receiver<Question>, pages: mpsc::Sender<Page>) {
+        while let Some(question) = queries.recv().await {
             match question {
                 Question::Waiting { skip, take, answer } => {
                     let _ = pages.send(Page { skip, take, answer }).await;
@@ -174,7 +174,7 @@ mod tests {
         let (chain, (fatal, _failures)) = (Chain::open(), Fatal::new());
         let signer = Box::new(LocalSigner::new("no keys".as_ref(), CHAIN));
         let thread = VoteThread { signer, core: mpsc::unbounded_channel().0, metrics: Metrics::new() };
-        let questions = Questions {
+        let queries = QueryServer {
             reader: chain.reader.clone(),
             votes: Votes::start(thread, CHAIN, None, &fatal).unwrap(),
             status: watch::channel(primary(NetworkKey([1; 32]))).1,
@@ -183,7 +183,7 @@ mod tests {
             evidence: PathBuf::new(),
             set_log: Arc::new(|_| Ok(())),
         };
-        let queue = questions.start(&fatal);
+        let queue = queries.start(&fatal);
         let ask = || {
             let (answer, answered) = oneshot::channel();
             queue.try_send(Question::Log { filter: "info".to_owned(), answer }).ok().map(|()| answered)

@@ -1,6 +1,6 @@
 //! The faults of a run. The seed determines them, but not the timing of the threads.
 
-use super::byzantine::{Manner, Misdeed};
+use super::byzantine::{Attack, ResponseMode};
 use super::greedy_client::Greed;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
@@ -39,7 +39,7 @@ pub(super) enum Fault {
 
 /// A scheduled fault, with the affected node and its start and end times.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Mishap {
+pub(super) struct ScheduledFault {
     pub(super) node: usize,
     pub(super) fault: Fault,
     pub(super) ms: Range<u64>,
@@ -50,10 +50,10 @@ pub(super) struct Mishap {
 pub(super) struct Plan {
     pub(super) seed: u64,
     /// The Byzantine validator's index, its way of responding to requests, and its attacks.
-    pub(super) traitor: Option<(usize, Manner, Vec<Misdeed>)>,
+    pub(super) traitor: Option<(usize, ResponseMode, Vec<Attack>)>,
     /// Clients that want more than their share.
     pub(super) greedy: Vec<Greed>,
-    pub(super) mishaps: Vec<Mishap>,
+    pub(super) mishaps: Vec<ScheduledFault>,
     /// Whether the nodes store their data on the real disk, as in production, instead of on simulated disks
     /// that can lose power.
     pub(super) in_folders: bool,
@@ -70,9 +70,9 @@ impl Plan {
         let mut random = StdRng::seed_from_u64(seed);
         let traitor = random.random_bool(0.7).then(|| {
             let seat = random.random_range(0..usize::from(VALIDATORS));
-            let manner = *Manner::ALL.choose(&mut random).unwrap();
+            let manner = *ResponseMode::ALL.choose(&mut random).unwrap();
             let count = random.random_range(1..=3);
-            (seat, manner, Misdeed::ALL.sample(&mut random, count).copied().collect())
+            (seat, manner, Attack::ALL.sample(&mut random, count).copied().collect())
         });
         let count = random.random_range(0..=2);
         let greedy = Greed::ALL.sample(&mut random, count).copied().collect();
@@ -80,7 +80,7 @@ impl Plan {
         let honest: Vec<_> = (0..usize::from(VALIDATORS)).filter(honest).collect();
         let mut mishap = |_| {
             let begins = random.random_range(FAULTS_MS);
-            Mishap {
+            ScheduledFault {
                 node: *honest.choose(&mut random).unwrap(),
                 fault: fault(&mut random),
                 ms: begins..begins + random.random_range(LASTS_MS),
@@ -93,7 +93,7 @@ impl Plan {
             let (begins, torn) = (random.random_range(FAULTS_MS), random.random());
             let ms = begins..begins + random.random_range(LASTS_MS);
             let all = honest.iter();
-            mishaps.extend(all.map(|node| Mishap {
+            mishaps.extend(all.map(|node| ScheduledFault {
                 node: *node,
                 fault: Fault::PowerLoss(torn),
                 ms: ms.clone(),

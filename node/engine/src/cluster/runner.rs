@@ -1,6 +1,6 @@
 //! Runs a plan against a cluster.
 
-use super::byzantine::Traitor;
+use super::byzantine::ByzantineValidator;
 use super::endpoints::Doors;
 use super::greedy_client::{self, Greedy};
 use super::honest_client::{Paid, Payer};
@@ -9,7 +9,7 @@ use super::links::Wires;
 use super::links::memory::Link;
 use super::machine::Machine;
 use super::members;
-use super::plan::{Fault, Mishap, Plan};
+use super::plan::{Fault, Plan, ScheduledFault};
 use super::settings::patience;
 use futures::future::join_all;
 use quorate_rpc::NodeView;
@@ -46,7 +46,7 @@ pub(super) async fn play(plan: &Plan) -> u64 {
     let at_work = match &plan.traitor {
         Some((seat, manner, misdeeds)) => {
             let (place, how) = ((*seat, machines[*seat].home.path()), (*manner, &misdeeds[..], plan.seed));
-            Some(Traitor::start(place, (&wires, &doors), how).await)
+            Some(ByzantineValidator::start(place, (&wires, &doors), how).await)
         }
         None => None,
     };
@@ -106,7 +106,7 @@ impl World {
         }
     }
 
-    async fn befall(self, Mishap { node, fault, ms }: Mishap) {
+    async fn befall(self, ScheduledFault { node, fault, ms }: ScheduledFault) {
         sleep(Duration::from_millis(ms.start)).await;
         let lasts = Duration::from_millis(ms.end - ms.start);
         let others: Vec<_> = (0..self.machines.len()).filter(|other| *other != node).collect();

@@ -17,7 +17,7 @@ use crate::network::link_limits::grace;
 use crate::network::wire_format::{Found, Frame, Places, Request};
 use crate::runtime::claims::{Claim, Claims};
 use crate::sync::block_sync;
-use crate::telemetry::commit_latency::Tempo;
+use crate::telemetry::commit_latency::CommitLatency;
 use crate::telemetry::metrics::{Arrived, Metrics};
 use bytes::Bytes;
 use quorate_consensus::message::{CompactProposal, Proposal};
@@ -58,7 +58,7 @@ const LOOK_EVERY: Duration = Duration::from_millis(2);
 const FORGED: &str = "it sent a block proposal that contains transactions with invalid signatures";
 
 /// Returns the frame to broadcast when one of this node's consensus messages is sent for the first time.
-pub(crate) fn first(message: Message, known: &VerifiedTransactions, tempo: &Tempo) -> Frame {
+pub(crate) fn first(message: Message, known: &VerifiedTransactions, tempo: &CommitLatency) -> Frame {
     if let Message::Proposal(proposal) = &message
         && let Some(compact) = compact_of(proposal, known.has_untold(tempo.untold_for()))
     {
@@ -83,10 +83,10 @@ fn compact_of(proposal: &Proposal, has_untold: bool) -> Option<CompactProposal> 
 }
 
 /// Reconstructs full proposals from compact ones.
-pub(crate) struct Filler {
+pub(crate) struct ProposalAssembler {
     runtime: Handle,
     sources: Sources,
-    tempo: Tempo,
+    tempo: CommitLatency,
     core: mpsc::Sender<PeerNews>,
     /// The resource limits of each peer. The map is small because only allowlisted peers can connect.
     shares: HashMap<NetworkKey, Share>,
@@ -117,11 +117,11 @@ enum Lacking {
     Signatures,
 }
 
-impl Filler {
+impl ProposalAssembler {
     /// Creates a filler. Call it on the async runtime that will request missing transactions from peers.
     pub(crate) fn new(
         sources: Sources,
-        tempo: Tempo,
+        tempo: CommitLatency,
         core: mpsc::Sender<PeerNews>,
         blocks: Claims<BlockHash>,
     ) -> Self {

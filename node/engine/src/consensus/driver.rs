@@ -20,17 +20,17 @@ use crate::messages::BatchRequest;
 use crate::messages::DiskLow;
 use crate::messages::PeerNews;
 use crate::messages::Probe;
-use crate::messages::Seats;
 use crate::messages::SyncJob;
+use crate::messages::ValidatorKeys;
 use crate::messages::{CoreStatus, Look};
 use crate::messages::{Job, MempoolJob};
-use crate::network::transaction_broadcast::Outlet;
+use crate::network::transaction_broadcast::TransactionSender;
 use crate::network::wire_format::Frame;
 use crate::runtime::clock;
 use crate::runtime::contract_time::ContractTime;
 use crate::runtime::failure::Fatal;
 use crate::runtime::mailbox::Mailbox;
-use crate::telemetry::commit_latency::Tempo;
+use crate::telemetry::commit_latency::CommitLatency;
 use crate::telemetry::transaction_trace;
 use bytes::Bytes;
 use quorate_consensus::message::{EpochContext, Proposal};
@@ -58,7 +58,7 @@ const HALTED: &str = "this node has stopped voting because its own chain or exec
     certificate. Keep its directory for analysis, and see docs/operating/troubleshooting.md";
 
 impl CoreStatus {
-    pub(crate) fn of(replica: &Replica, seats: Seats, disk_low: DiskLow) -> Self {
+    pub(crate) fn of(replica: &Replica, seats: ValidatorKeys, disk_low: DiskLow) -> Self {
         let halted = replica.halted().map(|halt| halt.to_string()).or(disk_low);
         let record_lost = replica.has_lost_record().then(|| {
             "other nodes hold signatures of this validator that are missing from its vote log, so it probably runs \
@@ -114,18 +114,18 @@ pub(crate) struct Core {
     /// The trusted checkpoint, which the chain must match in the checkpoint's epoch.
     pub(crate) trust: Option<Pin>,
     pub(crate) fatal: Fatal,
-    pub(crate) seats: Seats,
+    pub(crate) seats: ValidatorKeys,
     /// Publishes the current epoch to the tasks that verify messages.
     pub(crate) context: watch::Sender<Arc<EpochContext>>,
     /// The peers that have sent a message of another epoch, indexed by the number that identifies them to the
     /// core. The list is short because only allowlisted peers can connect.
     pub(crate) peers: Vec<NetworkKey>,
     pub(crate) judge: Judge,
-    pub(crate) tempo: Tempo,
+    pub(crate) tempo: CommitLatency,
     pub(crate) reader: Reader,
     /// The directory that holds evidence of double signing.
     pub(crate) evidence: PathBuf,
-    pub(crate) outlet: Outlet,
+    pub(crate) outlet: TransactionSender,
     pub(crate) known: VerifiedTransactions,
     pub(crate) votes: Votes,
     pub(crate) executor: std::sync::mpsc::Sender<Job>,
@@ -278,7 +278,7 @@ impl Core {
             );
         }
         if let Some(context) = started.filter(|context| context.epoch == self.replica.epoch()) {
-            self.seats = Seats::of(&context.set);
+            self.seats = ValidatorKeys::of(&context.set);
             self.tracker.begin_epoch(&context);
             self.context.send_replace(context);
         }

@@ -3,13 +3,13 @@
 //! Short messages are verified on the task that reads them and votes on the consensus driver's task, because waking another
 //! thread costs as much as a signature. Longer frames are verified on a separate thread, in arrival order.
 
-use super::compact_proposals::Filler;
+use super::compact_proposals::ProposalAssembler;
 use super::core_queue::hand_over;
 use crate::error::EngineError;
 #[cfg(test)]
 use crate::injected_bugs::{Mistake, makes};
 use crate::mempool::announcements::{Puller, Urgency};
-use crate::mempool::intake::Inlet;
+use crate::mempool::intake::IntakeHandle;
 use crate::messages::Incoming;
 use crate::messages::PeerNews;
 use crate::network::wire_format::{BATCH_BYTES_MAX, Frame};
@@ -133,13 +133,13 @@ pub(crate) struct Verifier {
     pub(crate) judge: Judge,
     pub(crate) core: mpsc::Sender<PeerNews>,
     pub(crate) ingest: mpsc::Sender<Incoming>,
-    pub(crate) filler: Filler,
+    pub(crate) filler: ProposalAssembler,
     pub(crate) puller: Puller,
 }
 
 impl Verifier {
     /// Starts the verifier thread and returns its input queues.
-    pub(crate) fn start(self, inlet: Inlet, fatal: &Fatal) -> Result<Frames, EngineError> {
+    pub(crate) fn start(self, inlet: IntakeHandle, fatal: &Fatal) -> Result<Frames, EngineError> {
         let (come, waiting) = mpsc::channel(1);
         let lanes = Arc::new(Mutex::new(Lanes::new(PEER_BYTES_MAX)));
         let (frames, runtime) = (Frames { lanes: Arc::clone(&lanes), come }, Handle::current());
@@ -152,7 +152,7 @@ impl Verifier {
         mut self,
         lanes: &Mutex<Lanes<Bytes>>,
         mut waiting: mpsc::Receiver<()>,
-        inlet: &Inlet,
+        inlet: &IntakeHandle,
         runtime: &Handle,
     ) {
         let next = || lanes.lock().unwrap_or_else(PoisonError::into_inner).pop();
@@ -178,7 +178,7 @@ impl Verifier {
         }
     }
 
-    fn hear(&mut self, from: NetworkKey, frame: &Bytes, inlet: &Inlet) -> Result<PeerNews, Dismissal> {
+    fn hear(&mut self, from: NetworkKey, frame: &Bytes, inlet: &IntakeHandle) -> Result<PeerNews, Dismissal> {
         if frame.first() == Some(&Frame::TRANSACTIONS) {
             if frame.len() > RELAYED_BYTES_MAX {
                 return Err(Dismissal::Odd(format!(

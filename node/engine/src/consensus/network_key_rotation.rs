@@ -10,7 +10,7 @@
 //!   connection before a block arrives.
 
 use super::vote_log_writer::Votes;
-use crate::messages::Seats;
+use crate::messages::ValidatorKeys;
 use crate::network::peer_status;
 use futures::StreamExt;
 use quorate_config::Notice;
@@ -122,7 +122,7 @@ impl KeyChanger {
 
     /// Waits until every connected observer has reached the epoch, or does not respond.
     async fn wait_for_observers(&self, epoch: &EpochContext) {
-        let seats = Seats::of(&epoch.set);
+        let seats = ValidatorKeys::of(&epoch.set);
         for peer in self.network.connected().into_iter().filter(|peer| seats.seat_of(*peer).is_none()) {
             while let (_, Some(said)) = peer_status::ask(self.network.clone(), peer).await
                 && said.height < epoch.start_height
@@ -135,12 +135,12 @@ impl KeyChanger {
     fn is_over(&self, key: NetworkKey, now: Epoch) -> bool {
         let before = self.reader.validators_of(now.previous()).ok().flatten();
         let is_erased = self.held.network.iter().all(|held| public(held) != key);
-        is_erased || before.is_some_and(|set| Seats::of(&set).seat_of(key).is_some())
+        is_erased || before.is_some_and(|set| ValidatorKeys::of(&set).seat_of(key).is_some())
     }
 
     /// Checks whether this validator and those that report a height within `heights` form a quorum.
     async fn is_quorum_at(&self, epoch: &EpochContext, heights: RangeInclusive<Height>) -> bool {
-        let seats = Seats::of(&epoch.set).keys().to_vec();
+        let seats = ValidatorKeys::of(&epoch.set).keys().to_vec();
         let asks = futures::stream::iter(seats).map(|peer| peer_status::ask(self.network.clone(), peer));
         let (mut answers, mut missing) = (asks.buffer_unordered(ASKED_AT_ONCE), epoch.set.quorum().q() - 1);
         while missing > 0

@@ -6,7 +6,7 @@ use crate::consensus::vote_tracker::VoteTracker;
 use crate::messages::{CoreStatus, Progress};
 use crate::network::address_probe::DialFailures;
 use crate::network::peer_reports::{OwnReport, Reports};
-use crate::network::peer_status::{self, Neighbours};
+use crate::network::peer_status::{self, PeerStatuses};
 use crate::network::wire_format::{Report, Role};
 use crate::runtime::clock::now;
 use crate::runtime::failure::Fatal;
@@ -36,7 +36,7 @@ pub(crate) struct StatusTask {
     pub(crate) core_status: watch::Receiver<CoreStatus>,
     pub(crate) progress: watch::Receiver<Progress>,
     pub(crate) catching_up: watch::Receiver<bool>,
-    pub(crate) neighbours: watch::Receiver<Neighbours>,
+    pub(crate) neighbours: watch::Receiver<PeerStatuses>,
     pub(crate) reports: watch::Receiver<Reports>,
     pub(crate) tracker: VoteTracker,
     pub(crate) dial_failures: watch::Receiver<DialFailures>,
@@ -84,7 +84,7 @@ struct Snapshot {
     progress: Progress,
     catching_up: bool,
     connected: Vec<NetworkKey>,
-    neighbours: Neighbours,
+    neighbours: PeerStatuses,
     /// The status of each peer that is connected and has responded recently.
     responding: BTreeMap<NetworkKey, PeerSaid>,
     reports: Reports,

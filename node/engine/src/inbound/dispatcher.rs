@@ -19,12 +19,12 @@ use super::peer_rate_limit::{Credit, Spending};
 use super::request_server::Server;
 use crate::consensus::message_verifier::{Frames, Judge, Verifier};
 use crate::error::EngineError;
-use crate::mempool::intake::Inlet;
+use crate::mempool::intake::IntakeHandle;
 use crate::mempool::transaction_cache::{Delivery, VerifiedTransactions};
 use crate::messages::PeerNews;
 use crate::network::wire_format::{Batch, Frame};
 use crate::runtime::failure::Fatal;
-use crate::telemetry::commit_latency::Tempo;
+use crate::telemetry::commit_latency::CommitLatency;
 use bytes::Bytes;
 use quorate_p2p::{Event, GossipVerdict, Network, NetworkKey};
 use quorate_types::codec::decode;
@@ -41,10 +41,10 @@ pub(crate) struct Dispatcher {
     /// The input queues of the verifier thread.
     frames: Frames,
     core: mpsc::Sender<PeerNews>,
-    inlet: Inlet,
+    inlet: IntakeHandle,
     server: Server,
     spending: Spending,
-    tempo: Tempo,
+    tempo: CommitLatency,
     network: Network,
 }
 
@@ -57,11 +57,11 @@ impl Dispatcher {
         server: Server,
         known: VerifiedTransactions,
         wants_gossip: WantsGossip,
-        tempo: Tempo,
+        tempo: CommitLatency,
         fatal: &Fatal,
     ) -> Result<(), EngineError> {
         let Verifier { judge, core, ingest, filler, .. } = &verifier;
-        let inlet = Inlet { known, ingest: ingest.clone(), metrics: judge.metrics.clone() };
+        let inlet = IntakeHandle { known, ingest: ingest.clone(), metrics: judge.metrics.clone() };
         let (judge, core, network) = (judge.clone(), core.clone(), filler.network().clone());
         let frames = verifier.start(inlet.clone(), fatal)?;
         let spending = Spending::default();

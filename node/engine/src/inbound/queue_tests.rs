@@ -2,11 +2,11 @@
 
 use super::dispatcher::Dispatcher;
 use super::request_server::Server;
-use crate::consensus::compact_proposals::{self, Filler, Sources};
+use crate::consensus::compact_proposals::{self, ProposalAssembler, Sources};
 use crate::consensus::core_queue::{LONG_WAITING_MAX, MESSAGES_WAITING_MAX};
 use crate::consensus::message_verifier::{Judge, Verifier};
 use crate::mempool::announcements::{self, Puller};
-use crate::mempool::intake::{Inlet, WAITING_MAX};
+use crate::mempool::intake::{IntakeHandle, WAITING_MAX};
 use crate::mempool::transaction_cache::{Delivery, VerifiedTransactions};
 use crate::messages::Incoming;
 use crate::messages::PeerNews;
@@ -77,8 +77,9 @@ impl Between {
         let metrics = Metrics::new();
         let network = wire.0.clone();
         let sources = Sources { chain: CHAIN, known: known.clone(), network, metrics: metrics.clone() };
-        let filler = Filler::new(sources, Default::default(), core.clone(), Default::default());
-        let inlet = Inlet { known: known.clone(), ingest: to_ingest.clone(), metrics: metrics.clone() };
+        let filler = ProposalAssembler::new(sources, Default::default(), core.clone(), Default::default());
+        let inlet =
+            IntakeHandle { known: known.clone(), ingest: to_ingest.clone(), metrics: metrics.clone() };
         let (network, mempool, reader) = (wire.0.clone(), Mailbox::channel().0, chain.reader.clone());
         let puller = Puller::new(announcements::Sources { network, inlet, mempool, reader });
         let to_core = core.clone();

@@ -21,7 +21,7 @@ use quorate_p2p::{NetworkKey, Responder};
 use quorate_rpc::Recoveries;
 use quorate_types::codec::{List, decode, encode, encode_into};
 use quorate_types::{BlockHash, Height};
-use scheduler::{Share, Turns};
+use scheduler::{RequestScheduler, Share};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -55,7 +55,7 @@ const PAST: Share = Share {
 
 /// The limits for serving state snapshots. Each range is verified before it is sent, and a peer gets at most
 /// a third of a core for that.
-const BASES: Share =
+const SNAPSHOTS: Share =
     Share { at_once: 2, of_peer: 1, waiting_of_peer: 8, bytes_a_second: TRANSFER_BYTES_PER_SECOND, rests: 3 };
 /// The minimum interval between two log messages about the same peer requesting pruned blocks.
 const NAMED_EVERY: Duration = Duration::from_secs(600);
@@ -67,9 +67,9 @@ pub(crate) struct Server {
     executor: std::sync::mpsc::Sender<Job>,
     mempool: Mailbox<MempoolJob>,
     known: VerifiedTransactions,
-    urgent: Turns,
-    past: Turns,
-    bases: Turns,
+    urgent: RequestScheduler,
+    past: RequestScheduler,
+    snapshots: RequestScheduler,
     recoveries: watch::Receiver<Recoveries>,
     /// This node's report. It is `None` until the status task has gathered one.
     report: watch::Receiver<Option<OwnReport>>,
@@ -84,7 +84,7 @@ impl Server {
         mempool: Mailbox<MempoolJob>,
         known: VerifiedTransactions,
     ) -> Self {
-        let [urgent, past, bases] = [URGENT, PAST, BASES].map(Turns::new);
+        let [urgent, past, snapshots] = [URGENT, PAST, SNAPSHOTS].map(RequestScheduler::new);
         let recoveries = watch::channel(Recoveries::default()).1;
         Self {
             reader,
@@ -93,7 +93,7 @@ impl Server {
             known,
             urgent,
             past,
-            bases,
+            snapshots,
             recoveries,
             report: watch::channel(None).1,
             named: Arc::default(),
@@ -102,7 +102,7 @@ impl Server {
 
     /// Sets the maximum snapshot upload rate per peer, in bytes per second.
     pub(crate) fn sending(self, bytes_a_second: u32) -> Self {
-        Self { bases: Turns::new(Share { bytes_a_second, ..BASES }), ..self }
+        Self { snapshots: RequestScheduler::new(Share { bytes_a_second, ..SNAPSHOTS }), ..self }
     }
 
     /// Sets the source of the proactive recovery status that peers can request.
@@ -171,7 +171,7 @@ impl Server {
                 self.name_if_pruned(from, height);
                 &self.past
             }
-            Request::Base(_) => &self.bases,
+            Request::Base(_) => &self.snapshots,
             Request::Body(_) | Request::Transactions(..) | Request::Pending(_) => &self.urgent,
         };
         let Some(waiting) = turns.enter(from) else { return };

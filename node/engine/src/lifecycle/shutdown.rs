@@ -43,8 +43,8 @@ impl Tasks {
     /// Stops the consensus core first, so that no new work begins. Then all work in progress becomes durable.
     pub(crate) async fn stop(self, keep_pool: Option<std::path::PathBuf>) {
         self.core.stop().await;
-        let (bases, executor) = self.threads;
-        bases.stop().await;
+        let (snapshots, executor) = self.threads;
+        snapshots.stop().await;
         self.recovery.stop().await;
         self.webhooks.stop().await;
         let _ = self.executor.send(Job::Stop(keep_pool));

@@ -3,9 +3,9 @@
 use super::startup;
 use super::startup::Stored;
 use crate::api::mempool_access::MempoolQueries;
-use crate::api::queries::Questions;
+use crate::api::queries::QueryServer;
 use crate::api::webhooks::WebhookThread;
-use crate::consensus::compact_proposals::{Filler, Sources};
+use crate::consensus::compact_proposals::{ProposalAssembler, Sources};
 use crate::consensus::core_queue;
 use crate::consensus::driver::{Clock, Core, RunningCore, StartGate};
 use crate::consensus::message_verifier::{Judge, Verifier};
@@ -23,28 +23,28 @@ use crate::inbound::dispatcher::Dispatcher;
 use crate::inbound::request_server::Server;
 use crate::memory;
 use crate::mempool::announcements::{self, Puller};
-use crate::mempool::forwarding::Courier;
-use crate::mempool::intake::{Ingest, Inlet};
+use crate::mempool::forwarding::Forwarder;
+use crate::mempool::intake::{Intake, IntakeHandle};
 use crate::mempool::limits::budgeted_limits;
 use crate::mempool::service::{self, Ends, MempoolService};
 use crate::mempool::transaction_cache::VerifiedTransactions;
 use crate::mempool::{intake, mempool_store, regossip};
 use crate::messages::CoreStatus;
 use crate::messages::PeerNews;
-use crate::messages::Seats;
+use crate::messages::ValidatorKeys;
 use crate::messages::{Job, MempoolJob};
 use crate::network::address_probe::{self, DialFailures};
 use crate::network::allowlist::Admission;
 use crate::network::peer_status;
-use crate::network::transaction_broadcast::{Outlet, Readers};
+use crate::network::transaction_broadcast::{Readers, TransactionSender};
 use crate::options::Options;
 use crate::runtime::failure::Fatal;
 use crate::runtime::mailbox::Mailbox;
 use crate::runtime::shortage::FolderDisk;
 use crate::sync::block_sync::Fetcher;
-use crate::sync::snapshot_thread::{Bases, RunningBases};
+use crate::sync::snapshot_thread::{SnapshotService, SnapshotThread};
 use crate::sync::startup_check::StartupCheck;
-use crate::telemetry::commit_latency::Tempo;
+use crate::telemetry::commit_latency::CommitLatency;
 use crate::telemetry::metrics::Metrics;
 use quorate_config::NodeConfig;
 use quorate_history::History;
@@ -79,7 +79,7 @@ pub(crate) struct Tasks {
     pub(super) core: RunningCore,
     pub(super) executor: std::sync::mpsc::Sender<Job>,
     /// The threads that keep the ledger open: the snapshot thread and the executor.
-    pub(super) threads: (RunningBases, JoinHandle<()>),
+    pub(super) threads: (SnapshotThread, JoinHandle<()>),
     pub(super) recovery: Recovery,
     pub(super) webhooks: WebhookThread,
     known: VerifiedTransactions,
@@ -105,13 +105,13 @@ impl Tasks {
         let recovery = Recovery::start(config, &opened, &network, fatal)?;
         let upkeep = Upkeep::new(&opened.ledger, genesis, config.retention.upkeep);
         let (reader, chain, height) = (opened.reader.clone(), context.chain, opened.ledger.tip().height);
-        let seats = Seats::of(&context.set);
+        let seats = ValidatorKeys::of(&context.set);
         let tracker = VoteTracker::new(&context, opened.ledger.parameters().status_ms);
         let (context_tx, context) = watch::channel(Arc::new(context));
         let (answer, answers) = mpsc::unbounded_channel();
         let (neighbours, reports) = peer_status::start(network.clone(), fatal);
         let readers = Readers::new(neighbours.clone());
-        let outlet = Outlet::new(network.clone(), readers.clone());
+        let outlet = TransactionSender::new(network.clone(), readers.clone());
         let (links, Ends { progress, probes, inserting }) =
             service::Links::new(answer.clone(), readers, metrics.clone());
         let (mempool, commits) = MempoolService::new(&opened.ledger, links);
@@ -144,10 +144,10 @@ impl Tasks {
         let disk_low = watch_disk(disk, config.disk_reserve_bytes, &metrics, fatal);
         let (core_status_tx, core_status) = watch::channel(CoreStatus::of(&replica, seats.clone(), None));
         let (tempo, judge) =
-            (Tempo::at(height), Judge { context: context.clone(), metrics: metrics.clone() });
+            (CommitLatency::at(height), Judge { context: context.clone(), metrics: metrics.clone() });
         let courier =
-            Courier::start(outlet.clone(), core_status.clone(), known.clone(), tempo.clone(), fatal);
-        let ingest = Ingest {
+            Forwarder::start(outlet.clone(), core_status.clone(), known.clone(), tempo.clone(), fatal);
+        let ingest = Intake {
             reader: reader.clone(),
             runtime: Handle::current(),
             courier: Arc::new(courier),
@@ -170,7 +170,8 @@ impl Tasks {
             neighbours.clone(),
         );
         let webhooks = WebhookThread::start(config, reader.clone(), metrics.webhooks.clone(), fatal)?;
-        let bases = Bases::new(upkeep, reader.clone(), neighbours.clone(), &fetcher).start(config, fatal)?;
+        let snapshots = SnapshotService::new(upkeep, reader.clone(), neighbours.clone(), &fetcher)
+            .start(config, fatal)?;
         let (report, reported) = watch::channel(None);
         let server =
             Server::new(reader.clone(), executor.clone(), mempool.clone(), known.clone()).reporting(reported);
@@ -236,7 +237,7 @@ impl Tasks {
             })?,
         };
         let (status, diagnosis) = status.start(report, fatal);
-        let threads = (bases, executor_thread);
+        let threads = (snapshots, executor_thread);
         Ok(Self {
             network,
             reader,
@@ -307,7 +308,7 @@ impl Tasks {
 
     /// Starts the task that responds to API queries, and returns the API's view of the node.
     pub(crate) fn view(&self, config: &NodeConfig, options: &Options, fatal: &Fatal) -> NodeView {
-        let questions = Questions {
+        let queries = QueryServer {
             reader: self.reader.clone(),
             votes: self.core.votes.clone(),
             status: self.core.status.clone(),
@@ -321,7 +322,7 @@ impl Tasks {
             committed: self.committed.clone(),
             status: self.status.clone(),
             submit: self.submit.clone(),
-            ask: questions.start(fatal),
+            ask: queries.start(fatal),
             genesis_json: Arc::clone(&config.genesis_json),
             name: config.name.as_str().into(),
             version: env!("CARGO_PKG_VERSION"),
@@ -344,16 +345,16 @@ impl Tasks {
 /// the consensus core's queue of peer messages.
 fn start_intake(
     server: Server,
-    ingest: Ingest,
+    ingest: Intake,
     kept: Vec<quorate_types::Transaction>,
     fetcher: &Fetcher,
-    outlet: &Outlet,
+    outlet: &TransactionSender,
     events: mpsc::Receiver<Event>,
     fatal: &Fatal,
 ) -> Result<(mpsc::Sender<Submission>, mpsc::Receiver<PeerNews>), EngineError> {
     let (submit, submitted) = mpsc::channel(intake::SUBMISSIONS_WAITING_MAX);
     let (core, messages) = mpsc::channel(core_queue::MESSAGES_WAITING_MAX);
-    let Ingest { reader, mempool, known, tempo, metrics, .. } = &ingest;
+    let Intake { reader, mempool, known, tempo, metrics, .. } = &ingest;
     let (known, tempo, metrics) = (known.clone(), tempo.clone(), metrics.clone());
     let sources = Sources {
         chain: reader.chain(),
@@ -361,13 +362,13 @@ fn start_intake(
         network: outlet.network.clone(),
         metrics: metrics.clone(),
     };
-    let filler = Filler::new(sources, tempo.clone(), core.clone(), fetcher.completing.clone());
+    let filler = ProposalAssembler::new(sources, tempo.clone(), core.clone(), fetcher.completing.clone());
     let (reader, mempool) = (reader.clone(), mempool.clone());
     tokio::spawn(fatal.task("regossip", regossip::run(mempool.clone(), outlet.clone())));
     let ingest = ingest.start(submitted, fatal)?;
     tokio::spawn(mempool_store::bring(kept, ingest.clone()));
     let context = fetcher.context.clone();
-    let inlet = Inlet { known: known.clone(), ingest: ingest.clone(), metrics: metrics.clone() };
+    let inlet = IntakeHandle { known: known.clone(), ingest: ingest.clone(), metrics: metrics.clone() };
     let puller =
         Puller::new(announcements::Sources { network: outlet.network.clone(), inlet, mempool, reader });
     let verifier = Verifier { judge: Judge { context, metrics }, core, ingest, filler, puller };

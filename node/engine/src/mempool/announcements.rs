@@ -3,7 +3,7 @@
 //! A transaction is pushed once, by gossip. Every repetition is an announcement, so a transaction that has arrived or is still
 //! on its way does not cross a link again.
 
-use super::intake::Inlet;
+use super::intake::IntakeHandle;
 use super::transaction_cache::Delivery;
 use crate::messages::MempoolJob;
 use crate::network::link_limits::grace;
@@ -32,7 +32,7 @@ const PATIENCE: Duration = Duration::from_millis(100);
 #[derive(Clone)]
 pub(crate) struct Sources {
     pub(crate) network: Network,
-    pub(crate) inlet: Inlet,
+    pub(crate) inlet: IntakeHandle,
     pub(crate) mempool: Mailbox<MempoolJob>,
     pub(crate) reader: Reader,
 }
@@ -139,7 +139,7 @@ mod tests {
                 let _ = answer.send(pooled.iter().filter(|one| ids.contains(&one.id())).cloned().collect());
             }
         });
-        let inlet = Inlet {
+        let inlet = IntakeHandle {
             known: VerifiedTransactions::default(),
             ingest: tokio::sync::mpsc::channel(1).0,
             metrics: Metrics::new(),

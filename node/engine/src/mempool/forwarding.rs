@@ -14,10 +14,10 @@ use super::transaction_cache::VerifiedTransactions;
 use crate::messages::CoreStatus;
 use crate::messages::Forward;
 use crate::network::link_limits::ValidatorLinks;
-use crate::network::transaction_broadcast::{Outlet, is_common};
+use crate::network::transaction_broadcast::{TransactionSender, is_common};
 use crate::network::wire_format::{Batch, Frame};
 use crate::runtime::failure::Fatal;
-use crate::telemetry::commit_latency::Tempo;
+use crate::telemetry::commit_latency::CommitLatency;
 use quorate_p2p::Network;
 use quorate_types::Transaction;
 use quorate_types::codec::encode;
@@ -63,11 +63,11 @@ impl Load {
 
 /// A cloneable handle that forwards local clients' transactions to other nodes.
 #[derive(Clone)]
-pub(crate) struct Courier {
-    outlet: Outlet,
+pub(crate) struct Forwarder {
+    outlet: TransactionSender,
     core: watch::Receiver<CoreStatus>,
     known: VerifiedTransactions,
-    tempo: Tempo,
+    tempo: CommitLatency,
     load: Arc<Mutex<Load>>,
     alone: mpsc::Sender<Alone>,
     /// The bytes of clients' transactions that are on their way to the mempool, and will be sent from there.
@@ -76,7 +76,7 @@ pub(crate) struct Courier {
 
 /// Room on the links for transactions that are on their way to the mempool. It is released when this is dropped.
 pub(crate) struct Reservation {
-    courier: Arc<Courier>,
+    courier: Arc<Forwarder>,
     bytes: usize,
 }
 
@@ -86,14 +86,14 @@ impl Drop for Reservation {
     }
 }
 
-impl Courier {
+impl Forwarder {
     /// Starts the task that gossips the transactions that were sent only to the primary and are not committed
     /// in time.
     pub(crate) fn start(
-        outlet: Outlet,
+        outlet: TransactionSender,
         core: watch::Receiver<CoreStatus>,
         known: VerifiedTransactions,
-        tempo: Tempo,
+        tempo: CommitLatency,
         fatal: &Fatal,
     ) -> Self {
         let (alone, mut sent) = mpsc::channel::<Alone>(ALONE_MAX);
@@ -198,8 +198,13 @@ mod tests {
     async fn few_go_to_the_primary_and_to_all_if_they_are_not_committed_soon() {
         let [own, mut other] = pair().await;
         let (known, core) = (VerifiedTransactions::default(), watch::channel(primary(other.0.local_key())));
-        let courier =
-            Courier::start(outlet(&own.0), core.1.clone(), known.clone(), Tempo::default(), &Fatal::new().0);
+        let courier = Forwarder::start(
+            outlet(&own.0),
+            core.1.clone(),
+            known.clone(),
+            CommitLatency::default(),
+            &Fatal::new().0,
+        );
         let all = transactions(0..2, 200);
         known.verify(CHAIN, &all.iter().collect::<Vec<_>>(), &Metrics::new());
         known.committed(&all[..1]);
@@ -216,10 +221,10 @@ mod tests {
     }
 
     /// Returns a courier for the primary itself, without the task that gossips uncommitted batches later.
-    fn unwatched(own: &Wire) -> (Courier, mpsc::Receiver<Alone>) {
+    fn unwatched(own: &Wire) -> (Forwarder, mpsc::Receiver<Alone>) {
         let (core, (alone, sent)) = (watch::channel(primary(own.0.local_key())).1, mpsc::channel(ALONE_MAX));
         let (known, tempo, load, reserved) = Default::default();
-        (Courier { outlet: outlet(&own.0), core, known, tempo, load, alone, reserved }, sent)
+        (Forwarder { outlet: outlet(&own.0), core, known, tempo, load, alone, reserved }, sent)
     }
 
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

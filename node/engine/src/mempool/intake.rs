@@ -3,11 +3,11 @@
 //! Cheap checks come first, on one thread. A pool of workers then verifies the signatures in batches, and passes the valid
 //! transactions to the mempool in the order of their arrival.
 
-use super::forwarding::Courier;
+use super::forwarding::Forwarder;
 use super::held_submissions::Held;
 use super::limits::{check_for_mempool, pool_limits, with_true_retry_time};
 use super::transaction_cache::{Delivery, VerifiedTransactions};
-use super::verification::{Together, Verification};
+use super::verification::{Verification, VerificationGroup};
 use crate::error::EngineError;
 use crate::messages::DiskLow;
 use crate::messages::Incoming;
@@ -17,7 +17,7 @@ use crate::runtime::clock::now;
 use crate::runtime::failure::Fatal;
 use crate::runtime::mailbox::Mailbox;
 use crate::runtime::worker_pool::WorkerPool;
-use crate::telemetry::commit_latency::Tempo;
+use crate::telemetry::commit_latency::CommitLatency;
 use crate::telemetry::metrics::{Metrics, Outcome, Stage};
 use crate::telemetry::transaction_trace;
 use bytes::Bytes;
@@ -54,13 +54,13 @@ const LOOK_EVERY: Duration = Duration::from_millis(2);
 
 /// The handle through which peers' transactions enter the intake.
 #[derive(Clone)]
-pub(crate) struct Inlet {
+pub(crate) struct IntakeHandle {
     pub(crate) known: VerifiedTransactions,
     pub(crate) ingest: mpsc::Sender<Incoming>,
     pub(crate) metrics: Metrics,
 }
 
-impl Inlet {
+impl IntakeHandle {
     /// Checks whether this peer's queue has room, so that decoding its transactions is worthwhile.
     pub(crate) fn has_room(&self, from: NetworkKey) -> bool {
         let room = self.known.has_room(from);
@@ -89,9 +89,9 @@ impl Inlet {
 
 /// The thread that validates incoming transactions.
 #[cfg_attr(test, derive(Clone))]
-pub(crate) struct Ingest {
+pub(crate) struct Intake {
     pub(crate) reader: Reader,
-    pub(crate) courier: Arc<Courier>,
+    pub(crate) courier: Arc<Forwarder>,
     pub(crate) runtime: Handle,
     pub(crate) mempool: Mailbox<MempoolJob>,
     /// The number of threads that verify signatures.
@@ -102,7 +102,7 @@ pub(crate) struct Ingest {
     /// The reason why the node is paused, such as low disk space. Submissions are rejected while it is set.
     pub(crate) disk_low: watch::Receiver<DiskLow>,
     pub(crate) known: VerifiedTransactions,
-    pub(crate) tempo: Tempo,
+    pub(crate) tempo: CommitLatency,
     pub(crate) metrics: Metrics,
 }
 
@@ -168,7 +168,7 @@ impl Doors {
     }
 }
 
-impl Ingest {
+impl Intake {
     /// Starts the intake thread, and returns the handle through which peers' transactions reach it.
     pub(crate) fn start(
         self,
@@ -235,7 +235,12 @@ impl Ingest {
 
     /// Verifies a group's signatures and passes the valid transactions to the mempool. Blocks while all
     /// workers are busy.
-    fn verify(&self, together: Together, verification: &Arc<Verification>, workers: &mut WorkerPool) {
+    fn verify(
+        &self,
+        together: VerificationGroup,
+        verification: &Arc<Verification>,
+        workers: &mut WorkerPool,
+    ) {
         let of_clients = together.candidates.iter().filter(|candidate| candidate.client.is_some());
         let room =
             self.courier.reserve(of_clients.map(|candidate| candidate.transaction.bytes().len()).sum());
@@ -257,8 +262,8 @@ impl Ingest {
     }
 
     /// Collects the next group to validate, from the peers in turn and from clients.
-    fn gather(&self, doors: &mut Doors) -> Together {
-        let mut together = Together::default();
+    fn gather(&self, doors: &mut Doors) -> VerificationGroup {
+        let mut together = VerificationGroup::default();
         for transaction in doors.kept() {
             together.add(transaction, None, None);
         }
@@ -282,13 +287,13 @@ impl Ingest {
     }
 
     /// Rejects the transactions that fail a check against the state, and returns the others.
-    fn check_all(&self, mut together: Together) -> Together {
+    fn check_all(&self, mut together: VerificationGroup) -> VerificationGroup {
         let height = self.reader.tip().height.next();
         let laid_down = (self.reader.parameters(), Rules::after(&self.reader));
         if !laid_down.1.as_ref().is_ok_and(|rules| rules.version >= 3) {
             together.mark_premature();
         }
-        let Together { candidates, mut deliveries, signatures } = together;
+        let VerificationGroup { candidates, mut deliveries, signatures } = together;
         let _span = transaction_trace::span(Stage::Check, None).entered();
         transaction_trace::tell(candidates.iter().map(|candidate| &candidate.transaction), "received", None);
         let (count, began) = (candidates.len(), Instant::now());
@@ -304,7 +309,7 @@ impl Ingest {
                 }
                 Ok(_) => checked.push(candidate),
                 Err(error) => {
-                    Together::blame(&mut deliveries, &candidate, &error);
+                    VerificationGroup::blame(&mut deliveries, &candidate, &error);
                     self.known.checked([&candidate.transaction]);
                     candidate.refuse(error.into());
                 }
@@ -312,7 +317,7 @@ impl Ingest {
         }
         self.metrics.stage(Stage::Check, began);
         self.metrics.incoming(Outcome::Refused, count - checked.len());
-        Together { candidates: checked, signatures, deliveries }
+        VerificationGroup { candidates: checked, signatures, deliveries }
     }
 
     fn check(

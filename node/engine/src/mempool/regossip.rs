@@ -5,7 +5,7 @@
 //! node that first received them may be down.
 
 use crate::messages::MempoolJob;
-use crate::network::transaction_broadcast::Outlet;
+use crate::network::transaction_broadcast::TransactionSender;
 use crate::runtime::mailbox::Mailbox;
 use std::time::Duration;
 use tokio::sync::oneshot;
@@ -23,7 +23,7 @@ const EVERY: Duration = Duration::from_secs(5);
 const AFTER: Duration = Duration::from_secs(5);
 
 /// Announces uncommitted transactions periodically until the mempool stops.
-pub(crate) async fn run(mempool: Mailbox<MempoolJob>, outlet: Outlet) {
+pub(crate) async fn run(mempool: Mailbox<MempoolJob>, outlet: TransactionSender) {
     let [mut own, mut all] = [OWN_EVERY, EVERY].map(|every| {
         let mut ticks = interval(every);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);

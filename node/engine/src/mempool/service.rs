@@ -30,7 +30,7 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, sync_channel};
 use std::sync::{Arc, Mutex};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
-use write_throttle::{LOOK_AGAIN, Pace};
+use write_throttle::{LOOK_AGAIN, WriteThrottle};
 
 #[cfg(test)]
 pub(crate) use links::INSERTS_WAITING_MAX;
@@ -52,7 +52,7 @@ pub(crate) struct MempoolService {
     decisions: GovernanceQueue,
     /// When the mempool was last examined, if a transaction in it was about to become due.
     early_since: Option<Instant>,
-    pace: Pace,
+    pace: WriteThrottle,
     gas_excuse: block_space::GasExcuse,
     /// Whether gas limits filled much of the last committed block, and the core has not been told of waiting transactions since.
     was_limited_by_gas: bool,
@@ -80,7 +80,7 @@ impl MempoolService {
             commits,
             decisions: GovernanceQueue::default(),
             early_since: None,
-            pace: Pace::new(),
+            pace: WriteThrottle::new(),
             gas_excuse: block_space::GasExcuse::default(),
             was_limited_by_gas: false,
             probes: Probes::default(),

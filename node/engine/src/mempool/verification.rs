@@ -1,6 +1,6 @@
 //! Verifies the signatures of a group of incoming transactions, and passes the valid ones to the mempool.
 
-use super::forwarding::{Courier, Reservation};
+use super::forwarding::{Forwarder, Reservation};
 use super::limits::signature_weight;
 use super::transaction_cache::{Delivery, Verdict, VerifiedTransactions};
 use crate::messages::{Insertion, MempoolJob};
@@ -31,7 +31,7 @@ impl Candidate {
 
 /// A group of transactions that are checked together.
 #[derive(Default)]
-pub(super) struct Together {
+pub(super) struct VerificationGroup {
     pub(super) candidates: Vec<Candidate>,
     /// The cost of verifying the group, as a number of Ed25519 signatures.
     pub(super) signatures: usize,
@@ -50,7 +50,7 @@ pub(super) struct Checked {
     pub(super) is_premature: bool,
 }
 
-impl Together {
+impl VerificationGroup {
     pub(super) fn add(
         &mut self,
         transaction: Transaction,
@@ -91,7 +91,7 @@ impl Together {
 /// The handles that a thread needs to verify a group and to deliver it.
 pub(super) struct Verification {
     pub(super) chain: ChainId,
-    pub(super) courier: Arc<Courier>,
+    pub(super) courier: Arc<Forwarder>,
     pub(super) mempool: Mailbox<MempoolJob>,
     /// A bounded channel that applies back-pressure. Sending blocks while the mempool has enough batches to
     /// insert.
@@ -102,7 +102,7 @@ pub(super) struct Verification {
 
 impl Verification {
     /// Verifies the signatures of a group. Several threads can do so at once.
-    pub(super) fn verify(&self, together: &Together) -> Vec<Verdict> {
+    pub(super) fn verify(&self, together: &VerificationGroup) -> Vec<Verdict> {
         let by = |candidate: &Candidate| Some(together.deliveries.get(candidate.delivery?)?.delivery.from);
         let brought: Vec<_> =
             together.candidates.iter().map(|candidate| (&candidate.transaction, by(candidate))).collect();
@@ -112,15 +112,15 @@ impl Verification {
     }
 
     /// Passes the valid transactions to the mempool, rejects the others, and judges the peers that brought them.
-    pub(super) fn deliver(&self, together: Together, verdicts: &[Verdict], room: Reservation) {
-        let Together { candidates, mut deliveries, .. } = together;
+    pub(super) fn deliver(&self, together: VerificationGroup, verdicts: &[Verdict], room: Reservation) {
+        let VerificationGroup { candidates, mut deliveries, .. } = together;
         let forged = verdicts.iter().filter(|verdict| **verdict == Verdict::Forged).count();
         self.metrics.incoming(Outcome::Forged, forged);
         let mut insert: Vec<Insertion> = Vec::with_capacity(candidates.len());
         for (candidate, verdict) in candidates.into_iter().zip(verdicts) {
             transaction_trace::tell_one(candidate.transaction.id(), verdict.name(), None);
             if *verdict == Verdict::Forged {
-                Together::blame(&mut deliveries, &candidate, &InvalidTransaction::Signature);
+                VerificationGroup::blame(&mut deliveries, &candidate, &InvalidTransaction::Signature);
                 candidate.refuse(InvalidTransaction::Signature.into());
                 continue;
             }

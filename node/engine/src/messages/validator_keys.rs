@@ -6,9 +6,9 @@ use std::sync::Arc;
 
 /// The network keys of an epoch's validators, by validator index. Cloning is cheap.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Seats(Arc<[NetworkKey]>);
+pub(crate) struct ValidatorKeys(Arc<[NetworkKey]>);
 
-impl Seats {
+impl ValidatorKeys {
     pub(crate) fn of(set: &ValidatorSet) -> Self {
         set.validators().iter().map(|seat| NetworkKey(seat.network.0)).collect()
     }
@@ -31,7 +31,7 @@ impl Seats {
     }
 }
 
-impl FromIterator<NetworkKey> for Seats {
+impl FromIterator<NetworkKey> for ValidatorKeys {
     fn from_iter<T: IntoIterator<Item = NetworkKey>>(keys: T) -> Self {
         Self(keys.into_iter().collect())
     }

@@ -1,6 +1,6 @@
 //! Derives waits and sizes from the measurements of this node's own links. No other node needs to agree with them.
 
-use crate::messages::Seats;
+use crate::messages::ValidatorKeys;
 use quorate_p2p::{Link, Network, NetworkKey};
 use quorate_types::quorum::Quorum;
 use std::time::Duration;
@@ -22,7 +22,7 @@ pub(crate) struct ValidatorLinks {
 }
 
 impl ValidatorLinks {
-    pub(crate) fn of(network: &Network, seats: &Seats) -> Self {
+    pub(crate) fn of(network: &Network, seats: &ValidatorKeys) -> Self {
         let links = seats
             .keys()
             .iter()

@@ -27,22 +27,22 @@ const ASKED_MAX: usize = 48;
 const SILENT_AFTER_MS: u64 = 2_300;
 
 /// The latest status of each peer, including peers that have disconnected.
-pub(crate) type Neighbours = BTreeMap<NetworkKey, PeerSaid>;
+pub(crate) type PeerStatuses = BTreeMap<NetworkKey, PeerSaid>;
 
 /// Starts the task that polls peers for their status. The task ends when all receivers of the results are
 /// dropped.
 pub(crate) fn start(
     network: Network,
     fatal: &Fatal,
-) -> (watch::Receiver<Neighbours>, watch::Receiver<Reports>) {
-    let (said, neighbours) = watch::channel(Neighbours::new());
+) -> (watch::Receiver<PeerStatuses>, watch::Receiver<Reports>) {
+    let (said, neighbours) = watch::channel(PeerStatuses::new());
     let (reported, reports) = watch::channel(Reports::new());
     tokio::spawn(fatal.task("neighbours", run(network, said, reported)));
     (neighbours, reports)
 }
 
 /// Returns the statuses that were received recently enough to count.
-pub(crate) fn recent(neighbours: &Neighbours) -> impl Iterator<Item = (NetworkKey, &PeerSaid)> {
+pub(crate) fn recent(neighbours: &PeerStatuses) -> impl Iterator<Item = (NetworkKey, &PeerSaid)> {
     neighbours.iter().filter(|(_, said)| is_recent(said)).map(|(peer, said)| (*peer, said))
 }
 
@@ -94,7 +94,7 @@ impl Round {
     }
 }
 
-async fn run(network: Network, said: watch::Sender<Neighbours>, reported: watch::Sender<Reports>) {
+async fn run(network: Network, said: watch::Sender<PeerStatuses>, reported: watch::Sender<Reports>) {
     let (mut connections, mut connected) = (network.watch_connected(), Vec::new());
     let (mut round, mut asking) = (Round::default(), JoinSet::new());
     let mut again = tokio::time::interval(ASK_EVERY);

@@ -3,9 +3,9 @@
 //! Older program versions treat a transaction that they cannot decode as damaged, and its sender as faulty (R51). Such a
 //! transaction is therefore sent only to peers that report a recent enough version.
 
-use super::peer_status::Neighbours;
+use super::peer_status::PeerStatuses;
 use super::wire_format::{BATCH_BYTES_MAX, BATCH_TRANSACTIONS_MAX, Batch, Frame, Ids};
-use crate::messages::Seats;
+use crate::messages::ValidatorKeys;
 use bytes::Bytes;
 use quorate_governance::can_decode;
 use quorate_p2p::{Network, NetworkKey};
@@ -32,10 +32,10 @@ pub(crate) fn is_common(transaction: &Transaction) -> bool {
 
 /// Determines which transactions each peer can decode, from the program version that it reports.
 #[derive(Clone)]
-pub(crate) struct Readers(watch::Receiver<Neighbours>);
+pub(crate) struct Readers(watch::Receiver<PeerStatuses>);
 
 impl Readers {
-    pub(crate) const fn new(neighbours: watch::Receiver<Neighbours>) -> Self {
+    pub(crate) const fn new(neighbours: watch::Receiver<PeerStatuses>) -> Self {
         Self(neighbours)
     }
 
@@ -53,12 +53,12 @@ impl Readers {
 
 /// A cloneable handle that sends transactions to peers.
 #[derive(Clone)]
-pub(crate) struct Outlet {
+pub(crate) struct TransactionSender {
     pub(crate) network: Network,
     readers: Readers,
 }
 
-impl Outlet {
+impl TransactionSender {
     pub(crate) const fn new(network: Network, readers: Readers) -> Self {
         Self { network, readers }
     }
@@ -94,7 +94,7 @@ impl Outlet {
     }
 
     /// Sends these transactions directly to every validator (R33).
-    pub(crate) fn relay(&self, seats: &Seats, transactions: Vec<Transaction>) {
+    pub(crate) fn relay(&self, seats: &ValidatorKeys, transactions: Vec<Transaction>) {
         let Ok(batch) = Batch::new(self.send_late(transactions, seats.keys())) else { return };
         let (ids, own): (Vec<_>, _) =
             (batch.iter().map(Transaction::id).collect(), self.network.present_key());
@@ -127,7 +127,7 @@ impl Outlet {
     }
 
     /// Sends a frame to all other validators.
-    pub(crate) fn to_all(&self, seats: &Seats, frame: &Bytes) {
+    pub(crate) fn to_all(&self, seats: &ValidatorKeys, frame: &Bytes) {
         let own = self.network.present_key();
         for key in seats.keys().iter().filter(|key| **key != own) {
             self.network.send(*key, frame.clone());
@@ -205,7 +205,7 @@ mod tests {
             round_trip_us: 1,
             clock_ahead_ms: 0,
         };
-        let (sender, neighbours) = watch::channel(Neighbours::new());
+        let (sender, neighbours) = watch::channel(PeerStatuses::new());
         let readers = Readers::new(neighbours);
         let able = || readers.make_quorum(&set, 2);
         sender.send_modify(|all| {

@@ -55,7 +55,7 @@ impl Fatal {
     }
 
     /// Stops the node and requests a restart, so that its ledger is reopened.
-    pub(crate) fn begin_anew(&self, reason: &str) {
+    pub(crate) fn request_restart(&self, reason: &str) {
         if !self.0.stopping.swap(true, Ordering::SeqCst) {
             tracing::info!(reason, "the node is restarting to reopen its ledger");
             self.0.anew.store(true, Ordering::SeqCst);
@@ -75,7 +75,7 @@ impl Fatal {
         let _ = self.0.storage_error.set(reason.clone());
         match Shortage::of(part, error) {
             None => self.stop(reason),
-            Some(shortage) => self.stand_still(shortage),
+            Some(shortage) => self.pause_for(shortage),
         }
     }
 
@@ -86,10 +86,10 @@ impl Fatal {
 
     /// Pauses the node because the connection to its remote signer is lost. The signer may come back.
     pub(crate) fn lost_signer(&self, error: &SignerError) {
-        self.stand_still(Shortage::of_signer(error));
+        self.pause_for(Shortage::of_signer(error));
     }
 
-    fn stand_still(&self, shortage: Shortage) {
+    fn pause_for(&self, shortage: Shortage) {
         if !self.0.stopping.swap(true, Ordering::SeqCst) {
             tracing::error!(
                 lacks = shortage.why,

@@ -13,10 +13,10 @@ pub(crate) use requests::body;
 
 use crate::messages::CoreStatus;
 use crate::messages::Job;
-use crate::messages::Seats;
 use crate::messages::SyncJob;
+use crate::messages::ValidatorKeys;
 use crate::network::link_limits::DISTANT;
-use crate::network::peer_status::{self, Neighbours};
+use crate::network::peer_status::{self, PeerStatuses};
 use crate::runtime::claims::Claims;
 use crate::runtime::failure::Fatal;
 use quorate_config::NodeConfig;
@@ -55,14 +55,14 @@ pub(crate) struct Fetcher {
     /// consensus messages.
     pub(crate) status: watch::Receiver<CoreStatus>,
     /// The heights that the peers report.
-    pub(crate) neighbours: watch::Receiver<Neighbours>,
+    pub(crate) neighbours: watch::Receiver<PeerStatuses>,
     /// The executor, which reads bodies from the local journal.
     pub(crate) executor: std::sync::mpsc::Sender<Job>,
     /// The epoch of the trusted checkpoint. Before that epoch, the node counts as behind whatever its peers
     /// report (R50).
     pub(crate) trusted: Option<Epoch>,
     /// Whether a state snapshot is being downloaded, in which case the blocks below it are not needed.
-    pub(crate) leaping: watch::Sender<bool>,
+    pub(crate) is_transferring: watch::Sender<bool>,
     /// Whether transaction signatures in fetched blocks are verified, although a quorum has already verified
     /// them.
     pub(crate) verify_all: bool,
@@ -120,9 +120,9 @@ impl Fetcher {
         (core, executor): (mpsc::UnboundedSender<Input>, std::sync::mpsc::Sender<Job>),
         committed: watch::Receiver<Height>,
         status: watch::Receiver<CoreStatus>,
-        neighbours: watch::Receiver<Neighbours>,
+        neighbours: watch::Receiver<PeerStatuses>,
     ) -> Self {
-        let (catching_up, leaping) = (Arc::new(watch::Sender::new(false)), watch::Sender::new(false));
+        let (catching_up, is_transferring) = (Arc::new(watch::Sender::new(false)), watch::Sender::new(false));
         let (trusted, verify_all) = (config.trust.map(|pin| pin.epoch), config.retention.verify_all);
         let is_supervised = config.clean.is_some();
         Self {
@@ -135,7 +135,7 @@ impl Fetcher {
             neighbours,
             executor,
             trusted,
-            leaping,
+            is_transferring,
             verify_all,
             is_supervised,
             completing: Claims::default(),
@@ -219,7 +219,7 @@ impl Fetcher {
         plan.connected(&self.network.connected(), now);
         let links = self.network.links();
         plan.distant(|peer| links.get(&peer).is_some_and(|link| link.base_round_trip >= self.stripes_from));
-        while !*self.leaping.borrow()
+        while !*self.is_transferring.borrow()
             && let Some(ask) = plan.next(now)
         {
             asking.spawn(requests::range(self.network.clone(), self.context.clone(), ask, self.verify_all));
@@ -227,7 +227,7 @@ impl Fetcher {
         for (block, certificate) in plan.hand(now) {
             let _ = self.core.send(Input::Certified { block, certificate });
         }
-        let validators = Seats::of(&self.context.borrow().set);
+        let validators = ValidatorKeys::of(&self.context.borrow().set);
         let behind =
             plan.is_behind(validators.keys(), now) || Some(self.context.borrow().epoch) < self.trusted;
         self.catching_up.send_if_modified(|shown| std::mem::replace(shown, behind) != behind);
@@ -271,10 +271,10 @@ mod tests {
                 committed: seen,
                 catching_up: Arc::new(catching_up_tx),
                 status: watch::channel(primary(own.0.local_key())).1,
-                neighbours: watch::channel(Neighbours::new()).1,
+                neighbours: watch::channel(PeerStatuses::new()).1,
                 executor: std::sync::mpsc::channel().0,
                 trusted: None,
-                leaping: watch::Sender::new(false),
+                is_transferring: watch::Sender::new(false),
                 verify_all: false,
                 is_supervised: false,
                 completing: Claims::default(),

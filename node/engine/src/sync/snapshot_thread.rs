@@ -10,7 +10,7 @@ use super::block_sync::Fetcher;
 use super::state_transfer::Sources;
 use crate::error::EngineError;
 use crate::messages::CoreStatus;
-use crate::network::peer_status::Neighbours;
+use crate::network::peer_status::PeerStatuses;
 use crate::runtime::cpu_throttle::{CoreShare, Rest};
 use crate::runtime::failure::Fatal;
 use pacing::Pacer;
@@ -33,20 +33,20 @@ pub(crate) const ASK_EVERY: Duration = Duration::from_secs(1);
 const AGAIN_AFTER: Duration = Duration::from_secs(10);
 
 /// The handles and settings that the snapshot thread uses.
-pub(crate) struct Bases {
+pub(crate) struct SnapshotService {
     upkeep: Upkeep,
     reader: Reader,
     network: Network,
-    neighbours: watch::Receiver<Neighbours>,
+    neighbours: watch::Receiver<PeerStatuses>,
     core: watch::Receiver<CoreStatus>,
     /// Tells block sync to pause while a state snapshot is being downloaded.
-    leaping: watch::Sender<bool>,
+    is_transferring: watch::Sender<bool>,
 }
 
 /// The handle to the running snapshot thread. The thread ends when this is dropped.
-pub(crate) struct RunningBases(Sender<()>, JoinHandle<()>);
+pub(crate) struct SnapshotThread(Sender<()>, JoinHandle<()>);
 
-impl RunningBases {
+impl SnapshotThread {
     /// Stops the snapshot thread and waits until it has released the ledger.
     pub(crate) async fn stop(self) {
         drop(self.0);
@@ -55,7 +55,7 @@ impl RunningBases {
 }
 
 struct Thread {
-    with: Bases,
+    with: SnapshotService,
     sources: Sources,
     rest: Rest,
     pacer: Pacer,
@@ -67,8 +67,8 @@ struct Thread {
     behind: Option<(Height, Instant)>,
     /// The earliest time for the next attempt at state transfer. The following fields are the next times to
     /// repair, create and scrub snapshots.
-    leap_at: Instant,
-    mend_at: Instant,
+    transfer_at: Instant,
+    repair_at: Instant,
     make_at: Instant,
     scrub_at: Option<Instant>,
     /// The tip and the time at the last progress message in the log.
@@ -79,18 +79,18 @@ struct Thread {
     failed: Option<String>,
 }
 
-impl Bases {
+impl SnapshotService {
     pub(crate) fn new(
         upkeep: Upkeep,
         reader: Reader,
-        neighbours: watch::Receiver<Neighbours>,
+        neighbours: watch::Receiver<PeerStatuses>,
         blocks: &Fetcher,
     ) -> Self {
-        let Fetcher { network, status: core, leaping, .. } = blocks.clone();
-        Self { upkeep, reader, network, neighbours, core, leaping }
+        let Fetcher { network, status: core, is_transferring, .. } = blocks.clone();
+        Self { upkeep, reader, network, neighbours, core, is_transferring }
     }
 
-    pub(crate) fn start(self, config: &NodeConfig, fatal: &Fatal) -> Result<RunningBases, EngineError> {
+    pub(crate) fn start(self, config: &NodeConfig, fatal: &Fatal) -> Result<SnapshotThread, EngineError> {
         let ((stop, rest), now, told) = (Rest::new(), Instant::now(), fatal.clone());
         let scrub_interval = config.ledger.scrub_interval;
         let thread = Thread {
@@ -103,14 +103,14 @@ impl Bases {
             retention: config.retention,
             scrub_interval,
             behind: None,
-            leap_at: now,
-            mend_at: now,
+            transfer_at: now,
+            repair_at: now,
             make_at: now,
             scrub_at: (!scrub_interval.is_zero()).then_some(now),
             stuck: None,
             failed: None,
         };
-        Ok(RunningBases(stop, fatal.thread("bases", move || thread.run(&told))?))
+        Ok(SnapshotThread(stop, fatal.thread("bases", move || thread.run(&told))?))
     }
 }
 
@@ -154,8 +154,9 @@ impl Thread {
                 );
             }
             if self.catch_up() {
-                return fatal
-                    .begin_anew("state sync has downloaded a snapshot, which the node loads at startup");
+                return fatal.request_restart(
+                    "state sync has downloaded a snapshot, which the node loads at startup",
+                );
             }
             self.mend();
             is_busy = self.make() | self.scrub();
@@ -171,14 +172,14 @@ impl Thread {
     fn mend(&mut self) {
         let (shelf, tip) = (self.with.reader.shelf(), self.with.reader.tip());
         let is_damaged = shelf.is_bare() || shelf.status().bases.iter().any(|(_, damage)| damage.is_some());
-        if !is_damaged || !is_due(&mut self.mend_at, AGAIN_AFTER) {
+        if !is_damaged || !is_due(&mut self.repair_at, AGAIN_AFTER) {
             return;
         }
         let witnesses = self.sources.witnesses((tip.epoch, &tip.validators));
         let offers = self.sources.offers(&witnesses, &self.rest);
         let choices = witnesses.choices(shelf, Need::Mend(Some(tip.height)), &offers);
         match self.sources.take(shelf, choices, (tip.epoch, &tip.validators), &self.rest, |_, _| true) {
-            Ok(Ok(())) => self.mend_at = Instant::now(),
+            Ok(Ok(())) => self.repair_at = Instant::now(),
             Ok(Err(why)) => {
                 tracing::debug!(why, "a damaged state snapshot could not be repaired from peers yet")
             }

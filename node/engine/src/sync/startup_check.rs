@@ -3,9 +3,9 @@
 //! If all validators are restored from disk images, none of them knows the later blocks, and they would certify other blocks at
 //! the same heights. An observer that was not restored still has those blocks, with the validators' signatures.
 
-use crate::messages::Seats;
+use crate::messages::ValidatorKeys;
 use crate::network::peer_reports::Reports;
-use crate::network::peer_status::{self, Neighbours};
+use crate::network::peer_status::{self, PeerStatuses};
 use crate::network::wire_format::Report;
 use crate::runtime::clock;
 use quorate_ledger::Reader;
@@ -27,7 +27,7 @@ pub(crate) struct StartupCheck {
     /// The peers that the operator has admitted, apart from the validators.
     pub(crate) observers: Vec<NetworkKey>,
     pub(crate) reader: Reader,
-    pub(crate) neighbours: watch::Receiver<Neighbours>,
+    pub(crate) neighbours: watch::Receiver<PeerStatuses>,
     pub(crate) reports: watch::Receiver<Reports>,
 }
 
@@ -65,7 +65,7 @@ impl StartupCheck {
             let has_new_block = tip.height > first_height && tip.timestamp_ms > began_ms;
             let is_established = || {
                 is_network_established(
-                    &Seats::of(&tip.validators),
+                    &ValidatorKeys::of(&tip.validators),
                     self.own,
                     &self.reports.borrow(),
                     began.elapsed(),
@@ -87,7 +87,12 @@ impl StartupCheck {
 
 /// Checks whether an honest validator has been running for longer than this one, with a quorum that does not need it. Waiting
 /// protects nothing then.
-fn is_network_established(seats: &Seats, own: NetworkKey, reports: &Reports, uptime: Duration) -> bool {
+fn is_network_established(
+    seats: &ValidatorKeys,
+    own: NetworkKey,
+    reports: &Reports,
+    uptime: Duration,
+) -> bool {
     let (size, own) = (Quorum::of(seats.keys().len()), seats.seat_of(own));
     let is_established = |report: &&Report| {
         report.uptime_s >= uptime.as_secs() + ESTABLISHED_AFTER_S

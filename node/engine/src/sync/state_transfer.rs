@@ -1,6 +1,6 @@
 //! Downloads a state snapshot from peers. Its functions block, so they must not run on an async task.
 
-use crate::messages::Seats;
+use crate::messages::ValidatorKeys;
 use crate::network::wire_format::Request;
 use crate::runtime::cpu_throttle::Rest;
 use bytes::Bytes;
@@ -111,7 +111,7 @@ impl Sources {
     /// The peers that the operator has named with an address also count if this node is an observer, or has not reached the
     /// trusted epoch. It may then know none of the current validators.
     pub(crate) fn witnesses(&self, (epoch, validators): (Epoch, &ValidatorSet)) -> Witnesses {
-        let seats = Seats::of(validators);
+        let seats = ValidatorKeys::of(validators);
         let is_validator = seats.seat_of(self.network.present_key()).is_some();
         let mut peers: BTreeSet<_> = seats.keys().iter().copied().collect();
         if !is_validator || self.trust.is_some_and(|pin| pin.epoch > epoch) {

@@ -19,7 +19,7 @@ const UNKNOWN: u64 = u64::MAX;
 
 /// A cloneable handle to the current committed height, commit latency and round-trip time.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Tempo(Arc<Said>);
+pub(crate) struct CommitLatency(Arc<Said>);
 
 #[derive(Debug, Default)]
 struct Said {
@@ -29,7 +29,7 @@ struct Said {
     distance_ms: AtomicU64,
 }
 
-impl Tempo {
+impl CommitLatency {
     /// Creates the initial value, which holds until the consensus driver first updates it.
     pub(crate) fn at(tip: Height) -> Self {
         Self(Arc::new(Said { tip: tip.0.into(), ..Said::default() }))
@@ -97,7 +97,7 @@ mod tests {
     #[test]
     fn waits_follow_what_a_commit_takes_within_their_bounds() {
         let waits = |commit_ms| {
-            let tempo = Tempo::default();
+            let tempo = CommitLatency::default();
             tempo.set(Height(1), commit_ms);
             (tempo.gather_for(), tempo.alone_for())
         };
@@ -107,7 +107,7 @@ mod tests {
         assert_eq!(waits(Some(200)), (GATHER_MAX, Some(ALONE_FOR_MAX)));
         assert_eq!(waits(Some(201)), (GATHER_MAX, None));
         assert_eq!(waits(None), (GATHER_MAX, None));
-        let distant = Tempo::default();
+        let distant = CommitLatency::default();
         distant.set(Height(1), Some(237));
         distant.set_distance(Some(ms(150)));
         assert_eq!(

@@ -1,6 +1,6 @@
 //! The unsolicited messages of a Byzantine validator.
 
-use super::{Means, Misdeed};
+use super::{Attack, Means};
 use crate::cluster::settings::MUCH;
 use crate::network::wire_format::{BATCH_BYTES_MAX, Batch, Frame, Places, Request};
 use bytes::Bytes;
@@ -33,22 +33,22 @@ type Proposed = (Epoch, View, Height, BlockHash);
 
 impl Means {
     /// Runs one attack until it is complete or the runtime shuts down.
-    pub(super) async fn commit(self, misdeed: Misdeed) {
+    pub(super) async fn commit(self, misdeed: Attack) {
         match misdeed {
-            Misdeed::TinyFrames => self.tiny_frames().await,
-            Misdeed::LongFrames => self.long_frames(vec![1; FRAME_BYTES_MAX].into()).await,
-            Misdeed::ForgedRelay => {
+            Attack::TinyFrames => self.tiny_frames().await,
+            Attack::LongFrames => self.long_frames(vec![1; FRAME_BYTES_MAX].into()).await,
+            Attack::ForgedRelay => {
                 let forged = self.forged(1_000, 3_800);
                 self.long_frames(encode(&Frame::Transactions(forged)).into()).await;
             }
-            Misdeed::ForgedGossip => self.forged_gossip().await,
-            Misdeed::FalseHeights => self.false_heights().await,
-            Misdeed::TwoVotes => self.two_votes().await,
-            Misdeed::Impostor => self.impostor().await,
-            Misdeed::TwoBlocks => self.two_blocks().await,
-            Misdeed::Echo => self.echo().await,
-            Misdeed::Chatter => self.chatter().await,
-            Misdeed::Questions => self.questions().await,
+            Attack::ForgedGossip => self.forged_gossip().await,
+            Attack::FalseHeights => self.false_heights().await,
+            Attack::TwoVotes => self.two_votes().await,
+            Attack::Impostor => self.impostor().await,
+            Attack::TwoBlocks => self.two_blocks().await,
+            Attack::Echo => self.echo().await,
+            Attack::Chatter => self.chatter().await,
+            Attack::RequestFlood => self.request_flood().await,
         }
     }
 
@@ -232,7 +232,7 @@ impl Means {
         }
     }
 
-    async fn questions(&self) {
+    async fn request_flood(&self) {
         let mut random = self.random();
         loop {
             for peer in self.others.clone() {

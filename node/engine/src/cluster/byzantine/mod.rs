@@ -26,7 +26,7 @@ const HEARD_MAX: usize = 64;
 
 /// The way in which the Byzantine validator responds to requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Manner {
+pub(super) enum ResponseMode {
     /// Responds correctly, as an honest node does.
     Truth,
     /// Explicitly refuses every request.
@@ -45,7 +45,7 @@ pub(super) enum Manner {
     Deaf,
 }
 
-impl Manner {
+impl ResponseMode {
     pub(super) const ALL: [Self; 8] = [
         Self::Truth,
         Self::Refusal,
@@ -60,7 +60,7 @@ impl Manner {
 
 /// An attack that the Byzantine validator starts on its own initiative.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Misdeed {
+pub(super) enum Attack {
     /// Sends frames of zero bytes and of one byte.
     TinyFrames,
     /// Sends frames of the maximum length without meaningful content.
@@ -82,10 +82,10 @@ pub(super) enum Misdeed {
     /// Sends valid but useless consensus messages, such as view change requests, suspicions and queries.
     Chatter,
     /// Floods its peers with requests of every kind.
-    Questions,
+    RequestFlood,
 }
 
-impl Misdeed {
+impl Attack {
     pub(super) const ALL: [Self; 11] = [
         Self::TinyFrames,
         Self::LongFrames,
@@ -97,14 +97,14 @@ impl Misdeed {
         Self::TwoBlocks,
         Self::Echo,
         Self::Chatter,
-        Self::Questions,
+        Self::RequestFlood,
     ];
 }
 
 /// A running Byzantine validator, which stops when this value is dropped.
-pub(super) struct Traitor(Option<Runtime>);
+pub(super) struct ByzantineValidator(Option<Runtime>);
 
-impl Drop for Traitor {
+impl Drop for ByzantineValidator {
     fn drop(&mut self) {
         self.0.take().into_iter().for_each(Runtime::shutdown_background);
     }
@@ -126,12 +126,12 @@ struct Means {
     seed: u64,
 }
 
-impl Traitor {
+impl ByzantineValidator {
     /// Starts a Byzantine validator in place of the node that owns the given home directory.
     pub(super) async fn start(
         (seat, home): (usize, &Path),
         (wires, doors): (&Wires, &Doors),
-        (manner, misdeeds, seed): (Manner, &[Misdeed], u64),
+        (manner, misdeeds, seed): (ResponseMode, &[Attack], u64),
     ) -> Self {
         let threads =
             Builder::new_multi_thread().worker_threads(1).thread_name("traitor").enable_all().build();
@@ -168,8 +168,8 @@ impl Means {
         StdRng::seed_from_u64(self.seed)
     }
 
-    async fn hear(self, mut events: mpsc::Receiver<Event>, manner: Manner) {
-        if manner == Manner::Deaf {
+    async fn hear(self, mut events: mpsc::Receiver<Event>, manner: ResponseMode) {
+        if manner == ResponseMode::Deaf {
             std::future::pending::<()>().await;
         }
         while let Some(event) = events.recv().await {

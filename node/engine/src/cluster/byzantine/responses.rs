@@ -1,6 +1,6 @@
 //! The responses of a Byzantine validator to requests.
 
-use super::{Manner, Means};
+use super::{Means, ResponseMode};
 use crate::network::wire_format::{
     ANSWER_BLOCKS_MAX, ANSWER_BYTES_MAX, Blocks, Body, CertifiedBlock, Found, Request,
 };
@@ -19,22 +19,24 @@ const EARLIER: Duration = Duration::from_secs(1);
 const DRIP: Duration = Duration::from_millis(1_500);
 
 impl Means {
-    pub(super) async fn answer(&self, manner: Manner, asked: Request, responder: Responder) {
+    pub(super) async fn answer(&self, manner: ResponseMode, asked: Request, responder: Responder) {
         match (manner, &asked) {
-            (Manner::Refusal, _) => return drop(responder),
-            (Manner::Silence, _) => return sleep(2 * REQUEST_TIMEOUT).await,
-            (Manner::Late, _) => sleep(REQUEST_TIMEOUT - EARLIER).await,
-            (Manner::Drip, Request::Blocks(_) | Request::Range { .. }) => sleep(DRIP).await,
+            (ResponseMode::Refusal, _) => return drop(responder),
+            (ResponseMode::Silence, _) => return sleep(2 * REQUEST_TIMEOUT).await,
+            (ResponseMode::Late, _) => sleep(REQUEST_TIMEOUT - EARLIER).await,
+            (ResponseMode::Drip, Request::Blocks(_) | Request::Range { .. }) => sleep(DRIP).await,
             _ => {}
         }
         // It reads what an honest node shows to everybody.
         let Some(view) = self.doors.furthest() else { return };
         let reader = &view.reader;
         responder.respond(match (manner, asked) {
-            (Manner::Nonsense, asked) | (_, asked @ (Request::Recovery | Request::Report)) => {
+            (ResponseMode::Nonsense, asked) | (_, asked @ (Request::Recovery | Request::Report)) => {
                 nonsense(reader, &asked)
             }
-            (Manner::Drip, Request::Blocks(from) | Request::Range { from, .. }) => blocks(reader, from, 1),
+            (ResponseMode::Drip, Request::Blocks(from) | Request::Range { from, .. }) => {
+                blocks(reader, from, 1)
+            }
             (_, Request::Blocks(from) | Request::Range { from, .. }) => {
                 blocks(reader, from, ANSWER_BLOCKS_MAX as u64)
             }
@@ -44,7 +46,7 @@ impl Means {
             }
             (_, Request::Transactions(..) | Request::Pending(_)) => encode::<Found>(&None).into(),
             (_, Request::Base(ask)) => reader.answer(ask).into(),
-            (Manner::Boast, Request::Hello) => hello(Height(u64::MAX)),
+            (ResponseMode::Boast, Request::Hello) => hello(Height(u64::MAX)),
             (_, Request::Hello) => hello(reader.tip().height),
         });
     }

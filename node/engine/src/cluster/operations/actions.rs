@@ -3,7 +3,7 @@
 use super::consortium::Consortium;
 use super::model::validators;
 use super::script::Action;
-use crate::cluster::byzantine::Traitor;
+use crate::cluster::byzantine::ByzantineValidator;
 use std::path::Path;
 
 impl Consortium {
@@ -35,7 +35,8 @@ impl Consortium {
                 let node = self.model.byzantine;
                 self.stop(node, false).await;
                 let (place, links) = ((node, self.machines[node].home.path()), (&self.wires, &self.doors));
-                self.attacker = Some(Traitor::start(place, links, (manner, &[misdeed], self.seed)).await);
+                self.attacker =
+                    Some(ByzantineValidator::start(place, links, (manner, &[misdeed], self.seed)).await);
             }
             Action::ExpiringRotation => self.send_expiring_rotation().await,
             Action::LongOutage { stopped, wrong_clock } => self.long_outage(stopped, wrong_clock).await,

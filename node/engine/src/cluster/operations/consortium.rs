@@ -2,7 +2,7 @@
 
 use super::model::Model;
 use super::script::{Keeps, Script};
-use crate::cluster::byzantine::Traitor;
+use crate::cluster::byzantine::ByzantineValidator;
 use crate::cluster::endpoints::Doors;
 use crate::cluster::honest_client::submit;
 use crate::cluster::links::Wires;
@@ -39,7 +39,7 @@ pub(super) struct Consortium {
     pub(super) held: Vec<Option<RangeInclusive<Height>>>,
     pub(super) wires: Wires,
     pub(super) doors: Doors,
-    pub(super) attacker: Option<Traitor>,
+    pub(super) attacker: Option<ByzantineValidator>,
     pub(super) unused_attackers: RangeInclusive<u8>,
     pub(super) seed: u64,
     /// The number of submissions so far, by which the validators take turns.

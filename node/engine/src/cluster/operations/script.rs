@@ -1,7 +1,7 @@
 //! The script of a seed: each node's retention settings, and the actions.
 
 use super::model::{BEHIND_MS, FAR_AHEAD_MS, Model, validators};
-use crate::cluster::byzantine::{Manner, Misdeed};
+use crate::cluster::byzantine::{Attack, ResponseMode};
 use crate::cluster::plan::VALIDATORS;
 use rand::rngs::StdRng;
 use rand::seq::{IndexedRandom, SliceRandom};
@@ -13,7 +13,7 @@ const OUTAGE_EVERY: u64 = 100;
 /// The number of random actions in a script.
 const ACTIONS: usize = 8;
 /// The attacks that leave the Byzantine validator's vote log intact, so that its node can vote again afterwards.
-const MISDEEDS: [Misdeed; 3] = [Misdeed::FalseHeights, Misdeed::Chatter, Misdeed::ForgedGossip];
+const MISDEEDS: [Attack; 3] = [Attack::FalseHeights, Attack::Chatter, Attack::ForgedGossip];
 
 /// The blocks that a node is told to keep.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -50,8 +50,8 @@ pub(super) enum Action {
     RestoreDisk(usize),
     /// Replaces the Byzantine validator's node with an attacker that never votes.
     Attack {
-        manner: Manner,
-        misdeed: Misdeed,
+        manner: ResponseMode,
+        misdeed: Attack,
     },
     /// Sends the Byzantine validator's key rotation just before its signature expires.
     ExpiringRotation,
@@ -124,7 +124,7 @@ fn draw(random: &mut StdRng, nodes: usize, model: &Model) -> Action {
         },
         11 => Action::RestoreDisk(validator),
         12 => Action::Attack {
-            manner: *Manner::ALL.choose(random).unwrap(),
+            manner: *ResponseMode::ALL.choose(random).unwrap(),
             misdeed: *MISDEEDS.choose(random).unwrap(),
         },
         _ => Action::ExpiringRotation,

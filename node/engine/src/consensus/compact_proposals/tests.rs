@@ -11,7 +11,7 @@ use tokio::time::timeout;
 
 fn compact(message: &Message) -> Verified<CompactProposal> {
     let Frame::Proposal(compact) =
-        first(message.clone(), &VerifiedTransactions::default(), &Tempo::default())
+        first(message.clone(), &VerifiedTransactions::default(), &CommitLatency::default())
     else {
         panic!("it is sent whole")
     };
@@ -20,9 +20,9 @@ fn compact(message: &Message) -> Verified<CompactProposal> {
     read.verify(&context()).unwrap()
 }
 
-/// A test fixture with a `Filler` and the peer from which it requests transactions.
+/// A test fixture with a `ProposalAssembler` and the peer from which it requests transactions.
 struct Bench {
-    filler: Filler,
+    filler: ProposalAssembler,
     heard: mpsc::Receiver<PeerNews>,
     peer: Wire,
     _own: Wire,
@@ -40,7 +40,7 @@ impl Bench {
             metrics: Metrics::new(),
         };
         sources.known.verify(CHAIN, &known.iter().collect::<Vec<_>>(), &sources.metrics);
-        let filler = Filler::new(sources, Tempo::default(), core, Claims::default());
+        let filler = ProposalAssembler::new(sources, CommitLatency::default(), core, Claims::default());
         Self { filler, heard, peer, _own: own }
     }
 
@@ -85,7 +85,7 @@ fn few_bytes_are_sent_with_their_proposal_and_more_are_named() {
         let ((message, block), known) =
             (proposal(transactions(0..2, bytes)), VerifiedTransactions::default());
         assert_eq!(
-            first(message.clone(), &known, &Tempo::default()) == Frame::Consensus(message),
+            first(message.clone(), &known, &CommitLatency::default()) == Frame::Consensus(message),
             whole,
             "{bytes}"
         );

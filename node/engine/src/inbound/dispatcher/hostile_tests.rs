@@ -1,11 +1,11 @@
 //! Tests that a node keeps serving honest peers while hostile peers flood it.
 
 use super::*;
-use crate::consensus::compact_proposals::{Filler, Sources};
+use crate::consensus::compact_proposals::{ProposalAssembler, Sources};
 use crate::consensus::core_queue::MESSAGES_WAITING_MAX;
 use crate::mempool::announcements::{self, Puller};
-use crate::mempool::forwarding::Courier;
-use crate::mempool::intake::{Ingest, SUBMISSIONS_WAITING_MAX};
+use crate::mempool::forwarding::Forwarder;
+use crate::mempool::intake::{Intake, SUBMISSIONS_WAITING_MAX};
 use crate::mempool::service::INSERTS_WAITING_MAX;
 use crate::messages::DiskLow;
 use crate::messages::MempoolJob;
@@ -46,11 +46,18 @@ impl Node {
         let (inserting, inserted) = std::sync::mpsc::sync_channel(INSERTS_WAITING_MAX);
         let (low, disk_low) = watch::channel(None);
         let status = watch::channel(primary(network.local_key())).1;
-        let ingest = Ingest {
+        let ingest = Intake {
             reader: chain.reader.clone(),
             runtime: Handle::current(),
-            courier: Courier::start(outlet(&network), status, known.clone(), Tempo::default(), &fatal).into(),
-            tempo: Tempo::default(),
+            courier: Forwarder::start(
+                outlet(&network),
+                status,
+                known.clone(),
+                CommitLatency::default(),
+                &fatal,
+            )
+            .into(),
+            tempo: CommitLatency::default(),
             mempool: mempool.clone(),
             workers: 4,
             inserting,
@@ -63,8 +70,9 @@ impl Node {
         let (core, messages) = mpsc::channel(MESSAGES_WAITING_MAX);
         let (of, sources) = (metrics.clone(), (known.clone(), network.clone()));
         let sources = Sources { chain: CHAIN, known: sources.0, network: sources.1, metrics: of.clone() };
-        let filler = Filler::new(sources, Tempo::default(), core.clone(), Default::default());
-        let inlet = Inlet { known: known.clone(), ingest: ingest.clone(), metrics: metrics.clone() };
+        let filler =
+            ProposalAssembler::new(sources, CommitLatency::default(), core.clone(), Default::default());
+        let inlet = IntakeHandle { known: known.clone(), ingest: ingest.clone(), metrics: metrics.clone() };
         let (to_mempool, reader) = (mempool.clone(), chain.reader.clone());
         let puller = Puller::new(announcements::Sources {
             network: network.clone(),
@@ -80,7 +88,7 @@ impl Node {
             server,
             known,
             wants_gossip,
-            Tempo::default(),
+            CommitLatency::default(),
             &fatal,
         )
         .unwrap();

@@ -28,7 +28,7 @@ const ANSWER_BYTES_MIN: usize = 64 * 1024;
 
 /// The scheduler for one class of peer requests. Clones share its slots.
 #[derive(Clone, Debug)]
-pub(super) struct Turns {
+pub(super) struct RequestScheduler {
     share: Share,
     places: Arc<Semaphore>,
     of_observers: Arc<Semaphore>,
@@ -47,7 +47,7 @@ struct OfPeer {
 /// A request that has been admitted to the queue.
 #[derive(Debug)]
 pub(super) struct Waiting {
-    turns: Turns,
+    turns: RequestScheduler,
     peer: OfPeer,
     _place: OwnedSemaphorePermit,
 }
@@ -61,7 +61,7 @@ pub(super) struct Turn {
     _places: Vec<OwnedSemaphorePermit>,
 }
 
-impl Turns {
+impl RequestScheduler {
     pub(super) fn new(share: Share) -> Self {
         let places = |count: usize| Arc::new(Semaphore::new(count));
         let (all, of_observers) = (places(share.at_once), places(share.at_once.div_ceil(2)));
@@ -133,7 +133,7 @@ mod tests {
 
     #[tokio::test]
     async fn nobody_takes_all_places_and_observers_no_more_than_half() {
-        let turns = Turns::new(SHARE);
+        let turns = RequestScheduler::new(SHARE);
         let of = |peer: usize| turns.enter(PEERS[peer]);
         let observer: Vec<_> = std::iter::from_fn(|| of(0)).collect();
         assert_eq!(observer.len(), SHARE.waiting_of_peer, "more are refused");
@@ -154,7 +154,7 @@ mod tests {
         assert_eq!(SHARE.pause(3 * 1024 * 1024, short), 3 * second);
         assert_eq!(SHARE.pause(1024, 2 * second), 6 * second);
         assert_eq!(SHARE.pause(0, short), second / 16, "nothing is for nothing");
-        let turns = Turns::new(SHARE);
+        let turns = RequestScheduler::new(SHARE);
         let (one, other) = (turns.enter(PEERS[0]).unwrap(), turns.enter(PEERS[1]).unwrap());
         turn(&one, true).unwrap().end(usize::MAX / 1024);
         assert!(turn(&one, true).is_none());

@@ -11,7 +11,7 @@ use tokio::sync::oneshot;
 
 /// A test fixture with the transaction intake and the mempool's ends of its channels.
 struct Bench {
-    ingest: Ingest,
+    ingest: Intake,
     jobs: Receiver<MempoolJob>,
     places: SyncSender<()>,
     taken: Receiver<()>,
@@ -30,9 +30,10 @@ impl Bench {
         let (inserting, known) = (places.clone(), VerifiedTransactions::default());
         let (metrics, core) = (Metrics::new(), watch::channel(primary(wire.0.local_key())).1);
         let courier =
-            Courier::start(outlet(&wire.0), core, known.clone(), Tempo::default(), &Fatal::new().0).into();
-        let ingest = Ingest {
-            tempo: Tempo::default(),
+            Forwarder::start(outlet(&wire.0), core, known.clone(), CommitLatency::default(), &Fatal::new().0)
+                .into();
+        let ingest = Intake {
+            tempo: CommitLatency::default(),
             reader,
             runtime: Handle::current(),
             courier,
@@ -243,7 +244,7 @@ async fn who_brings_a_forged_transaction_is_not_heard_any_more() {
 
 #[tokio::test]
 async fn c1_a_delivery_that_needs_version_3_is_neither_blamed_nor_passed_on_before_it() {
-    let (bench, mut together) = (Bench::start().await, Together::default());
+    let (bench, mut together) = (Bench::start().await, VerificationGroup::default());
     for (from, transaction) in PEERS.into_iter().zip([ethereum(0, 21_000), transaction(0, 1)]) {
         together.deliver(Delivery {
             from,

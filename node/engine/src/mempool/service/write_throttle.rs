@@ -101,7 +101,7 @@ impl Bucket {
 /// The state of the write throttle, which tracks the writes of recent blocks and the transactions that wait
 /// for the bucket to refill.
 #[derive(Debug)]
-pub(super) struct Pace {
+pub(super) struct WriteThrottle {
     bucket: Bucket,
     /// The write amplification of this node's uncommitted proposals, in bytes by height.
     proposed: BTreeMap<Height, u64>,
@@ -112,7 +112,7 @@ pub(super) struct Pace {
     heavy_writers: HeavyWriters,
 }
 
-impl Pace {
+impl WriteThrottle {
     pub(super) fn new() -> Self {
         Self {
             bucket: Bucket { spent: 0, at: Instant::now() },

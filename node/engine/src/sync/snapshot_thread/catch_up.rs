@@ -1,7 +1,7 @@
 //! Decides when a node that is behind continues from a peer's state snapshot instead of fetching every block.
 
 use super::{AGAIN_AFTER, ASK_EVERY, Thread, is_due, reason};
-use crate::messages::Seats;
+use crate::messages::ValidatorKeys;
 use crate::network::peer_status;
 use crate::runtime::clock::now;
 use crate::sync::retention_guard::{Point, Situation, permits};
@@ -55,7 +55,7 @@ impl Thread {
     pub(super) fn catch_up(&mut self) -> bool {
         let tip = self.with.reader.tip();
         self.is_joining &= self.reached(&tip).is_none_or(|reached| reached > tip.height);
-        let Some(need) = self.need(tip.height).filter(|_| is_due(&mut self.leap_at, ASK_EVERY)) else {
+        let Some(need) = self.need(tip.height).filter(|_| is_due(&mut self.transfer_at, ASK_EVERY)) else {
             return false;
         };
         let (shelf, known) = (self.with.reader.shelf(), (tip.epoch, &*tip.validators));
@@ -69,11 +69,11 @@ impl Thread {
         let (mut is_refused, mut is_proven) = (false, false);
         let is_wanted = |choice: &Choice, header: Option<&Header>| {
             let is_wanted = match header {
-                None => self.may_leap(choice, None, (need, &offers, &witnesses)),
+                None => self.may_transfer(choice, None, (need, &offers, &witnesses)),
                 Some(_) => self.is_still_wanted(choice, header, need, &witnesses),
             };
             (is_refused, is_proven) = (is_refused || !is_wanted, is_proven || header.is_some());
-            self.with.leaping.send_replace(is_wanted && witnesses.vouch_for(choice));
+            self.with.is_transferring.send_replace(is_wanted && witnesses.vouch_for(choice));
             is_wanted
         };
         let choices = witnesses.choices(shelf, need, &offers);
@@ -87,8 +87,8 @@ impl Thread {
             Ok(Err(why)) => why,
             Err(error) => Some(reason(&error)),
         };
-        self.with.leaping.send_replace(false);
-        self.leap_at = Instant::now() + if is_refused && is_proven { AGAIN_AFTER } else { ASK_EVERY };
+        self.with.is_transferring.send_replace(false);
+        self.transfer_at = Instant::now() + if is_refused && is_proven { AGAIN_AFTER } else { ASK_EVERY };
         // The disk may have failed after the step that counts.
         shelf.first() > self.with.reader.tip().height.next()
     }
@@ -119,12 +119,17 @@ impl Thread {
         let consumers = self.consumers_to_wait_for(need, &offers, witnesses);
         !is_outdone
             && consumers.iter().all(|consumer| choice.id.height < consumer.next)
-            && self.may_leap(choice, header, (need, &offers, witnesses))
+            && self.may_transfer(choice, header, (need, &offers, witnesses))
     }
 
     /// Checks whether the node may give up its blocks for a snapshot. Until `header` is proven, the check assumes that the
     /// snapshot is as recent as it claims.
-    fn may_leap(&self, choice: &Choice, header: Option<&Header>, round: (Need, &Offers, &Witnesses)) -> bool {
+    fn may_transfer(
+        &self,
+        choice: &Choice,
+        header: Option<&Header>,
+        round: (Need, &Offers, &Witnesses),
+    ) -> bool {
         let ((need, offers, witnesses), tip) = (round, self.with.reader.tip());
         let is_stuck = need == Need::Stuck(tip.height);
         // Blocks are arriving again, and a single peer's snapshot was only a last resort.
@@ -148,14 +153,14 @@ impl Thread {
 
     /// Returns a height that an honest validator has reached. A node with too few validators among its peers knows none.
     fn reached(&self, tip: &Tip) -> Option<Height> {
-        let (seats, neighbours) = (Seats::of(&tip.validators), self.with.neighbours.borrow());
+        let (seats, neighbours) = (ValidatorKeys::of(&tip.validators), self.with.neighbours.borrow());
         let validators = peer_status::recent(&neighbours).filter(|(peer, _)| seats.seat_of(*peer).is_some());
         peer_status::reached(validators.map(|(_, said)| said.height), seats.keys().len())
     }
 
     /// Returns a time that both this node's clock and an honest validator's have reached, or zero if too few are connected.
     fn confirmed_time(&self, tip: &Tip) -> TimestampMs {
-        let (seats, neighbours) = (Seats::of(&tip.validators), self.with.neighbours.borrow());
+        let (seats, neighbours) = (ValidatorKeys::of(&tip.validators), self.with.neighbours.borrow());
         let validators = peer_status::recent(&neighbours).filter(|(peer, _)| seats.seat_of(*peer).is_some());
         let mut ahead: Vec<_> = validators.map(|(_, said)| said.clock_ahead_ms.min(0)).collect();
         ahead.sort_unstable_by(|one, other| other.cmp(one));

@@ -38,7 +38,7 @@ fn logged(transaction: &Transaction, bytes: usize) -> Receipt {
 
 #[test]
 fn a_heavy_writer_leaves_enough_for_the_highest_gas_limit() {
-    let (mut pace, heavy, light) = (Pace::new(), call(1, 360_000), call(2, TRANSACTION_GAS_MAX));
+    let (mut pace, heavy, light) = (WriteThrottle::new(), call(1, 360_000), call(2, TRANSACTION_GAS_MAX));
     pace.find_heavy_writers(&[heavy.clone(), light.clone()], &[logged(&heavy, 40_000), logged(&light, 32)]);
     // A bucket that is dated in the future does not refill during the test.
     pace.bucket = Bucket { spent: 1, at: Instant::now() + Duration::from_secs(3_600) };
@@ -52,7 +52,7 @@ fn a_heavy_writer_leaves_enough_for_the_highest_gas_limit() {
 fn a_few_logs_do_not_excuse_the_omission_of_a_call() {
     let chance = |spent| {
         let bucket = Bucket { spent, at: Instant::now() + Duration::from_secs(3_600) };
-        Pace { bucket, ..Pace::new() }.allowance().chance(&Empty, &call(2, 1_000_000))
+        WriteThrottle { bucket, ..WriteThrottle::new() }.allowance().chance(&Empty, &call(2, 1_000_000))
     };
     let spent = [10_000, EXCESS_MAX - EXCESS_PER_SECOND, EXCESS_MAX];
     assert_eq!(spent.map(chance), [Chance::Due, Chance::Excused, Chance::None]);
