@@ -6,7 +6,7 @@ use quorate_types::ids::Nonce;
 use quorate_types::transaction::Transaction;
 use std::collections::BTreeMap;
 
-/// A transaction and which arrival it was.
+/// A pending transaction and its arrival number, which orders all transactions of the mempool.
 #[derive(Debug)]
 pub(super) struct Waiting {
     pub(super) transaction: Transaction,
@@ -19,18 +19,18 @@ impl Waiting {
     }
 }
 
-/// Waiting transactions of an account, none of them below its next nonce.
+/// The pending transactions of one account. None has a nonce below the account's next nonce.
 #[derive(Debug, Default)]
 pub(super) struct Queue {
-    /// The account's next nonce at the committed tip, as far as the pool knows.
+    /// The account's next nonce in the last committed state, as far as the mempool knows.
     next: Nonce,
-    /// The first nonce from `next` on that nothing waits with: what is below is ready.
+    /// The first nonce from `next` on that has no pending transaction. Transactions below it are ready.
     end: Nonce,
     waiting: BTreeMap<Nonce, Waiting>,
     bytes: usize,
-    /// Bytes of those that wait for one that is not there.
+    /// Total size of the transactions that wait behind a missing nonce, in bytes.
     gapped_bytes: usize,
-    /// Its place among the accounts that have one with their next nonce.
+    /// The account's position in the round robin, or `None` if no transaction has its next nonce.
     pub(super) place: Option<Place>,
 }
 
@@ -51,29 +51,30 @@ impl Queue {
         self.waiting.is_empty()
     }
 
-    /// Bytes of all.
+    /// Returns the total size of the account's pending transactions, in bytes.
     pub(super) const fn bytes(&self) -> usize {
         self.bytes
     }
 
-    /// The first nonce that is missing.
+    /// Returns the first nonce, from the account's next nonce on, that has no pending transaction.
     pub(super) const fn end(&self) -> Nonce {
         self.end
     }
 
-    /// The account's next nonce, if there is one with it.
+    /// Returns the account's next nonce, if a pending transaction has it.
     pub(super) fn ready(&self) -> Option<Nonce> {
         (self.end > self.next).then_some(self.next)
     }
 
-    /// Bytes of the one with the account's next nonce; 0 if there is none.
+    /// Returns the size in bytes of the transaction with the account's next nonce, or 0 if there is none.
     pub(super) fn next_bytes(&self) -> usize {
         self.waiting.get(&self.next).map_or(0, Waiting::bytes)
     }
 
-    /// What it has in the pool beside what comes next and can be executed.
+    /// Returns how much the account holds of each eviction rank. Its next transaction is not counted, unless
+    /// the account is deferred.
     pub(super) fn share(&self) -> Share {
-        // What is ready is in memory, so it can be counted.
+        // The ready transactions are all in memory, so their number fits into a `usize`.
         let ready = Amount {
             transactions: (self.end.0 - self.next.0) as usize,
             bytes: self.bytes - self.gapped_bytes,
@@ -90,7 +91,7 @@ impl Queue {
         }
     }
 
-    /// Those with nonces from one to below the other.
+    /// Returns the pending transactions with nonces in the range `from..to`.
     pub(super) fn between(&self, from: Nonce, to: Nonce) -> impl Iterator<Item = &Waiting> {
         self.waiting.range(from..to).map(|(_, waiting)| waiting)
     }
@@ -102,7 +103,7 @@ impl Queue {
         self.find_end();
     }
 
-    /// Takes one out that will never be in a block; those behind it wait for another in its place.
+    /// Removes a transaction that will not be committed. Those with higher nonces then wait behind the gap.
     pub(super) fn remove(&mut self, nonce: Nonce) -> Option<Waiting> {
         let waiting = self.waiting.remove(&nonce)?;
         self.bytes -= waiting.bytes();
@@ -115,13 +116,13 @@ impl Queue {
         Some(waiting)
     }
 
-    /// Takes out the one with the highest nonce, which no other waits for.
+    /// Removes the transaction with the highest nonce, which leaves no gap.
     pub(super) fn remove_last(&mut self) -> Option<Waiting> {
         let last = *self.waiting.last_key_value()?.0;
         self.remove(last)
     }
 
-    /// The account's next nonce is now this one; gives what is below it.
+    /// Advances the account's next nonce to `next`. Removes and returns the transactions with lower nonces.
     pub(super) fn advance(&mut self, next: Nonce) -> Vec<Waiting> {
         let mut used = Vec::new();
         while let Some(first) = self.waiting.first_entry().filter(|first| *first.key() < next) {

@@ -7,13 +7,13 @@ use quorate_types::ids::{Height, Nonce, TimestampMs};
 use quorate_types::rejection::Rejection;
 use quorate_types::transaction::Transaction;
 
-/// Why the pool does not take a transaction.
+/// The reason why the mempool rejects a transaction.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum Refused {
-    /// It is in the pool already, perhaps with more or fewer signatures.
+    /// The transaction is already in the mempool, possibly with more or fewer signatures.
     #[error("the transaction is already in the mempool")]
     Duplicate,
-    /// Another transaction of the account with this nonce waits.
+    /// The mempool holds another transaction of the same account with this nonce.
     #[error(
         "the mempool already has another transaction from this account with nonce {0}, and it cannot be \
          replaced"
@@ -27,23 +27,24 @@ pub enum Refused {
     Nonce {
         /// The account's next nonce.
         expected: Nonce,
-        /// The transaction's.
+        /// The nonce of the rejected transaction.
         found: Nonce,
-        /// How far ahead it may be.
+        /// The number of nonces that the mempool accepts, starting at `expected`.
         ahead_max: usize,
     },
-    /// One before it is missing, and enough such wait already.
+    /// An earlier nonce of the account is missing, and there is no room for another transaction that waits
+    /// behind a gap.
     #[error(
         "the mempool has no room for nonce {found} while the account's nonce {missing} is missing. Send \
          that transaction first"
     )]
     Gapped {
-        /// The first that is missing.
+        /// The account's first missing nonce.
         missing: Nonce,
-        /// The transaction's.
+        /// The nonce of the rejected transaction.
         found: Nonce,
     },
-    /// The pool is full, for this account at least.
+    /// The mempool is full, or the account has used up its share of it.
     #[error("the mempool is full. Try again after more blocks have been committed")]
     Full,
 }
@@ -61,10 +62,11 @@ impl From<Refused> for Rejection {
 }
 
 impl Limits {
-    /// Whether a transaction with this nonce may wait, given its account's next.
+    /// Checks that the nonce `found` is in the accepted range, which starts at the account's next nonce
+    /// `expected`.
     ///
     /// # Errors
-    /// When the nonce is used, or too far ahead.
+    /// Fails if the nonce is already used, or is too far ahead.
     pub const fn check_nonce(&self, expected: Nonce, found: Nonce) -> Result<(), Refused> {
         let ahead_max = self.per_account_max;
         match found.0.checked_sub(expected.0) {
@@ -75,19 +77,19 @@ impl Limits {
 }
 
 impl Mempool {
-    /// [`Self::take_in`] for who need not know what left.
+    /// Adds a transaction like [`Self::take_in`], but does not return the evicted transactions.
     ///
     /// # Errors
-    /// Says why not; the pool is then unchanged.
+    /// Returns the reason for the rejection. The mempool is then unchanged.
     pub fn insert(&mut self, transaction: Transaction, next: Nonce, now: TimestampMs) -> Result<(), Refused> {
         self.take_in(transaction, next, now).map(drop)
     }
 
-    /// Takes in a checked transaction; `next` is its account's next nonce at the committed tip. Gives what had to leave for
-    /// it.
+    /// Adds a validated transaction, and returns the transactions that were evicted to make room for it.
+    /// `next` is the account's next nonce in the last committed state.
     ///
     /// # Errors
-    /// Says why not; then nothing has left.
+    /// Returns the reason for the rejection. No transaction is evicted in that case.
     pub fn take_in(
         &mut self,
         transaction: Transaction,

@@ -1,33 +1,34 @@
-//! Waiting transactions in the order in which they came: it can be entered at any place, so a page costs the same
-//! wherever it is.
+//! Keeps the pending transactions in order of arrival. Iteration can start at any position, so a late page of
+//! a listing costs about as much as the first one.
 
 use quorate_types::ids::TimestampMs;
 use quorate_types::transaction::Transaction;
 use std::collections::{BTreeMap, btree_map};
 
-/// Arrivals that are counted together.
+/// Number of consecutive arrival numbers that form one span. Counts per span let an iterator skip whole
+/// spans.
 const SPAN: u64 = 1_024;
 
 #[derive(Debug)]
 struct Arrival {
     at: TimestampMs,
     transaction: Transaction,
-    /// Whether nothing before it is missing.
+    /// Whether all earlier nonces of the transaction's account are present.
     ready: bool,
 }
 
-/// All that wait, by arrival.
+/// All pending transactions, indexed by arrival number.
 #[derive(Debug, Default)]
 pub(super) struct Arrivals {
     all: BTreeMap<u64, Arrival>,
-    /// How many are not ready, and how many are, in each span that has any. No more spans than have come while the oldest
-    /// waits.
+    /// The numbers of unready and of ready transactions in each non-empty span. Its size is bounded by the
+    /// arrivals since the oldest pending transaction.
     counts: BTreeMap<u64, [usize; 2]>,
     next: u64,
 }
 
 impl Arrivals {
-    /// One has come, and is not ready yet; gives which arrival it is.
+    /// Records a new transaction as not ready, and returns its arrival number.
     pub(super) fn push(&mut self, at: TimestampMs, transaction: Transaction) -> u64 {
         let arrival = self.next;
         self.next += 1;
@@ -36,7 +37,7 @@ impl Arrivals {
         arrival
     }
 
-    /// Whether something is missing before it has changed.
+    /// Records whether a transaction is ready, which means that no earlier nonce of its account is missing.
     pub(super) fn set_ready(&mut self, arrival: u64, ready: bool) {
         let Some(found) = self.all.get_mut(&arrival) else { return };
         if std::mem::replace(&mut found.ready, ready) != ready {
@@ -59,18 +60,19 @@ impl Arrivals {
         self.all.get(&arrival).map(|found| &found.transaction)
     }
 
-    /// What has waited longest, and since when.
+    /// Returns the oldest pending transaction and its arrival time.
     pub(super) fn first(&self) -> Option<(TimestampMs, &Transaction)> {
         self.all.first_key_value().map(|(_, first)| (first.at, &first.transaction))
     }
 
-    /// Those that are ready, or those that are not, the oldest first.
+    /// Iterates over either the ready or the unready transactions, oldest first.
     pub(super) fn of(&self, ready: bool) -> Oldest<'_> {
         Oldest { ready, all: &self.all, spans: self.counts.iter(), span: self.all.range(0..0) }
     }
 }
 
-/// Of those that are ready, or are not, the oldest first. What is passed over by `skip` or `nth` is counted, not looked at.
+/// An iterator over either the ready or the unready transactions, oldest first. `skip` and `nth` jump over
+/// whole spans without visiting their transactions.
 pub(super) struct Oldest<'a> {
     ready: bool,
     all: &'a BTreeMap<u64, Arrival>,

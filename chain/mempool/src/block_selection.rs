@@ -1,41 +1,45 @@
-//! What comes next of the pool, and what a block gets.
+//! Selects the transactions for the next block, and finds the oldest transaction that it could include.
 
 use super::Mempool;
 use super::account_queue::Queue;
 use quorate_types::ids::{AccountId, Height, Nonce};
 use quorate_types::transaction::Transaction;
 
-/// Accounts that stand aside and are looked at again each time.
+/// Maximum number of deferred accounts that one call checks again.
 pub(super) const AGAIN_MAX: usize = 64;
-/// Accounts in line whose next transaction is looked at in vain before a block does without the rest.
+/// Number of unsuitable transactions after which block selection stops looking at further accounts.
 pub(super) const PASSED_MAX: usize = 1_024;
 
-/// Whether a waiting transaction could be in the next block.
+/// Whether a pending transaction could be included in the next block.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Chance {
-    /// It could not.
+    /// The next block cannot include the transaction.
     None,
-    /// It could, and need not: no primary is suspected for it now.
+    /// The next block could include the transaction, but the primary is not suspected of censorship for
+    /// omitting it.
     Excused,
-    /// It could.
+    /// The next block could include the transaction, and the primary is expected to include it.
     Due,
 }
 
-/// What of the pool the next block could hold.
+/// A summary of the pending transactions that the next block could include.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct Upcoming {
-    /// Whether there is anything.
+    /// Whether the next block could include any pending transaction.
     pub any: bool,
-    /// What has been its account's next for longest, beside the excused (R38, R40).
+    /// The includable transaction that has been its account's next for the longest time. Censorship detection
+    /// watches it, so excused transactions are ignored (R38, R40).
     pub oldest: Option<Transaction>,
 }
 
 impl Mempool {
-    /// Transactions for the block at `height`, one an account in turn, each with its account's next nonce; the account
-    /// that was served longest ago is the first. `next_nonce` reads an account's next nonce at the parent's state; `admit` is
-    /// asked of each that fits, in order, and what it refuses takes no place. What it
-    /// costs grows with the block, not with the pool, unless most of the pool is in blocks in flight.
+    /// Selects the transactions for the block at `height`. Accounts take turns, each contributing the
+    /// transaction with its next nonce, and the account that was served longest ago goes first.
+    ///
+    /// `next_nonce` reads an account's next nonce in the parent block's state. `admit` is called in order for
+    /// each transaction that fits, and one that it rejects uses no space. The cost grows with the size of the
+    /// block and not of the mempool, unless most of the mempool is already in uncommitted blocks.
     pub fn batch(
         &self,
         height: Height,
@@ -68,9 +72,9 @@ impl Mempool {
         batch.chosen
     }
 
-    /// Waiting transactions that could come first of their accounts in a block at `height` on the state whose nonces
-    /// `next_nonce` reads, and that `admitted` lets in there; the one that has been its account's next for longest is
-    /// the first.
+    /// Returns each account's next transaction, if it is still valid at `height` and `admitted` accepts it.
+    /// `next_nonce` reads the accounts' nonces in the parent state. The transaction that has been its
+    /// account's next for the longest time comes first.
     pub fn includable(
         &self,
         height: Height,
@@ -83,10 +87,13 @@ impl Mempool {
         })
     }
 
-    /// The first of [`Self::includable`]. Accounts whose next transaction could not be in that block stand aside from
-    /// now on, where it keeps nobody out; some of those who do are looked at again each time, and back in line if theirs
-    /// could. Who has an excused one goes to the end of the line. So what this costs follows from what has come and changed,
-    /// not from the pool.
+    /// Finds the first transaction of [`Self::includable`] that is not excused, and reorders the accounts on
+    /// the way.
+    ///
+    /// An account whose next transaction cannot be included is deferred, so that it delays no other. Each
+    /// call checks some deferred accounts again, and returns them to the round robin if their transaction has
+    /// become includable. An account whose transaction is excused moves to the back. The cost therefore
+    /// depends on the changes since the last call, and not on the size of the mempool.
     pub fn upcoming(
         &mut self,
         height: Height,
@@ -125,14 +132,14 @@ impl Mempool {
         found
     }
 
-    /// These accounts stand aside: what they have next can't be in a block now.
+    /// Defers these accounts, because their next transactions cannot be included in a block at present.
     pub fn defer(&mut self, accounts: &[AccountId]) {
         for account in accounts {
             self.stand(*account, true);
         }
     }
 
-    /// To the end of the line, or of those who stand aside.
+    /// Moves an account to the back of the round robin, or of the deferred accounts if `aside` is set.
     fn stand(&mut self, account: AccountId, aside: bool) {
         let Some(queue) = self.accounts.get_mut(&account) else { return };
         let Some(place) = queue.place else { return };
@@ -151,13 +158,13 @@ fn is_valid_at(transaction: &Transaction, height: Height) -> bool {
     valid_until == Height::ZERO || valid_until >= height
 }
 
-/// What is chosen for a block.
+/// The transactions selected for a block so far, and the block's limits.
 struct Batch<A> {
     height: Height,
     transactions_max: usize,
     bytes_max: usize,
     bytes: usize,
-    /// Transactions that did not get in.
+    /// Number of transactions that were examined but not selected.
     passed: usize,
     admit: A,
     chosen: Vec<Transaction>,
@@ -168,7 +175,8 @@ impl<A: FnMut(&Transaction) -> bool> Batch<A> {
         self.chosen.len() >= self.transactions_max || self.bytes >= self.bytes_max
     }
 
-    /// Whether the transaction of a queue with this nonce is there, valid, and fits.
+    /// Selects the queue's transaction with this nonce if it exists, is valid and fits. Returns whether it
+    /// did.
     fn take(&mut self, queue: &Queue, nonce: Nonce) -> bool {
         let Some(transaction) = queue.get(nonce) else { return false };
         let bytes = self.bytes + transaction.bytes().len();

@@ -19,7 +19,7 @@ impl Mempool {
             Some(Place::Line(_)) => Some(Rank::Behind),
             None => None,
         };
-        // What the account has behind it makes room for it, as far as the account's own bound is concerned.
+        // To stay within the per-account limit, a ready transaction may evict the account's own gapped ones.
         let behind_it = if gapped { 0 } else { share.gapped.bytes };
         let own_max = self.limits.account_bytes_max();
         if (own + bytes).saturating_sub(own_max) > behind_it {
@@ -47,7 +47,8 @@ impl Mempool {
         left
     }
 
-    /// Bytes that would be too much with so many more; at least one if it is a transaction too many.
+    /// Returns by how many bytes a new transaction of this size would exceed the limits. The result is at
+    /// least 1 if it would exceed a limit on the number of transactions.
     fn excess(&self, bytes: usize, gapped: bool) -> usize {
         let over = |amount: Amount, transactions_max: usize, bytes_max: usize| {
             let too_many = amount.transactions >= transactions_max;
@@ -61,8 +62,9 @@ impl Mempool {
         of_all.max(over(self.shares.total().gapped, limits.gapped_max, limits.gapped_bytes_max()))
     }
 
-    /// Three quarters of the pool are safe for what is next in line and long; beyond, the last to come gives way to a
-    /// short one.
+    /// Checks whether a new transaction may evict another account's next transaction. Only a short one may,
+    /// and only while long next transactions fill more than three quarters of the mempool. The newest of
+    /// those is evicted.
     fn may_displace_long(&self, bytes: usize) -> bool {
         bytes <= SHORT_BYTES_MAX && self.turns.long_bytes() > self.limits.bytes_max / 4 * 3
     }

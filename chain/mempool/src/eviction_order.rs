@@ -1,11 +1,11 @@
-//! How much each account has in the pool beside what it has next. When the pool is full, whoever has most of what is
-//! furthest from a block gives way.
+//! Tracks how much each account holds besides its next transaction. A full mempool evicts the transactions
+//! that are furthest from inclusion, from the account that holds the most of them.
 
 use quorate_types::ids::AccountId;
 use std::collections::BTreeSet;
 use std::ops::{Add, Sub};
 
-/// Some transactions.
+/// A number of transactions and their total size in bytes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Amount {
     pub(super) transactions: usize,
@@ -28,18 +28,18 @@ impl Sub for Amount {
     }
 }
 
-/// How far a transaction is from a block, the furthest last.
+/// How far a transaction is from inclusion in a block. Higher ranks are evicted first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Rank {
-    /// It follows one that can be executed.
+    /// The transaction follows an executable transaction of its account, with no gap in the nonces.
     Behind,
-    /// It is, or follows, one that can't be in a block now.
+    /// The account is deferred, because its next transaction cannot be included in a block at present.
     Aside,
-    /// One before it is missing.
+    /// An earlier nonce of the transaction's account is missing.
     Gapped,
 }
 
-/// What an account has of each rank.
+/// The number and size of an account's transactions in each eviction rank.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Share {
     pub(super) behind: Amount,
@@ -60,7 +60,7 @@ impl Share {
         }
     }
 
-    /// Of all ranks.
+    /// Returns the sum over all eviction ranks.
     pub(super) fn all(&self) -> Amount {
         self.behind + self.aside + self.gapped
     }
@@ -74,11 +74,11 @@ impl Share {
     }
 }
 
-/// The shares of all accounts.
+/// The evictable transactions of all accounts, in total and in eviction order.
 #[derive(Debug, Default)]
 pub(super) struct Shares {
     total: Share,
-    /// By rank and bytes: the last gives way first.
+    /// The accounts, ordered by rank and then by their bytes in that rank. Eviction starts at the last entry.
     accounts: BTreeSet<(Rank, usize, AccountId)>,
 }
 
@@ -102,14 +102,16 @@ impl Shares {
         }
     }
 
-    /// Who gives way first.
+    /// Returns the account from which the next transaction is evicted.
     pub(super) fn first_to_go(&self) -> Option<AccountId> {
         self.accounts.last().map(|(.., account)| *account)
     }
 
-    /// Whether others make room for a transaction of this rank and length, of which so much is too much, when its
-    /// account has so many bytes of the rank already: what is further from a block does, and what is as far if
-    /// its account keeps more than this one then has.
+    /// Checks whether other transactions may be evicted for a new one of size `bytes` in `rank`. `excess` is
+    /// the number of bytes to free, and `own` is what the sender already holds in that rank.
+    ///
+    /// Transactions of a higher rank may always be evicted. Those of the same rank may be evicted only if
+    /// their account would still hold more than the sender.
     pub(super) fn yield_to(&self, rank: Rank, own: usize, bytes: usize, excess: usize) -> bool {
         let further = self.total.ranks().into_iter().filter(|(other, _)| *other > rank);
         if further.map(|(_, amount)| amount.bytes).sum::<usize>() >= excess {

@@ -1,35 +1,40 @@
-//! Transactions that wait for a block: a queue of consecutive nonces an account, fair across accounts.
+//! The mempool, which holds pending transactions in one nonce-ordered queue per account and serves the
+//! accounts fairly.
 //!
-//! What comes in has been checked (form, authority, signatures). The pool is bounded in transactions and bytes, of all,
-//! of one account, and of those that wait for a nonce that is missing. Committed transactions leave at once, expired ones
-//! when their height passes, all others after [`Limits::age_max_ms`]. The mempool never replaces a waiting transaction:
-//! there are no fees by which to choose, and another validator may hold the first one. Its owner can remove one that has
-//! become invalid.
+//! The caller has already checked each transaction's form, authorisation and signatures. The number and the
+//! size of transactions are limited in total, per account, and for those that wait behind a missing nonce.
+//! Committed transactions are removed at once, expired ones when their last valid height passes, and all
+//! others after [`Limits::age_max_ms`]. The mempool never replaces a pending transaction, because there are
+//! no fees by which to choose and another validator may hold the first one. The task that owns the mempool
+//! can remove a transaction that has become invalid.
 //!
-//! A full pool makes room for what is closer to a block. The first to go is what waits behind a gap, then what can't be in
-//! a block now and what follows it, then what follows others of its account; of each, the last one of whoever has most. So
-//! an account's next transaction gets in whatever others have queued up, and once in it stays:
+//! A full mempool evicts the transactions that are furthest from inclusion. First come those behind a nonce
+//! gap, then those of accounts whose next transaction cannot be included at present, then those that follow
+//! another of their account. Within each class, the account that holds the most loses its last transaction.
+//! An account's next transaction is therefore accepted and kept, however much others have queued:
 //!
-//! - Who spends nothing holds what nobody else wants: none of it can be executed, and all of it gives way.
-//! - Who has many accounts holds their next transactions. Those are executed in turn, and he pays for each. A quarter
-//!   of the pool is out of reach of long ones: short ones displace the long one that came last.
+//! - An attacker who spends nothing can only occupy unused space, because transactions that cannot execute
+//!   are evicted.
+//! - An attacker with many accounts can fill the mempool with their next transactions, but these execute in
+//!   turn and each must be paid for. Long transactions cannot keep short ones out of the last quarter of the
+//!   mempool, because a short one evicts the newest long one.
 //!
-//! What has waited longest to be its account's next therefore leaves no pool but by a block (R38). Pools differ: what one
-//! node holds, another may have had no room for. That keeps no primary from including it: a pool that refuses a next
-//! transaction is full of others that blocks can hold, so its blocks are full, and no primary is suspected for a full
-//! block. Once they are not, there is room in the pool as well, and whoever still waits for the transaction sends it
-//! again.
+//! The transaction that has been its account's next for the longest time is therefore never evicted (R38).
+//! Mempools differ, so a primary may have had no room for a transaction that another node holds. Such a
+//! primary is not suspected of censorship: its mempool is full of includable transactions, so its blocks are
+//! full, and a full block never raises suspicion. Once its blocks have room, so has its mempool, and the
+//! nodes that still hold the transaction send it again.
 //!
-//! | file | what |
+//! | file | content |
 //! | --- | --- |
 //! | `admission.rs` `limits.rs` | which transactions are accepted, and how many |
 //! | `account_queue.rs` | the transactions of one account |
-//! | `round_robin.rs` | the accounts that have one with their next nonce, in turn |
-//! | `eviction_order.rs` | how much each has beside that |
-//! | `eviction.rs` | who gives way to whom |
-//! | `block_selection.rs` | what comes next, and what a block gets |
+//! | `round_robin.rs` | the order in which accounts with a ready transaction are served |
+//! | `eviction_order.rs` | how much each account holds besides its next transaction |
+//! | `eviction.rs` | eviction from a full mempool |
+//! | `block_selection.rs` | the selection of transactions for a block |
 //! | `dropped.rs` | the transactions that recently left without being committed |
-//! | `arrival_order.rs` | all of them in the order in which they came |
+//! | `arrival_order.rs` | all transactions in order of arrival |
 
 mod account_queue;
 mod admission;
@@ -57,7 +62,7 @@ use quorate_types::transaction::Transaction;
 use round_robin::Turns;
 use std::collections::{BTreeSet, VecDeque};
 
-/// Waiting transactions. Owned by one task.
+/// The pending transactions of a node. A single task owns the mempool.
 #[derive(Debug)]
 pub struct Mempool {
     limits: Limits,
@@ -66,26 +71,27 @@ pub struct Mempool {
     turns: Turns,
     shares: Shares,
     arrivals: Arrivals,
-    /// Those that no primary is suspected for (R40).
+    /// The transactions whose omission does not make this node suspect the primary of censorship (R40).
     excused: HashSet<TransactionId>,
-    /// Arrivals by the last height at which they may execute.
+    /// The last valid height and the arrival number of each transaction that can expire.
     expiries: BTreeSet<(Height, u64)>,
-    /// Those that this node passes on, and when it did last: the one of longest ago first; with some that have left.
+    /// The transactions that this node relays, with the time of the last relay, oldest first. It may still
+    /// list some that have left the mempool.
     sent: VecDeque<(TimestampMs, TransactionId)>,
     bytes: usize,
     displaced: u64,
     dropped: Dropped,
 }
 
-/// What was passed on and has left is kept up to so many, beside as many as wait.
+/// `sent` is cleaned once its stale entries exceed the number of pending transactions by this much.
 const LEFT_MAX: usize = 1_024;
-/// Transactions that are given up at once for their age; the others a little later.
+/// Maximum number of transactions that one call drops for their age. Later calls drop the rest.
 const GIVEN_UP_MAX: usize = 4_096;
-/// Bytes of a transaction that is short. A payment has two hundred.
+/// Maximum size in bytes of a transaction that counts as short for eviction. A payment has about 200 bytes.
 const SHORT_BYTES_MAX: usize = 1_024;
 
 impl Mempool {
-    /// An empty pool.
+    /// Creates an empty mempool.
     #[must_use]
     pub fn new(limits: Limits) -> Self {
         Self {
@@ -104,50 +110,51 @@ impl Mempool {
         }
     }
 
-    /// How many transactions wait.
+    /// Returns the number of pending transactions.
     #[must_use]
     pub fn len(&self) -> usize {
         self.ids.len()
     }
 
-    /// Whether none waits.
+    /// Returns whether the mempool holds no transaction.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.ids.is_empty()
     }
 
-    /// Bytes of all waiting transactions.
+    /// Returns the total size of all pending transactions, in bytes.
     #[must_use]
     pub const fn bytes(&self) -> usize {
         self.bytes
     }
 
-    /// How many wait for a nonce that is missing.
+    /// Returns the number of transactions that wait behind a missing nonce.
     #[must_use]
     pub const fn gapped(&self) -> usize {
         self.shares.total().gapped.transactions
     }
 
-    /// How many have given way to others so far.
+    /// Returns the number of transactions that have been evicted to make room for others.
     #[must_use]
     pub const fn displaced(&self) -> u64 {
         self.displaced
     }
 
-    /// Whether what nothing keeps from a block comes to so many transactions, or so many bytes.
+    /// Returns whether the includable transactions reach the given count or the given size in bytes. Gapped
+    /// and deferred transactions do not count.
     #[must_use]
     pub fn fills(&self, transactions: usize, bytes: usize) -> bool {
         let kept = self.shares.total().gapped + self.shares.total().aside;
         self.len() - kept.transactions >= transactions || self.bytes - kept.bytes >= bytes
     }
 
-    /// Whether a transaction waits.
+    /// Returns whether the transaction is in the mempool.
     #[must_use]
     pub fn contains(&self, id: TransactionId) -> bool {
         self.ids.contains_key(&id)
     }
 
-    /// A waiting transaction.
+    /// Returns the pending transaction with this id.
     #[must_use]
     pub fn get(&self, id: TransactionId) -> Option<&Transaction> {
         let (account, nonce) = self.ids.get(&id)?;
@@ -171,7 +178,8 @@ impl Mempool {
         self.dropped.get(id)
     }
 
-    /// Changes an account's queue, and all that follows from it; one that becomes empty goes.
+    /// Applies `change` to an account's queue, and updates the round robin, the eviction order and the ready
+    /// flags. A queue that becomes empty is removed.
     fn change<T>(&mut self, account: AccountId, change: impl FnOnce(&mut Queue) -> T) -> Option<T> {
         let queue = self.accounts.get_mut(&account)?;
         let (ready, end, share) = (queue.ready(), queue.end(), queue.share());
@@ -193,7 +201,7 @@ impl Mempool {
         Some(changed)
     }
 
-    /// These have left their queue.
+    /// Removes transactions that have left their account's queue from the mempool's other indexes.
     fn forget(&mut self, left: impl IntoIterator<Item = Waiting>) {
         for Waiting { transaction, arrival } in left {
             self.ids.remove(&transaction.id());
@@ -204,7 +212,7 @@ impl Mempool {
         }
     }
 
-    /// Takes one out that can be committed no more.
+    /// Removes a transaction that can no longer be committed, and remembers it as dropped.
     pub fn remove(&mut self, id: TransactionId) -> Option<Transaction> {
         let (account, nonce) = *self.ids.get(&id)?;
         let waiting = self.change(account, |queue| queue.remove(nonce))??;
@@ -214,34 +222,35 @@ impl Mempool {
         Some(transaction)
     }
 
-    /// No primary is suspected for this one any more, as long as it waits (R40).
+    /// Excuses a pending transaction, so that no primary is suspected of censorship for omitting it (R40).
     pub fn excuse(&mut self, id: TransactionId) {
         if self.ids.contains_key(&id) {
             self.excused.insert(id);
         }
     }
 
-    /// Whether it was excused.
+    /// Returns whether the transaction is exempt from censorship detection (see `excuse`).
     #[must_use]
     pub fn is_excused(&self, id: TransactionId) -> bool {
         self.excused.contains(&id)
     }
 
-    /// Waiting transactions that nothing before them is missing for, the oldest first. Skipping some costs next to nothing.
+    /// Returns the transactions that wait behind no missing nonce, oldest first, with their arrival times.
+    /// Skipping entries is cheap.
     pub fn oldest(&self) -> impl Iterator<Item = (TimestampMs, &Transaction)> {
         self.arrivals.of(true)
     }
 
-    /// So many of all that wait, after so many others: the oldest first, and behind them those that something is missing
-    /// for.
+    /// Returns up to `take` pending transactions after skipping `skip`. Ready transactions come before those
+    /// behind a nonce gap, and each group is ordered oldest first.
     pub fn page(&self, skip: usize, take: usize) -> impl Iterator<Item = &Transaction> {
-        // Each kind is passed over by itself: together they would be looked at one by one.
+        // Skip within each group, because skipping on the chained iterator would visit every transaction.
         let gapped = self.arrivals.of(false).skip(skip.saturating_sub(self.len() - self.gapped()));
         self.arrivals.of(true).skip(skip).chain(gapped).take(take).map(|(_, transaction)| transaction)
     }
 
-    /// What to tell others of (R33, R38): this one first, if it waits, then the oldest of those that came no later than
-    /// this.
+    /// Returns the transactions to relay to peers (R33, R38): `first` if it is pending, then the ready
+    /// transactions that arrived no later than `since`, oldest first.
     pub fn relayed(
         &self,
         first: Option<TransactionId>,
@@ -252,7 +261,7 @@ impl Mempool {
         first.and_then(|id| self.get(id)).into_iter().chain(others)
     }
 
-    /// A waiting transaction was passed on to others.
+    /// Records that a pending transaction was relayed to peers at time `now`.
     pub fn sent(&mut self, id: TransactionId, now: TimestampMs) {
         self.sent.push_back((now, id));
         if self.sent.len() > 2 * self.ids.len() + LEFT_MAX {
@@ -260,8 +269,9 @@ impl Mempool {
         }
     }
 
-    /// What still waits of those that were passed on so long ago and not since, the one of longest ago first, up to
-    /// so many and so many bytes with four more for each; from now on they count as passed on just now.
+    /// Returns the pending transactions that were last relayed at least `age_ms` ago, oldest first, and marks
+    /// them as relayed at `now`. The result stays within `transactions_max` and `bytes_max`, where each
+    /// transaction counts 4 extra bytes.
     pub fn send_again(
         &mut self,
         now: TimestampMs,
@@ -287,8 +297,8 @@ impl Mempool {
         again
     }
 
-    /// Takes out what a committed block at `height` has used or made impossible: its transactions, others
-    /// with the same nonces, and what has expired.
+    /// Removes the transactions of the block committed at `height`, other transactions with the same nonces,
+    /// and transactions that have expired.
     pub fn committed(&mut self, height: Height, transactions: &[Transaction]) {
         for transaction in transactions {
             let body = transaction.body();
@@ -308,7 +318,7 @@ impl Mempool {
         }
     }
 
-    /// Gives up what has waited too long, some thousand at a time; gives it back.
+    /// Removes and returns the transactions that are older than `age_max_ms`, at most 4,096 per call.
     pub fn expire(&mut self, now: TimestampMs) -> Vec<Transaction> {
         let mut given_up = Vec::new();
         while given_up.len() < GIVEN_UP_MAX

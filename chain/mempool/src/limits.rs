@@ -2,30 +2,33 @@
 
 use quorate_types::transaction::TRANSACTION_BYTES_MAX;
 
-/// What the pool may hold.
+/// The capacity limits of the mempool.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// Most transactions.
+    /// Maximum number of transactions.
     pub transactions_max: usize,
-    /// Most bytes of transactions.
+    /// Maximum total size of all transactions, in bytes.
     pub bytes_max: usize,
-    /// Most transactions of one account; also how far a nonce may be ahead of the account's next.
+    /// Maximum number of transactions per account. It also limits how far a nonce may be ahead of the
+    /// account's next nonce.
     pub per_account_max: usize,
-    /// Most transactions, of all accounts together, that wait for a nonce that is missing.
+    /// Maximum number of transactions that wait behind a missing nonce, over all accounts.
     pub gapped_max: usize,
-    /// Milliseconds after which a transaction is given up.
+    /// Time in milliseconds after which a pending transaction is dropped.
     pub age_max_ms: u64,
 }
 
 impl Limits {
-    /// Most bytes of one account: an eighth of all, and any transaction fits in.
+    /// Returns the maximum bytes per account: an eighth of `bytes_max`, but at least the largest valid
+    /// transaction.
     #[must_use]
     pub const fn account_bytes_max(&self) -> usize {
         let eighth = self.bytes_max / 8;
         if eighth < TRANSACTION_BYTES_MAX { TRANSACTION_BYTES_MAX } else { eighth }
     }
 
-    /// Most bytes that wait for a nonce that is missing: as many.
+    /// Returns the maximum total bytes of transactions behind a missing nonce, which equals the limit per
+    /// account.
     #[must_use]
     pub const fn gapped_bytes_max(&self) -> usize {
         self.account_bytes_max()

@@ -1,25 +1,26 @@
-//! Whose turn it is: the accounts that have a transaction with their next nonce.
+//! The round robin over the accounts that have a pending transaction with their next nonce.
 
 use super::SHORT_BYTES_MAX;
 use quorate_types::ids::AccountId;
 use std::collections::BTreeMap;
 
-/// Where an account stands.
+/// An account's position, either in the round robin or among the deferred accounts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Place {
-    /// Its next transaction can be in a block, as far as the pool knows.
+    /// The account is in the round robin. As far as the mempool knows, its next transaction can be included.
     Line(u64),
-    /// It was found that it can't be in one now.
+    /// The account is deferred, because its next transaction cannot be included in a block at present.
     Aside(u64),
 }
 
-/// Who has just been served, or is new, is the last in line.
+/// The order in which accounts are served. A new account, or one that has just been served, goes to the back.
 #[derive(Debug, Default)]
 pub(super) struct Turns {
     line: BTreeMap<u64, AccountId>,
-    /// Who has not been looked at for longest is the first.
+    /// The deferred accounts, starting with the one that was checked longest ago.
     aside: BTreeMap<u64, AccountId>,
-    /// Those in line whose next transaction is not short, and its bytes.
+    /// The accounts in the round robin whose next transaction exceeds `SHORT_BYTES_MAX`, with its size in
+    /// bytes.
     long: BTreeMap<u64, (AccountId, usize)>,
     long_bytes: usize,
     next: u64,
@@ -31,7 +32,7 @@ impl Turns {
         self.next
     }
 
-    /// To the end of the line, with a next transaction of so many bytes.
+    /// Appends an account to the round robin. `bytes` is the size of its next transaction.
     pub(super) fn queue_up(&mut self, account: AccountId, bytes: usize) -> Place {
         let place = self.next();
         self.line.insert(place, account);
@@ -68,12 +69,12 @@ impl Turns {
         self.aside.values().copied()
     }
 
-    /// Bytes of what is next in line and not short.
+    /// Returns the total size of the long next transactions in the round robin, in bytes.
     pub(super) const fn long_bytes(&self) -> usize {
         self.long_bytes
     }
 
-    /// Of those, who came last.
+    /// Returns the account that most recently joined the round robin with a long transaction.
     pub(super) fn last_long(&self) -> Option<AccountId> {
         self.long.last_key_value().map(|(_, (account, _))| *account)
     }

@@ -1,4 +1,4 @@
-//! Order and bounds of the pool; `fairness.rs`: who gets in when it is full.
+//! Tests of the mempool's ordering and limits. `fairness.rs` tests eviction.
 
 mod fairness;
 
@@ -165,7 +165,7 @@ fn so_many_wait_for_one_that_is_missing_and_then_it_must_come_first() {
     let refused = Refused::Gapped { missing: Nonce(0), found: Nonce(2) };
     pool.insert(transaction(4, 3, 0), Nonce(0), NOW).unwrap();
     assert_eq!(pool.insert(transaction(4, 2, 0), Nonce(0), NOW), Err(refused));
-    // What another block settled counts as there.
+    // A nonce that a committed block has used does not count as missing.
     pool.committed(Height(1), &[transaction(4, 2, 0)]);
     assert_eq!(pool.gapped(), 2);
     assert_eq!(ids(&pool), [(1, 1), (1, 2), (1, 0), (1, 3), (4, 3)], "as they came");
@@ -188,7 +188,7 @@ fn what_was_passed_on_is_passed_on_again_in_turn_until_it_has_left() {
     pool.committed(Height(1), &all[2..3]);
     assert!(pool.send_again(at(25), 10, 9, 1 << 20).is_empty());
     assert_eq!(pool.send_again(at(35), 10, 9, 1 << 20), [all[3].clone(), all[0].clone(), all[1].clone()]);
-    // Those that have left are forgotten, whatever comes.
+    // Transactions that have left the mempool are forgotten, however many are relayed.
     for _ in 0..2 * LEFT_MAX {
         pool.sent(all[2].id(), NOW);
     }
@@ -223,7 +223,7 @@ fn what_has_left_takes_no_memory() {
         assert!(pool.sent.len() <= LEFT_MAX + 3);
     }
     assert!(pool.is_empty() && pool.accounts.is_empty());
-    // Not even if it could have been in a block for long.
+    // This holds even if a block could have included the transaction long ago.
     let next = transaction(1, 0, u64::MAX);
     pool.insert(next.clone(), Nonce(0), NOW).unwrap();
     pool.committed(Height(1), &[next]);
@@ -237,8 +237,8 @@ mod model {
     proptest! {
         #![proptest_config(ProptestConfig::with_cases(64))]
 
-        /// Whatever comes and is committed: counts are those of what is there, and a batch has each account's next
-        /// ones in order.
+        /// After any sequence of insertions and commits, the counters match the content, and a batch has each
+        /// account's next transactions in nonce order.
         #[test]
         fn counts_and_batches_are_right(steps in prop::collection::vec((1u8..4, 0u64..6, 0u8..3), 1..60)) {
             let mut pool = small();
@@ -272,7 +272,8 @@ mod model {
     }
 }
 
-/// What can't be admitted takes neither a place nor bytes from those behind it, and stands behind them once that is known.
+/// A transaction that `admit` rejects uses no space in the block, and its account moves behind the others
+/// once it is deferred.
 #[test]
 fn what_is_not_admitted_keeps_nobody_out() {
     let mut pool = small();
@@ -293,7 +294,7 @@ fn what_is_not_admitted_keeps_nobody_out() {
     assert_eq!((pool.turns.line().count(), pool.turns.aside().count(), pool.len()), (1, 3, 4));
 }
 
-/// A block is filled by what could be in it, not by what waits for a nonce that is missing.
+/// Only includable transactions count towards a full block. Those behind a missing nonce do not.
 #[test]
 fn what_waits_behind_a_gap_fills_no_block() {
     let mut pool = small();

@@ -1,4 +1,4 @@
-//! Who gets in when the pool is full, and who gives way.
+//! Tests of which transactions a full mempool accepts, and which it evicts.
 
 use super::super::block_selection::{AGAIN_MAX, Chance, PASSED_MAX};
 use super::super::eviction_order::Amount;
@@ -21,7 +21,7 @@ fn account(from: u32) -> AccountId {
     key(from).public().into()
 }
 
-/// A payment of about two hundred bytes, or data of about so many.
+/// Builds a payment of about 200 bytes, or a data transaction of about `bytes` bytes.
 fn sized(from: u32, nonce: u64, bytes: usize) -> Transaction {
     let (key, memo) = (key(from), Bytes::default());
     let own: AccountId = key.public().into();
@@ -74,7 +74,7 @@ fn bytes_behind_a_gap_are_bounded_and_who_has_most_of_them_gives_way() {
     let refused = Refused::Gapped { missing: Nonce(0), found: Nonce(2) };
     assert_eq!(put(&mut pool, 2, 2, 28_000), Err(refused), "then it would have most");
     assert_eq!(pool.displaced(), 1);
-    // What is missing comes in whatever waits for it.
+    // The missing nonce is accepted, however many transactions wait behind it.
     put(&mut pool, 1, 3, 10_000).unwrap();
     assert_eq!(put(&mut pool, 1, 0, 0), Ok(Vec::new()));
     assert_eq!(pool.gapped(), 1);
@@ -95,7 +95,8 @@ fn what_one_account_may_have_is_bounded_and_its_next_comes_in_all_the_same() {
     assert_eq!(ids(&put(&mut pool, 2, 0, 20_000).unwrap()), [sized(2, 3, 20_000).id()], "its own last");
 }
 
-/// The order in which others go for an account's next transaction; what comes next of another never does.
+/// An account's next transaction evicts others in order of rank, and never evicts another account's next
+/// transaction.
 #[test]
 fn what_is_furthest_from_a_block_goes_first() {
     let mut pool = Mempool::new(Limits { transactions_max: 8, ..Limits::default() });
@@ -106,7 +107,7 @@ fn what_is_furthest_from_a_block_goes_first() {
     let went = |pool: &mut Mempool, from| ids(&put(pool, from, 0, 0).unwrap());
     let gone = [(5, 1), (3, 0), (1, 2)].map(|(from, nonce)| [sized(from, nonce, 0).id()]);
     assert_eq!([6, 7, 8].map(|from| went(&mut pool, from)), gone);
-    // Others only take from who has more than they then have.
+    // A sender can only evict from an account that would still hold more than the sender.
     assert_eq!(put(&mut pool, 6, 1, 0), Err(Refused::Full));
     let rest = [(1, 1), (2, 1)].map(|(from, nonce)| sized(from, nonce, 0).id());
     let mut last = [went(&mut pool, 9), went(&mut pool, 10)].concat();
@@ -120,7 +121,7 @@ fn what_is_furthest_from_a_block_goes_first() {
     );
 }
 
-/// Many accounts whose next transactions are long fill the pool, and keep no payment out.
+/// Many accounts fill the mempool with long next transactions, and a payment is still accepted.
 #[test]
 fn a_quarter_of_the_pool_is_for_short_ones() {
     const ALL: usize = 256 * 1024;
@@ -175,7 +176,7 @@ fn who_can_t_be_in_a_block_now_stands_aside_and_is_looked_at_again() {
     assert!(matches!(pool.accounts[&account(0)].place, Some(Place::Aside(_))));
 }
 
-/// What is excused for now makes nobody else wait, and is not looked at again and again.
+/// A temporarily excused transaction delays no other account, and is not examined on every call.
 #[test]
 fn whose_next_one_is_excused_goes_to_the_end_of_the_line() {
     let mut pool = Mempool::new(Limits::default());
@@ -221,11 +222,11 @@ fn so_many_are_given_up_at_once() {
     assert_eq!([(); 3].map(|()| pool.expire(later).len()), [GIVEN_UP_MAX, 1, 0]);
 }
 
-/// A page is the same wherever it is entered.
+/// Each page equals the corresponding part of the whole list, wherever it starts.
 #[test]
 fn pages_are_those_of_the_whole_list() {
     let mut pool = Mempool::new(Limits::default());
-    // Of every third account something is missing, and some have left.
+    // Every third account has a nonce gap, and some transactions have left the mempool.
     for from in 0..1_500 {
         for nonce in 0..2 {
             put(&mut pool, from, nonce + u64::from(from % 3 == 0), 0).unwrap();
@@ -248,24 +249,27 @@ fn pages_are_those_of_the_whole_list() {
     }
 }
 
-/// The honest accounts of the model, and those of one who floods the pool.
+/// The model's honest accounts. `FLOOD` has those of the attacker who floods the mempool.
 const HONEST: std::ops::Range<u32> = 0..3;
 const FLOOD: std::ops::Range<u32> = 10..58;
 const LIMITS: Limits =
     Limits { transactions_max: 60, bytes_max: 1 << 20, per_account_max: 8, gapped_max: 12, age_max_ms: 300 };
-/// Who is who in the model.
+/// Maps each account id to its number in the model.
 static ACCOUNTS: LazyLock<HashMap<AccountId, u32>> =
     LazyLock::new(|| HONEST.chain(FLOOD).map(|from| (account(from), from)).collect());
-/// A block takes three long transactions at least, so everybody has a turn after so many.
+/// The block size in bytes. It fits at least three long transactions, so every account is served within
+/// `TURNS` blocks.
 const BLOCK_BYTES: usize = 100 * 1024;
 const TURNS: usize = (FLOOD.end - FLOOD.start + HONEST.end) as usize / 3;
 
 struct Model {
     pool: Mempool,
     next: [u64; FLOOD.end as usize],
-    /// How many transactions of each honest account wait, and how many blocks have come since the first of them could.
+    /// For each honest account, the number of pending transactions and the number of blocks for which the
+    /// first has waited.
     honest: [(u64, usize); HONEST.end as usize],
-    /// Accounts of the flood whose transactions can't be in a block now.
+    /// Flooding accounts whose number modulo 4 is below this value cannot have transactions included at
+    /// present.
     stuck: u32,
     now: TimestampMs,
 }
@@ -276,7 +280,8 @@ impl Model {
         self.pool.take_in(sized(from, next + ahead, bytes), Nonce(next), self.now)
     }
 
-    /// What an honest account has next gets in always; what follows it if there is room.
+    /// Submits a payment from an honest account, and asserts that it is accepted if it has the account's next
+    /// nonce.
     fn pay(&mut self, from: u32) {
         let waiting = self.honest[from as usize].0;
         let taken = self.insert(from, waiting, 0);
@@ -309,7 +314,7 @@ impl Model {
         }
     }
 
-    /// What has left from the end of an honest account's queue, or was too old.
+    /// Recounts the honest accounts' pending transactions after eviction or expiry.
     fn recount(&mut self) {
         for (id, from) in ACCOUNTS.iter().filter(|(_, from)| HONEST.contains(from)) {
             let (next, queue) = (self.next[*from as usize], self.pool.accounts.get(id));
@@ -344,8 +349,8 @@ impl Model {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 96, rng_seed: RngSeed::Fixed(38), ..ProptestConfig::default() })]
 
-    /// Whatever one with many accounts does, by gaps, long ones, or what no block can hold: the pool's bounds hold, an
-    /// honest account's next transaction gets in, stays, and has its turn.
+    /// An attacker with many accounts sends gapped, long or unincludable transactions. The mempool's limits
+    /// still hold, and an honest account's next transaction is accepted, kept and included in turn.
     #[test]
     fn no_flood_keeps_others_out(
         steps in prop::collection::vec((0u8..16, FLOOD, 0u64..4, any::<bool>()), 100..400),
