@@ -1,7 +1,7 @@
-//! The genesis document: who the members are, what the accounts hold, how the chain behaves.
+//! The genesis document, which defines the members, the initial accounts and the chain's parameters.
 //!
-//! Its JSON is for people. The chain id is the hash of its content (the borsh form of what was read), so
-//! spaces and the order of fields make no difference, and nothing else can differ under one id.
+//! The JSON form is meant for people. The chain id is the hash of the borsh encoding of the parsed content.
+//! White space and the order of fields therefore do not affect the id, and every other difference does.
 
 use crate::error::GenesisError;
 use crate::names;
@@ -23,9 +23,10 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::net::SocketAddr;
 
-/// The first version of documents.
+/// The first version of the genesis document format.
 pub const VERSION: u32 = 1;
-/// Versions of documents, and of the rules by which their chains begin. No document has version 2.
+/// Each document version, with the protocol version at which its chain starts. There is no document version
+/// 2.
 const VERSIONS: &[(u32, u16)] = &[
     (VERSION, 1),
     (DEFAULT, 2),
@@ -37,11 +38,12 @@ const DEFAULT: u32 = 3;
 /// The version of documents that have contract settings.
 #[cfg(feature = "v0_5")]
 const WITH_CONTRACTS: u32 = 5;
-/// The version of documents whose chains succeed others, and go on by their rules.
+/// The document version for a successor chain after disaster recovery, which keeps its predecessor's protocol
+/// version.
 const SUCCESSOR: u32 = 4;
-/// Most accounts of a document.
+/// Maximum number of accounts in a genesis document.
 pub const ACCOUNTS_MAX: usize = 50_000;
-/// Longest document, bytes of JSON.
+/// Maximum size of a genesis document's JSON, in bytes.
 pub const DOCUMENT_BYTES_MAX: usize = 32 * 1024 * 1024;
 const _: () = assert!(DOCUMENT_BYTES_MAX == FileKind::GENESIS.bytes_max());
 
@@ -49,20 +51,21 @@ const _: () = assert!(DOCUMENT_BYTES_MAX == FileKind::GENESIS.bytes_max());
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct GenesisAccount {
-    /// What people call it; says nothing to the chain.
+    /// A label for people. It has no effect on the chain's state.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<Text<NAME_BYTES_MAX>>,
-    /// Its first public key.
+    /// The account's address, which is its first public key.
     pub address: AccountId,
-    /// What it holds of the native asset.
+    /// The account's initial balance of the native asset.
     pub balance: Amount,
-    /// The member's organisation that it acts for.
+    /// The member organisation that the account belongs to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub organisation: Option<OrganisationId>,
-    /// What it may do.
+    /// The roles that determine what the account may do.
     #[serde(default = "member", skip_serializing_if = "is_member")]
     pub roles: Roles,
-    /// The keys that act for it, ascending; none: the one that it is named after.
+    /// The keys that can sign for the account, in ascending order. If the list is empty, the address is the
+    /// only key.
     #[serde(default, skip_serializing_if = "no_keys")]
     pub keys: List<AccountKey, 0, ACCOUNT_KEYS_MAX>,
     /// The weight that a transaction's signatures must reach.
@@ -91,7 +94,7 @@ const fn is_one(threshold: &u16) -> bool {
 }
 
 impl GenesisAccount {
-    /// A member without organisation, with the key that it is named after.
+    /// Creates an account with the member role and no organisation, whose only key is its address.
     #[must_use]
     pub fn member(address: AccountId, balance: Amount) -> Self {
         Self {
@@ -149,7 +152,8 @@ struct Document {
     predecessor: Option<Predecessor>,
 }
 
-/// Without a byte for `None`: the version says whether it is there, and other documents keep their ids.
+/// Serialises an optional field without a tag byte. The document's version determines whether the field is
+/// present, so older documents keep their chain ids.
 fn if_any<T: BorshSerialize, W: borsh::io::Write>(
     field: &Option<T>,
     writer: &mut W,
@@ -158,7 +162,7 @@ fn if_any<T: BorshSerialize, W: borsh::io::Write>(
 }
 
 impl Document {
-    /// Of a chain without accounts; refuses names that could deceive people.
+    /// Creates a document without accounts. Rejects names that have invisible characters or look alike.
     fn new(
         members: Vec<Card>,
         parameters: Parameters,
@@ -237,7 +241,7 @@ impl Document {
     }
 }
 
-/// A document that has been checked.
+/// A validated genesis document.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Genesis {
     document: Document,
@@ -246,11 +250,12 @@ pub struct Genesis {
 }
 
 impl Genesis {
-    /// Joins members' cards, in the order of the validators' indices, with accounts and parameters. The chain starts with
-    /// protocol version 2. For version 3, use `merge_with_contracts`.
+    /// Creates a genesis document from the members' validator descriptors, the accounts and the parameters.
+    /// The order of the descriptors sets the validator indices. The chain starts with protocol version 2. For
+    /// version 3, use `merge_with_contracts`.
     ///
     /// # Errors
-    /// Names the first thing that is unsound, or that could deceive people.
+    /// Reports the first value that is invalid or could mislead a reader.
     pub fn merge(
         cards: Vec<Card>,
         accounts: Vec<GenesisAccount>,
@@ -264,7 +269,7 @@ impl Genesis {
     /// Creates the document of a chain that continues from the last state of another (R49), with the given parameters.
     ///
     /// # Errors
-    /// As [`Self::merge`].
+    /// Fails like [`Self::merge`].
     pub fn succeed(
         cards: Vec<Card>,
         predecessor: Predecessor,
@@ -282,11 +287,11 @@ impl Genesis {
         self.document.predecessor.as_ref()
     }
 
-    /// The same for a chain that begins by another version of the rules, as long as some members' programs know no later
-    /// one.
+    /// Returns this document changed so that the chain starts with protocol version `rules`. Use it while
+    /// some members run a release that does not support the default version.
     ///
     /// # Errors
-    /// When this program knows of no such chains.
+    /// Fails if this release cannot start a chain with that protocol version.
     pub fn by_rules(self, rules: u16) -> Result<Self, GenesisError> {
         let found = VERSIONS.iter().find(|(_, known)| *known == rules);
         let (version, _) = *found.ok_or_else(|| GenesisError::NotExact {
@@ -301,7 +306,7 @@ impl Genesis {
     /// proposal enables them.
     ///
     /// # Errors
-    /// As [`Self::merge`].
+    /// Fails like [`Self::merge`].
     #[cfg(feature = "v0_5")]
     pub fn merge_with_contracts(
         cards: Vec<Card>,
@@ -323,16 +328,16 @@ impl Genesis {
         self.document.contracts
     }
 
-    /// The version of the rules by which the chain begins.
+    /// Returns the protocol version with which the chain starts.
     #[must_use]
     pub fn rules(&self) -> u16 {
         self.document.rules().unwrap_or(RULES_LATEST)
     }
 
-    /// Reads a document.
+    /// Parses and validates a genesis document.
     ///
     /// # Errors
-    /// When it is not JSON, says more or less than the fields of a document, or something in it is unsound.
+    /// Fails if the text is not JSON, has unknown or missing fields, or contains an invalid value.
     pub fn from_json(json: &str) -> Result<Self, GenesisError> {
         if json.len() > DOCUMENT_BYTES_MAX {
             return Err(GenesisError::TooLong { max: DOCUMENT_BYTES_MAX });
@@ -343,10 +348,11 @@ impl Genesis {
         Self::exactly(document, &serde_json::from_str(json)?)
     }
 
-    /// The same of JSON that is parsed already, and a `reader` of it. Errors name no line, but browsers need far less code.
+    /// Validates a genesis document whose JSON is already parsed. `reader` must deserialise that same JSON.
+    /// Errors have no line numbers, but browser builds need far less code than with `from_json`.
     ///
     /// # Errors
-    /// As [`Self::from_json`].
+    /// Fails like [`Self::from_json`].
     pub fn from_parsed<'de>(
         json: &serde_json::Value,
         reader: impl serde::Deserializer<'de, Error = serde_json::Error>,
@@ -360,10 +366,10 @@ impl Genesis {
         Self::check(document)
     }
 
-    /// The document for people, all parameters written out.
+    /// Returns the document as readable JSON, with all parameters written out.
     ///
     /// # Errors
-    /// Never for what has been checked; serde_json's type says so.
+    /// Never fails for a validated document. The `Result` comes from `serde_json`.
     pub fn to_json(&self) -> Result<String, GenesisError> {
         Ok(serde_json::to_string_pretty(&self.document)? + "\n")
     }
@@ -395,13 +401,14 @@ impl Genesis {
         Ok(Self { document, validators, chain })
     }
 
-    /// Hash of the content; every signature of the chain binds it.
+    /// Returns the chain id, which is the hash of the document's content. Every signature on the chain covers
+    /// it.
     #[must_use]
     pub const fn chain_id(&self) -> ChainId {
         self.chain
     }
 
-    /// What people call the chain.
+    /// Returns the chain's human-readable name.
     #[must_use]
     pub fn name(&self) -> &str {
         &self.document.name
@@ -413,13 +420,13 @@ impl Genesis {
         self.document.timestamp_ms
     }
 
-    /// The members' cards in the order of their indices.
+    /// Returns the members' validator descriptors, in order of validator index.
     #[must_use]
     pub fn members(&self) -> &[Card] {
         &self.document.members
     }
 
-    /// The accounts that the chain starts with; a successor has those of its predecessor instead.
+    /// Returns the initial accounts. A successor chain inherits its predecessor's accounts instead.
     #[must_use]
     pub fn accounts(&self) -> &[GenesisAccount] {
         &self.document.accounts
@@ -437,14 +444,15 @@ impl Genesis {
         &self.validators
     }
 
-    /// Trusts the chain id and the first validators, and follows their changes from there.
+    /// Creates a light client that trusts the chain id and the initial validator set, and follows set changes
+    /// from there.
     #[must_use]
     pub fn to_light_client(&self) -> LightClient {
         LightClient::new(self.chain, self.validators.clone())
     }
 }
 
-/// Whether this has the form `host:port`; the name need not resolve yet.
+/// Returns whether the text has the form `host:port`. The host name does not have to resolve yet.
 #[must_use]
 pub fn is_host_port(text: &str) -> bool {
     text.rsplit_once(':').is_some_and(|(host, port)| {
@@ -454,7 +462,7 @@ pub fn is_host_port(text: &str) -> bool {
     })
 }
 
-/// Refuses an address at which one listens, but that nobody can dial.
+/// Rejects an address that a node can listen on but that peers cannot connect to.
 pub(crate) fn check_dialled(address: &str) -> Result<(), GenesisError> {
     let ip = address.parse::<SocketAddr>().map(|address| address.ip());
     if !ip.is_ok_and(|ip| ip.is_unspecified()) {

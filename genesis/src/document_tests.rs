@@ -41,7 +41,7 @@ fn fixed() -> Genesis {
     merge((0..4).map(card).collect(), vec![named, account(2, 0)]).unwrap()
 }
 
-/// The document as JSON, changed by `edit`, read again.
+/// Converts the document to JSON, applies `edit`, and parses the result.
 fn reread(edit: impl FnOnce(&mut Value)) -> Result<Genesis, GenesisError> {
     let mut value = serde_json::from_str(&fixed().to_json().unwrap()).unwrap();
     edit(&mut value);
@@ -159,7 +159,7 @@ fn the_first_state_has_what_the_document_says() {
     };
     assert_eq!(account.organisation, Some(OrganisationId(key(1, 2).public().0)));
     assert!(state.entries.contains_key(&StateKey::Account(second)));
-    // Parameters, validators, four seated keys, four organisations, two accounts, the native asset.
+    // Parameters, validators, four consensus keys, four organisations, two accounts and the native asset.
     let first = 1 + 1 + 4 + 4 + 2 + 1;
     assert_eq!(fixed().by_rules(1).unwrap().to_state().entries.len(), first);
     assert_eq!(state.entries.len(), first + 2, "the rules, the known admins");

@@ -43,7 +43,8 @@ impl SecretFile {
     /// Overwrites a file and removes it. A missing file is no error.
     ///
     /// # Errors
-    /// As [`Self::open`] and [`Self::overwrite`]. A file that could not be overwritten is not removed.
+    /// Fails like [`Self::open`] and [`Self::overwrite`]. A file that could not be overwritten is not
+    /// removed.
     pub fn erase(path: &Path) -> Result<(), GenesisError> {
         overwrite(path)?;
         match fs::remove_file(path) {

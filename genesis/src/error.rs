@@ -1,4 +1,4 @@
-//! Why a document or card is refused.
+//! The errors of genesis documents and validator descriptors.
 
 use quorate_types::codec::DecodeError;
 use quorate_types::crypto::KeyError;
@@ -7,113 +7,114 @@ use quorate_types::validator::ValidatorError;
 use quorate_types::{AccountId, OrganisationId};
 use std::path::PathBuf;
 
-/// Why a document, card or key file is refused, or could not be made.
+/// The reason why a genesis document, validator descriptor or key file was rejected or could not be created.
 #[derive(Debug, thiserror::Error)]
 pub enum GenesisError {
-    /// A file could not be used.
+    /// A file operation failed.
     #[error("cannot {action} {}: {source}", path.display())]
     File {
-        /// What was tried: `read`, `write`, …
+        /// The operation that failed, such as `read` or `write`.
         action: &'static str,
-        /// On which file.
+        /// The file on which the operation failed.
         path: PathBuf,
-        /// What the system said.
+        /// The operating system's error.
         source: std::io::Error,
     },
-    /// Another error, with the file that it is in.
+    /// An error in the content of a file, together with the file's path.
     #[error("{}: {source}", path.display())]
     InFile {
-        /// The file.
+        /// The file that has the invalid content.
         path: PathBuf,
-        /// What is wrong with it.
+        /// The error in the file's content.
         source: Box<Self>,
     },
-    /// Not JSON, or not of the right form.
+    /// The text is not JSON, or does not have the expected structure.
     #[error("{0}")]
     Json(#[from] serde_json::Error),
-    /// A text says more or less than what can be understood of it, or something that deceives people.
+    /// The text has an unknown or missing field, or a value that could mislead a reader.
     #[error("{place}: {what}")]
     NotExact {
-        /// Where, as in `parameters.window`.
+        /// The path of the field, such as `parameters.window`.
         place: String,
-        /// What is wrong there.
+        /// A description of the problem.
         what: String,
     },
-    /// Longer than a document may be.
+    /// The genesis document exceeds the size limit.
     #[error("the genesis document is longer than the {max} bytes that are allowed")]
     TooLong {
-        /// How long it may be.
+        /// The size limit in bytes.
         max: usize,
     },
-    /// A version that this program does not know.
+    /// This release does not support the document's version.
     #[error(
         "this release does not support genesis document version {0}. Use the same release as the other \
          members"
     )]
     Version(u32),
-    /// More accounts than a document may have.
+    /// The genesis document has too many accounts.
     #[error("the genesis document has {count} accounts, but the limit is {max}")]
     Accounts {
-        /// How many there are.
+        /// The number of accounts in the document.
         count: usize,
-        /// How many there may be.
+        /// The maximum number of accounts.
         max: usize,
     },
-    /// Two accounts of one address.
+    /// Two accounts have the same address.
     #[error("the account {0} occurs twice in the genesis document")]
     DuplicateAccount(AccountId),
-    /// An account's address is no sound key.
+    /// An account's address or one of its keys is not a valid public key.
     #[error("the account {address} has an invalid address or key: {source}")]
     Address {
-        /// Which account.
+        /// The address of the invalid account.
         address: AccountId,
-        /// What is wrong with it.
+        /// The reason why the key is invalid.
         source: KeyError,
     },
-    /// An account's keys and threshold cannot act.
+    /// An account's keys and threshold do not form a usable signing policy.
     #[error(
         "the account {address} has invalid keys: they must be sorted and distinct, and their weights must \
          be above 0 and reach a threshold above 0"
     )]
     Keys {
-        /// Which account.
+        /// The address of the invalid account.
         address: AccountId,
     },
-    /// Nobody could ever register an account.
+    /// The chain is not open and has no admin account outside an organisation, so no account could ever be
+    /// registered.
     #[error(
         "the chain is permissioned (`open` is false) but has no admin to create accounts. Give the role \
          `admin` to an account without an organisation"
     )]
     NoAdmin,
-    /// An account of an organisation that is no member's.
+    /// An account belongs to an organisation that no member has.
     #[error(
         "the account {address} belongs to the organisation {organisation}, but no member in the genesis \
          document has that organisation"
     )]
     UnknownOrganisation {
-        /// Which account.
+        /// The address of the invalid account.
         address: AccountId,
-        /// Its organisation.
+        /// The unknown organisation.
         organisation: OrganisationId,
     },
-    /// All balances together do not fit into an amount.
+    /// The sum of all balances overflows the amount type.
     #[error("the sum of all genesis balances exceeds 2^128 - 1")]
     SupplyOverflow,
-    /// Two members of one name.
+    /// Two members have the same name.
     #[error("two members have the name {0:?}. Give each member a unique name")]
     DuplicateName(String),
-    /// A card that asks to start as recovering.
+    /// A validator descriptor has `recovering` set, which is not allowed at genesis.
     #[error("the validator descriptor of {0:?} has `recovering` set, but it must be false")]
     Recovering(String),
-    /// An address that nobody can be reached at.
+    /// A member's network address does not have the form `host:port`.
     #[error("the member {name:?} has the address {address:?}, which is not of the form HOST:PORT")]
     HostPort {
-        /// Whose.
+        /// The member's name.
         name: String,
-        /// What it has.
+        /// The invalid address.
         address: String,
     },
-    /// A card or the set of all is unsound.
+    /// A validator descriptor, or the validator set as a whole, is invalid.
     #[error(transparent)]
     Validator(#[from] ValidatorError),
     /// A parameter is out of its range.
@@ -122,12 +123,12 @@ pub enum GenesisError {
     /// A text is too long, empty, or has control characters.
     #[error("{what}: {source}")]
     Text {
-        /// Which text.
+        /// The name of the invalid field.
         what: &'static str,
-        /// What is wrong with it.
+        /// The reason why the text is invalid.
         source: DecodeError,
     },
-    /// A key file or a vote record is unsound, or could not be made.
+    /// A key file or a vote log is invalid, or could not be created.
     #[cfg(feature = "files")]
     #[error(transparent)]
     Key(#[from] crate::KeyFileError),

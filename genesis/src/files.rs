@@ -1,4 +1,4 @@
-//! Files that are there after a power failure, or are not there at all.
+//! File operations that are durable: after a power failure, a completed operation is still in effect.
 
 use crate::{Genesis, GenesisError, KeyFileError};
 use quorate_input::FileKind;
@@ -8,18 +8,18 @@ use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::Path;
 
 impl GenesisError {
-    /// For `map_err` after an operation on `path`.
+    /// Returns a closure for `map_err` that wraps the I/O error of `action` on `path`.
     pub(crate) fn file(action: &'static str, path: &Path) -> impl FnOnce(std::io::Error) -> Self {
         move |source| Self::File { action, path: path.to_owned(), source }
     }
 
-    /// For `map_err`: names the file that the error is in.
+    /// Wraps this error with the path of the file whose content caused it.
     pub(crate) fn in_file(self, path: &Path) -> Self {
         Self::InFile { path: path.to_owned(), source: Box::new(self) }
     }
 }
 
-/// Writes a file that must not be there yet, and syncs it and its folder.
+/// Writes a file that must not exist yet, and syncs the file and its directory.
 pub(crate) fn write_new(path: &Path, mode: u32, bytes: &[u8]) -> Result<(), GenesisError> {
     let mut file =
         OpenOptions::new().write(true).create_new(true).mode(mode).open(path).map_err(|error| {
@@ -33,7 +33,7 @@ pub(crate) fn write_new(path: &Path, mode: u32, bytes: &[u8]) -> Result<(), Gene
     path.parent().map_or(Ok(()), sync_folder)
 }
 
-/// Makes a folder with all above it, each entry synced in its parent.
+/// Creates a directory and its missing parents, and syncs each new entry in its parent.
 pub(crate) fn make_folder(path: &Path, mode: u32) -> Result<(), GenesisError> {
     if path.as_os_str().is_empty() || path.is_dir() {
         return Ok(());
@@ -49,13 +49,13 @@ pub(crate) fn make_folder(path: &Path, mode: u32) -> Result<(), GenesisError> {
     }
 }
 
-/// Gives a file another name in its folder, durably.
+/// Durably renames a file within its directory.
 pub(crate) fn rename(from: &Path, to: &Path) -> Result<(), GenesisError> {
     std::fs::rename(from, to).map_err(GenesisError::file("rename", from))?;
     to.parent().map_or(Ok(()), sync_folder)
 }
 
-/// Removes a folder with all that is in it; nothing where there is none.
+/// Removes a directory and its content. Does nothing if it does not exist.
 pub(crate) fn remove_folder(path: &Path) -> Result<(), GenesisError> {
     match std::fs::remove_dir_all(path) {
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
@@ -80,7 +80,7 @@ impl Genesis {
     /// Reads a document from a file.
     ///
     /// # Errors
-    /// As [`Self::from_json`], with the file's name.
+    /// Fails like [`Self::from_json`], with the file's name.
     pub fn load(path: &Path) -> Result<Self, GenesisError> {
         let file = File::open(path).map_err(GenesisError::file("read", path))?;
         let json = read_text(&file, path, FileKind::GENESIS)?;

@@ -1,13 +1,13 @@
-//! A member's hot keys: the consensus key with its vote record, and the network key. They are made together for a seat, and
-//! erased together when that has others (R46, R47).
+//! A member's hot keys, which are the consensus key with its vote log, and the network key. They are created
+//! together, and erased together after a key rotation has replaced them (R46, R47).
 //!
-//! | | the first ones of a folder | later ones |
+//! | | a node's first keys | later keys |
 //! | --- | --- | --- |
 //! | keys | `keys/consensus.json` `keys/network.json` | `keys/consensus-ID.json` `keys/network-ID.json` |
-//! | vote record | `data/journal/votes` | `data/journal/votes-ID` |
+//! | vote log | `data/journal/votes` | `data/journal/votes-ID` |
 //!
-//! ID is that of the vote record. So a folder has the keys of today, maybe those of a change to come, and for a moment those
-//! whose time is over.
+//! ID is the id of the vote log. A node directory can therefore hold the current keys, the keys of a pending
+//! rotation, and briefly the keys that were just replaced.
 
 use crate::erasure::{self, SecretFile};
 use crate::error::GenesisError;
@@ -23,25 +23,25 @@ use quorate_types::validator::ValidatorSet;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-/// How the name of a key's file ends.
+/// The extension of a key file.
 const KEY: &str = "json";
-/// The same while it is erased: nobody takes a file that is half overwritten for a key.
+/// The extension of a key file during its erasure, so that a partly overwritten file is never read as a key.
 const ERASED: &str = "erased";
 
-/// A consensus key, and where its vote record and network key are.
+/// A consensus key, with the locations of its vote log and its network key.
 #[derive(Clone, Debug)]
 pub struct HotKeys {
     home: PathBuf,
-    /// `None`: the first ones of the folder.
+    /// The id in the names of the files, or `None` for the node's first keys, whose names have no id.
     id: Option<VoteRecordId>,
     consensus: KeyFile,
 }
 
 impl HotKeys {
-    /// Makes new ones beside those that the folder has or had.
+    /// Creates a new consensus key, vote log and network key in `home`, beside any existing ones.
     ///
     /// # Errors
-    /// When a file cannot be written.
+    /// Fails if a file cannot be written.
     pub fn make(home: &Path) -> Result<Self, GenesisError> {
         let consensus = KeyFile::generate(KeyKind::Consensus);
         Self { home: home.to_owned(), id: consensus.vote_record(), consensus }.write()
@@ -52,11 +52,11 @@ impl HotKeys {
     }
 
     fn write(self) -> Result<Self, GenesisError> {
-        // The record is there before its key: a key without its record would be refused for ever.
+        // Create the vote log first, because a key without its vote log would be rejected permanently.
         if let Some(record) = self.consensus.vote_record() {
             vote_record::create(&self.record(), record)?;
         }
-        // A running node reads the folder: it sees a key whole or not at all.
+        // A running node reads this directory, so each key file must appear atomically.
         for key in [&KeyFile::generate(KeyKind::Network), &self.consensus] {
             let path = self.path(key.kind());
             let unfinished = path.with_extension("new");
@@ -67,42 +67,45 @@ impl HotKeys {
         Ok(self)
     }
 
-    /// All of a node's folder, the first ones first.
+    /// Loads all hot keys in a node directory, starting with the node's first keys.
     ///
     /// # Errors
-    /// When a key file is unsound, or a key lacks its vote record: it may have voted elsewhere.
+    /// Fails if a key file is invalid, or if a key has no vote log and so may have voted elsewhere.
     pub fn all(home: &Path) -> Result<Vec<Self>, GenesisError> {
         let all = Self::found(home)?;
         all.iter().try_for_each(Self::check_record)?;
         Ok(all)
     }
 
-    /// The same with those that lack their records, and must never vote again (R47).
+    /// Loads all hot keys in a node directory, including keys that have lost their vote log and must never
+    /// vote again (R47).
     ///
     /// # Errors
-    /// When a key file is unsound.
+    /// Fails if a key file is invalid.
     pub fn found(home: &Path) -> Result<Vec<Self>, GenesisError> {
         let found = load(home, KeyKind::Consensus)?.into_iter();
         Ok(found.map(|(id, consensus)| Self { home: home.to_owned(), id, consensus }).collect())
     }
 
-    /// All network keys of a folder, the first one first; one may outlive its consensus key.
+    /// Loads all network keys in a node directory, starting with the node's first one. A network key may
+    /// outlive its consensus key.
     ///
     /// # Errors
-    /// When a key file is unsound.
+    /// Fails if a key file is invalid.
     pub fn network_keys(home: &Path) -> Result<Vec<KeyFile>, GenesisError> {
         Ok(load(home, KeyKind::Network)?.into_iter().map(|(_, key)| key).collect())
     }
 
-    /// Whether the vote record is there.
+    /// Checks that the consensus key's vote log exists.
     ///
     /// # Errors
-    /// When there is none, it is another key's, or it cannot be read.
+    /// Fails if the vote log is missing, belongs to another key or cannot be read.
     pub fn check_record(&self) -> Result<(), GenesisError> {
         vote_record::check_in(&self.record(), &self.consensus)
     }
 
-    /// Whether it is certain that the record is not there, and not merely that it cannot be read.
+    /// Returns whether the vote log is definitely missing or belongs to another key. A read error does not
+    /// count as a loss.
     #[must_use]
     pub fn is_lost(&self) -> bool {
         use KeyFileError::{VoteRecordMissing, VoteRecordOther};
@@ -118,21 +121,21 @@ impl HotKeys {
         &self.consensus
     }
 
-    /// The network key that was made with it.
+    /// Loads the network key that was created with this consensus key.
     ///
     /// # Errors
-    /// When its file cannot be read.
+    /// Fails if its file cannot be read.
     pub fn network(&self) -> Result<KeyFile, GenesisError> {
         KeyFile::load(&self.path(KeyKind::Network), KeyKind::Network)
     }
 
-    /// The folder of its vote record.
+    /// Returns the directory of the consensus key's vote log.
     #[must_use]
     pub fn record(&self) -> PathBuf {
         vote_record::folder(&self.home, self.id)
     }
 
-    /// Whose the vote record's journal is.
+    /// Returns the owner that the vote log's journal files must name in their headers.
     #[must_use]
     pub fn owner(&self) -> Owner {
         Owner::Votes(self.consensus.vote_record().map_or([0; 16], VoteRecordId::bytes))
@@ -144,10 +147,11 @@ impl HotKeys {
         path(&self.home, kind, self.id)
     }
 
-    /// Erases keys and vote record. The network key stays if the folder has no other: a node without a seat needs it.
+    /// Erases the keys and the vote log. The network key is kept if it is the node's only one, because the
+    /// node still needs it as an observer.
     ///
     /// # Errors
-    /// When a file cannot be overwritten or removed; the consensus key goes first.
+    /// Fails if a file cannot be overwritten or removed. The consensus key is erased first.
     pub fn erase(&self) -> Result<(), GenesisError> {
         let key = self.path(KeyKind::Consensus);
         files::rename(&key, &key.with_extension(ERASED))?;
@@ -171,10 +175,10 @@ impl HotKeys {
         Ok(ids.map(|id| path(home, KeyKind::Consensus, id).with_extension(ERASED)).collect())
     }
 
-    /// Goes on where a crash has interrupted [`Self::erase`].
+    /// Completes every [`Self::erase`] that a crash interrupted.
     ///
     /// # Errors
-    /// As there.
+    /// Fails if a file cannot be overwritten or removed.
     pub fn finish_erasing(home: &Path) -> Result<(), GenesisError> {
         // One key that cannot be erased must not keep the others on the disk.
         let ids = ids(home, KeyKind::Consensus, ERASED)?;
@@ -202,7 +206,7 @@ fn finish_erasing(home: &Path, id: Option<VoteRecordId>) -> Result<(), GenesisEr
     SecretFile::erase(&consensus)
 }
 
-/// The keys of a kind, but for one that another process erases meanwhile.
+/// Loads all keys of one kind, and skips any that another process erases in the meantime.
 fn load(home: &Path, kind: KeyKind) -> Result<Vec<(Option<VoteRecordId>, KeyFile)>, GenesisError> {
     let one = |id| {
         let path = path(home, kind, id);
@@ -219,7 +223,8 @@ fn path(home: &Path, kind: KeyKind, id: Option<VoteRecordId>) -> PathBuf {
     }
 }
 
-/// Which keys of a kind there are.
+/// Lists the ids of the key files of one kind that have the extension `ending`. `None` stands for the node's
+/// first key.
 fn ids(home: &Path, kind: KeyKind, ending: &str) -> Result<Vec<Option<VoteRecordId>>, GenesisError> {
     let folder = home.join("keys");
     let entries = match std::fs::read_dir(&folder) {
@@ -243,41 +248,41 @@ fn ids(home: &Path, kind: KeyKind, ending: &str) -> Result<Vec<Option<VoteRecord
     Ok(ids)
 }
 
-/// The hot keys of a node's folder, whichever of them have a seat.
+/// All hot keys in a node directory, whether or not they are in the validator set.
 #[derive(Clone, Debug)]
 pub struct OwnKeys {
     hot: Vec<HotKeys>,
-    /// Never empty.
+    /// The node's network keys. There is always at least one.
     network: Vec<KeyFile>,
 }
 
 impl OwnKeys {
-    /// Reads them.
+    /// Loads the keys from the node directory `home`.
     ///
     /// # Errors
-    /// As [`HotKeys::all`]; when there is no network key.
+    /// Fails like [`HotKeys::all`], or if there is no network key.
     pub fn load(home: &Path) -> Result<Self, GenesisError> {
         let mut network = HotKeys::network_keys(home)?;
         if network.is_empty() {
-            // Its error names the file that is missing.
+            // Loading the default path produces an error that names the missing file.
             network.push(KeyFile::load(&KeyKind::Network.path(home), KeyKind::Network)?);
         }
         Ok(Self { hot: HotKeys::all(home)?, network })
     }
 
-    /// All that can vote, or could.
+    /// Returns every consensus key with its vote log, whether or not it is in the validator set.
     #[must_use]
     pub fn hot(&self) -> &[HotKeys] {
         &self.hot
     }
 
-    /// The ones that have a seat in a set.
+    /// Returns the keys that are in the validator set `set`, with their validator index.
     #[must_use]
     pub fn seated(&self, set: &ValidatorSet) -> Option<(ValidatorIndex, &HotKeys)> {
         self.hot.iter().find_map(|keys| Some((set.index_of(keys.consensus().public())?, keys)))
     }
 
-    /// The network keys, the folder's first one first; one at least.
+    /// Returns the network keys, starting with the node's first one. There is always at least one.
     #[must_use]
     pub fn network(&self) -> &[KeyFile] {
         &self.network
@@ -307,7 +312,7 @@ mod tests {
         assert_eq!((files(home.path()), first.record().exists()), (2, false));
         let left = OwnKeys::load(home.path()).unwrap();
         assert_eq!(publics(left.hot()), publics(std::slice::from_ref(&second)));
-        // Whoever has lost its seat goes on following.
+        // A removed validator keeps its network key, so that it can follow the chain as an observer.
         second.erase().unwrap();
         let left = OwnKeys::load(home.path()).unwrap();
         assert!(left.hot().is_empty() && files(home.path()) == 1);

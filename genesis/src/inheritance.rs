@@ -1,7 +1,8 @@
-//! The last state of a chain, as its successor keeps it beside the document: `genesis.state`.
+//! The file `genesis.state`, in which a successor chain keeps the last state of the chain that it replaces.
 //!
-//! The file has the old chain's entries unchanged, so that they add up to the root which that chain's validators certified or
-//! its members computed. The document has that root and their number; the file needs no checksum of its own.
+//! The file has the old chain's entries unchanged, so they hash to the state root that its validators
+//! certified or its members computed. The genesis document has that root and the number of entries, so the
+//! file needs no checksum.
 
 use crate::error::GenesisError;
 use crate::predecessor::Predecessor;
@@ -14,10 +15,10 @@ use quorate_types::{ChainId, StateRoot};
 use std::collections::BTreeMap;
 use std::io::{self, ErrorKind, Read, Write};
 
-/// Magic and version.
+/// The magic bytes and the format version at the start of the file.
 const HEAD: [u8; 10] = *b"QUORSTAT\x01\x00";
 
-/// Entries that are known to be the last state of a predecessor.
+/// State entries that have been verified to be the last state of a predecessor chain.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Inheritance {
     chain: ChainId,
@@ -26,8 +27,10 @@ pub struct Inheritance {
 }
 
 impl Inheritance {
+    /// Verifies that the entries are the last state of the predecessor `of`.
+    ///
     /// # Errors
-    /// When the entries do not add up to the predecessor's state root.
+    /// Fails if the entries do not hash to the predecessor's state root.
     pub fn new(of: &Predecessor, entries: BTreeMap<StateKey, StateValue>) -> Result<Self, GenesisError> {
         let mut pairs: Vec<_> =
             entries.iter().map(|(key, value)| (key.hash(), value_hash(key, value))).collect();
@@ -40,10 +43,10 @@ impl Inheritance {
         }
     }
 
-    /// Reads what anybody wrote: no more entries than the predecessor had.
+    /// Reads and verifies an untrusted state file. It reads no more entries than the predecessor had.
     ///
     /// # Errors
-    /// When it cannot be read, or is not exactly that state.
+    /// Fails if the source cannot be read, or does not hold exactly the predecessor's last state.
     pub fn read(of: &Predecessor, mut source: impl Read) -> Result<Self, GenesisError> {
         let entries = read_entries(of, &mut source).map_err(|error| match error.kind() {
             ErrorKind::InvalidData => unfit(&format!("it is damaged or truncated ({error})")),
@@ -64,7 +67,7 @@ impl Inheritance {
     /// Writes the file's bytes.
     ///
     /// # Errors
-    /// Those of the sink.
+    /// Fails if writing to `sink` fails.
     pub fn write(&self, mut sink: impl Write) -> io::Result<()> {
         (HEAD, self.chain, self.entries.len() as u64).serialize(&mut sink)?;
         self.entries.iter().try_for_each(|entry| entry.serialize(&mut sink))?;

@@ -1,32 +1,32 @@
-//! Why a key file or a vote record is refused.
+//! The errors of key files and vote logs.
 
 use crate::KeyKind;
 use quorate_types::PublicKey;
 use std::path::PathBuf;
 
-/// Why a key file or the vote record beside it is refused, or could not be made.
+/// The reason why a key file or its vote log was rejected or could not be created.
 #[derive(Debug, thiserror::Error)]
 pub enum KeyFileError {
-    /// Others than its owner can read a key file.
+    /// Users other than the owner can read the key file.
     #[error(
         "the key file {} can be read by others (mode {mode:03o}). If someone else may have read it, replace \
          the key. Otherwise run: chmod 600 {}",
         path.display(), path.display()
     )]
     Readable {
-        /// The file.
+        /// The path of the key file.
         path: PathBuf,
-        /// Its permission bits.
+        /// The file's permission bits.
         mode: u32,
     },
-    /// A key of one kind where another is needed.
+    /// The file holds the wrong kind of key.
     #[error("{} holds a key of kind {found}, but a key of kind {expected} is required", path.display())]
     Kind {
-        /// The file.
+        /// The path of the key file.
         path: PathBuf,
-        /// What it holds.
+        /// The kind of key in the file.
         found: KeyKind,
-        /// What is needed.
+        /// The required kind of key.
         expected: KeyKind,
     },
     /// The public key in the file is not that of the secret key in it.
@@ -35,48 +35,48 @@ pub enum KeyFileError {
         path.display()
     )]
     Mismatch {
-        /// The file.
+        /// The path of the key file.
         path: PathBuf,
-        /// The public key that it names.
+        /// The public key that the file states.
         public: PublicKey,
     },
-    /// A key file with a vote record that it must not have, or without the one it must have.
+    /// A consensus key file has no vote log id, or another kind of key file has one.
     #[error(
         "the key file {} is invalid: a consensus key must have the field `vote_record`, and other keys must \
          not", path.display())]
     Unmarked {
-        /// The file.
+        /// The path of the key file.
         path: PathBuf,
     },
-    /// A key would be overwritten.
+    /// The file already exists, and creating the key would overwrite it.
     #[error(
         "{} already exists, and is not overwritten in order to protect existing keys. Choose another path",
         path.display()
     )]
     Exists {
-        /// The file.
+        /// The path of the existing file.
         path: PathBuf,
     },
-    /// The journal of a new vote record could not be made.
+    /// The journal of a new vote log could not be created.
     #[error("cannot create the vote log: {0}")]
     VoteJournal(#[from] quorate_journal::Error),
-    /// The consensus key has no vote record in this folder, or only a part of one (R47).
+    /// The consensus key's vote log is missing or incomplete, so the key must not vote (R47).
     #[error(
         "the vote log {} is missing. Without it, this consensus key must not vote, because it could \
          double-sign. If the directory was only moved or unmounted, put it back, but never use an old copy. \
          If it is lost, rotate the keys with `quorate validator renew`", path.display()
     )]
     VoteRecordMissing {
-        /// Where it should be.
+        /// The path of the missing file.
         path: PathBuf,
     },
-    /// The vote record in this folder is another key's (R47).
+    /// The vote log in this directory belongs to another key (R47).
     #[error(
         "the vote log {} does not belong to this consensus key. The key must not vote without its own vote \
          log, because it could double-sign. Check that keys/ and data/ come from the same node", path.display()
     )]
     VoteRecordOther {
-        /// The record.
+        /// The path of the vote log.
         path: PathBuf,
     },
 }

@@ -14,10 +14,10 @@ use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use zeroize::{Zeroize, Zeroizing};
 
-/// Permission bits of the group and of others: none may be set.
+/// The permission bits for the group and for other users. A key file must have none of them set.
 const OTHERS: u32 = 0o077;
 
-/// A key file's content.
+/// A secret key with its kind, as stored in a key file.
 #[derive(Clone, Debug)]
 pub struct KeyFile {
     kind: KeyKind,
@@ -25,7 +25,7 @@ pub struct KeyFile {
     vote_record: Option<VoteRecordId>,
 }
 
-/// The JSON form; the secret's text is erased when dropped.
+/// The JSON form of a key file. The secret's text is zeroed on drop.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Form {
@@ -47,14 +47,14 @@ impl Drop for SecretText {
 }
 
 impl KeyFile {
-    /// A new key of the system's randomness; a consensus key with the id of its vote record.
+    /// Generates a key from the operating system's randomness. A consensus key also gets a new vote log id.
     #[must_use]
     pub fn generate(kind: KeyKind) -> Self {
         let vote_record = (kind == KeyKind::Consensus).then(VoteRecordId::generate);
         Self { kind, secret: SecretKey::generate(), vote_record }
     }
 
-    /// What the key is for.
+    /// Returns the purpose of the key.
     #[must_use]
     pub const fn kind(&self) -> KeyKind {
         self.kind
@@ -72,22 +72,22 @@ impl KeyFile {
         &self.secret
     }
 
-    /// The secret key alone.
+    /// Consumes the key file and returns its secret key.
     #[must_use]
     pub fn into_secret(self) -> SecretKey {
         self.secret
     }
 
-    /// The record that was made with it: a consensus key always has one.
+    /// Returns the id of the vote log that was created with this key. A consensus key always has one.
     #[must_use]
     pub const fn vote_record(&self) -> Option<VoteRecordId> {
         self.vote_record
     }
 
-    /// Writes a new file with mode 0600, and the folder around it with 0700 if there is none; synced.
+    /// Writes and syncs a new file with mode 0600. A missing directory is created with mode 0700.
     ///
     /// # Errors
-    /// When there is a file already, or it cannot be written.
+    /// Fails if the file already exists or cannot be written.
     pub fn write_new(&self, path: &Path) -> Result<(), GenesisError> {
         if let Some(folder) = path.parent() {
             files::make_folder(folder, 0o700)?;
@@ -106,8 +106,8 @@ impl KeyFile {
     /// Reads a key that must be of this kind.
     ///
     /// # Errors
-    /// When others can read the file, it is not a key file, of another kind, or its two keys do not belong
-    /// together.
+    /// Fails if other users can read the file, if it is no key file of this kind, or if its public and secret
+    /// keys do not match.
     pub fn load(path: &Path, kind: KeyKind) -> Result<Self, GenesisError> {
         Self::load_unless(OTHERS, path, kind)
     }
@@ -115,7 +115,7 @@ impl KeyFile {
     /// Reads a key from a file that its group may read, such as a supervisor's clean copy.
     ///
     /// # Errors
-    /// As [`Self::load`].
+    /// Fails like [`Self::load`].
     pub fn load_shared(path: &Path, kind: KeyKind) -> Result<Self, GenesisError> {
         Self::load_unless(OTHERS & !0o040, path, kind)
     }

@@ -1,25 +1,26 @@
-//! What keys are for.
+//! The kinds of keys and their purposes.
 
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::path::{Path, PathBuf};
 
-/// What a key is for. A key has one use: a file of another kind is refused.
+/// The purpose of a key. Each key has one purpose, and a key file of the wrong kind is rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum KeyKind {
-    /// Signs a member's card and new keys; is kept offline once the card is made.
+    /// Signs a member's validator descriptor and key rotations. It is kept offline once the descriptor
+    /// exists.
     Identity,
     /// Signs votes.
     Consensus,
-    /// Opens connections.
+    /// Authenticates the node's connections to peers.
     Network,
     /// Signs an account's transactions.
     Account,
 }
 
 impl KeyKind {
-    /// Where a node's key of this kind is.
+    /// Returns the path of the key file of this kind in the node directory `home`.
     #[must_use]
     pub fn path(self, home: &Path) -> PathBuf {
         home.join("keys").join(format!("{self}.json"))

@@ -1,21 +1,22 @@
-//! What has to be there before there is a chain: members' keys and cards, and the genesis document.
+//! Everything that must exist before a chain starts: the members' keys, their validator descriptors, and the
+//! genesis document.
 //!
-//! | file | what |
+//! | file | content |
 //! | --- | --- |
-//! | `key_file.rs` `key_kind.rs` | secret keys on disk: 0600, each kind for its one use |
-//! | `hot_keys.rs` | the keys that a node uses, and those that take their place |
-//! | `vote_record.rs` `record_id.rs` | the mark that a consensus key's votes are recorded in this folder (R47) |
-//! | `member.rs` | a member's three keys, vote record and signed card, made together |
-//! | `document.rs` | the genesis document: JSON, its checks, its hash (the chain id) |
-//! | `state.rs` | the state that it stands for |
-//! | `predecessor.rs` `inheritance.rs` | of a successor: what it says of the chain before it; that chain's last state |
-//! | `names.rs` | names that people can tell apart |
-//! | `unknown_fields.rs` | finds what a JSON text says beyond, or short of, what was understood of it |
+//! | `key_file.rs` `key_kind.rs` | secret key files, each with mode 0600 and one purpose |
+//! | `hot_keys.rs` | a node's consensus and network keys, and their replacements |
+//! | `vote_record.rs` `record_id.rs` | the marker that ties a consensus key to its vote log (R47) |
+//! | `member.rs` | creates a member's three keys, vote log and signed validator descriptor |
+//! | `document.rs` | the genesis document, its validation and its hash (the chain id) |
+//! | `state.rs` | the state at height 0 |
+//! | `predecessor.rs` `inheritance.rs` | the previous chain and its last state, after disaster recovery |
+//! | `names.rs` | rejects names that look alike or have invisible characters |
+//! | `unknown_fields.rs` | finds unknown and missing fields in a JSON text |
 //!
-//! Without the feature `files` there is only the document: that also compiles for browsers.
+//! Without the feature `files`, the crate has only the genesis document, and also compiles for browsers.
 //!
-//! Every member makes its keys where they will be used and hands out its card only; whoever has all cards
-//! merges them. Nobody holds another's keys.
+//! Each member creates its keys on the machine that will use them, and shares only its validator descriptor
+//! (`card.json`). Anyone who has all descriptors can merge them. No member holds another member's keys.
 //!
 //! ```text
 //!  member::create ──► keys/*.json  data/…/RECORD      (stay with the member)

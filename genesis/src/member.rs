@@ -1,4 +1,4 @@
-//! A member of the consortium before there is a chain: its keys, its vote record, its card.
+//! Sets up a consortium member before genesis, with its keys, its vote log and its validator descriptor.
 
 use crate::document::{check_dialled, is_host_port};
 use crate::error::GenesisError;
@@ -16,18 +16,18 @@ use quorate_types::{OrganisationId, PublicKey};
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
-/// Where a member's card is.
+/// Returns the path of the member's validator descriptor, `card.json`.
 #[must_use]
 pub fn card_path(home: &Path) -> PathBuf {
     home.join("card.json")
 }
 
-/// Makes a member's three keys, the vote record of its consensus key and its card in `home`. Its
-/// organisation is, if not given, the one that its identity key stands for.
+/// Creates a member's three keys, its vote log and its validator descriptor in `home`. The organisation id
+/// defaults to the public identity key.
 ///
 /// # Errors
-/// When name or address are not usable or deceive, one of the files is there already (nothing is made then), or one
-/// cannot be written.
+/// Fails if the name or the address is invalid or misleading, or if a file cannot be written. If one of the
+/// files already exists, it fails without creating anything.
 pub fn create(
     home: &Path,
     name: &str,
@@ -49,10 +49,10 @@ pub fn create(
     Ok(card)
 }
 
-/// An address for the card of the member with this name.
+/// Validates the network address for the validator descriptor of the member `name`.
 ///
 /// # Errors
-/// When nobody could dial it.
+/// Fails if peers could not connect to such an address.
 pub fn dialled(name: &str, address: &str) -> Result<Text<ADDRESS_BYTES_MAX>, GenesisError> {
     if !is_host_port(address) {
         return Err(GenesisError::HostPort { name: name.to_owned(), address: address.to_owned() });
@@ -61,10 +61,11 @@ pub fn dialled(name: &str, address: &str) -> Result<Text<ADDRESS_BYTES_MAX>, Gen
     Text::new(address).map_err(|source| GenesisError::Text { what: "the address", source })
 }
 
-/// Whether a newcomer can be dialled, and people can tell it from the others of the set that it is to be in.
+/// Checks that a new validator has a usable address, and a name that cannot be confused with another in the
+/// set `next`.
 ///
 /// # Errors
-/// When name or address are not usable, or deceive.
+/// Fails if the name or the address is invalid or misleading.
 pub fn check_newcomer(card: &Card, next: &ValidatorSet) -> Result<(), GenesisError> {
     let new = &card.validator;
     names::check("the name", &new.name)?;
@@ -73,10 +74,10 @@ pub fn check_newcomer(card: &Card, next: &ValidatorSet) -> Result<(), GenesisErr
     others.try_for_each(|seat| names::check_apart([&*seat.name, &*new.name]))
 }
 
-/// The card of a member with these hot keys, by its name and organisation, and where its node listens.
+/// Creates and signs a validator descriptor from a member's keys, name, organisation and network address.
 ///
 /// # Errors
-/// When a key cannot be read.
+/// Fails if a key cannot be read.
 pub fn sign_card(
     identity: &KeyFile,
     keys: &HotKeys,
@@ -97,20 +98,21 @@ pub fn sign_card(
     Ok(card)
 }
 
-/// A card as its file has it.
+/// Encodes a validator descriptor as the content of `card.json`.
 ///
 /// # Errors
-/// Never, for a card that was made.
+/// Never fails for a valid descriptor.
 pub fn card_json(card: &Card) -> Result<Vec<u8>, GenesisError> {
     let mut json = serde_json::to_vec_pretty(card)?;
     json.push(b'\n');
     Ok(json)
 }
 
-/// Makes the one key of a node that follows the chain without voting; peers admit it by that key.
+/// Creates the network key of an observer, a node that follows the chain without voting. Peers admit the node
+/// by this key.
 ///
 /// # Errors
-/// When it is there already or cannot be written.
+/// Fails if the key file already exists or cannot be written.
 pub fn create_observer(home: &Path) -> Result<PublicKey, GenesisError> {
     let key = KeyFile::generate(KeyKind::Network);
     key.write_new(&KeyKind::Network.path(home))?;
@@ -126,10 +128,10 @@ fn refuse_existing(paths: impl Iterator<Item = PathBuf>) -> Result<(), GenesisEr
     Ok(())
 }
 
-/// Reads a card; its signatures are checked.
+/// Reads a validator descriptor and verifies its signatures.
 ///
 /// # Errors
-/// When it cannot be read or a signature does not hold.
+/// Fails if the file cannot be read or a signature is invalid.
 pub fn load_card(path: &Path) -> Result<Card, GenesisError> {
     let file = File::open(path).map_err(GenesisError::file("read", path))?;
     let text = files::read_text(&file, path, FileKind::DESCRIPTOR)?;

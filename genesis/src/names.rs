@@ -1,5 +1,5 @@
-//! Names that people can tell apart. They are checked where cards and documents are made; what others have made is shown with
-//! whatever is hidden in it written out.
+//! Rejects names that could mislead people. The checks run when validator descriptors and genesis documents
+//! are created. Names that were created elsewhere are displayed with their invisible characters escaped.
 
 use crate::error::GenesisError;
 use quorate_types::text::is_hidden;
@@ -9,7 +9,7 @@ fn bad(place: &str, what: String) -> GenesisError {
     GenesisError::NotExact { place: place.to_owned(), what }
 }
 
-/// Whether a name is what it looks like.
+/// Rejects a name with invisible characters, or with white space at either end.
 pub(crate) fn check(what: &str, name: &str) -> Result<(), GenesisError> {
     if let Some(hidden) = name.chars().find(|character| is_hidden(*character)) {
         return Err(bad(
@@ -23,7 +23,7 @@ pub(crate) fn check(what: &str, name: &str) -> Result<(), GenesisError> {
     Ok(())
 }
 
-/// What two names have in common that look alike.
+/// Returns a normalised form of a name, which is equal for names that look alike.
 fn look(name: &str) -> String {
     skeleton(&name.to_lowercase())
         .filter(|character| !character.is_whitespace())
@@ -31,7 +31,7 @@ fn look(name: &str) -> String {
         .to_lowercase()
 }
 
-/// Whether all names look different.
+/// Checks that no two of the names are equal or look alike.
 pub(crate) fn check_apart<'a>(names: impl IntoIterator<Item = &'a str>) -> Result<(), GenesisError> {
     let mut seen = std::collections::BTreeMap::new();
     for name in names {

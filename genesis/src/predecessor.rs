@@ -1,4 +1,4 @@
-//! What the genesis document of a successor says of the chain before it (R49).
+//! The description of the previous chain in the genesis document of a successor chain (R49).
 
 use borsh::BorshSerialize;
 use quorate_types::codec::{List, Text};
@@ -6,34 +6,36 @@ use quorate_types::validator::{NAME_BYTES_MAX, VALIDATORS_MAX};
 use quorate_types::{BlockHash, BlockResult, ChainId, Height};
 use serde::{Deserialize, Serialize};
 
-/// A chain that has lost its quorum for good, and where it ends. The block's hash binds all its history, and the state root
-/// all that its successor starts with.
+/// A chain that has permanently lost its quorum, and the block at which it ends. The block hash commits to
+/// the chain's whole history, and the state root to the successor's initial state.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, Serialize, Deserialize)]
 pub struct Predecessor {
-    /// Its id.
+    /// The old chain's id.
     pub chain: ChainId,
-    /// What people called it.
+    /// The old chain's name.
     pub name: Text<NAME_BYTES_MAX>,
-    /// The height of its last block.
+    /// The height of the old chain's last block.
     pub height: Height,
-    /// That block; the chain id at height 0.
+    /// The hash of the last block, or the chain id if the height is 0.
     pub block: BlockHash,
-    /// What executing it gave.
+    /// The result of executing the last block.
     pub result: BlockResult,
-    /// How many entries the state has after it.
+    /// The number of state entries after the last block.
     pub entries: u64,
-    /// The version of the rules in that state, by which the successor begins.
+    /// The protocol version after the last block, with which the successor starts.
     pub rules: u16,
-    /// The seats that have sealed. If the last block changed the set: of the set that is worse off.
+    /// The validators that gave a final signed statement. If the last block changed the validator set, these
+    /// are from whichever of the two sets is worse covered by statements.
     pub sealed_by: List<Text<NAME_BYTES_MAX>, 0, VALIDATORS_MAX>,
-    /// How many of that set R49 asks for, with one more for each liar.
+    /// The number of final signed statements that R49 requires from that validator set, plus `liars`.
     pub seals_needed: u16,
-    /// How many of the seals may lie.
+    /// The number of final signed statements that may be false without harm.
     pub liars: u16,
 }
 
 impl Predecessor {
-    /// Whether enough have sealed. If not, blocks above [`Self::height`] may have been certified, and are lost.
+    /// Returns whether there are enough final signed statements. If not, blocks above [`Self::height`] may
+    /// have been committed, and are lost.
     #[must_use]
     pub fn is_complete(&self) -> bool {
         self.sealed_by.len() >= usize::from(self.seals_needed)

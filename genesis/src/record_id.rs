@@ -1,9 +1,9 @@
-//! The id of a vote record.
+//! The id of a vote log.
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
 
-/// The id that a consensus key and its vote record share; 32 hex digits in text.
+/// The random id that a consensus key shares with its vote log. Its text form is 32 hex digits.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct VoteRecordId([u8; 16]);
 
@@ -12,7 +12,7 @@ impl VoteRecordId {
         Self(rand::random())
     }
 
-    /// The id itself.
+    /// Returns the raw bytes of the id.
     pub(crate) const fn bytes(self) -> [u8; 16] {
         self.0
     }

@@ -18,11 +18,11 @@ fn entry(of: &GenesisAccount) -> Account {
 }
 
 impl Genesis {
-    /// The state at height 0 of any chain, whose document is in this file. A successor's comes from the file beside it,
-    /// `genesis.state` for `genesis.json`.
+    /// Returns the state at height 0 of the chain whose genesis file is `document`. A successor chain's state
+    /// comes from the file beside it, which is `genesis.state` for `genesis.json`.
     ///
     /// # Errors
-    /// When that file is missing, or is not the state that the document names.
+    /// Fails if that file is missing, or does not hold the state that the document names.
     pub fn load_state(&self, document: &Path) -> Result<GenesisState, GenesisError> {
         match self.load_inheritance(document)? {
             Some(inheritance) => self.inherit(inheritance),
@@ -33,7 +33,7 @@ impl Genesis {
     /// Reads the old chain's last state from the file beside `document`. Returns `None` if this chain succeeds no other.
     ///
     /// # Errors
-    /// As [`Self::load_state`].
+    /// Fails like [`Self::load_state`].
     pub fn load_inheritance(&self, document: &Path) -> Result<Option<Inheritance>, GenesisError> {
         let Some(old) = self.predecessor() else { return Ok(None) };
         let path = document.with_extension("state");
@@ -107,20 +107,22 @@ impl Genesis {
         }
     }
 
-    /// Heights and epochs count from 0 again, and all that the old chain did is at 0. Times go on.
+    /// Adapts an inherited state entry to the successor chain. Heights and epochs restart, so those of the
+    /// old chain become 0. Timestamps are kept.
     fn carry_over(&self, value: &mut StateValue) {
         match value {
             StateValue::Validators(..) => {
                 *value = StateValue::Validators(Epoch::ZERO, self.validator_set().clone())
             }
-            // It stays, so that no key of the old chain, which may turn up again, ever gets a seat (R46b).
+            // The entry stays, so that a lost key of the old chain can never become a validator key again
+            // (R46b).
             StateValue::Seated(epoch) => *epoch = Epoch::ZERO,
             StateValue::Parameters(parameters) => parameters.clone_from(self.parameters()),
             StateValue::Rules(rules) => rules.decided = self.timestamp_ms(),
             StateValue::Data(entry) => entry.height = Height::ZERO,
             StateValue::DataHead(head) => head.height = Height::ZERO,
             StateValue::Document(document) => document.height = Height::ZERO,
-            // No wildcard: whoever adds a kind of entry decides what becomes of it here.
+            // There is no wildcard arm, so that adding a kind of entry forces a decision here.
             StateValue::Seat(_)
             | StateValue::Admins(_)
             | StateValue::Organisation(_)
@@ -153,14 +155,14 @@ impl Genesis {
     fn add_organisations(&self, entries: &mut BTreeMap<StateKey, StateValue>) {
         for card in self.members() {
             let organisation = Organisation::new(card.validator.name.clone());
-            // An organisation with several seats is called by the name of the first one.
+            // An organisation with several validators takes the name of the first one.
             let key = StateKey::Organisation(card.validator.organisation);
             entries.entry(key).or_insert(StateValue::Organisation(organisation));
         }
     }
 
-    /// The state at height 0, where the document says all of it. A successor's does not, and gets a state without entries, from
-    /// which no ledger starts: [`Self::load_state`] serves both.
+    /// Returns the state at height 0 of a chain without a predecessor. For a successor chain it returns an
+    /// empty state, from which no ledger can start. [`Self::load_state`] handles both cases.
     #[must_use]
     pub fn to_state(&self) -> GenesisState {
         let mut entries = BTreeMap::new();

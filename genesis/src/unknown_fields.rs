@@ -1,10 +1,10 @@
-//! A text must say exactly what is understood of it: a misspelt field must not be a field that is missing.
+//! Detects unknown and missing JSON fields, so that a misspelt field is not silently treated as absent.
 
 use crate::GenesisError;
 use serde_json::Value;
 
-/// Compares a text's JSON with what was read from it, written again. Spaces, the order of fields and absent
-/// optional fields (`null` or not there) make no difference.
+/// Compares the input JSON (`said`) with the parsed value serialised again (`understood`). White space, the
+/// order of fields, and whether an absent optional field is `null` or omitted make no difference.
 pub(crate) fn check(said: &Value, understood: &Value) -> Result<(), GenesisError> {
     match difference("document", said, understood) {
         Some((place, what)) => Err(GenesisError::NotExact { place, what }),
@@ -12,8 +12,8 @@ pub(crate) fn check(said: &Value, understood: &Value) -> Result<(), GenesisError
     }
 }
 
-/// A field that a text says and that was not understood, with its place: `steps[1].max_supply`. Fields may be missing, and
-/// values be written in another way.
+/// Returns the path of a field that is in the input (`said`) but not in the parsed value (`understood`), such
+/// as `steps[1].max_supply`. Missing fields and differently written values are accepted.
 #[must_use]
 pub fn unknown_field(place: &str, said: &Value, understood: &Value) -> Option<String> {
     match (said, understood) {

@@ -1,10 +1,12 @@
-//! The vote record's mark: a consensus key votes only beside the record of what it has signed (R47).
+//! Ties a consensus key to its vote log, so that the key votes only where its earlier votes are recorded
+//! (R47).
 //!
-//! `keys/consensus.json` and `data/journal/votes/RECORD` hold the same random id, made together, and so is the
-//! journal itself, still empty: one that is not there was lost. Each of its files names the id as its owner, so
-//! that those of another record are refused. A folder that was emptied, in part or as a whole, or is another
-//! key's lacks the journal or the id: the key may have voted elsewhere, and stays silent. A restored old backup
-//! has both; replicas find that out by asking each other.
+//! `keys/consensus.json` and the marker file `data/journal/votes/RECORD` hold the same random id. The empty
+//! journal is created together with them, so a missing journal always means a loss. Each journal file names
+//! the id as its owner, so files of another vote log are rejected.
+//!
+//! If the journal or the id is missing or different, the key may have voted elsewhere, and it does not vote.
+//! A restored old backup passes this check. Replicas detect that case by querying each other.
 
 pub use crate::record_id::VoteRecordId;
 
@@ -18,10 +20,10 @@ use std::io::{ErrorKind, Read};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-/// Longest record file, bytes: 32 hex digits and the end of the line.
+/// Maximum size of the `RECORD` marker file, in bytes. It holds 32 hex digits and a line ending.
 const RECORD_BYTES_MAX: usize = 64;
 
-/// Where the record of a key is: the first one of a folder has no id in its name.
+/// Returns the directory of a vote log. The name of a node's first vote log has no id.
 pub(crate) fn folder(home: &Path, id: Option<VoteRecordId>) -> PathBuf {
     let name = id.map_or_else(|| "votes".to_owned(), |id| format!("votes-{id}"));
     home.join("data").join("journal").join(name)
@@ -31,13 +33,14 @@ fn mark(folder: &Path) -> PathBuf {
     folder.join("RECORD")
 }
 
-/// Where a node's first record is marked.
+/// Returns the path of the `RECORD` marker file of a node's first vote log.
 #[must_use]
 pub fn path(home: &Path) -> PathBuf {
     mark(&folder(home, None))
 }
 
-/// Makes the empty record of a new consensus key and marks it; synced. What an earlier key signed is refused.
+/// Durably creates the empty vote log of a new consensus key, and its marker file. Fails if the directory
+/// holds the votes of an earlier key.
 pub(crate) fn create(folder: &Path, id: VoteRecordId) -> Result<(), GenesisError> {
     files::make_folder(folder, 0o755)?;
     match Journal::open(Arc::new(FsDisk), folder, Owner::Votes(id.bytes()), Options::votes()) {
@@ -50,15 +53,15 @@ pub(crate) fn create(folder: &Path, id: VoteRecordId) -> Result<(), GenesisError
     files::write_new(&mark(folder), 0o644, format!("{id}\n").as_bytes())
 }
 
-/// Whether the record beside which the first consensus key of `home` may vote is there.
+/// Checks that the first consensus key in `home` has its vote log, without which it must not vote.
 ///
 /// # Errors
-/// When there is none, it is another key's, or it cannot be read.
+/// Fails if the vote log is missing, belongs to another key or cannot be read.
 pub fn check(home: &Path, key: &KeyFile) -> Result<(), GenesisError> {
     check_in(&folder(home, None), key)
 }
 
-/// The same of any key, in its record's folder.
+/// Checks that `folder` holds the vote log of `key`.
 pub(crate) fn check_in(folder: &Path, key: &KeyFile) -> Result<(), GenesisError> {
     let path = mark(folder);
     match read(folder)? {
@@ -75,16 +78,16 @@ pub(crate) fn check_in(folder: &Path, key: &KeyFile) -> Result<(), GenesisError>
     }
 }
 
-/// Whose the first vote journal in `home` is: the marked record's, also when the key is gone and the node only
-/// follows; nobody's where none was ever made.
+/// Returns the owner of the first vote log in `home`, as its marker file states it. This also works after the
+/// key is erased. If no vote log was ever created, the owner's id is all zeros.
 ///
 /// # Errors
-/// When the mark cannot be read.
+/// Fails if the marker file cannot be read.
 pub fn owner(home: &Path) -> Result<Owner, GenesisError> {
     Ok(Owner::Votes(read(&folder(home, None))?.map_or([0; 16], VoteRecordId::bytes)))
 }
 
-/// The mark, if there is one.
+/// Reads the vote log id from the marker file, if that file exists.
 fn read(folder: &Path) -> Result<Option<VoteRecordId>, GenesisError> {
     let path = mark(folder);
     let file = match File::open(&path) {
@@ -98,8 +101,9 @@ fn read(folder: &Path) -> Result<Option<VoteRecordId>, GenesisError> {
     found.map(Some).ok_or(GenesisError::Key(KeyFileError::VoteRecordOther { path }))
 }
 
-/// Whether there is a segment with a header. One is whole at all times: the last is never pruned, and the one
-/// before goes only once its successor is durable. What is in them is the journal's to judge.
+/// Returns whether the directory has a journal segment with a header. An intact vote log always has one,
+/// because the last segment is never pruned, and its predecessor is removed only once the last is durable.
+/// The journal itself checks the content.
 fn has_journal(folder: &Path) -> std::io::Result<bool> {
     for entry in std::fs::read_dir(folder)? {
         let path = entry?.path();
@@ -173,7 +177,7 @@ mod tests {
             matches!(check(home.path(), key), Err(GenesisError::Key(KeyFileError::VoteRecordMissing { path }))
                 if path.starts_with(folder(home.path(), None)))
         };
-        // The journal takes the last two for a segment that a crash kept from being made, and begins anew.
+        // The journal would treat the last two cases as an interrupted creation, and would start empty.
         for content in [None, Some(vec![]), Some(vec![0; bytes.len()])] {
             match content {
                 Some(content) => std::fs::write(&segment, content).unwrap(),

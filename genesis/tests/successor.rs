@@ -1,4 +1,4 @@
-//! The document and the first state of a chain that succeeds another.
+//! Tests of the genesis document and the initial state of a successor chain.
 
 #![allow(clippy::unwrap_used, reason = "a test program")]
 
@@ -28,7 +28,7 @@ fn document(height: u64) -> (StateKey, StateValue) {
     (StateKey::Document(holder(), Digest([1; 32])), StateValue::Document(value))
 }
 
-/// A chain at height 9 whose second member has renewed its keys.
+/// Returns a chain at height 9 whose second member has rotated its keys.
 fn old(rules: u16) -> (Predecessor, BTreeMap<StateKey, StateValue>) {
     old_with(rules, [])
 }

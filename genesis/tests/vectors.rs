@@ -22,7 +22,7 @@ fn account(number: u8) -> AccountId {
     key(number).public().into()
 }
 
-/// The card of seat `number`; seats 2 and 3 are of one organisation.
+/// Returns the descriptor of validator `number`. Validators 2 and 3 belong to the same organisation.
 fn card(number: u8) -> Card {
     let [identity, consensus, network] = [10, 20, 30].map(|kind| key(kind + number));
     let validator = Validator {
