@@ -11,7 +11,7 @@ use super::error::Error;
 use super::format::{SegmentHeader, segment_path};
 use super::layout::Position;
 
-/// Files of older segments that readers keep open, at most.
+/// Maximum number of older segment files that readers keep open.
 pub const SEGMENTS_OPEN_MAX: usize = 32;
 
 /// The state that the writer and the readers share.
@@ -28,11 +28,11 @@ pub(super) struct Shared {
     /// Set once the disk has turned out not to support [`Disk::rename`], without which nothing can be compressed.
     pub(super) cannot_rename: AtomicBool,
     frames: Arc<FrameCache>,
-    /// Least recently used first.
+    /// The open segment files by segment number, least recently used first.
     open_files: Mutex<Vec<(u64, Arc<dyn DiskFile>)>>,
 }
 
-/// Which segments there are, and where the last record ends.
+/// The journal's segments, and the position at which its last record ends.
 #[derive(Debug, Clone)]
 pub(super) struct Catalog {
     pub(super) segments: BTreeMap<u64, Segment>,
@@ -42,7 +42,7 @@ pub(super) struct Catalog {
 /// A segment as readers see it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Segment {
-    /// The uncompressed length.
+    /// The segment's uncompressed length, in bytes.
     pub(super) bytes: u64,
     pub(super) form: Form,
     pub(super) first_sequence: u64,
@@ -53,9 +53,10 @@ pub(super) struct Segment {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Form {
     Plain,
-    /// Uncompressed, because its compression failed for a reason that is unlikely to pass.
+    /// The segment stays uncompressed, because its compression failed with an error that is probably
+    /// permanent.
     Skipped,
-    /// Compressed into a file of this length.
+    /// The segment is compressed into a file of the given length.
     Compressed {
         bytes: u64,
     },
@@ -81,7 +82,7 @@ impl Segment {
         Self { bytes: header.bytes, form, first_sequence: header.first_sequence, key: header.key() }
     }
 
-    /// Returns this segment in the form that its file has.
+    /// Returns this segment with its form (plain or compressed) set to match `file`.
     pub(super) fn stored_in(self, file: &SegmentFile) -> Self {
         Self { form: file.compressed_bytes.map_or(Form::Plain, |bytes| Form::Compressed { bytes }), ..self }
     }
@@ -127,7 +128,7 @@ impl Shared {
         catalog.segments.keys().next().map_or(catalog.end, |number| Position::start_of(*number))
     }
 
-    /// The segment of a position, and the one after it.
+    /// Returns the segment that contains a position, and the following segment if there is one.
     pub(super) fn segment(&self, position: Position) -> Result<(Segment, Option<Segment>), Error> {
         let catalog = self.catalog.read().unwrap_or_else(PoisonError::into_inner);
         let mut from = catalog.segments.range(position.segment..);
@@ -149,7 +150,7 @@ impl Shared {
                 match SegmentFile::open(self.disk.as_ref(), &path, &self.frames) {
                     Ok(opened) => opened.file,
                     Err(error) => {
-                        // Pruned since the caller looked?
+                        // The segment may have been pruned since the caller looked it up.
                         self.segment(Position::start_of(number))?;
                         return Err(Error::io("open", &path)(error));
                     }
@@ -181,7 +182,7 @@ impl Shared {
         drop(closed);
     }
 
-    /// Takes segments below `number` out of reach of readers.
+    /// Removes the segments below `number` from the catalog, so that readers can no longer open them.
     pub(super) fn forget_below(&self, number: u64) {
         let mut catalog = self.catalog.write().unwrap_or_else(PoisonError::into_inner);
         catalog.segments = catalog.segments.split_off(&number);

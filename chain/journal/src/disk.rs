@@ -1,4 +1,4 @@
-//! The files a journal stands on.
+//! The file system interface that a journal uses.
 
 use std::fmt;
 use std::fs::File;
@@ -6,40 +6,41 @@ use std::io;
 use std::path::Path;
 use std::sync::Arc;
 
-/// A disk: directories and files. [`FsDisk`](super::FsDisk) is the real one, [`MemDisk`](super::MemDisk) one that
-/// can lose power.
+/// A file system with directories and files. [`FsDisk`](super::FsDisk) is the real one, and
+/// [`MemDisk`](super::MemDisk) simulates one that can lose power.
 ///
 /// A name that was created or removed is durable only after [`sync_dir`](Self::sync_dir) of its directory.
 pub trait Disk: Send + Sync + fmt::Debug {
-    /// Makes a directory and its parents, durably. Does nothing when it is there.
+    /// Durably creates a directory and its parents. Does nothing if it exists.
     ///
     /// # Errors
-    /// Those of the file system.
+    /// Returns the file system's error.
     fn create_dir_all(&self, dir: &Path) -> io::Result<()>;
 
     /// The names of the files in a directory, in no order.
     ///
     /// # Errors
-    /// Those of the file system.
+    /// Returns the file system's error.
     fn list(&self, dir: &Path) -> io::Result<Vec<String>>;
 
-    /// Makes a file of `bytes` bytes that read as zero, with its space reserved. A file of that name is removed
+    /// Creates a file of `bytes` zero bytes and reserves its space. An existing file of that name is removed
     /// first.
     ///
     /// # Errors
-    /// `StorageFull` when the space isn't there; a file may then be left behind. Others of the file system.
+    /// Returns `StorageFull` if there is not enough space, which may leave a file behind, or another I/O
+    /// error.
     fn create(&self, path: &Path, bytes: u64) -> io::Result<Arc<dyn DiskFile>>;
 
-    /// Opens a file that is there, for reading and writing.
+    /// Opens an existing file for reading and writing.
     ///
     /// # Errors
-    /// `NotFound`; others of the file system.
+    /// Returns `NotFound` if the file does not exist, or another I/O error.
     fn open(&self, path: &Path) -> io::Result<Arc<dyn DiskFile>>;
 
     /// Removes a file.
     ///
     /// # Errors
-    /// `NotFound`; others of the file system.
+    /// Returns `NotFound` if the file does not exist, or another I/O error.
     fn remove(&self, path: &Path) -> io::Result<()>;
 
     /// Atomically gives a file another name in the same directory, replacing any file of that name. Open handles of both
@@ -55,25 +56,25 @@ pub trait Disk: Send + Sync + fmt::Debug {
     /// Makes the names in a directory durable.
     ///
     /// # Errors
-    /// Those of the file system; the names may then be durable or not.
+    /// Returns the file system's error. It is then unknown whether the names are durable.
     fn sync_dir(&self, dir: &Path) -> io::Result<()>;
 
     /// Takes the lock file at `path` for this process, until the result is dropped.
     ///
     /// # Errors
-    /// `WouldBlock` when it is taken; others of the file system.
+    /// Returns `WouldBlock` if the lock is already held, or another I/O error.
     fn lock(&self, path: &Path) -> io::Result<DiskLock>;
 
-    /// Bytes that can still be written in the file system of `dir`.
+    /// Returns the free space in the file system of `dir`, in bytes.
     ///
     /// # Errors
-    /// Those of the file system.
+    /// Returns the file system's error.
     fn free_bytes(&self, dir: &Path) -> io::Result<u64>;
 
-    /// Bytes that no other journal got: the identity of a new one.
+    /// Returns unique random bytes to identify a new journal.
     ///
     /// # Errors
-    /// Those of the source of randomness.
+    /// Fails if the source of randomness fails.
     fn fresh_identity(&self) -> io::Result<[u8; 16]>;
 }
 
@@ -82,44 +83,44 @@ pub trait DiskFile: Send + Sync + fmt::Debug {
     /// Length in bytes.
     ///
     /// # Errors
-    /// Those of the file system.
+    /// Returns the file system's error.
     fn len(&self) -> io::Result<u64>;
 
-    /// Whether it has no bytes.
+    /// Returns whether the file is empty.
     ///
     /// # Errors
-    /// Those of the file system.
+    /// Returns the file system's error.
     fn is_empty(&self) -> io::Result<bool> {
         Ok(self.len()? == 0)
     }
 
-    /// Reads at an offset; returns how many bytes, 0 at the end of the file.
+    /// Reads at an offset, and returns the number of bytes read, which is 0 at the end of the file.
     ///
     /// # Errors
-    /// Those of the file system.
+    /// Returns the file system's error.
     fn read_at(&self, offset: u64, into: &mut [u8]) -> io::Result<usize>;
 
-    /// Writes at an offset; returns how many bytes, which may be fewer than given.
+    /// Writes at an offset, and returns the number of bytes written, which may be fewer than given.
     ///
     /// # Errors
-    /// Those of the file system.
+    /// Returns the file system's error.
     fn write_at(&self, offset: u64, bytes: &[u8]) -> io::Result<usize>;
 
     /// Makes the content durable.
     ///
     /// # Errors
-    /// Those of the file system; what was written since the last sync may then be durable or not, and a second
-    /// sync that succeeds proves nothing.
+    /// Returns the file system's error. Data written since the last sync may then be lost, even if a second
+    /// sync succeeds.
     fn sync_data(&self) -> io::Result<()>;
 
     /// Makes content and metadata durable.
     ///
     /// # Errors
-    /// As [`sync_data`](Self::sync_data).
+    /// Fails like [`sync_data`](Self::sync_data).
     fn sync_all(&self) -> io::Result<()>;
 }
 
-/// A directory held by this process; dropping it lets go.
+/// An exclusive lock on a directory, which is released on drop.
 #[derive(Debug)]
 pub struct DiskLock {
     _file: Option<File>,
@@ -134,7 +135,7 @@ impl DiskLock {
 /// Reads exactly `into.len()` bytes.
 ///
 /// # Errors
-/// Those of the file; `UnexpectedEof` when it ends before.
+/// Returns `UnexpectedEof` if the file ends too early, or another I/O error.
 pub fn read_exact_at(file: &dyn DiskFile, mut offset: u64, mut into: &mut [u8]) -> io::Result<()> {
     while !into.is_empty() {
         match file.read_at(offset, into) {
@@ -153,7 +154,7 @@ pub fn read_exact_at(file: &dyn DiskFile, mut offset: u64, mut into: &mut [u8]) 
 /// Writes all of `bytes`.
 ///
 /// # Errors
-/// Those of the file, and how many bytes were written.
+/// Returns the number of bytes that were written, together with the I/O error.
 pub fn write_all_at(file: &dyn DiskFile, offset: u64, bytes: &[u8]) -> Result<(), (usize, io::Error)> {
     let mut written = 0;
     while written < bytes.len() {

@@ -41,9 +41,9 @@ impl Durability {
 pub struct PendingSync {
     pub(super) shared: Arc<Shared>,
     pub(super) durability: Arc<Durability>,
-    /// The segment with the last of the records. Earlier segments were synced before it was created.
+    /// The segment that holds the last record to sync. Earlier segments were synced before it was created.
     pub(super) segment: (u64, Arc<dyn DiskFile>),
-    /// The sequence number of the last of the records.
+    /// The sequence number of the last record to sync.
     pub(super) sequence: u64,
 }
 

@@ -1,4 +1,4 @@
-//! What can go wrong with a journal.
+//! The errors of a journal.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -10,37 +10,38 @@ use super::resource_shortage::Lack;
 /// Why a journal call failed. None of these is a peer's fault.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The file system refused.
+    /// A file system operation failed.
     #[error("cannot {operation} {}: {source}{}", path.display(), Lack::next_step(source))]
     Io {
-        /// What was tried.
+        /// The operation that failed.
         operation: &'static str,
-        /// On which file or directory.
+        /// The file or directory on which the operation failed.
         path: PathBuf,
-        /// The answer.
+        /// The operating system's error.
         source: io::Error,
     },
-    /// Bytes that were durable are not what was written. Repair from peers, or retire (R47).
+    /// Synced data differs from what was written. Repair it from peers, or retire the key if this is its vote
+    /// log (R47).
     #[error("{} is corrupt at byte {offset}: {what}", path.display())]
     Corrupt {
         /// The segment's file.
         path: PathBuf,
-        /// Where in the file.
+        /// The byte offset of the damage in the file.
         offset: u64,
-        /// What was found.
+        /// The kind of damage.
         what: Corruption,
     },
-    /// A segment was written by a version that this one can't read.
+    /// A segment has a format version that this release cannot read.
     #[error(
         "{} has journal format {found}, but this release reads format {}. Use the release that wrote the \
          file", path.display(), VERSION)]
     Version {
         /// The segment's file.
         path: PathBuf,
-        /// Its format version.
+        /// The format version in the segment's header.
         found: u16,
     },
-    /// A segment of another journal is where this one's should be. Put the right file back.
+    /// A segment file belongs to another journal. The operator must restore the right file.
     #[error(
         "the journal file {} belongs to {found}, but this directory is for {expected}. Restore the correct \
          file", path.display()
@@ -48,9 +49,9 @@ pub enum Error {
     Foreign {
         /// The segment's file.
         path: PathBuf,
-        /// Whose it is.
+        /// The owner that the segment's header names.
         found: Owner,
-        /// Whose it should be.
+        /// The owner of the journal that is being opened.
         expected: Owner,
     },
     /// The options contradict each other.
@@ -59,12 +60,12 @@ pub enum Error {
     /// A payload is longer than `record_bytes_max`.
     #[error("cannot append a journal record of {bytes} bytes, because the limit is {max}")]
     TooLarge {
-        /// Its length.
+        /// The payload's length in bytes.
         bytes: u64,
-        /// The bound.
+        /// The maximum length in bytes.
         max: u64,
     },
-    /// A sync failed before, so nothing is known to be durable any more: the node must stop.
+    /// An earlier sync failed, so it is unknown which records are durable. The node must stop.
     #[error(
         "the journal cannot be used, because an earlier write or sync to disk failed. Check the disk and \
          restart the node"
@@ -73,28 +74,28 @@ pub enum Error {
     /// The position was pruned.
     #[error("the journal record at {position} was pruned. The first remaining record is at {first}")]
     Pruned {
-        /// What was asked for.
+        /// The requested position.
         position: Position,
-        /// The first one there.
+        /// The position of the first remaining record.
         first: Position,
     },
     /// No record starts at or can start at this position.
     #[error("the journal has no record at position {position}. It ends at {end}")]
     OutOfRange {
-        /// What was asked for.
+        /// The requested position.
         position: Position,
         /// Where the journal ends.
         end: Position,
     },
-    /// Another process, or another `Journal` of this one, has the directory.
+    /// Another process, or another `Journal` in this process, holds the directory's lock.
     #[error("{} is in use by another process", path.display())]
     Locked {
-        /// The directory.
+        /// The journal's locked directory.
         path: PathBuf,
     },
 }
 
-/// What is wrong with a segment.
+/// The kind of damage in a segment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum Corruption {
     /// The segment's header is damaged.
@@ -133,7 +134,7 @@ impl Error {
         Self::Corrupt { path: path.to_path_buf(), offset, what }
     }
 
-    /// Whether the same call may succeed later, on the same `Journal`, with nothing repaired.
+    /// Returns whether the same call on the same `Journal` may succeed later without a repair.
     #[must_use]
     pub fn is_transient(&self) -> bool {
         match self {
@@ -145,7 +146,7 @@ impl Error {
         }
     }
 
-    /// Whether a peer caused it: never.
+    /// Returns whether a peer caused the error, which is never the case for a journal.
     #[must_use]
     pub const fn is_peer_fault(&self) -> bool {
         false

@@ -1,4 +1,4 @@
-//! The bytes of segments and records. All integers are little-endian.
+//! The binary format of segments and records. All integers are little-endian.
 
 use std::path::{Path, PathBuf};
 
@@ -25,7 +25,7 @@ pub(super) struct SegmentHeader {
     pub(super) number: u64,
     pub(super) bytes: u64,
     pub(super) first_sequence: u64,
-    /// Random: no two journals have the same.
+    /// A random value that is unique to the journal.
     pub(super) identity: [u8; 16],
     pub(super) owner: Owner,
 }
@@ -75,8 +75,8 @@ impl SegmentHeader {
         if header.encode() == *sector { Ok(header) } else { Err(damaged()) }
     }
 
-    /// Key of the checksums of this segment's records. Another journal's bytes, or another segment's, that the
-    /// file system shows here after a crash never verify.
+    /// Returns the key for the checksums of this segment's records. It ensures that stale data of another
+    /// journal or segment, which a file system can expose after a crash, never verifies.
     pub(super) fn key(&self) -> [u8; 32] {
         let mut material = [0; 24 + OWNER_BYTES];
         material[..16].copy_from_slice(&self.identity);
@@ -86,12 +86,13 @@ impl SegmentHeader {
     }
 }
 
-/// Before each payload: marker (4), payload length (4), sequence (8), synced sequence (8), kind (1), zeros (3), keyed
-/// blake3 of these (4), keyed blake3 of all that and the payload (16).
+/// The header before each payload, with field sizes in bytes: marker (4), payload length (4), sequence (8),
+/// synced sequence (8), kind (1), zeros (3), keyed blake3 of these (4), keyed blake3 of all that and the
+/// payload (16).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct RecordHeader {
     pub(super) length: u32,
-    /// 1 for the first record of the journal, then one more for each.
+    /// The record's sequence number, which counts from 1 through the whole journal.
     pub(super) sequence: u64,
     /// Highest sequence number known durable when this record was appended.
     pub(super) synced: u64,
@@ -115,7 +116,8 @@ impl RecordHeader {
         out.resize(start + record_bytes(payload.len() as u64) as usize, 0);
     }
 
-    /// Reads a header from its first `RECORD_HEADER_BYTES`; `None` when it isn't one.
+    /// Decodes a header from the first `RECORD_HEADER_BYTES` bytes. Returns `None` if they are not a valid
+    /// header.
     pub(super) fn decode(key: &[u8; 32], bytes: &[u8]) -> Option<Self> {
         let checked = &bytes[..RECORD_CHECKED_BYTES];
         if checked[..4] != RECORD_MARKER || checked[25..28] != [0; 3] {
@@ -160,16 +162,16 @@ fn record_checksum(key: &[u8; 32], hashed_header: &[u8], payload: &[u8]) -> [u8;
     checksum
 }
 
-/// Bytes a record with a payload of `payload_bytes` takes.
+/// Returns the size on disk of a record with a payload of `payload_bytes`, including header and padding.
 pub(super) const fn record_bytes(payload_bytes: u64) -> u64 {
     (RECORD_HEADER_BYTES + payload_bytes).next_multiple_of(ALIGNMENT)
 }
 
-/// Bytes that are looked at together for one that is not zero.
+/// Number of bytes that the check for zeros examines at a time.
 const ZERO_CHUNK_BYTES: usize = 256;
 
 pub(super) fn is_zero(bytes: &[u8]) -> bool {
-    // Without a way out in the middle of a chunk, the compiler takes many bytes at once.
+    // There is no early exit within a chunk, so the compiler can vectorise the loop.
     bytes.chunks(ZERO_CHUNK_BYTES).all(|chunk| chunk.iter().fold(0, |all, byte| all | byte) == 0)
 }
 
@@ -182,7 +184,7 @@ pub(super) fn u64_at(bytes: &[u8], at: usize) -> u64 {
 /// The name of a compressed copy until it replaces its segment.
 pub(super) const TEMPORARY_NAME: &str = "compressing.tmp";
 
-/// File of a segment.
+/// Returns the path of the segment with this number.
 pub(super) fn segment_path(dir: &Path, number: u64) -> PathBuf {
     dir.join(format!("{number:010}.journal"))
 }

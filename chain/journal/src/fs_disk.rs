@@ -1,7 +1,8 @@
-//! The real disk.
+//! The implementation of `Disk` on the real file system.
 //!
-//! File content goes through the standard library (and so the C library) only: the power-loss shim of the tests sees
-//! every write. `rustix` calls the kernel directly and is used for what changes no content.
+//! File content is written only through the standard library, and so through the C library, where the tests'
+//! power-loss shim sees every write. `rustix` calls the kernel directly, and is used only for operations that
+//! change no content.
 //!
 //! Syncs must go through the standard library too. On macOS it uses `F_FULLFSYNC`, whereas a plain `fsync` would leave the
 //! data in the drive's volatile cache.
@@ -44,7 +45,7 @@ impl Disk for FsDisk {
     fn list(&self, dir: &Path) -> io::Result<Vec<String>> {
         let mut names = Vec::new();
         for entry in std::fs::read_dir(dir)? {
-            // A name that isn't UTF-8 is none of ours.
+            // The journal never creates a name that is not UTF-8.
             if let Ok(name) = entry?.file_name().into_string() {
                 names.push(name);
             }

@@ -1,4 +1,4 @@
-//! Looking through a journal's files without changing them: every whole record, and everything that is damaged.
+//! Scans a journal's files without changing them, and reports every intact record and all damage.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt;
@@ -16,32 +16,32 @@ use super::reader::{Entry, Reader, SCAN_WINDOW_BYTES, Slot, Window, slot};
 use super::recovery::{Tail, TornTail};
 use super::segments::{is_unfinished, missing_successor, segment_header};
 
-/// Something that a [`Survey`] comes across.
+/// One result of a [`Survey`]'s scan through a journal.
 #[derive(Debug)]
 pub enum Found {
-    /// A whole record.
+    /// An intact record.
     Record(Entry),
-    /// Something that is not what was written; the survey goes on behind it.
+    /// Damaged data. The scan continues after it.
     Damaged(Error),
-    /// The unsynced tail that opening would discard: no damage.
+    /// An unsynced tail that opening the journal would discard. It does not count as damage.
     Torn(TornTail),
 }
 
-/// Holds a journal's lock and goes through its records in order, past whatever is damaged.
+/// A read-only scan that holds a journal's lock and visits its records in order, continuing past damage.
 ///
-/// [`Journal::open`](super::Journal::open) cleans the tail, and stops at damage. This changes nothing, and finds
-/// all of it.
+/// [`Journal::open`](super::Journal::open) clears the unsynced tail and stops at the first damage. A survey
+/// changes nothing and reports all damage.
 pub struct Survey {
     reader: Reader,
     parts: VecDeque<Part>,
     segments: usize,
     bytes: u64,
-    /// Bytes of the parts that are done.
+    /// Total size of the segments that have been scanned completely, in bytes.
     done: u64,
     offset: u64,
-    /// Sequence number that the next record should have; unknown behind damage.
+    /// The sequence number that the next record should have, or `None` if damage has made it unknown.
     sequence: Option<u64>,
-    /// Damage of the current part was told.
+    /// Whether damage has already been reported for the current segment.
     told: bool,
     entered: bool,
     waiting: VecDeque<Found>,
@@ -49,16 +49,17 @@ pub struct Survey {
     _lock: DiskLock,
 }
 
-/// A segment as it is found.
+/// A segment to scan, with the results of checking its header.
 struct Part {
     number: u64,
     path: PathBuf,
     segment: Segment,
-    /// The header says so; not if the header is damaged.
+    /// The first sequence number according to the segment's header, or `None` if the header is damaged.
     first_sequence: Option<u64>,
-    /// What is wrong with the file as a whole.
+    /// The errors that concern the segment file as a whole.
     damage: Vec<Error>,
-    /// How the last segment ends.
+    /// For the last segment only, the offset at which its records end, or the error from looking for that
+    /// offset.
     tail: Option<Result<u64, Error>>,
 }
 
@@ -69,10 +70,10 @@ impl fmt::Debug for Survey {
 }
 
 impl Survey {
-    /// Takes the lock of the journal of `owner` that is there and looks at its segments' headers.
+    /// Locks the existing journal of `owner` in `dir`, and reads its segment headers.
     ///
     /// # Errors
-    /// [`Error::Locked`], [`Error::Version`]; [`Error::Io`] when the folder can't be read.
+    /// Returns [`Error::Locked`] or [`Error::Version`], or [`Error::Io`] if the directory cannot be read.
     pub fn open(disk: Arc<dyn Disk>, dir: &Path, owner: Owner) -> Result<Self, Error> {
         let lock = disk.lock(&dir.join("lock")).map_err(|source| match source.kind() {
             std::io::ErrorKind::WouldBlock => Error::Locked { path: dir.to_path_buf() },
@@ -81,10 +82,11 @@ impl Survey {
         Self::holding(lock, disk, dir, owner)
     }
 
-    /// Reads a journal that another process may be writing, up to where it ends now. What is being written may look damaged.
+    /// Opens a reader, without taking the lock, on a journal that another process may be writing. It reads up
+    /// to the journal's current end. A record that is being written may appear damaged.
     ///
     /// # Errors
-    /// As [`Self::open`], but for the lock.
+    /// Fails like [`Self::open`], except that it never returns `Error::Locked`.
     pub fn beside_writer(disk: Arc<dyn Disk>, dir: &Path, owner: Owner) -> Result<Reader, Error> {
         Ok(Self::holding(DiskLock::new(None), disk, dir, owner)?.reader)
     }
@@ -117,13 +119,13 @@ impl Survey {
         })
     }
 
-    /// For reading single records, behind the survey or before it.
+    /// Returns a reader for single records at any position, independent of the scan's progress.
     #[must_use]
     pub fn reader(&self) -> Reader {
         self.reader.clone()
     }
 
-    /// How many segments there are.
+    /// Returns the number of segments.
     #[must_use]
     pub const fn segments(&self) -> usize {
         self.segments
@@ -135,19 +137,20 @@ impl Survey {
         self.bytes
     }
 
-    /// Bytes that the survey is past.
+    /// Returns the number of bytes scanned so far.
     #[must_use]
     pub fn done(&self) -> u64 {
         if self.parts.is_empty() { self.bytes } else { self.done + self.offset }
     }
 
-    /// The file that a position is in.
+    /// Returns the path of the segment file that contains a position.
     #[must_use]
     pub fn path(&self, position: Position) -> PathBuf {
         segment_path(&self.reader.shared.dir, position.segment)
     }
 
-    /// One step in the first of the parts; `None` when nothing was found by it.
+    /// Advances the scan by one step in the current segment. Returns `None` if the step has nothing to report
+    /// directly.
     fn step(&mut self) -> Result<Option<Found>, Error> {
         let Some(part) = self.parts.front_mut() else { return Ok(None) };
         if !self.entered {
@@ -205,7 +208,7 @@ impl Survey {
         Ok(Some(Found::Damaged(Error::corrupt(&path, at, damage))))
     }
 
-    /// On to the next segment.
+    /// Finishes the current segment and moves to the next one. Reports any problem at the segment's end.
     fn leave(&mut self) -> Result<Option<Found>, Error> {
         let Some(part) = self.parts.pop_front() else { return Ok(None) };
         let at = std::mem::replace(&mut self.offset, SEGMENT_HEADER_BYTES);
@@ -214,7 +217,7 @@ impl Survey {
         self.entered = false;
         let missing = || Error::corrupt(&part.path, at, Corruption::MissingRecord);
         match part.tail {
-            // What opening objects to, and the survey saw nothing of.
+            // Opening the journal would fail with this error, and the scan has not reported it yet.
             Some(Err(error)) if !self.told => return Ok(Some(Found::Damaged(error))),
             Some(Ok(end)) => {
                 let file = self.reader.shared.file(part.number)?;
@@ -225,7 +228,7 @@ impl Survey {
             }
             _ => {}
         }
-        // A segment that is missing between is told of with the next one.
+        // A missing segment is reported together with the segment that follows it.
         let next = self.parts.front().filter(|next| next.number == part.number + 1);
         let follows = next.and_then(|next| next.first_sequence);
         match (self.sequence, follows) {
@@ -248,7 +251,7 @@ impl Iterator for Survey {
                 Ok(Some(found)) => return Some(found),
                 Ok(None) => {}
                 Err(error) => {
-                    // The rest of a file that can't be read is given up.
+                    // Skip the rest of a file that cannot be read.
                     (self.told, self.sequence) = (true, None);
                     if let Some(part) = self.parts.pop_front() {
                         self.done += part.segment.bytes;
@@ -270,7 +273,7 @@ fn misplaced(expected: Option<u64>, found: u64) -> Option<Corruption> {
     }
 }
 
-/// All segments in order, each with what is wrong with it.
+/// Lists all segments in order, each with the errors found in its header.
 fn parts(disk: &dyn Disk, dir: &Path, owner: Owner) -> Result<VecDeque<Part>, Error> {
     let names = disk.list(dir).map_err(Error::io("list", dir))?;
     let mut numbers: Vec<u64> = names.iter().filter_map(|name| segment_number(name)).collect();
@@ -318,8 +321,8 @@ fn parts(disk: &dyn Disk, dir: &Path, owner: Owner) -> Result<VecDeque<Part>, Er
     Ok(parts)
 }
 
-/// A segment whose header is damaged: its records are whole by the journal's identity, which is that of the
-/// segment before, or what still stands in the header.
+/// Reconstructs a segment whose header is damaged, so that its records can still be verified. The journal's
+/// identity comes from the previous segment, or else from the remains of the header.
 fn guessed(
     file: &dyn DiskFile,
     (owner, number): (Owner, u64),
@@ -336,7 +339,7 @@ fn guessed(
     Ok(Segment::of(&SegmentHeader { number, bytes, first_sequence: 1, identity, owner }))
 }
 
-/// Where the first whole record at or behind `from` is.
+/// Returns the offset of the first intact record at or after `from`.
 fn next_record(file: &dyn DiskFile, segment: &Segment, from: u64) -> std::io::Result<Option<u64>> {
     let header_bytes = RECORD_HEADER_BYTES as usize;
     let mut at = from;

@@ -1,18 +1,18 @@
-//! What the files are made of: the format's version, the sizes of its parts, a record's place.
+//! The constants of the journal's file format, and the position of a record.
 
 use std::fmt;
 
 use borsh::{BorshDeserialize, BorshSerialize};
 
-/// Format version this program writes and reads.
+/// The journal format version that this release writes and reads.
 pub const VERSION: u16 = 2;
 /// The version in the header of a compressed segment, after the data format that introduced it. Its content is a segment of [`VERSION`].
 pub(super) const COMPRESSED_VERSION: u16 = 9;
-/// What storage writes whole or not at all.
+/// Size in bytes of the unit that storage writes atomically.
 pub(super) const SECTOR_BYTES: u64 = 512;
-/// A segment's header has a sector of its own, so that no later write touches it.
+/// Size of a segment's header, in bytes. It fills a whole sector, so that no later write touches it.
 pub const SEGMENT_HEADER_BYTES: u64 = SECTOR_BYTES;
-/// Bytes before a record's payload.
+/// Size of the header before a record's payload, in bytes.
 pub const RECORD_HEADER_BYTES: u64 = 48;
 /// Records start at multiples of this.
 pub(super) const ALIGNMENT: u64 = 8;
@@ -20,7 +20,7 @@ pub(super) const ALIGNMENT: u64 = 8;
 const _: () =
     assert!(RECORD_HEADER_BYTES.is_multiple_of(ALIGNMENT) && SECTOR_BYTES.is_multiple_of(ALIGNMENT));
 
-/// Where a record is. Later records have greater positions.
+/// The location of a record in the journal. Later records have greater positions.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, BorshSerialize, BorshDeserialize,
 )]
@@ -32,7 +32,7 @@ pub struct Position {
 }
 
 impl Position {
-    /// Where the first record of a segment is.
+    /// Returns the position of a segment's first record.
     #[must_use]
     pub const fn start_of(segment: u64) -> Self {
         Self { segment, offset: SEGMENT_HEADER_BYTES }

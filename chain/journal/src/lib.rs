@@ -10,44 +10,47 @@
 //!
 //! The modules, each of which uses only those above it:
 //!
-//! - `lack`: [`Lack`], what the machine can lack, which is no damage
-//! - `owner`: [`Owner`], whose a journal is
+//! - `resource_shortage`: [`Lack`], a missing resource such as disk space, which is not damage
+//! - `owner`: [`Owner`], the chain or vote log that a journal belongs to
 //! - `layout`: sizes in the files, and [`Position`]
 //! - `error`: [`Error`]
-//! - `disk`, `fs_disk`, `mem_disk`: the files behind a trait; the real ones, and ones that can lose power
-//! - `format`: the bytes
+//! - `disk`, `fs_disk`, `mem_disk`: the file system trait, its real implementation, and a simulated one
+//! - `format`: the binary format
 //! - `compressed`: a compressed segment, read as if it were the original file
 //! - `catalog`: which segments exist, their [`Size`] and their open files
 //! - `reader`: [`Reader`] and [`Scan`], usable from any thread beside the writer
-//! - `segments`: a segment's file, made or checked
-//! - `recovery`: what opening does with what a crash left
+//! - `segments`: creation and validation of segment files
+//! - `recovery`: crash recovery when a journal is opened
 //! - `pruner`: [`Pruner`], deletion of old segments
 //! - `durability`: [`PendingSync`], a sync that any thread can run
 //! - `writer`: [`Journal`], append and group commit, creation of segments
 //! - `compressor`: [`Compressor`], which replaces closed segments with compressed copies
-//! - `survey`: [`Survey`], a look through all files that changes nothing and goes past damage
+//! - `inspection`: [`Survey`], a read-only scan of all files that continues past damage
 //!
-//! # What can be relied on
-//! A record is durable when a [`Journal::sync`] called after its [`Journal::append`] returned `Ok` (R10, R11).
-//! Storage is taken to write 512-byte sectors whole or not at all, in any order, until it is synced. Under that:
+//! # Guarantees
+//! A record is durable once a [`Journal::sync`] that was called after its [`Journal::append`] has returned
+//! `Ok` (R10, R11). The journal assumes that storage writes 512-byte sectors atomically, but in any order
+//! until a sync. Under that assumption:
 //!
-//! - after a power loss every synced record is there, and of the unsynced ones a prefix. The rest of the unsynced
-//!   tail is discarded and reported as a [`TornTail`].
-//! - a record that can't be read though it was synced is [`Error::Corrupt`], with file and offset, never dropped.
-//!   Two proofs of that are used: a later record that says it was appended after the unreadable one was synced
-//!   (each record carries the highest sequence number known durable at its append); and damage that no lost
-//!   sector explains, because none of the record's sectors reads as the zeros that were there before.
-//! - files of another [`Owner`] are [`Error::Foreign`] before any payload of theirs is used: another chain's, another
-//!   key's votes, votes where the chain should be. A segment's header is durable before its first record, and says
-//!   it.
-//! - compressing a segment changes no position and no record. After a power loss its file is either the original or the
-//!   complete copy (R67, R68).
-//! - what the one cannot tell from the other is the loss of the last synced batch as a whole, as by restoring an
-//!   older copy of the file. Whoever needs to know keeps a witness elsewhere (R47).
+//! - After a power loss, every synced record is present, followed by a prefix of the unsynced ones. The rest
+//!   of the unsynced tail is discarded and reported as a [`TornTail`].
+//! - A synced record that cannot be read is never dropped. It is reported as [`Error::Corrupt`], with file
+//!   and offset. Two kinds of evidence show that a record was synced. One is a later record, because each
+//!   record carries the highest sequence number that was known to be durable at its append. The other is
+//!   damage that no lost sector explains, because none of the record's sectors reads as the zeros that were
+//!   there before.
+//! - Files of another [`Owner`] cause [`Error::Foreign`] before any of their payloads is used. This covers
+//!   another chain's blocks, another key's votes, and votes in place of blocks. The owner is in the segment's
+//!   header, which is durable before the first record is written.
+//! - Compressing a segment changes no position and no record. After a power loss, its file is either the
+//!   original or the complete copy (R67, R68).
+//! - The journal cannot detect the loss of the whole last synced batch, as when an older copy of the file is
+//!   restored. A caller that must detect this needs evidence from elsewhere (R47).
 //!
 //! # Why the segments are preallocated with `fallocate`
-//! 1,000-byte appends, each synced, on ext4, p50/p99 in µs: growing file 171/270, `fallocate` 113/189, file filled
-//! with zeros 111/168. Filling costs 12 ms for 4 MiB and 35–190 ms for 64 MiB, `fallocate` under 0.2 ms.
+//! On ext4, a synced append of 1,000 bytes takes 171/270 µs (p50/p99) in a growing file, 113/189 µs after
+//! `fallocate`, and 111/168 µs in a file filled with zeros. Filling a file takes 12 ms for 4 MiB and 35–190
+//! ms for 64 MiB, whereas `fallocate` takes under 0.2 ms.
 
 mod catalog;
 mod compressed;

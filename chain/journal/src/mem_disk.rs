@@ -1,4 +1,4 @@
-//! A disk in memory that keeps apart what was written and what is durable, and can lose power.
+//! A simulated in-memory disk that tracks which writes are durable, so that tests can simulate power loss.
 
 mod file;
 
@@ -13,29 +13,29 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 const SECTOR: usize = SECTOR_BYTES as usize;
 
 type Sector = [u8; SECTOR];
-/// `None` reads as zeros.
+/// The content of one sector. `None` reads as zeros.
 type Content = Option<Box<Sector>>;
 
-/// What survives when the power goes.
+/// Selects which unsynced writes survive a simulated power loss.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PowerLoss {
-    /// Only what was synced.
+    /// Only synced data survives.
     Drop,
-    /// Everything written, still unsynced: a killed process, not a power loss.
+    /// All written data survives and stays unsynced. This simulates a killed process.
     Keep,
-    /// Each unsynced sector takes any of the contents it had since the last sync, each unsynced name is there or
-    /// not, as the seed wants.
+    /// Each unsynced sector keeps a random one of the contents that it has had since the last sync, and each
+    /// unsynced file name randomly survives or not.
     Tear {
-        /// The same seed on the same disk gives the same result.
+        /// The seed of the random choices. The same seed on the same disk gives the same result.
         seed: u64,
     },
 }
 
 /// A simulated disk. Clones share it.
 ///
-/// Its names, like its sectors, are durable only when synced. It can be told to be full, to fail syncs, to lose
-/// power in the middle of the n-th operation, and to rot. Directories are durable as soon as they are made. Locks
-/// always succeed.
+/// File names and sectors are durable only after a sync. Tests can make the disk run full, fail syncs, lose
+/// power during the n-th operation, or corrupt data. Directories are durable as soon as they are created, and
+/// locks always succeed.
 #[derive(Debug, Clone)]
 pub struct MemDisk {
     state: Arc<Mutex<State>>,
@@ -44,7 +44,7 @@ pub struct MemDisk {
 #[derive(Debug)]
 struct State {
     random: u64,
-    /// Handles of an earlier power cycle don't work any more.
+    /// The number of the current power cycle. File handles from an earlier cycle fail.
     cycle: u64,
     next_file: u64,
     files: BTreeMap<u64, FileState>,
@@ -58,7 +58,7 @@ struct State {
 }
 
 impl MemDisk {
-    /// An empty disk without limits. The seed makes the identities of its journals.
+    /// Creates an empty disk of unlimited size. The identities of its journals are derived from the seed.
     #[must_use]
     pub fn new(seed: u64) -> Self {
         let state = State {
@@ -77,8 +77,8 @@ impl MemDisk {
         Self { state: Arc::new(Mutex::new(state)) }
     }
 
-    /// Turns the power off and on again, or just ends the process. Open files stop working; faults that were
-    /// ordered are forgotten.
+    /// Simulates a power cycle or a killed process. Open files stop working, and scheduled faults are
+    /// cancelled.
     pub fn power_loss(&self, loss: PowerLoss) {
         let mut state = self.lock_state();
         state.cycle += 1;
@@ -112,46 +112,50 @@ impl MemDisk {
         state.durable_names = names;
     }
 
-    /// Bounds the sum of all files' lengths. Growing beyond it answers `StorageFull`.
+    /// Limits the total length of all files. Growing beyond the limit returns `StorageFull`.
     pub fn set_capacity(&self, bytes: u64) {
         self.lock_state().capacity_bytes = bytes;
     }
 
-    /// After this many more bytes, writes are cut short at a sector and then answer `StorageFull`; `None`: never.
+    /// Makes writes fail after this many more bytes. A write is cut short at a sector boundary, and later
+    /// ones return `StorageFull`. `None` disables the fault.
     pub fn fail_writes_after(&self, bytes: Option<u64>) {
         self.lock_state().write_budget_bytes = bytes;
     }
 
-    /// After this many more syncs that work, all fail; `None`: never. As on Linux, what a failed sync did not write
-    /// stays readable, and no later sync writes it.
+    /// Makes all syncs fail after this many more successful ones. `None` disables the fault. As on Linux,
+    /// data that a failed sync did not write stays readable, and no later sync writes it.
     pub fn fail_syncs_after(&self, syncs: Option<u64>) {
         self.lock_state().sync_budget = syncs;
     }
 
-    /// After this many more changing operations the next one happens, unsynced, and it and all after it answer an
-    /// error until [`power_loss`](Self::power_loss); `None`: never.
+    /// Cuts the power after this many more modifying operations. The next operation still takes effect,
+    /// unsynced, but it and all later ones return an error until [`power_loss`](Self::power_loss) is called.
+    /// `None` disables the fault.
     pub fn cut_power_after(&self, operations: Option<u64>) {
         self.lock_state().operation_budget = operations;
     }
 
-    /// One more changing operation, of something else that runs on the same power: a store.
+    /// Counts a modifying operation of another component that shares this disk's power supply, such as a
+    /// state store.
     ///
     /// # Errors
-    /// When the power goes with it, or has gone; with it the operation happens, unsynced.
+    /// Fails if the power is already off, or is cut during this operation. In the latter case the operation
+    /// takes effect, unsynced.
     pub fn operate(&self) -> io::Result<()> {
         if self.lock_state().operate()? { Ok(()) } else { Err(power_is_off()) }
     }
 
-    /// Changing operations (create, remove, rename, write, sync) so far.
+    /// Returns the number of modifying operations (create, remove, rename, write, sync) so far.
     #[must_use]
     pub fn operations(&self) -> u64 {
         self.lock_state().operations
     }
 
-    /// The content of a file, as a process sees it.
+    /// Returns a file's content as a process would read it, including unsynced writes.
     ///
     /// # Errors
-    /// `NotFound`.
+    /// Returns `NotFound` if the file does not exist.
     pub fn contents(&self, path: &Path) -> io::Result<Vec<u8>> {
         let state = self.lock_state();
         let file = state.file(path)?;
@@ -160,10 +164,10 @@ impl MemDisk {
         Ok(out)
     }
 
-    /// Overwrites part of a file behind everyone's back, durably: bit rot.
+    /// Durably overwrites part of a file, to simulate bit rot.
     ///
     /// # Errors
-    /// `NotFound`.
+    /// Returns `NotFound` if the file does not exist.
     pub fn damage(&self, path: &Path, offset: u64, bytes: &[u8]) -> io::Result<()> {
         let mut state = self.lock_state();
         let number = *state.names.get(path).ok_or(io::ErrorKind::NotFound)?;
@@ -190,7 +194,7 @@ impl State {
         self.files.get(number).ok_or(io::ErrorKind::NotFound.into())
     }
 
-    /// Counts a changing operation; `false` when this one happens and then the power goes.
+    /// Counts a modifying operation. Returns `false` if the power is cut right after it takes effect.
     fn operate(&mut self) -> io::Result<bool> {
         match &mut self.operation_budget {
             None => {}
@@ -356,7 +360,7 @@ impl DiskFile for MemFile {
             let mut count = bytes.len() as u64;
             if let Some(budget) = &mut state.write_budget_bytes {
                 if *budget < count {
-                    // A kernel stops at a page; what is cut is never in the middle of a sector.
+                    // A kernel ends a short write at a page boundary, so never in the middle of a sector.
                     let end = (offset + *budget) / SECTOR_BYTES * SECTOR_BYTES;
                     count = end.saturating_sub(offset);
                     *budget = 0;
@@ -387,7 +391,7 @@ fn power_is_off() -> io::Error {
     io::Error::other("simulated power loss")
 }
 
-/// SplitMix64: reproducible, which is all that is asked of it.
+/// Returns the next value of SplitMix64, a generator that only needs to be reproducible here.
 fn next_random(state: &mut u64) -> u64 {
     *state = state.wrapping_add(0x9e37_79b9_7f4a_7c15);
     let mut mixed = *state;

@@ -1,26 +1,27 @@
-//! Whose a journal is.
+//! The owner of a journal, which is either a chain or a vote log.
 
 use std::fmt;
 
 use quorate_types::ids::ChainId;
 
-/// Bytes in a segment's header that say whose it is.
+/// Size of the owner field in a segment's header, in bytes.
 pub(super) const OWNER_BYTES: usize = 33;
 const CHAIN: u8 = 1;
 const VOTES: u8 = 2;
 
-/// What a journal is for, and whose it is. Every segment's header says it, and the records' checksums depend on
-/// it: the files of one journal never open as those of another.
+/// The chain or vote log that a journal belongs to. Every segment's header names it and the record checksums
+/// depend on it, so the files of one owner never open as those of another.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Owner {
-    /// The blocks of this chain. They prove themselves, so any node's journal of the chain will do.
+    /// The journal holds this chain's blocks. Blocks are certified, so any node's journal of the chain is
+    /// acceptable.
     Chain(ChainId),
-    /// The vote record with this id (R47); zeros where no key votes.
+    /// The journal is the vote log with this id (R47). The id is all zeros on a node without a consensus key.
     Votes([u8; 16]),
 }
 
 impl Owner {
-    /// Kind (1), then the id (32), a shorter one with zeros behind it.
+    /// Encodes the owner as one byte for the kind and 32 bytes for the id. A shorter id is padded with zeros.
     pub(super) fn encode(&self) -> [u8; OWNER_BYTES] {
         let mut out = [0; OWNER_BYTES];
         match self {
@@ -36,7 +37,7 @@ impl Owner {
         out
     }
 
-    /// The caller encodes again: zeros behind a shorter id are not checked here.
+    /// Decodes an owner without checking the padding. The caller checks it by encoding the header again.
     pub(super) fn decode(bytes: [u8; OWNER_BYTES]) -> Option<Self> {
         let (mut chain, mut votes) = ([0; 32], [0; 16]);
         chain.copy_from_slice(&bytes[1..]);

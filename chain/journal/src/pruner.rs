@@ -14,10 +14,12 @@ use super::layout::Position;
 pub struct Pruner(pub(super) Arc<Shared>);
 
 impl Pruner {
-    /// Deletes the segments that lie before `position` as a whole; never the last one. Returns the bytes freed.
+    /// Deletes the segments that lie entirely before `position`, but never the last one. Returns the bytes
+    /// freed.
     ///
     /// # Errors
-    /// [`Error::Io`]; some segments may then be gone. A failed sync of the directory poisons.
+    /// Returns [`Error::Io`], possibly after deleting some segments. A failed directory sync poisons the
+    /// journal.
     pub fn prune_before(&mut self, position: Position) -> Result<u64, Error> {
         let shared = &self.0;
         shared.check_poison()?;
@@ -33,14 +35,15 @@ impl Pruner {
             let path = segment_path(&shared.dir, number);
             match shared.disk.remove(&path) {
                 Err(source) if source.kind() != ErrorKind::NotFound => {
-                    // The next call tries this one again first: there must be no gap.
+                    // Restore the entry, so that the next call retries this segment first and leaves no gap.
                     let mut catalog = shared.catalog.write().unwrap_or_else(PoisonError::into_inner);
                     catalog.segments.insert(number, segment);
                     return Err(Error::io("remove", &path)(source));
                 }
                 _ => {}
             }
-            // One by one: a power loss must not bring back an older segment without a younger one.
+            // Sync after each removal, so that a power loss cannot restore an older segment without the newer
+            // ones.
             if let Err(source) = shared.disk.sync_dir(&shared.dir) {
                 shared.poisoned.store(true, Ordering::Release);
                 return Err(Error::io("sync", &shared.dir)(source));

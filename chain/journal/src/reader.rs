@@ -12,10 +12,10 @@ use super::layout::{ALIGNMENT, Position, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYT
 
 /// Bytes a [`Scan`] reads at once.
 pub const SCAN_WINDOW_BYTES: usize = 256 * 1024;
-/// Bytes a read of one record fetches at first; a longer record takes a second read.
+/// Number of bytes that a single-record read fetches first. A longer record needs a second read.
 const READ_WINDOW_BYTES: usize = 4 * 1024;
 
-/// Part of a file in memory.
+/// A read buffer that holds one range of a file.
 #[derive(Debug, Default)]
 pub(super) struct Window {
     buffer: Vec<u8>,
@@ -23,8 +23,8 @@ pub(super) struct Window {
 }
 
 impl Window {
-    /// `length` bytes at `offset`. Reads at least `chunk` bytes when it has to read, none at or after `limit`.
-    /// The caller has checked that `offset + length <= limit`.
+    /// Returns `length` bytes at `offset`. If they are not buffered, it reads at least `chunk` bytes, but
+    /// none at or after `limit`. The caller must ensure that `offset + length <= limit`.
     pub(super) fn bytes(
         &mut self,
         file: &dyn DiskFile,
@@ -45,7 +45,7 @@ impl Window {
     }
 }
 
-/// What is at an offset of a segment.
+/// The result of reading a record at an offset of a segment.
 #[derive(Debug)]
 pub(super) enum Slot<'a> {
     /// An undamaged record: header, payload and padding.
@@ -58,7 +58,7 @@ pub(super) enum Slot<'a> {
     BadRecord(RecordHeader),
 }
 
-/// Reads what is at `offset`.
+/// Reads and classifies the bytes at `offset` of a segment.
 pub(super) fn slot<'a>(
     window: &'a mut Window,
     file: &dyn DiskFile,
@@ -95,22 +95,22 @@ pub struct Reader {
 /// A record of a [`Scan`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Entry {
-    /// Where it is.
+    /// The record's position in the journal.
     pub position: Position,
-    /// 1 for the journal's first record, then one more for each.
+    /// The record's sequence number, which counts from 1 through the whole journal.
     pub sequence: u64,
-    /// As appended.
+    /// The kind that was passed to `append`.
     pub kind: u8,
-    /// As appended.
+    /// The payload that was passed to `append`.
     pub payload: Vec<u8>,
 }
 
 impl Reader {
-    /// Kind and payload of the record at a position, appended or recovered, durable or not.
+    /// Returns the kind and payload of the record at a position, whether or not it is durable yet.
     ///
     /// # Errors
-    /// [`Error::Pruned`], [`Error::OutOfRange`], [`Error::Corrupt`] (also for a position that none of the
-    /// journal's calls returned), [`Error::Io`], [`Error::Poisoned`].
+    /// Returns [`Error::Pruned`], [`Error::OutOfRange`], [`Error::Corrupt`], [`Error::Io`] or
+    /// [`Error::Poisoned`]. A position that the journal never returned can also cause `Corrupt`.
     pub fn read(&self, position: Position) -> Result<(u8, Vec<u8>), Error> {
         self.shared.check_poison()?;
         let end = self.shared.end();
@@ -136,8 +136,9 @@ impl Reader {
         Err(Error::corrupt(&path, position.offset, damage))
     }
 
-    /// All records from `from` (a position that was returned, [`first`](Self::first), or an [`end`](Self::end)) to
-    /// what is the end now. A position before the first gives [`Error::Pruned`] as first item.
+    /// Iterates over the records from `from` to the journal's current end. `from` must be a record's
+    /// position, or come from [`first`](Self::first) or [`end`](Self::end). If it was pruned, the first item
+    /// is [`Error::Pruned`].
     #[must_use]
     pub fn scan(&self, from: Position) -> Scan {
         Scan {
@@ -152,13 +153,13 @@ impl Reader {
         }
     }
 
-    /// Where the first record is that wasn't pruned.
+    /// Returns the position of the first record that has not been pruned.
     #[must_use]
     pub fn first(&self) -> Position {
         self.shared.first()
     }
 
-    /// Behind the last record.
+    /// Returns the position just after the last record.
     #[must_use]
     pub fn end(&self) -> Position {
         self.shared.end()
@@ -260,7 +261,7 @@ impl Scan {
         Ok(None)
     }
 
-    /// The segment of `self.at`.
+    /// Opens the segment that contains the position `self.at`.
     fn open_segment(&mut self) -> Result<OpenSegment, Error> {
         if let Some(open) = self.open.as_ref().filter(|open| open.number == self.at.segment) {
             return Ok(open.clone());

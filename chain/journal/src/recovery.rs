@@ -1,4 +1,4 @@
-//! Opening: what a crash may leave, what it can't, and how the tail is made clean.
+//! Crash recovery. Opening a journal distinguishes a torn tail from corruption, and clears the torn tail.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::path::{Path, PathBuf};
@@ -14,14 +14,15 @@ use super::owner::Owner;
 use super::reader::{SCAN_WINDOW_BYTES, Slot, Window, slot};
 use super::segments::{is_unfinished, make_segment, missing_successor, segment_header};
 
-/// What opening found.
+/// The state in which a journal was found when it was opened.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Recovered {
-    /// Where the first record is, if there is one; scan from here for all.
+    /// The position of the first record, if there is one. A scan from here returns all records.
     pub first: Position,
-    /// Behind the last record.
+    /// The position just after the last record.
     pub end: Position,
-    /// Records ever appended and kept by recovery, pruned ones included.
+    /// Number of records that the journal has ever held, including pruned ones and excluding a discarded
+    /// tail.
     pub records: u64,
     /// Unsynced bytes that were discarded.
     pub torn_tail: Option<TornTail>,
@@ -30,13 +31,13 @@ pub struct Recovered {
 /// The unsynced tail that a crash left and opening discarded: nothing in it was ever acknowledged.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct TornTail {
-    /// Where the first record was that is not complete.
+    /// The position of the first incomplete record.
     pub position: Position,
-    /// From there to the last byte that wasn't zero.
+    /// Number of bytes from `position` to the last non-zero byte.
     pub bytes: u64,
 }
 
-/// What recovery hands to the writer.
+/// The recovered state from which the writer continues.
 pub(super) struct Opened {
     pub(super) shared: Arc<Shared>,
     pub(super) identity: [u8; 16],
@@ -46,7 +47,7 @@ pub(super) struct Opened {
     pub(super) next_sequence: u64,
 }
 
-/// Takes the directory, checks all segments' headers, cleans the tail.
+/// Locks the directory, checks all segment headers, and clears a torn tail.
 pub(super) fn open(
     disk: Arc<dyn Disk>,
     dir: &Path,
@@ -67,7 +68,7 @@ pub(super) fn open(
     let file = disk.open(&path).map_err(Error::io("open", &path))?;
     let segment = Segment::of(&header);
     let tail = Tail { path, file: file.as_ref(), segment }.recover()?;
-    // A process killed between making the last segment and syncing its name left that to us.
+    // A killed process may have created the last segment without syncing its name.
     disk.sync_dir(dir).map_err(Error::io("sync", dir))?;
 
     let end = Position { segment: header.number, offset: tail.offset };
@@ -127,19 +128,20 @@ fn load_segments(
     }
 }
 
-/// The last segment while it is recovered, or looked at.
+/// The last segment of a journal, during recovery or inspection.
 pub(super) struct Tail<'a> {
     pub(super) path: PathBuf,
     pub(super) file: &'a dyn DiskFile,
     pub(super) segment: Segment,
 }
 
-/// What the last segment holds, as opening judges it.
+/// The result of examining the records of the last segment.
 pub(super) struct Examined {
-    /// Behind its last record.
+    /// The offset just after the last intact record.
     pub(super) offset: u64,
     next_sequence: u64,
-    /// Where the first record is that no later one tells to have been synced; `offset` if there is none.
+    /// The offset of the first record that no later record proves to have been synced, or `offset` if there
+    /// is none.
     doubtful: u64,
 }
 
@@ -153,17 +155,17 @@ impl Tail<'_> {
     fn recover(&self) -> Result<CleanTail, Error> {
         let Examined { offset, next_sequence, doubtful } = self.examine()?;
         let discarded = self.erase(offset)?;
-        // Without a proof even of the first record, the header is as doubtful.
+        // If not even the first record is proven to be synced, the segment's header may not be either.
         self.make_durable(if doubtful == SEGMENT_HEADER_BYTES { 0 } else { doubtful }, offset)?;
         Ok(CleanTail { offset, next_sequence, discarded })
     }
 
-    /// Finds the end of the records, or what is corrupt before it. Changes nothing.
+    /// Finds the end of the records without changing anything. Fails if a synced record is corrupt.
     pub(super) fn examine(&self) -> Result<Examined, Error> {
         let mut window = Window::default();
         let mut offset = SEGMENT_HEADER_BYTES;
         let mut next_sequence = self.segment.first_sequence;
-        // Sequence and offset of the records that no later record tells to have been synced.
+        // The sequence numbers and offsets of the records that no later record proves to have been synced.
         let mut unproven: VecDeque<(u64, u64)> = VecDeque::new();
         let after = loop {
             let found = slot(&mut window, self.file, &self.segment, offset, SCAN_WINDOW_BYTES)
@@ -189,7 +191,8 @@ impl Tail<'_> {
                 Slot::BadRecord(header) => {
                     let end = offset + RECORD_HEADER_BYTES + u64::from(header.length);
                     if end > self.segment.bytes {
-                        // A whole header says it, and no writer ever wrote it.
+                        // The header is intact but has an impossible length, which a torn write cannot
+                        // explain.
                         return Err(self.corrupt(offset, Corruption::RecordHeader));
                     }
                     self.check_sector_lost(offset..end, offset, Corruption::RecordPayload)?;
@@ -202,8 +205,9 @@ impl Tail<'_> {
         Ok(Examined { offset, next_sequence, doubtful })
     }
 
-    /// Behind the tail everything was zero before it was written, and storage loses whole sectors: in a torn record
-    /// at least one sector's part still reads as zeros. Otherwise it was whole once, and is corrupt.
+    /// Checks that a torn write can explain a damaged record. The space was zero before the write and storage
+    /// loses whole sectors, so a torn record still reads as zeros in at least one sector. Otherwise the
+    /// record is corrupt.
     fn check_sector_lost(
         &self,
         record: std::ops::Range<u64>,
@@ -257,8 +261,8 @@ impl Tail<'_> {
         Ok(())
     }
 
-    /// Writes zeros from `offset` to the last byte that isn't one: a later append must not make an old record part
-    /// of the journal again. Returns how many bytes.
+    /// Zeroes the segment from `offset` to its last non-zero byte, so that a later append cannot make a stale
+    /// record valid again. Returns the number of bytes.
     fn erase(&self, offset: u64) -> Result<u64, Error> {
         let end = offset + self.written_behind(offset)?;
         let chunk = vec![0; SCAN_WINDOW_BYTES];
@@ -271,7 +275,7 @@ impl Tail<'_> {
         Ok(end - offset)
     }
 
-    /// Bytes from `offset` to the last one that isn't zero.
+    /// Returns the number of bytes from `offset` to the segment's last non-zero byte.
     pub(super) fn written_behind(&self, offset: u64) -> Result<u64, Error> {
         let mut chunk = vec![0; SCAN_WINDOW_BYTES];
         let mut end = offset;
@@ -289,8 +293,9 @@ impl Tail<'_> {
         Ok(end - offset)
     }
 
-    /// Makes the recovered records durable: they may be in the page cache only. What may not have been synced is
-    /// written again, because after a failed sync the cache can hold what the disk does not, and look clean.
+    /// Makes the recovered records durable, because they may exist only in the page cache. Records that may
+    /// be unsynced are written again, because after a failed sync the cache marks pages as clean that never
+    /// reached the disk.
     fn make_durable(&self, from: u64, to: u64) -> Result<(), Error> {
         let mut chunk = vec![0; SCAN_WINDOW_BYTES];
         let mut at = from;

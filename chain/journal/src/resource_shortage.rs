@@ -1,28 +1,28 @@
-//! What the machine can lack while the ledger works. Nothing that is stored is damaged then.
+//! Classifies I/O errors that are caused by a missing resource, and not by damaged data.
 
 use rustix::io::Errno;
 use std::fmt;
 use std::io::{self, ErrorKind};
 
-/// What is missing.
+/// A resource whose shortage made an I/O operation fail. Stored data is not damaged by it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Lack {
-    /// Space on the disk, or what a quota leaves of it.
+    /// The disk is full, or a quota is used up.
     Space,
-    /// Files that may still be opened.
+    /// The limit on open files is reached.
     Files,
-    /// Memory.
+    /// The process or the machine is out of memory.
     Memory,
-    /// The right to read or write.
+    /// Access is denied, or the file system is read-only.
     Permission,
-    /// A disk that does what it is asked.
+    /// The disk reported an I/O failure or is unavailable.
     Disk,
 }
 
 impl Lack {
-    /// What an error of the system says is missing. `None` if the system did as it was asked, and what it found makes no
-    /// sense: a file that is not there, or ends too early.
+    /// Returns the shortage that caused an I/O error. Returns `None` for other errors, such as a missing or
+    /// truncated file.
     #[must_use]
     pub fn of(error: &io::Error) -> Option<Self> {
         match error.kind() {
@@ -39,21 +39,22 @@ impl Lack {
         }
     }
 
-    /// What to do about an error of the system, to stand behind its text; empty where nothing is missing.
+    /// Returns advice for the operator, to append to an I/O error's message. It is empty if no shortage
+    /// caused the error.
     #[must_use]
     pub fn next_step(error: &io::Error) -> String {
         Self::of(error).map_or_else(String::new, |lack| format!("; {lack}"))
     }
 
-    /// Whether it may come back without anybody's work on this node: others give space, a process that begins anew has
-    /// given back its files and its memory.
+    /// Returns whether the shortage may end without an operator's action. Other programs may free disk space,
+    /// and a restart releases open files and memory.
     #[must_use]
     pub const fn passes(self) -> bool {
         matches!(self, Self::Space | Self::Files | Self::Memory)
     }
 }
 
-/// What to do about it.
+/// Formats the action that the operator should take.
 impl fmt::Display for Lack {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {

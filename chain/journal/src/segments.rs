@@ -1,4 +1,4 @@
-//! A segment's file: making one, and checking that of a segment that is there.
+//! Creates segment files, and validates existing ones.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -10,7 +10,7 @@ use super::layout::SEGMENT_HEADER_BYTES;
 use super::owner::Owner;
 use super::reader::SCAN_WINDOW_BYTES;
 
-/// How making a segment failed.
+/// The stage at which the creation of a segment failed.
 pub(super) enum MakeSegment {
     NotMade(Error),
     NotSynced(Error),
@@ -24,7 +24,7 @@ impl From<MakeSegment> for Error {
     }
 }
 
-/// Makes a segment's file, with header and name durable.
+/// Creates a segment's file, and makes its header and its name durable.
 pub(super) fn make_segment(
     disk: &dyn Disk,
     dir: &Path,
@@ -38,7 +38,8 @@ pub(super) fn make_segment(
     let file = match made {
         Ok(file) => file,
         Err(source) => {
-            // It reserves space that may be short; what stays is removed by the next attempt or opening.
+            // The file may reserve scarce space. If this removal fails, the next attempt or opening removes
+            // it.
             let _ = disk.remove(&path);
             return Err(MakeSegment::NotMade(Error::io("create", &path)(source)));
         }
@@ -48,7 +49,7 @@ pub(super) fn make_segment(
     Ok(file)
 }
 
-/// The header of a segment, which must fit the file, the journal's owner and the segment before.
+/// Reads a segment's header, and checks it against the file, the journal's owner and the previous segment.
 pub(super) fn segment_header(
     file: &dyn DiskFile,
     path: &Path,
@@ -83,8 +84,8 @@ pub(super) fn missing_successor(dir: &Path, number: u64) -> Error {
     Error::corrupt(&segment_path(dir, number.saturating_add(1)), 0, Corruption::MissingSegment)
 }
 
-/// Whether the power went while this last segment was made. Its header is durable before its first record is
-/// written, so then there are none, and header or length is missing.
+/// Returns whether a crash interrupted the creation of the last segment. Such a file lacks its header or its
+/// full length, and has no records because the header is synced before the first one is written.
 pub(super) fn is_unfinished(file: &dyn DiskFile, path: &Path) -> Result<bool, Error> {
     let bytes = file.len().map_err(Error::io("stat", path))?;
     let mut sector = [0; SEGMENT_HEADER_BYTES as usize];

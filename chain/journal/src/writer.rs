@@ -1,4 +1,4 @@
-//! Appending, syncing, pruning.
+//! The journal's writer, which appends, syncs and prunes records.
 
 use std::path::Path;
 use std::sync::atomic::Ordering;
@@ -20,30 +20,31 @@ use super::segments::{MakeSegment, make_segment};
 pub const BODIES_SEGMENT_BYTES: u64 = 64 * 1024 * 1024;
 /// Default segment size of a journal of votes.
 pub const VOTES_SEGMENT_BYTES: u64 = 4 * 1024 * 1024;
-/// Default bound of a payload.
+/// Default maximum size of a record's payload, in bytes.
 pub const RECORD_BYTES_MAX: u64 = 2 * 1024 * 1024;
-/// A record's length is a `u32` and a segment is read into memory in parts; more than this is a mistake.
+/// Maximum size of a segment, in bytes. A record's length is a `u32` and segments are read in parts, so a
+/// larger value is a configuration error.
 const SEGMENT_BYTES_MAX: u64 = 1024 * 1024 * 1024;
 /// Capacity the encoding buffer keeps between records.
 const BUFFER_KEPT_BYTES: usize = 1024 * 1024;
 
-/// Sizes of a journal. They may change between openings: segments that are there keep theirs.
+/// The size limits of a journal. They may change between openings, and existing segments keep their sizes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Options {
-    /// Bytes of a segment's file, reserved when it is made; a multiple of 512.
+    /// Size of a segment's file in bytes, which is reserved at its creation. It must be a multiple of 512.
     pub segment_bytes: u64,
     /// Longest payload [`Journal::append`] takes, in bytes.
     pub record_bytes_max: u64,
 }
 
 impl Options {
-    /// For block bodies, certificates with receipts, state deltas.
+    /// Returns the default options for a journal of block bodies, certificates, receipts and state changes.
     #[must_use]
     pub const fn bodies() -> Self {
         Self { segment_bytes: BODIES_SEGMENT_BYTES, record_bytes_max: RECORD_BYTES_MAX }
     }
 
-    /// For votes and view records.
+    /// Returns the default options for a journal of votes and view changes.
     #[must_use]
     pub const fn votes() -> Self {
         Self { segment_bytes: VOTES_SEGMENT_BYTES, record_bytes_max: RECORD_BYTES_MAX }
@@ -72,7 +73,7 @@ pub struct Journal {
     file: Arc<dyn DiskFile>,
     number: u64,
     segment: Segment,
-    /// Where the next record goes, if it fits.
+    /// The offset in the current segment at which the next record is written, if it fits.
     tail: u64,
     next_sequence: u64,
     /// The last record that was durable at the latest append or sync by this writer.
@@ -89,8 +90,8 @@ impl Journal {
     /// or scanned.
     ///
     /// # Errors
-    /// [`Error::Locked`], [`Error::Corrupt`], [`Error::Foreign`], [`Error::Version`], [`Error::Options`],
-    /// [`Error::Io`].
+    /// Returns [`Error::Locked`], [`Error::Corrupt`], [`Error::Foreign`], [`Error::Version`],
+    /// [`Error::Options`], [`Error::Io`].
     pub fn open(
         disk: Arc<dyn Disk>,
         dir: &Path,
@@ -117,12 +118,13 @@ impl Journal {
         Ok((journal, recovered))
     }
 
-    /// Writes a record behind the last. It can be read at once; it is durable after the next [`sync`](Self::sync).
-    /// Starting a new segment, now and then, syncs.
+    /// Appends a record. It is readable at once, and durable after the next [`sync`](Self::sync). An append
+    /// that starts a new segment also syncs the earlier records.
     ///
     /// # Errors
-    /// After [`Error::TooLarge`] and [`Error::Io`] the journal is as before the call and can be used, for instance
-    /// when there is space again; [`Error::Poisoned`] when it could not be brought back to that.
+    /// After [`Error::TooLarge`] or [`Error::Io`], the journal is unchanged and can be used again, for
+    /// example once there is space. If the failed write could not be undone, it returns [`Error::Poisoned`]
+    /// from then on.
     pub fn append(&mut self, kind: u8, payload: &[u8]) -> Result<Position, Error> {
         self.shared().check_poison()?;
         let bytes = payload.len() as u64;
@@ -151,11 +153,11 @@ impl Journal {
         Ok(position)
     }
 
-    /// Makes all appended records durable. Does nothing when they are.
+    /// Makes all appended records durable. Does nothing if they already are.
     ///
     /// # Errors
-    /// After [`Error::Io`] nothing is known of the records since the last sync, and every later call, of readers
-    /// too, answers [`Error::Poisoned`]: the node must stop.
+    /// After [`Error::Io`], it is unknown which records since the last sync are durable. Every later call,
+    /// including those of readers, returns [`Error::Poisoned`], and the node must stop.
     pub fn sync(&mut self) -> Result<(), Error> {
         self.prepare_sync().run()?;
         self.synced_sequence = self.next_sequence - 1;
@@ -175,7 +177,7 @@ impl Journal {
     /// Kind and payload of a record; see [`Reader::read`].
     ///
     /// # Errors
-    /// Those of [`Reader::read`].
+    /// Returns the errors of [`Reader::read`].
     pub fn read(&self, position: Position) -> Result<(u8, Vec<u8>), Error> {
         self.reader.read(position)
     }
@@ -192,19 +194,19 @@ impl Journal {
         self.reader.clone()
     }
 
-    /// Where the first record is that wasn't pruned.
+    /// Returns the position of the first record that has not been pruned.
     #[must_use]
     pub fn first(&self) -> Position {
         self.reader.first()
     }
 
-    /// Behind the last record. The next one may be at a later position: in a new segment.
+    /// Returns the position just after the last record. The next record may start a new segment instead.
     #[must_use]
     pub fn end(&self) -> Position {
         self.reader.end()
     }
 
-    /// Number of the next record: 1 for the first of the journal, then one more for each.
+    /// Returns the sequence number of the next record. The journal's first record has number 1.
     #[must_use]
     pub const fn next_sequence(&self) -> u64 {
         self.next_sequence
@@ -222,21 +224,23 @@ impl Journal {
         self.options.record_bytes_max
     }
 
-    /// Bytes of all segments' files.
+    /// Returns the total size of the segment files on disk, in bytes.
     #[must_use]
     pub fn disk_bytes(&self) -> u64 {
         self.reader.size().disk_bytes
     }
 
-    /// Deletes the segments that lie before `position` as a whole; never the last one. Returns the bytes freed.
+    /// Deletes the segments that lie entirely before `position`, but never the last one. Returns the bytes
+    /// freed.
     ///
     /// # Errors
-    /// [`Error::Io`]; some segments may then be gone. A failed sync of the directory poisons.
+    /// Returns [`Error::Io`], possibly after deleting some segments. A failed directory sync poisons the
+    /// journal.
     pub fn prune_before(&mut self, position: Position) -> Result<u64, Error> {
         self.pruner().prune_before(position)
     }
 
-    /// Prunes from another thread, so that no append waits for a deletion.
+    /// Returns a handle for pruning from another thread, so that no append waits for a deletion.
     #[must_use]
     pub fn pruner(&self) -> Pruner {
         Pruner(Arc::clone(&self.reader.shared))
@@ -264,7 +268,7 @@ impl Journal {
         let shared = self.shared();
         let file = make_segment(shared.disk.as_ref(), &shared.dir, &header).map_err(|failure| {
             match failure {
-                // Nothing points there yet: the next attempt begins anew.
+                // Nothing refers to the new segment yet, so the next attempt can start over.
                 MakeSegment::NotMade(error) => error,
                 MakeSegment::NotSynced(error) => {
                     shared.poisoned.store(true, Ordering::Release);
@@ -282,7 +286,7 @@ impl Journal {
         Ok(())
     }
 
-    /// Puts zeros back where a failed append wrote, so that recovery finds what it expects behind the tail.
+    /// Zeroes the bytes that a failed append wrote, because recovery expects zeros after the last record.
     fn erase(&self, written: usize) {
         if written == 0 {
             return;

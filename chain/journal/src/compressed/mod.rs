@@ -25,7 +25,7 @@ use table::{Frame, Header};
 /// The value of every byte that cannot be decompressed. Zeros would look like the end of the records.
 const DAMAGED: u8 = 0xff;
 
-/// An open segment of either form.
+/// An open segment file, compressed or not.
 pub(super) struct SegmentFile {
     /// The segment's original bytes.
     pub(super) file: Arc<dyn DiskFile>,
@@ -53,7 +53,8 @@ struct Compressed {
     file: Arc<dyn DiskFile>,
     file_bytes: u64,
     header: Header,
-    /// Loaded with the first record that is read, and dropped with the open file. `None` if it is damaged.
+    /// The frame table, loaded on the first read and dropped with the open file. It holds `None` if the table
+    /// is damaged.
     table: OnceLock<Option<FrameTable>>,
     cache: Arc<FrameCache>,
 }

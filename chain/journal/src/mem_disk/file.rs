@@ -1,4 +1,4 @@
-//! One file of the simulated disk: what was written, and what of it is durable.
+//! One file of the simulated disk, with its written content and its durable content.
 
 use super::super::layout::SECTOR_BYTES;
 use super::{Content, SECTOR, Sector};
@@ -9,13 +9,14 @@ use std::sync::Arc;
 pub(super) struct FileState {
     pub(super) bytes: u64,
     pub(super) durable_bytes: u64,
-    /// Shared with each open handle, to count them.
+    /// Each open handle holds a clone, so the reference count gives the number of handles.
     pub(super) handles: Arc<()>,
     pub(super) sectors: BTreeMap<u64, Box<Sector>>,
-    /// For each sector written since the last sync: what it held then, and after each write but the last.
+    /// For each sector written since the last sync, its content at that sync and after each write except the
+    /// last.
     pub(super) unsynced: BTreeMap<u64, Vec<Content>>,
-    /// Durable content of sectors that a failed sync gave up: processes see what was written, later syncs pass
-    /// them over, until they are written again.
+    /// The durable content of sectors whose sync failed. Reads still return the newer data, but later syncs
+    /// skip these sectors until they are written again.
     pub(super) given_up: BTreeMap<u64, Content>,
 }
 
@@ -57,7 +58,7 @@ impl FileState {
         self.durable_bytes = self.bytes;
     }
 
-    /// A sync fails: the kernel reports it once and takes the pages for clean.
+    /// Simulates a failed sync, after which the kernel reports the error once and marks the pages as clean.
     pub(super) fn give_up(&mut self) {
         for (number, mut versions) in std::mem::take(&mut self.unsynced) {
             self.given_up.entry(number).or_insert_with(|| versions.swap_remove(0));

@@ -1,4 +1,4 @@
-//! Compressed segments read like their originals, whatever happens while they are made.
+//! Tests that compressed segments read like their originals, whatever fails during compression.
 
 use std::io;
 use std::ops::ControlFlow;
@@ -235,7 +235,7 @@ fn a_segment_whose_compression_meets_a_disk_error_is_skipped_until_the_next_open
     assert_eq!(open(&disk).unwrap().0.compressor(GROUP).next_segment(), Some(3));
 }
 
-/// A disk that was written before `Disk::rename` existed.
+/// A `Disk` implementation that does not support `Disk::rename`.
 #[derive(Debug)]
 struct WithoutRename(MemDisk);
 

@@ -1,10 +1,10 @@
-//! Bit rot: what was synced is read as written, or reported.
+//! Tests of bit rot. Synced data must be read back unchanged, or be reported as corrupt.
 
 use super::super::{Corruption, Found, PowerLoss, Survey};
 use super::*;
 use quorate_types::ids::ChainId;
 
-/// Three records, each synced, and the bytes of the segment.
+/// Appends and syncs three records. Returns their positions, the journal's end and the segment's bytes.
 fn three_synced(disk: &MemDisk, bytes: usize) -> (Vec<Position>, Position, Vec<u8>) {
     let (mut journal, _) = open(disk).unwrap();
     let mut positions = Vec::new();
@@ -29,7 +29,7 @@ fn every_flipped_bit_of_synced_records_is_detected() {
                 _ => false,
             };
             assert!(named, "bit {bit} of byte {at}");
-            // It repaired nothing and destroyed nothing.
+            // The failed opening has not modified the file.
             disk.damage(&segment(1), at, &intact[at as usize..=at as usize]).unwrap();
             assert_eq!(disk.contents(&segment(1)).unwrap(), intact);
         }
@@ -69,7 +69,7 @@ fn damage_in_an_older_segment_is_found_when_read() {
     let scanned: Vec<_> = journal.scan(journal.first()).collect();
     assert_eq!(scanned.len(), 2, "a scan ends at the first error");
     assert!(scanned[0].is_ok() && scanned[1].as_ref().is_err_and(Error::is_corruption));
-    // The others are still there.
+    // The records after the damaged one can still be read.
     assert_eq!(journal.scan(positions[2]).filter_map(Result::ok).count(), 7);
 }
 
@@ -126,7 +126,7 @@ fn missing_foreign_and_shortened_segments_are_refused() {
     assert_eq!(refusal(&disk), (segment(3), Corruption::SegmentHeader));
 }
 
-/// A vote record that is another node's, or files that were exchanged: before a payload is used.
+/// Another node's vote log, or swapped files, are rejected before any payload is used.
 #[test]
 fn a_journal_of_another_owner_is_refused_and_left_as_it_is() {
     let chain = |byte| Owner::Chain(ChainId([byte; 32]));
@@ -149,7 +149,7 @@ fn a_journal_of_another_owner_is_refused_and_left_as_it_is() {
         let found: Vec<_> = Survey::open(Arc::new(disk.clone()), Path::new(DIR), other).unwrap().collect();
         assert!(matches!(&found[0], Found::Damaged(Error::Foreign { .. })), "{found:?}");
         assert!(found.iter().all(|found| matches!(found, Found::Damaged(_))), "{found:?}");
-        // Nothing of it reads even where the header is damaged too.
+        // No record is returned even if the header is damaged too.
         disk.damage(&segment(1), 57, &[before[57] ^ 1]).unwrap();
         let found: Vec<_> = Survey::open(Arc::new(disk.clone()), Path::new(DIR), other).unwrap().collect();
         assert!(found.iter().all(|found| matches!(found, Found::Damaged(_))), "{found:?}");
@@ -169,7 +169,7 @@ fn a_length_beyond_the_segment_allocates_nothing() {
     assert!(open(&disk).unwrap_err().is_corruption());
 }
 
-/// The record `index` alone is lost, the one behind it survived.
+/// Opens a journal in which one record was lost while the following record survived.
 fn reordered(synced_between: bool) -> Result<(Journal, Recovered), Error> {
     let disk = MemDisk::new(1);
     let (mut journal, _) = open(&disk).unwrap();

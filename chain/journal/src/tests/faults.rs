@@ -1,4 +1,4 @@
-//! Full disks and failing syncs.
+//! Tests of full disks and failing syncs.
 
 use super::*;
 
@@ -52,7 +52,7 @@ fn a_full_disk_leaves_the_journal_as_it_was() {
         let refused = journal.append(9, &payload(9, 1500)).unwrap_err();
         assert!(refused.is_transient(), "{refused}");
     }
-    // What still fits into the segment goes on, and is recovered.
+    // A record that still fits into the segment is appended, and survives recovery.
     append(&mut journal, 2, 100);
     journal.sync().unwrap();
     assert_eq!(assert_prefix(&journal, &[1500, 1500, 100]), 3);

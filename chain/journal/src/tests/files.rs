@@ -1,4 +1,4 @@
-//! On the real file system.
+//! Tests of the journal on the real file system.
 
 use super::super::{Disk, FsDisk};
 use super::*;
@@ -52,7 +52,7 @@ fn a_leftover_of_a_segment_never_finished_is_replaced() {
         assert_eq!(assert_prefix(&journal, &[1000]), 1);
         assert!(!dir.path().join("0000000002.journal").exists());
     }
-    // With other content it isn't ours to delete.
+    // A file with foreign content must not be deleted.
     std::fs::write(dir.path().join("0000000002.journal"), b"precious").unwrap();
     assert!(open_at(dir.path()).unwrap_err().is_corruption());
 }

@@ -1,4 +1,4 @@
-//! The bytes on disk. A change of these is a new format version.
+//! Pins the bytes on disk. Changing them requires a new format version.
 
 use super::super::format::{RecordHeader, SegmentHeader, is_zero, segment_number};
 use super::super::{RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES, VERSION};

@@ -42,7 +42,8 @@ fn all(journal: &Journal) -> Vec<Entry> {
     journal.scan(journal.first()).collect::<Result<_, _>>().unwrap()
 }
 
-/// That record `n` of the journal is the `n`-th of `bytes`, for as many as there are; returns how many.
+/// Asserts that the journal holds a prefix of the test records with the lengths in `bytes`, and returns its
+/// length.
 fn assert_prefix(journal: &Journal, bytes: &[usize]) -> usize {
     let found = all(journal);
     assert!(found.len() <= bytes.len(), "{} records, {} appended", found.len(), bytes.len());

@@ -23,7 +23,7 @@ fn steps() -> impl Strategy<Value = Vec<Step>> {
     prop::collection::vec(step, 1..40)
 }
 
-/// What a run knows: the records it appended, and how many are acknowledged.
+/// The records that a test run has appended, and the number that a sync has acknowledged.
 #[derive(Debug, Default)]
 struct Known {
     bytes: Vec<usize>,
@@ -31,7 +31,7 @@ struct Known {
     pruned: Position,
 }
 
-/// Runs until the steps or the power end.
+/// Runs the steps until they end or the power is cut.
 fn run(disk: &MemDisk, steps: &[Step], known: &mut Known) -> Result<(), Error> {
     let (mut journal, recovered) = open(disk)?;
     known.bytes.truncate(recovered.records as usize);
@@ -40,7 +40,7 @@ fn run(disk: &MemDisk, steps: &[Step], known: &mut Known) -> Result<(), Error> {
         match step {
             Step::Append(bytes) => {
                 let index = known.bytes.len() as u64;
-                // Even an append that answers an error may be there after a crash.
+                // An append that returns an error may still be present after a crash.
                 known.bytes.push(*bytes);
                 journal.append(index as u8, &payload(index, *bytes))?;
             }
@@ -70,7 +70,7 @@ fn prop_assert_recovered(recovered: &Recovered, known: &Known) {
     assert_eq!(recovered.torn_tail, None);
 }
 
-/// After a crash: all that was acknowledged, nothing that was not appended.
+/// Asserts that after a crash the journal has every acknowledged record, and none that was never appended.
 fn check(disk: &MemDisk, known: &mut Known) {
     let (journal, recovered) = open(disk).unwrap();
     let records = recovered.records as usize;
@@ -94,7 +94,7 @@ fn check(disk: &MemDisk, known: &mut Known) {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 256, ..ProptestConfig::default() })]
 
-    /// The power goes in the middle of an operation, twice, the second time perhaps within recovery.
+    /// The power is cut twice in the middle of an operation, the second time possibly during recovery.
     #[test]
     fn what_was_acknowledged_survives_and_nothing_is_invented(
         steps in steps(),
@@ -123,7 +123,7 @@ proptest! {
         }
         disk.power_loss(PowerLoss::Tear { seed: seed ^ 1 });
         check(&disk, &mut known);
-        // It goes on.
+        // The journal remains usable.
         run(&disk, &steps, &mut known).unwrap();
         disk.power_loss(PowerLoss::Drop);
         check(&disk, &mut known);
@@ -164,7 +164,7 @@ fn power_loss_at_every_operation_of_one_workload() {
     }
 }
 
-/// What a second process found, it may have acted upon: it must be durable, names included.
+/// A restarted process may act on the records that it recovers, so they and their file names must be durable.
 #[test]
 fn a_kill_at_every_operation_then_a_power_loss() {
     let steps: Vec<Step> = (0..24).flat_map(|index| [Step::Append(index * 83 % 1500), Step::Sync]).collect();
@@ -186,7 +186,7 @@ fn a_kill_at_every_operation_then_a_power_loss() {
     }
 }
 
-/// The check above can fail: without the sync, acknowledged records are gone.
+/// Shows that the simulation can lose data: an unsynced record is gone after a power loss.
 #[test]
 fn an_unsynced_record_is_lost_with_the_power() {
     let disk = MemDisk::new(0);

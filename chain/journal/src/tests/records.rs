@@ -1,4 +1,4 @@
-//! Appending, reading, scanning, pruning, with nothing going wrong.
+//! Tests of appending, reading, scanning and pruning without faults.
 
 use super::super::{Journal, RECORD_BYTES_MAX};
 use super::*;
@@ -72,7 +72,7 @@ fn pruning_deletes_whole_segments_only() {
     );
     assert!(matches!(journal.scan(positions[0]).next(), Some(Err(Error::Pruned { .. }))));
     assert_eq!(reader.read(positions[6]).unwrap().1, payload(6, 1000));
-    // The scan goes on with what it has and then says what is missing.
+    // The scan returns the records that it can still read, and then reports the pruning.
     assert!(scan.any(|entry| matches!(entry, Err(Error::Pruned { .. }))));
 
     drop(journal);

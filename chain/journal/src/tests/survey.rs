@@ -1,9 +1,9 @@
-//! A survey finds all that is whole and all that is damaged, and writes nothing.
+//! Tests that a survey reports all intact records and all damage, and writes nothing.
 
 use super::*;
 use crate::{Corruption, Found, Survey};
 
-/// Twenty records over several segments.
+/// Fills a journal with twenty records over several segments.
 fn filled(disk: &MemDisk) -> Vec<Entry> {
     let (mut journal, _) = open(disk).unwrap();
     for index in 0..20 {
@@ -50,7 +50,7 @@ fn a_whole_journal_is_read_to_its_end() {
     assert_eq!(survey.done(), survey.bytes());
 }
 
-/// Whatever byte of whatever record is hit, that record is told and all others are given.
+/// Whichever byte of a record is damaged, the survey reports that record and returns all others.
 #[test]
 fn one_damaged_record_costs_that_record_only() {
     let disk = MemDisk::new(2);
