@@ -1,4 +1,4 @@
-//! One data folder, one chain: its file `chain` holds the chain's id and the version of what is in the folder.
+//! The `chain` file of a data directory, which holds the chain id and the data format version.
 
 use crate::error::LedgerError;
 use crate::locks::{Mutex, Rank};
@@ -7,25 +7,27 @@ use std::fs::{self, File};
 use std::io::{self, ErrorKind, Read};
 use std::path::{Path, PathBuf};
 
-/// Version of what is in a new data folder.
+/// The data format version of a new data directory.
 const FORMAT: u32 = 5;
-/// Version of what is in it once a block changes a seat, which programs before 0.3.0 cannot read.
+/// The data format version once a block has changed the validator set. Release 0.1.0 cannot read it.
 pub(super) const FORMAT_WITH_CHANGES: u32 = 6;
-/// Version once blocks are gone, which programs before 0.4.0 would take for damage.
+/// The data format version once blocks have been pruned, which releases before 0.4.0 would report as damage.
 pub(super) const FORMAT_PRUNED: u32 = 7;
-/// The version once a block needs protocol version 3 or activates it, which programs before 0.5.0 cannot read.
+/// The data format version once a block needs or activates protocol version 3. Releases before 0.5.0 cannot
+/// read it.
 pub(super) const FORMAT_WITH_CONTRACTS: u32 = 8;
-/// The version once the journal has a compressed segment or a commit with references, which programs before 0.5.0
-/// cannot read.
+/// The data format version once the journal has a compressed segment or a commit with references. Releases
+/// before 0.5.0 cannot read it.
 pub(super) const FORMAT_COMPACT: u32 = 9;
-/// The highest version that this build opens.
+/// The highest data format version that this build opens.
 const FORMAT_LATEST: u32 = if cfg!(feature = "v0_5") { FORMAT_COMPACT } else { FORMAT_PRUNED };
-/// Transactions that programs before 0.3.0 can read; see [`quorate_types::Transaction::readable_since`].
+/// The highest value of [`quorate_types::Transaction::readable_since`] that needs no newer data format than
+/// the initial one.
 pub(super) const READABLE_BEFORE: u16 = 2;
-/// Bytes of the file that are looked at: more than it ever has.
+/// Maximum number of bytes read from the `chain` file. A valid file is always shorter.
 const FILE_BYTES: u64 = 128;
 
-/// Where the chain's journal is in a data folder.
+/// Returns the directory of the block journal within a data directory.
 pub(super) fn journal_folder(data: &Path) -> PathBuf {
     data.join("journal/chain")
 }
@@ -34,7 +36,8 @@ fn text(chain: ChainId, format: u32) -> String {
     format!("{chain} format {format}\n")
 }
 
-/// What the file says: the version, if it is there and of this chain.
+/// Reads the data format version from the `chain` file. Returns `None` if the file is missing, and fails if
+/// it names another chain or an unsupported version.
 fn format_of(data: &Path, chain: ChainId) -> Result<Option<u32>, LedgerError> {
     let path = data.join("chain");
     let read = || -> io::Result<Vec<u8>> {
@@ -65,10 +68,11 @@ fn format_of(data: &Path, chain: ChainId) -> Result<Option<u32>, LedgerError> {
     }
 }
 
-/// Whether the folder says that it is of this chain and of a format that this program knows; not if it says nothing.
+/// Returns `true` if the data directory's `chain` file names this chain and a supported format, and `false`
+/// if the file is missing.
 ///
 /// # Errors
-/// [`LedgerError::OtherChain`], [`LedgerError::OtherFormat`], [`LedgerError::ChainFile`].
+/// Returns [`LedgerError::OtherChain`], [`LedgerError::OtherFormat`], [`LedgerError::ChainFile`].
 pub(super) fn is_of(data: &Path, chain: ChainId) -> Result<bool, LedgerError> {
     Ok(format_of(data, chain)?.is_some())
 }
@@ -90,18 +94,20 @@ fn write(data: &Path, chain: ChainId, format: u32) -> Result<(), LedgerError> {
     write().map_err(|source| LedgerError::Io { path: path.clone(), source })
 }
 
-/// Raises the version when it is time; a ledger that is in no folder has none.
+/// A handle that raises a data directory's format version on demand. It does nothing for a ledger without a
+/// directory.
 #[derive(Debug, Default)]
 pub(super) struct FolderFormat(Option<(PathBuf, ChainId, Mutex<u32>)>);
 
 impl FolderFormat {
-    /// That of a folder that [`is_of`] this chain.
+    /// Reads the format version of a data directory, which must belong to this chain (see [`is_of`]).
     pub(super) fn of(data: &Path, chain: ChainId) -> Result<Self, LedgerError> {
         let format = format_of(data, chain)?;
         Ok(Self(format.map(|format| (data.to_path_buf(), chain, Mutex::new(Rank::Format, format)))))
     }
 
-    /// From now on programs that know only lower versions do not open the folder.
+    /// Durably raises the format version to at least `to`, so that releases that do not support it refuse the
+    /// directory.
     pub(super) fn raise(&self, to: u32) -> Result<(), LedgerError> {
         let Some((data, chain, format)) = &self.0 else { return Ok(()) };
         let mut format = format.lock();

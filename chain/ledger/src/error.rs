@@ -1,4 +1,4 @@
-//! What can go wrong with the ledger and its store, and whether the node can go on.
+//! The errors of the ledger and its state store, and whether the node can continue after each.
 
 use crate::options::IndexLevel;
 use quorate_journal::{self as journal, Lack};
@@ -6,28 +6,28 @@ use quorate_types::ids::{BlockHash, ChainId, Height, ResultHash};
 use quorate_types::state::StateError;
 use std::path::PathBuf;
 
-/// Everything that can go wrong.
+/// An error from opening, reading or writing the ledger.
 #[derive(Debug, thiserror::Error)]
 pub enum LedgerError {
-    /// Another process has the folder.
+    /// Another process has locked the data directory.
     #[error("{0} is in use by another process. Stop that process, or use another directory")]
     Locked(PathBuf),
-    /// The folder holds another chain.
+    /// The data directory holds another chain.
     #[error(
         "{path} holds the chain {found}, but the genesis document is for {expected}. Check that the genesis \
          document is the right one. If it is, move chain, state and journal/chain out of that directory, \
          but leave journal/votes (the vote log) in place"
     )]
     OtherChain {
-        /// The folder.
+        /// The data directory.
         path: PathBuf,
         /// The chain of the genesis document.
         expected: ChainId,
-        /// The chain in the folder.
+        /// The chain id that the data directory names.
         found: String,
     },
-    /// The file that says whose the data folder is says nothing that makes sense. It may be removed: the journal's
-    /// files say it too.
+    /// The data directory's `chain` file cannot be parsed. It is safe to delete, because the journal also
+    /// names the chain.
     #[error(
         "{0} is damaged: it should contain the chain id and the data format version. Delete this file. The \
          node recreates it after checking that the journal belongs to this chain"
@@ -39,10 +39,10 @@ pub enum LedgerError {
     /// sled failed or holds a damaged value.
     #[error("{0}")]
     Store(#[from] StoreError),
-    /// The state does not fit its root, or could not be read.
+    /// The state does not match its root hash, or could not be read.
     #[error("{0}")]
     State(StateError),
-    /// A state or a block of a height that is not kept.
+    /// The requested state or block is at a height that this node does not keep.
     #[error(
         "this node keeps the requested data only for heights {first} to {last}. Request a height in that \
          range"
@@ -50,29 +50,30 @@ pub enum LedgerError {
     Pruned {
         /// The lowest height that can be read.
         first: Height,
-        /// The highest: the tip's.
+        /// The highest height that can be read, which is the tip.
         last: Height,
     },
-    /// This node does not index what is asked for.
+    /// The query needs an index that this node does not keep.
     #[error(
         "this node does not index {what} (index = {own}). Query a node with index = {level}, or change this \
          node's setting"
     )]
     NotIndexed {
-        /// What was asked for.
+        /// A description of the requested data.
         what: &'static str,
-        /// The level that has it.
+        /// The lowest index level that can answer the query.
         level: IndexLevel,
-        /// The node's.
+        /// This node's index level.
         own: IndexLevel,
     },
-    /// Something stored turned out damaged while the ledger was running. The next opening makes it again.
+    /// The ledger has stopped because it found damaged data while running. The next start rebuilds a damaged
+    /// state store.
     #[error(
         "the ledger has stopped: {0}. Restart the node, which rebuilds a damaged state store. If the error \
          returns, run `quorate ledger verify`"
     )]
     Failed(String),
-    /// The folder is of an older program.
+    /// The data directory has a format version that this release does not support.
     #[error(
         "{path} has format {found}, but this release uses data format {expected}. If the directory's format \
          is higher, install a newer release. If it is lower, run `quorate ledger export` with the release \
@@ -80,42 +81,43 @@ pub enum LedgerError {
          `quorate ledger import`"
     )]
     OtherFormat {
-        /// The folder.
+        /// The data directory.
         path: PathBuf,
-        /// What is there.
+        /// The format version of the data directory.
         found: String,
-        /// This program's.
+        /// The latest format version that this release supports.
         expected: u32,
     },
-    /// Opening was stopped by who asked for it; the next one goes on.
+    /// The caller cancelled the opening of the ledger. The next opening continues the work.
     #[error("opening the ledger was interrupted. It continues at the next start")]
     Interrupted,
-    /// A file beside journal and store could not be read or written.
+    /// A file other than the journal and the state store could not be read or written.
     #[error("{path}: {source}{}", Lack::next_step(source))]
     Io {
-        /// Which file.
+        /// The file on which the operation failed.
         path: PathBuf,
-        /// Why.
+        /// The operating system's error.
         source: std::io::Error,
     },
-    /// What is stored contradicts itself, and a rebuild from the journal did not help.
+    /// The stored data is inconsistent, and rebuilding the state store from the journal did not repair it.
     #[error("the ledger is damaged at height {height}: {what}")]
     Damaged {
-        /// From which height on.
+        /// The first height that is affected.
         height: Height,
-        /// What is wrong.
+        /// A description of the damage.
         what: String,
     },
-    /// The caller commits what it has not executed.
+    /// The caller tried to commit a block that it has not executed.
     #[error("block {0} has not been executed on top of the latest committed block")]
     NotExecuted(BlockHash),
-    /// The parent ends its epoch and is not committed yet: no child is executed before (R45).
+    /// The parent block ends its epoch, so it must be committed before a child can be executed (R45).
     #[error("block {0} ends an epoch and must be committed before its child can be executed")]
     EpochEnd(BlockHash),
-    /// The certificate, or the path of headers to its block, does not fit the block.
+    /// The commit certificate, or the chain of headers that leads to the certified block, does not match the
+    /// block.
     #[error("the commit certificate does not match block {0}")]
     Certificate(BlockHash),
-    /// A quorum certified another result than the own execution gave (R36).
+    /// This node's execution of a block gave a different result from the one that a quorum certified (R36).
     #[error(
         "this node's execution of block {height} gave the result {own}, but the validators certified \
          {certified}"
@@ -123,12 +125,13 @@ pub enum LedgerError {
     Diverged {
         /// The height whose results differ.
         height: Height,
-        /// The own result.
+        /// The result of this node's execution.
         own: ResultHash,
-        /// The certified one.
+        /// The result that the validators certified.
         certified: ResultHash,
     },
-    /// So many executed blocks wait for their commit, each needed by the next, that no more fit.
+    /// The limit of executed but uncommitted blocks is reached. None can be dropped, because each is needed
+    /// by the next.
     #[error("cannot execute another block, because {0} executed blocks are already waiting to be committed")]
     OverlaysFull(usize),
     /// Too many bodies wait for a commit. This is never returned, because the journal keeps any number of them.
@@ -137,7 +140,8 @@ pub enum LedgerError {
 }
 
 impl LedgerError {
-    /// Whether the node must stop voting: going on could lose or fork. Refusals that changed nothing are not.
+    /// Returns whether the node must stop voting, because continuing could lose data or fork the chain. A
+    /// rejected call that changed nothing is not fatal.
     #[must_use]
     pub const fn is_fatal(&self) -> bool {
         !matches!(
@@ -152,7 +156,7 @@ impl LedgerError {
         )
     }
 
-    /// What the machine lacks, if that is all there is to it.
+    /// Returns the resource shortage, such as a full disk, that caused this error, if there is one.
     #[must_use]
     pub fn lack(&self) -> Option<Lack> {
         match self {
@@ -168,7 +172,7 @@ impl LedgerError {
         source.get_ref()?.downcast_ref::<NoRoomToMigrate>().map(|error| error.needed)
     }
 
-    /// Whether making the store again from the journal may help.
+    /// Returns whether rebuilding the state store from the journal may repair this error.
     pub(super) const fn is_of_store(&self) -> bool {
         matches!(self, Self::Store(_) | Self::State(_) | Self::Damaged { .. })
     }
@@ -182,18 +186,18 @@ pub(crate) struct NoRoomToMigrate {
     pub(crate) free: u64,
 }
 
-/// A store that failed, or a value that is not what was written.
+/// A failure of the state store, or a damaged value in it.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum StoreError {
-    /// The store's own failure.
+    /// The storage engine reported an error.
     #[error("state store error: {0}")]
     Failed(String),
-    /// A value that does not fit its checksum.
+    /// A stored value does not match its checksum.
     #[error("the state store has a damaged value in the table {table} at the key {key}")]
     Damaged {
-        /// Which table.
+        /// The table that holds the damaged value.
         table: &'static str,
-        /// The key, hex.
+        /// The key of the damaged value, in hex.
         key: String,
     },
 }

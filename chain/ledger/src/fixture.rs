@@ -1,5 +1,5 @@
-//! The next block of a ledger and its certificate without consensus, for tests and benches of this and other
-//! crates. The certificate is signed by the well-known keys of [`quorate_types::validator::fixture`].
+//! Builds and commits blocks without running consensus, for tests and benchmarks in this and other crates.
+//! Certificates are signed with the well-known keys of [`quorate_types::validator::fixture`].
 
 use crate::error::LedgerError;
 use crate::reader::CommittedBlock;
@@ -15,10 +15,10 @@ use quorate_types::transaction::{Transaction, TransactionBody};
 use quorate_types::{AccountId, Header, Instruction, ResultHash};
 use std::sync::Arc;
 
-/// A block of these transactions on the tip, made by validator 0 a millisecond after it.
+/// Builds a child of the tip with these transactions, proposed by validator 0 one millisecond after the tip.
 ///
 /// # Panics
-/// When there are more transactions than a block takes, or the chain goes by unknown rules.
+/// Panics if the transactions exceed a block's capacity, or if the chain's protocol version is unknown.
 #[must_use]
 #[allow(clippy::expect_used)]
 pub fn next_block(ledger: &Ledger, transactions: Vec<Transaction>) -> Block {
@@ -37,10 +37,10 @@ pub fn next_block(ledger: &Ledger, transactions: Vec<Transaction>) -> Block {
     Block { header, transactions: List::new(transactions).expect("a block's transactions") }
 }
 
-/// A block on the tip in which `by` sends this, a millisecond after it.
+/// Builds a child of the tip with one transaction, in which the account of `by` sends `instruction`.
 ///
 /// # Panics
-/// As [`next_block`]; when there is no such account.
+/// Panics like [`next_block`], or if the account does not exist.
 #[must_use]
 #[allow(clippy::expect_used)]
 pub fn block_by(ledger: &Ledger, by: &SecretKey, instruction: Instruction) -> Block {
@@ -51,16 +51,16 @@ pub fn block_by(ledger: &Ledger, by: &SecretKey, instruction: Instruction) -> Bl
     next_block(ledger, vec![Transaction::sign(body, ledger.chain, &[by]).expect("one signer")])
 }
 
-/// What these validators sign to make the block and its result final, in view 0.
+/// Returns the commit vote for a block and its result in view 0.
 #[must_use]
 pub fn commit_vote(header: &Header, result: ResultHash) -> CommitVote {
     CommitVote { epoch: header.epoch, view: View(0), height: header.height, block: header.hash(), result }
 }
 
-/// Makes a child of the tip final with a certificate of these validators: body, execution, commit.
+/// Stores, executes and commits a child of the tip, with a certificate from the validators in `signers`.
 ///
 /// # Errors
-/// The ledger's.
+/// Returns the ledger's error from any of the three steps.
 pub fn commit(
     ledger: &mut Ledger,
     block: &Block,

@@ -1,4 +1,4 @@
-//! What the records of the chain's journal hold. Their bytes never change meaning.
+//! The record types of the block journal. Their encodings must never change.
 //!
 //! ```text
 //! body … commit                            what a block changes fits into one record, as it nearly always does
@@ -7,7 +7,7 @@
 //!
 //! A compact commit takes the place of either kind of commit, and refers to long values in the body (`references.rs`).
 //!
-//! Changes that no long commit names are what a crash left of one that never was.
+//! A changes record that no long commit refers to is left over from a commit that a crash interrupted.
 
 mod references;
 
@@ -29,35 +29,36 @@ use references::Reference;
 pub(super) const BODY: u8 = 1;
 /// Kind of a record that holds a [`CommitRecord`].
 pub(super) const COMMIT: u8 = 2;
-/// Kind of a record that holds some of the [`Changes`] of a long commit behind it.
+/// Kind of a record that holds part of the [`Changes`] of a long commit, which follows later in the journal.
 pub(super) const CHANGES: u8 = 3;
 /// Kind of a record that holds a [`LongCommit`].
 pub(super) const LONG_COMMIT: u8 = 4;
 /// Kind of a record that holds a [`LongCommit`] with references to its body. It needs data format 9.
 pub(super) const COMPACT_COMMIT: u8 = 5;
 
-/// Changes of a long commit that are written, and read again, together: bytes.
+/// Maximum size in bytes of one record with changes of a long commit. Each is written and read as a whole.
 const CHANGES_BYTES_MAX: u64 = 4 * 1024 * 1024;
 
 /// A borrowed entry of [`Changes`]. A list of them has the same encoding.
 type Change<'a> = (&'a StateKey, &'a Option<StateValue>);
 
-/// A block became final.
+/// The journal record that marks a block as committed, with its certificate and the outcome of its execution.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(super) struct CommitRecord {
     pub(super) height: Height,
     pub(super) block: BlockHash,
-    /// Where its body is.
+    /// The journal position of the block's body.
     pub(super) body: Position,
     pub(super) certificate: CommitCertificate,
     pub(super) path: List<Header, 0, PATH_HEADERS_MAX>,
     pub(super) result: BlockResult,
     pub(super) receipts: Vec<Receipt>,
-    /// Every entry that it changed, by absolute value; of a [`LongCommit`] only some.
+    /// The new value of every state entry that the block changed. In a [`LongCommit`], this holds only some
+    /// of them.
     pub(super) changes: Changes,
 }
 
-/// A [`CommitRecord`] whose parts are elsewhere; its bytes are the same.
+/// A borrowed form of [`CommitRecord`] with the same encoding.
 #[derive(Clone, Copy, Debug, BorshSerialize)]
 pub(super) struct CommitRef<'a> {
     pub(super) height: Height,
@@ -70,12 +71,13 @@ pub(super) struct CommitRef<'a> {
     pub(super) changes: &'a Changes,
 }
 
-/// A commit whose changes may be stored partly in other records. Those of parameters and validators, which the next
-/// block follows from, are in the commit itself.
+/// A commit whose state changes may be stored partly in other records. Changes to the parameters and the
+/// validator set, which the next block depends on, are always in the commit itself.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct LongCommit {
     pub(super) commit: CommitRecord,
-    /// Where the records with the others are, ascending by key. None of a commit that fits into one record.
+    /// The positions of the records with the remaining changes, in key order. It is empty if the commit fits
+    /// into one record.
     pub(super) others: Vec<Position>,
     /// The changes whose values are in the body, ascending by key.
     pub(super) references: Vec<Reference>,
@@ -110,7 +112,7 @@ pub(super) const fn is_commit(kind: u8) -> bool {
     matches!(kind, COMMIT | LONG_COMMIT | COMPACT_COMMIT)
 }
 
-/// What a record that [`is_commit`] holds.
+/// Decodes the payload of any record for which [`is_commit`] holds.
 pub(super) fn decode_commit(kind: u8, payload: &[u8]) -> Result<LongCommit, DecodeError> {
     let ((commit, others), references) = match kind {
         COMPACT_COMMIT => decode(payload)?,
@@ -125,7 +127,7 @@ pub(super) fn decode_commit(kind: u8, payload: &[u8]) -> Result<LongCommit, Deco
 /// Returns the position of the record that makes the block final, and the bytes of all records and referenced values.
 ///
 /// # Errors
-/// The journal's. What was appended by then means nothing.
+/// Returns the journal's error. Records that were already appended are ignored by later readers.
 pub(super) fn append_commit(
     journal: &mut Journal,
     commit: &CommitRef<'_>,
@@ -169,12 +171,12 @@ pub(super) fn append_commit(
     Ok((journal.append(kind, &bytes)?, written + bytes.len() as u64))
 }
 
-/// Bytes of an encoding.
+/// Returns the length of a value's borsh encoding, in bytes.
 pub(super) fn length(value: &impl BorshSerialize) -> u64 {
     borsh::object_length(value).unwrap_or(0) as u64
 }
 
-/// How many of the first entries fit into so many bytes; at least one.
+/// Returns how many leading entries fit into `bytes_max` bytes, but at least one.
 fn fitting(entries: &[Change<'_>], bytes_max: u64) -> usize {
     let mut bytes = size_of::<u32>();
     let fits = |entry: &&Change<'_>| {
@@ -193,7 +195,7 @@ fn encode_within(value: &CommitRef<'_>, bytes_max: u64) -> Option<Vec<u8>> {
     value.serialize(&mut within).is_ok().then_some(within.bytes)
 }
 
-/// Bytes that grow up to a bound.
+/// A write buffer that fails instead of growing beyond `bytes_max`.
 struct Within {
     bytes: Vec<u8>,
     bytes_max: usize,
@@ -235,12 +237,13 @@ pub(super) fn read_body(journal: &journal::Reader, position: Position) -> Result
     read(journal, position, BODY, "block")
 }
 
-/// The header that a body begins with, or the height that a commit does.
+/// Decodes only the start of a record's payload, which is the header of a block body or the height of a
+/// commit.
 pub(super) fn front<T: BorshDeserialize>(mut payload: &[u8], position: Position) -> Result<T, LedgerError> {
     T::deserialize(&mut payload).map_err(|_| missing(position, "block"))
 }
 
-/// The commit at a position: of a long one without the changes that are in other records.
+/// Reads the commit at a journal position, without any changes that are stored in other records.
 pub(super) fn read_commit(
     journal: &journal::Reader,
     position: Position,
@@ -248,7 +251,8 @@ pub(super) fn read_commit(
     Ok(read_long_commit(journal, position)?.commit)
 }
 
-/// The commit at a position, with the places of what is in other records.
+/// Reads the commit at a journal position, with the locations of the changes that are stored in other
+/// records.
 pub(super) fn read_long_commit(
     journal: &journal::Reader,
     position: Position,
@@ -292,7 +296,7 @@ mod tests {
         }
     }
 
-    /// What is stored keeps its meaning for ever.
+    /// Pins the encoding of a long commit, which must stay readable in all later releases.
     #[test]
     fn golden_bytes_of_a_long_commit() {
         assert_eq!((BODY, COMMIT, CHANGES, LONG_COMMIT, COMPACT_COMMIT), (1, 2, 3, 4, 5));

@@ -1,4 +1,5 @@
-//! The committed chain on disk: a journal that is the truth, a store of state and indexes that follows it.
+//! The committed chain on disk. The journal is the source of truth, and the store of state and indexes is
+//! derived from it.
 //!
 //! ```text
 //!              append_body ──► journal (bodies)
@@ -10,40 +11,40 @@
 //!
 //! The modules in layers, the lowest first: each uses only those above it.
 //!
-//! | module | what |
+//! | module | content |
 //! | --- | --- |
 //! | `locks.rs` | the order in which a thread may take the ledger's locks |
-//! | `options.rs` | [`LedgerOptions`], what an operator chooses |
+//! | `options.rs` | [`LedgerOptions`], the operator's settings |
 //! | `error.rs` | [`LedgerError`], [`StoreError`] |
 //! | `workers.rs` | [`Workers`], the threads that hash large blocks |
-//! | `data_directory.rs` | whose the data folder is |
+//! | `data_directory.rs` | the chain id and format version of a data directory |
 //! | `consumers/` | the durable positions of the block stream's consumers |
-//! | `store/` | the store's interface; sled and memory behind it |
+//! | `store/` | the state store's interface, implemented with sled and in memory |
 //! | `index_runs/` | the indexes whose entries are written once, in immutable files |
 //! | | |
-//! | `journal_records.rs` | what the journal's records hold |
-//! | `state_and_index_updates.rs` | what a commit writes into the store: state, indexes |
-//! | `tip.rs` | [`Tip`], and how the next one follows from a commit |
-//! | `tail.rs` | commits that the store lacks |
-//! | `snapshot/` | [`Shelf`]: the whole state after a height, as files that prove themselves |
-//! | `replay.rs` | the store brought to the journal's last commit, or made anew |
+//! | `journal_records.rs` | the record types of the journal |
+//! | `state_and_index_updates.rs` | the state and index entries that a commit writes into the store |
+//! | `tip.rs` | [`Tip`], the last committed block |
+//! | `tail.rs` | commits that are not in the store yet |
+//! | `snapshot/` | [`Shelf`]: verifiable state snapshots |
+//! | `replay.rs` | updates or rebuilds the store from the journal |
 //! | | |
-//! | `shared/` | what readers and writer share: the last states, the tail, caches; reading an entry at a height |
+//! | `shared/` | the recent states, tail and caches that readers and the writer share |
 //! | `executor.rs` | [`BlockExecutor`]: the interface that validates and executes blocks |
-//! | `write_behind.rs` | the tail into the store, checkpoints |
-//! | `scrub.rs` | a walk over everything that is stored |
+//! | `write_behind.rs` | writes the tail into the store, and takes checkpoints |
+//! | `scrub.rs` | the background check of all stored data |
 //! | `reader/` | [`Reader`] and [`StateAt`], for any thread |
-//! | `writer/` | [`Ledger`], the one writer: opening, bodies, execution, commits |
+//! | `writer/` | [`Ledger`], the single writer, which executes and commits blocks |
 //! | | |
-//! | `snapshots_and_pruning/` | [`Upkeep`]: making bases, and pruning |
-//! | `state_sync/` | a base from peers |
-//! | `fixture.rs` | the next block without consensus, for tests and benches |
-//! | `tools/` | what an operator does with a stopped node's ledger: verify, repair, archives, statistics |
+//! | `snapshots_and_pruning/` | [`Upkeep`]: creates state snapshots and prunes blocks |
+//! | `state_sync/` | downloads a state snapshot from peers |
+//! | `fixture.rs` | commits blocks without consensus, for tests and benchmarks |
+//! | `tools/` | offline operations such as verification, repair, archives and statistics |
 //!
-//! What a crash leaves: the journal up to its last sync, and a store that holds at least everything up to its
-//! last checkpoint, and of what was written later any part. Replaying the changes of later commits, which are
-//! absolute values, in order gives the state of the tip whatever else the store held. The root over it is then
-//! compared with the certified one.
+//! After a crash, the journal is intact up to its last sync. The store holds everything up to its last
+//! checkpoint, and an arbitrary part of the later writes. State changes are absolute values, so replaying the
+//! later commits in order gives the tip's state whichever of those writes survived. The resulting state root
+//! is then compared with the certified one.
 
 mod consumers;
 mod data_directory;
@@ -97,27 +98,28 @@ pub use store::{
 };
 pub use tip::Tip;
 pub use workers::Workers;
-/// What [`ExecutedBlock`] was called.
+/// The former name of [`ExecutedBlock`].
 pub use writer::ExecutedBlock as Executed;
 pub use writer::{
     BODIES_MAX, BlockState, ExecutedBlock, JournalSync, Ledger, OVERLAYS_MAX, OpenReport, Opened,
 };
 
 pub mod transfer {
-    //! A base from peers: for a node that is far behind, and for one whose own is damaged. Knows no network, and time is passed in.
+    //! Downloads a state snapshot from peers, for a node that is far behind or whose own snapshot is damaged.
+    //! The module does no network I/O, and the caller passes in the time.
     //!
     //! ```text
     //!  offers ─► choice ─► one source proves: ends of epochs, note, way to the trusted epoch, table ─► ranges from all ─► shelf
     //! ```
     //!
-    //! | file | what |
+    //! | file | content |
     //! | --- | --- |
-    //! | `messages.rs` | what is asked, and how a source answers |
-    //! | `snapshot_selection.rs` | which of the bases that are offered |
-    //! | `journal_end.rs` | the last block of a ledger that does not open |
-    //! | `snapshot_verification.rs` | R57: from the genesis document to the table |
-    //! | `chunk_writer.rs` | ranges into the file |
-    //! | `chunk_scheduler.rs` | [`Transfer`]: who is asked for what |
+    //! | `messages.rs` | the requests, and how a peer answers them |
+    //! | `snapshot_selection.rs` | chooses among the snapshots that peers offer |
+    //! | `journal_end.rs` | finds the last block of a ledger that cannot be opened |
+    //! | `snapshot_verification.rs` | verifies a snapshot's table, starting from the genesis document (R57) |
+    //! | `chunk_writer.rs` | writes the received ranges into the snapshot file |
+    //! | `chunk_scheduler.rs` | [`Transfer`]: assigns requests to peers |
 
     pub use crate::state_sync::*;
 }

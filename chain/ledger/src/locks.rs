@@ -1,8 +1,8 @@
-//! The order in which a thread may take the ledger's locks. Debug builds check it; release builds do nothing for it.
+//! The order in which a thread may take the ledger's locks. Only debug builds check it.
 //!
-//! Two threads can wait for each other only if each holds what the other one wants. So a thread that holds a lock takes
-//! only those that stand further down in [`Rank`], and never the same one twice. What journal and sled lock for
-//! themselves comes last: they call nothing of the ledger's.
+//! To prevent deadlocks, a thread that holds a lock may take only locks that come later in [`Rank`], and
+//! never the same one twice. The internal locks of the journal and of sled come last, because their code
+//! never calls back into the ledger.
 
 use std::cell::RefCell;
 use std::ops::{Deref, DerefMut};
@@ -14,44 +14,45 @@ use std::time::Duration;
 pub(super) enum Rank {
     /// The right to change the set of consumers: held while their positions are written, and while pruning decides.
     ConsumerFiles,
-    /// The scrub's walk: held while a leaf or a block is read.
+    /// The scrub's position. It is held while the scrub reads a Merkle tree leaf or a block.
     Walk,
-    /// The right to write into the store: held while a slice is written.
+    /// The right to write into the state store. It is held while one slice of a batch is written.
     Pen,
-    /// The right to write the state into sled, and to fold it.
+    /// The right to write state entries into sled, and to fold them into pages.
     Hand,
-    /// The pages of the state: held while entries are read, or one page is written.
+    /// The state's pages in sled. It is held while entries are read, or while one page is written.
     Pages,
-    /// A store's own. Before `Commits`: who holds what all readers need never waits for the store.
+    /// A store's internal lock. It comes before `Commits`, so that the holder of that lock, which all readers
+    /// need, never waits for the store.
     Store,
-    /// Up to where sled's log is durable: held while it is synced.
+    /// The record of how much of sled's log is durable. It is held while the log is synced.
     Floor,
-    /// What changes with each commit.
+    /// The in-memory data that each commit changes: recent states, unwritten batches and cached values.
     Commits,
-    /// The tip for those who want nothing else.
+    /// The copy of the tip for readers that need nothing else.
     Tip,
-    /// Which runs are in the store.
+    /// The current set of index runs.
     Runs,
-    /// The cache of leaves.
+    /// The cache of Merkle tree leaves.
     Leaves,
-    /// The last blocks.
+    /// The cache of recent blocks.
     Blocks,
-    /// Which bases there are, or what is shown of them.
+    /// The list of state snapshots, or their reported status.
     Bases,
-    /// The version of the folder: held while it is written.
+    /// The data directory's format version. It is held while the version is written.
     Format,
     /// The positions of consumers in memory.
     ConsumerPositions,
-    /// Which calls into sled are under way.
+    /// The list of calls into sled that are in progress.
     Calls,
 }
 
 thread_local! {
-    /// What this thread holds.
+    /// The ranks of the locks that this thread holds.
     static HELD: RefCell<Vec<Rank>> = const { RefCell::new(Vec::new()) };
 }
 
-/// That this thread holds a lock, or is about to.
+/// A token that records that this thread holds a lock, or is about to take it.
 #[derive(Debug)]
 struct Held(Rank);
 
@@ -71,7 +72,8 @@ impl Held {
         Self(rank)
     }
 
-    /// Who waits for another thread must not hold what that one may need.
+    /// Asserts that the thread holds no other lock while it waits, because the thread that it waits for may
+    /// need that lock.
     fn check_alone(&self) {
         if cfg!(debug_assertions) {
             HELD.with_borrow(|held| {
@@ -93,10 +95,10 @@ impl Drop for Held {
     }
 }
 
-/// What is locked, until this is dropped.
+/// A lock guard that also tracks the lock's rank until it is dropped.
 #[derive(Debug)]
 pub(super) struct Guard<G> {
-    /// First: the lock is let go before it counts as that.
+    /// The inner guard. It is declared first, so that the lock is released before its rank is.
     guard: G,
     held: Held,
 }
@@ -116,8 +118,8 @@ impl<G: DerefMut> DerefMut for Guard<G> {
 }
 
 impl<T> Guard<MutexGuard<'_, T>> {
-    /// Lets go of the lock until the condition is signalled or the time is over, and takes it again; whether the time is
-    /// over.
+    /// Releases the lock until the condition is signalled or the timeout expires, and then takes it again.
+    /// Also returns whether the timeout expired.
     pub(super) fn wait_timeout(self, condition: &Condvar, timeout: Duration) -> (Self, bool) {
         let Self { guard, held } = self;
         held.check_alone();
@@ -126,7 +128,7 @@ impl<T> Guard<MutexGuard<'_, T>> {
     }
 }
 
-/// A mutex with its place in the order. What a thread left behind when it panicked is taken as it is.
+/// A mutex with a rank in the lock order. It ignores poisoning by a thread that panicked.
 #[derive(Debug)]
 pub(super) struct Mutex<T> {
     rank: Rank,
@@ -144,7 +146,8 @@ impl<T> Mutex<T> {
     }
 }
 
-/// The same for many readers or one writer. Reading twice counts as taking it twice: a writer may wait in between.
+/// A read-write lock with a rank in the lock order. A thread must not take two read locks, because a writer
+/// that waits in between would deadlock it.
 #[derive(Debug)]
 pub(super) struct RwLock<T> {
     rank: Rank,
@@ -172,7 +175,7 @@ mod tests {
     use super::*;
     use std::panic::{AssertUnwindSafe, catch_unwind};
 
-    /// What the check says to this, if it refuses it.
+    /// Runs the closure, and returns the panic message if it violates the lock order.
     fn refusal<T>(run: impl FnOnce() -> T) -> Option<String> {
         let refused = catch_unwind(AssertUnwindSafe(|| drop(run()))).err()?;
         Some(*refused.downcast::<String>().unwrap())
@@ -193,7 +196,7 @@ mod tests {
         assert_eq!(refusal(|| tip.write()), None);
         let shown = tip.read();
         names(refusal(|| tip.read()), "Tip", "Tip");
-        // In whatever order they are let go.
+        // Locks may be released in any order.
         drop(held);
         names(refusal(|| commits.lock()), "Commits", "Tip");
         drop(shown);

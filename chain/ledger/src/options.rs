@@ -1,4 +1,4 @@
-//! What a node's operator may choose about the ledger.
+//! The ledger settings that a node's operator can choose.
 
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_journal::Options;
@@ -8,26 +8,28 @@ use std::str::FromStr;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// Most states that [`LedgerOptions::retain_states`] keeps readable.
+/// Maximum value of [`LedgerOptions::retain_states`], the number of recent states that stay readable.
 pub const RETAIN_STATES_MAX: u32 = 4_096;
-/// Fewest: one who reads the tip must be able to finish while the next block is committed.
+/// Minimum number of retained states. A reader of the tip must be able to finish while the next block is
+/// committed.
 const RETAIN_STATES_MIN: u32 = 2;
-/// Heights that the store may lack if nothing says otherwise.
+/// Default number of committed blocks by which the state store may lag behind the journal.
 pub const LAG_HEIGHTS_MAX: u32 = 512;
-/// Bytes in memory that the store may lack if nothing says otherwise.
+/// Default memory, in bytes, for commits that are not in the state store yet.
 pub const LAG_BYTES_MAX: u64 = 32 * MIB;
 const MIB: u64 = 1024 * 1024;
-/// Longest journal record: a full block's receipts and changes.
+/// Maximum size of a journal record in bytes, which is enough for a full block's receipts and state changes.
 const RECORD_BYTES_MAX: u64 = 32 * MIB;
 
-/// How much is indexed beside blocks by height and hash, and epochs. Ordered: more includes less.
+/// The optional indexes that a node keeps. Each level includes the lower ones. Blocks (by height and hash)
+/// and epochs are always indexed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, BorshDeserialize)]
 pub enum IndexLevel {
-    /// Nothing.
+    /// No transaction index.
     None,
-    /// Transactions by id.
+    /// Transactions are indexed by id.
     Tx,
-    /// Transactions by id, and by the accounts that they act for or touch.
+    /// Transactions are indexed by id, and by the accounts that send them or that they affect.
     #[default]
     Full,
 }
@@ -55,31 +57,37 @@ impl FromStr for IndexLevel {
     }
 }
 
-/// Runs in another process, or wherever a crash does no harm, whether the store in a folder opens.
+/// A callback that checks whether the state store in a directory opens. It must run the check where a crash
+/// does no harm, such as in a child process.
 pub type Probe = Arc<dyn Fn(&Path) -> Result<(), String> + Send + Sync>;
 
-/// What can be chosen about a ledger. None of it changes what the chain is.
+/// The local settings of a ledger. None of them affects consensus.
 #[derive(Clone)]
 pub struct LedgerOptions {
-    /// Committed heights whose state can be read, the tip's included: 2 to [`RETAIN_STATES_MAX`]. They are in
-    /// memory, so fewer are kept when they take too many bytes, and after a start only the tip's is there.
+    /// Number of recent heights whose state can be read, including the tip, from 2 to [`RETAIN_STATES_MAX`].
+    /// These states are in memory, so fewer are kept if they are too large, and only the tip's is available
+    /// after a start.
     pub retain_states: u32,
-    /// Memory for caches in bytes: half for the store's pages, an eighth for decoded values, the rest for leaves.
+    /// Memory for caches, in bytes. Half goes to the store's pages, an eighth to decoded values, and the rest
+    /// to Merkle tree leaves.
     pub cache_bytes: u64,
-    /// Commits that the store may lack, in heights; a commit then waits for the store.
+    /// Maximum number of blocks by which the state store may lag behind. At the limit, a commit waits for the
+    /// store.
     pub lag_heights: u32,
-    /// Commits that the store may lack, in bytes; a commit then waits for the store.
+    /// Maximum size in bytes of the commits that are not in the state store yet. At the limit, a commit waits
+    /// for the store.
     pub lag_bytes: u64,
-    /// What is indexed.
+    /// The transaction indexes to keep.
     pub index: IndexLevel,
-    /// Time between two walks over everything that is stored; zero: never.
+    /// Time between two background checks (scrubs) of all stored data. Zero disables them.
     pub scrub_interval: Duration,
-    /// Whether threads of the ledger's own write behind and scrub. Without, both are done by explicit calls,
-    /// and when a commit has no room, so that a run can be repeated.
+    /// Whether the ledger starts its own threads to write the state store and to scrub. If not, that work
+    /// happens only in explicit calls and when a commit reaches the lag limit, which makes runs reproducible.
     pub background: bool,
-    /// Asked before a store that was not closed is opened.
+    /// An optional check that runs before a state store that was not closed cleanly is opened.
     pub probe: Option<Probe>,
-    /// Of the journal's new segments; their longest record must be as long as a block's receipts and changes are.
+    /// The size limits for new journal segments. The record limit must be large enough for a block's receipts
+    /// and changes.
     pub segments: Options,
 }
 
@@ -111,19 +119,20 @@ impl LedgerOptions {
         self.retain_states.clamp(RETAIN_STATES_MIN, RETAIN_STATES_MAX) as usize
     }
 
-    /// Bytes of the store's own cache.
+    /// Returns the size of the state store's own page cache, in bytes.
     pub(super) const fn store_cache_bytes(&self) -> u64 {
         let half = self.cache_bytes / 2;
         // sled needs room for some pages.
         if half < MIB { MIB } else { half }
     }
 
-    /// Bytes of the cache of decoded values.
+    /// Returns the size of the cache of decoded state values, in bytes.
     pub(super) fn value_cache_bytes(&self) -> usize {
         usize::try_from(self.cache_bytes / 8).unwrap_or(usize::MAX)
     }
 
-    /// Bytes of the cache of leaves: beside a value that changes lie some ten others.
+    /// Returns the size of the cache of Merkle tree leaves, in bytes. It is three times the value cache,
+    /// because each changed value shares its leaf with about ten others.
     pub(super) fn leaf_cache_bytes(&self) -> usize {
         self.value_cache_bytes().saturating_mul(3)
     }

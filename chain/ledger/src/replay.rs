@@ -1,4 +1,4 @@
-//! Bringing the store to the journal's last commit, and the tree over it.
+//! Replays the journal into the state store up to the last commit, and restores the Merkle tree of the state.
 
 mod begin;
 
@@ -23,34 +23,36 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-/// Bytes of changes that are collected before they go into the store: a key is written once for all of them.
+/// Bytes of changes that replay collects before it writes them to the store. A key is written only once per
+/// batch.
 const REPLAY_BATCH_BYTES: usize = 16 * 1024 * 1024;
-/// Entries of a batch that are written before merges go on.
+/// The part of a batch that replay writes before it advances the merges of index runs.
 const REPLAY_SLICE: Slice = Slice { rows: 4_096, run_entries: 4_096 };
 /// Replayed blocks between two lines of progress in the log.
 const PROGRESS_HEIGHTS: u64 = 10_000;
 
-/// What a replay came to: the store holds everything up to the tip.
+/// The outcome of a replay, after which the store holds everything up to the tip.
 pub(super) struct Replayed {
     pub(super) tip: Tip,
     pub(super) tree: Tree,
-    /// Who goes on with the indexes' runs.
+    /// The writer that continues the index runs.
     pub(super) runs: Writer,
-    /// Durable bodies above the tip.
+    /// The durable but uncommitted block bodies above the tip, with their heights and journal positions.
     pub(super) bodies: BTreeMap<BlockHash, (Height, Position)>,
-    /// Commits whose changes were replayed.
+    /// Number of commits whose changes were replayed.
     pub(super) replayed: u64,
-    /// Whether the tree follows from the kept one, so that the state was not read.
+    /// Whether the Merkle tree was updated from its saved copy, which avoids reading the whole state.
     pub(super) from_kept_tree: bool,
 }
 
-/// What opening reads of the state.
+/// The state entries that opening the ledger reads.
 const READ_FIRST: [StateKey; 2] = [StateKey::Parameters, StateKey::Rules];
 
-/// Hears the height of each commit that is replayed, and may stop the opening; the next one goes on.
+/// A callback that receives the height of each replayed commit. It may cancel the opening, and the next
+/// opening then continues the replay.
 pub(super) type Watch<'a> = &'a mut dyn FnMut(Height) -> ControlFlow<()>;
 
-/// What a store follows from.
+/// The sources from which a state store is derived: genesis, the state snapshots and the journal.
 #[derive(Clone, Copy)]
 pub(super) struct Truth<'a> {
     pub(super) genesis: &'a GenesisState,
@@ -68,7 +70,7 @@ struct Replay<'a> {
     replayed: u64,
     batch: Batch,
     runs: Writer,
-    /// Keys that were changed since the kept tree, if there is one.
+    /// The keys that have changed since the Merkle tree was saved, or `None` if there is no saved tree.
     touched: Option<BTreeSet<KeyHash>>,
 }
 
@@ -106,7 +108,8 @@ pub(super) fn catch_up(
         replayed: 0,
         batch: Batch::new(applied, Tree::EMPTY, 0),
         runs: Writer::new(store, manifest, level)?,
-        // What is read first must be true: a lost neighbour of the parameters shows here, not behind the opening.
+        // Verify the leaves that opening reads, so that damage near the parameters is found during replay and
+        // not later.
         touched: kept.as_ref().map(|_| READ_FIRST.iter().map(StateKey::hash).collect()),
     };
     let from = kept.as_ref().map_or(applied.scan_from, |kept| kept.applied.scan_from.min(applied.scan_from));
@@ -118,7 +121,7 @@ pub(super) fn catch_up(
                 let block: Block = decode(&entry.payload).map_err(undecoded)?;
                 replay.bodies.insert(block.hash(), (block.header.height, entry.position));
             }
-            // The commit behind them names them; without one they mean nothing.
+            // These records are read through the commit that refers to them, and are ignored without one.
             journal_records::CHANGES => {}
             kind if journal_records::is_commit(kind) => {
                 let found = journal_records::decode_commit(kind, &entry.payload).map_err(undecoded)?;
@@ -176,7 +179,8 @@ impl Replay<'_> {
         }
         for changes in found.others(&self.journal.reader()) {
             self.set(changes?);
-            // Ahead of the commit: the store may hold anything of what comes behind its last checkpoint.
+            // Writing part of a commit is safe, because the store may hold any data from after its last
+            // checkpoint.
             if self.batch.bytes >= REPLAY_BATCH_BYTES {
                 self.write()?;
             }
@@ -203,15 +207,15 @@ impl Replay<'_> {
         }
     }
 
-    /// What was collected into the store.
+    /// Writes the collected batch into the store, and starts an empty one.
     fn write(&mut self) -> Result<(), LedgerError> {
         let next = Batch::new(self.batch.applied, Tree::EMPTY, 0);
         let batch = std::mem::replace(&mut self.batch, next);
         write(self.store, &mut self.runs, &batch)
     }
 
-    /// The tree over the store's state, whose root must be the one that the tip's certificate binds; and
-    /// whether the kept one served.
+    /// Restores the Merkle tree of the stored state, and checks its root against the tip's certified root.
+    /// Also returns whether the saved tree could be used.
     fn tree(&mut self, kept: Option<TreeFile>) -> Result<(Tree, bool), LedgerError> {
         let certified = self.tip.result.state_root.0;
         if let (Some(kept), Some(touched)) = (kept, self.touched.take()) {
@@ -240,7 +244,7 @@ impl Replay<'_> {
     }
 }
 
-/// The tip at a height whose changes are in the store.
+/// Reconstructs the tip at a height whose changes are already in the store.
 fn tip_at(
     Truth { genesis, shelf, journal }: Truth<'_>,
     store: &dyn Store,
@@ -260,7 +264,7 @@ fn tip_at(
     })?;
     let commit = read_commit(&journal.reader(), place.commit)?;
     let block = read_body(&journal.reader(), place.body)?;
-    // Not from the state, which may hold later changes already.
+    // Take the validator set from the epoch index, because the state may already hold later changes.
     let epoch = block.header.epoch;
     let begun: Option<EpochStart> = stored(store, Table::Epochs, epoch.0)?;
     let validators = begun
@@ -281,20 +285,21 @@ fn stored<T: borsh::BorshDeserialize>(
     decoded(store.get(table, &key)?, table.name(), &key)
 }
 
-/// A batch into the store, with what is to be merged meanwhile.
+/// Writes a whole batch into the store, and advances the merges of index runs between its slices.
 fn write(store: &dyn Store, runs: &mut Writer, batch: &Batch) -> Result<(), LedgerError> {
     if batch.is_empty() {
         return Ok(());
     }
     let mut at = Cursor::Start;
     while !batch.write(store, runs, &mut at, REPLAY_SLICE)? {
-        // Nobody reads yet.
+        // There are no readers yet, so the runs need not be published.
         runs.work(REPLAY_SLICE.run_entries, |_| {})?;
     }
     Ok(())
 }
 
-/// Makes the indexes that a level has beyond another from the journal's commits.
+/// Builds, from the journal's commits, the indexes that `level` keeps and the previous level `indexed` did
+/// not.
 pub(super) fn reindex(
     Truth { shelf, journal, .. }: Truth<'_>,
     store: &dyn Store,
@@ -328,12 +333,12 @@ pub(super) fn reindex(
     Ok(())
 }
 
-/// The store's state, as the tree reads it while nothing else writes.
+/// A source of Merkle tree leaves that reads the store directly. It is valid only while nothing else writes.
 struct Stored<'a>(&'a dyn Store);
 
 impl LeafSource for Stored<'_> {
     fn leaf(&self, prefix: &Prefix) -> Result<Vec<Pair>, tree::Error> {
-        // One more than a leaf holds shows that the store does not fit the tree.
+        // Reading one pair more than a leaf can hold reveals a store that does not match the tree.
         pairs_below(self.0, prefix).take(LEAF_KEYS_MAX + 1).collect()
     }
 }
@@ -344,7 +349,7 @@ impl RangeSource for Stored<'_> {
     }
 }
 
-/// The pairs below a prefix, in order.
+/// Iterates over the key hashes and value hashes of the stored entries under a prefix, in key order.
 fn pairs_below<'a>(
     store: &'a dyn Store,
     prefix: &Prefix,

@@ -1,5 +1,5 @@
-//! A walk over everything that is stored, to find damage before it is needed: leaf after leaf of the state
-//! against its digest, then block after block against its hashes, its certificate and the indexes.
+//! The scrub, a background check that finds damage before the data is needed. It checks each Merkle tree leaf
+//! against its digest, and then each block against its hashes, its certificate and the indexes.
 
 use crate::error::LedgerError;
 use crate::journal_records::{CommitRecord, read_body, read_commit};
@@ -18,27 +18,27 @@ use std::sync::Arc;
 use std::sync::mpsc::{Receiver, RecvTimeoutError};
 use std::time::{Duration, Instant};
 
-/// For each unit of time that the scrub takes, so many go by without it.
+/// After each step, the scrub sleeps for this multiple of the time that the step took.
 const PAUSE_FACTOR: u32 = 20;
 /// Shortest pause between two steps.
 const PAUSE_MIN: Duration = Duration::from_millis(1);
-/// Pause where the machine lacks something, as files that may be opened.
+/// The time for which the scrub pauses after a resource shortage, such as reaching the limit on open files.
 const LACKING_PAUSE: Duration = Duration::from_secs(60);
 
-/// What a scrub is at.
+/// The progress of the scrub, the background check of stored data.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ScrubStatus {
-    /// Whether one is under way.
+    /// Whether a scrub is in progress.
     pub running: bool,
-    /// How far the walk over the state is, in percent.
+    /// The share of the state that has been checked, in percent.
     pub state_percent: u8,
     /// The last block that was checked; 0 before the first.
     pub height: Height,
-    /// Walks that came to their end since the ledger was opened.
+    /// Number of complete passes since the ledger was opened.
     pub rounds: u64,
 }
 
-/// Where the walk goes on.
+/// The position at which the scrub continues.
 #[derive(Debug, Default)]
 enum Place {
     #[default]
@@ -47,20 +47,21 @@ enum Place {
     Block(Height),
 }
 
-/// The walk's own state.
+/// The position and progress of the current scrub pass.
 #[derive(Debug, Default)]
 struct Walk {
     place: Place,
     status: ScrubStatus,
 }
 
-/// The scrub of a ledger: one walk, whoever makes its steps.
+/// A ledger's scrub. There is only one pass at a time, whichever thread advances it.
 pub(super) struct Scrub {
     shared: Arc<Shared>,
     walk: Mutex<Walk>,
 }
 
-/// The state as it is in store and tail: nothing is taken from the cache of leaves.
+/// A leaf source that bypasses the leaf cache, so that it reads what the store and the unwritten commits
+/// really hold.
 struct Bare<'a>(Leaves<'a>);
 
 impl LeafSource for Bare<'_> {
@@ -78,7 +79,7 @@ impl Scrub {
         self.walk.lock().status
     }
 
-    /// The next leaf or block; whether the walk goes on after it.
+    /// Checks the next leaf or block. Returns `false` when the pass is complete.
     pub(super) fn step(&self) -> Result<bool, LedgerError> {
         self.shared.check()?;
         let mut walk = self.walk.lock();
@@ -118,7 +119,8 @@ impl Scrub {
         Ok(true)
     }
 
-    /// Checks the first leaf at or above a key hash; where the next one may begin.
+    /// Checks the first leaf at or above a key hash. Returns the hash at which to continue, or `None` at the
+    /// end.
     pub(super) fn check_leaf(&self, from: &KeyHash) -> Result<Option<KeyHash>, LedgerError> {
         let (height, tree) = {
             let inner = self.shared.inner();
@@ -129,7 +131,7 @@ impl Scrub {
         let bare = Bare(Leaves { shared: &self.shared, height: Some(height) });
         if let Err(error) = tree.leaf(&bare, &prefix) {
             if self.shared.inner().history.at(height).is_err() {
-                // Given up meanwhile: the same leaf again, at a later height.
+                // The height is no longer retained, so check the same leaf again at a later one.
                 return Ok(Some(*from));
             }
             let error = LedgerError::State(StateError::from(error));
@@ -139,7 +141,7 @@ impl Scrub {
         Ok(prefix.range().1.successor())
     }
 
-    /// A block whose parts fit each other; no signature is looked at.
+    /// Reads a block and its commit record, and checks that their hashes match. It verifies no signature.
     pub(super) fn read_whole(
         &self,
         height: Height,
@@ -176,8 +178,8 @@ impl Scrub {
         Ok(())
     }
 
-    /// Stops the ledger, unless it only lacks something that comes back. What only the journal has can't be made again from
-    /// it, so that gets no mark.
+    /// Stops the ledger because of an error, unless it is a temporary resource shortage. Only damage to the
+    /// store marks the store for a rebuild, because a rebuild cannot repair the journal.
     fn fail_by(&self, error: &LedgerError) {
         if is_passing(error) {
             return;
@@ -190,7 +192,7 @@ impl Scrub {
         }
     }
 
-    /// One walk, paced; `false` when the ledger closes or has failed.
+    /// Runs one throttled pass. Returns `false` if the ledger closes or has failed.
     fn round(&self, closes: &Receiver<()>) -> bool {
         tracing::info!("starting the background check of stored data (scrub)");
         let mut told = 0;
@@ -209,7 +211,7 @@ impl Scrub {
                         return false;
                     }
                 }
-                // Remembered, and stops the ledger.
+                // The step has already recorded the error and stopped the ledger.
                 Err(_) => return false,
             }
             let ScrubStatus { state_percent, height, .. } = self.status();
@@ -227,18 +229,18 @@ impl Scrub {
         }
     }
 
-    /// Walks again and again, until the ledger closes.
+    /// Runs passes separated by `interval`, until the ledger closes.
     pub(super) fn run(&self, interval: Duration, closes: &Receiver<()>) {
         while self.round(closes) && pause(closes, interval) {}
     }
 }
 
-/// Waits; `false` when the ledger closes, which drops the sender.
+/// Sleeps for `pause`. Returns `false` if the ledger closes, which drops the channel's sender.
 pub(super) fn pause(closes: &Receiver<()>, pause: Duration) -> bool {
     closes.recv_timeout(pause) == Err(RecvTimeoutError::Timeout)
 }
 
-/// Whether the same block can be read later: it is not damaged.
+/// Returns whether the error is a temporary resource shortage, so that the same read may succeed later.
 fn is_passing(error: &LedgerError) -> bool {
     error.lack().is_some_and(Lack::passes)
 }

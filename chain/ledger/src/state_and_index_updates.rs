@@ -1,4 +1,5 @@
-//! What a commit writes into the store: state, holdings, indexes. Absolute values, so doing it twice does no harm.
+//! The state and index entries that a commit writes into the store. They are absolute values, so writing them
+//! twice is harmless.
 
 use crate::error::StoreError;
 use crate::journal_records::CommitRef;
@@ -19,29 +20,30 @@ use std::cmp::Ordering;
 
 /// A key of the index tables.
 pub(super) type IndexKey = (Table, Vec<u8>);
-/// Longest key of the indexes whose entries are set once: an account, a height, an index in the block.
+/// Maximum key length in the index runs, in bytes. The longest key is an account, a height and an index in
+/// the block.
 pub(super) const RUN_KEY_BYTES_MAX: usize = 44;
-/// Longest value there: a height, an index in the block.
+/// Maximum value length in the index runs, in bytes. The longest value is a height and an index in the block.
 const RUN_VALUE_BYTES_MAX: usize = 12;
 
-/// A key of the indexes whose entries are set once. There are several a transaction, so neither keys nor values lie behind
-/// pointers.
+/// A key in one of the indexes that are stored as runs. Each transaction has several, so keys and values are
+/// stored inline to avoid allocations.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct RunKey {
     pub(super) index: Index,
     pub(super) key: ArrayVec<u8, RUN_KEY_BYTES_MAX>,
 }
-/// A value there.
+/// A value in one of the indexes that are stored as runs.
 pub(super) type RunValue = ArrayVec<u8, RUN_VALUE_BYTES_MAX>;
 
 impl RunKey {
-    /// Of at most [`RUN_KEY_BYTES_MAX`] bytes.
+    /// Creates a key from at most [`RUN_KEY_BYTES_MAX`] bytes.
     pub(super) fn new(index: Index, key: &[u8]) -> Self {
         Self { index, key: key.iter().copied().collect() }
     }
 }
 
-/// By index, then by bytes. Keys begin with a hash, so mostly one word decides.
+/// Orders keys by index and then by bytes. Keys start with a hash, so the first eight bytes usually decide.
 impl Ord for RunKey {
     fn cmp(&self, other: &Self) -> Ordering {
         let words = self.key.first_chunk().zip(other.key.first_chunk());
@@ -57,7 +59,7 @@ impl PartialOrd for RunKey {
     }
 }
 
-/// Where a committed block is in the journal.
+/// A committed block's hash, and the journal positions of its body and its commit record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(super) struct BlockPlace {
     pub(super) hash: BlockHash,
@@ -65,21 +67,21 @@ pub(super) struct BlockPlace {
     pub(super) commit: Position,
 }
 
-/// Where a committed transaction is.
+/// The height of a committed transaction's block, and its index in that block.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(super) struct TransactionPlace {
     pub(super) height: Height,
     pub(super) index: u32,
 }
 
-/// Where an epoch starts, and who votes in it.
+/// The first height of an epoch, and its validator set.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(super) struct EpochStart {
     pub(super) first: Height,
     pub(super) validators: ValidatorSet,
 }
 
-/// The epoch and validators that follow when these changes ended an epoch (R45).
+/// Returns the next epoch and its validator set, if these changes end an epoch (R45).
 pub(super) fn next_epoch(changes: &Changes) -> Option<(Epoch, &ValidatorSet)> {
     match changes.value(&StateKey::Validators) {
         Some(StateValue::Validators(epoch, validators)) => Some((*epoch, validators)),
@@ -87,7 +89,7 @@ pub(super) fn next_epoch(changes: &Changes) -> Option<(Epoch, &ValidatorSet)> {
     }
 }
 
-/// A commit, as the indexes see it.
+/// The parts of a commit that the indexes need.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Commit<'a> {
     pub(super) record: CommitRef<'a>,
@@ -96,7 +98,8 @@ pub(super) struct Commit<'a> {
     pub(super) block: &'a Block,
 }
 
-/// Where the block is, and the epoch that starts after it.
+/// Returns a commit's entries for the block and epoch tables: the block's location, and the start of a new
+/// epoch if it ends one.
 pub(super) fn index_entries(commit: &Commit<'_>) -> Vec<(IndexKey, Option<Vec<u8>>)> {
     let Commit { record, position, block } = commit;
     let mut entries = Vec::with_capacity(2);
@@ -146,7 +149,8 @@ pub(super) fn run_entries(
     entries
 }
 
-/// Account, height, index in the block: ascending as they came.
+/// Builds a key of the history index from an account, a height and an index in the block. An account's keys
+/// sort in commit order.
 pub(super) fn history_key(account: AccountId, height: Height, index: u32) -> [u8; RUN_KEY_BYTES_MAX] {
     let mut key = [0; RUN_KEY_BYTES_MAX];
     key[..32].copy_from_slice(&account.0);
@@ -170,7 +174,8 @@ pub(super) fn epoch_entry(
     ((Table::Epochs, epoch.0.to_be_bytes().to_vec()), Some(encode(&start)))
 }
 
-/// The account and asset of a balance, and whether there is one.
+/// Returns the holdings index entry for the state key of a balance, or `None` for other keys. If `held` is
+/// false, the entry is a removal.
 pub(super) fn holding(key: &StateKey, held: bool) -> Option<(IndexKey, Option<Vec<u8>>)> {
     match key {
         StateKey::Balance(account, asset) => {
@@ -185,20 +190,21 @@ pub(super) fn state_entry(key: &StateKey, value: &StateValue) -> Vec<u8> {
     encode(&(key, value))
 }
 
-/// The value of a state entry as [`state_entry`] makes it; `None` if it is another key's.
+/// Decodes the value from the bytes that [`state_entry`] produces. Returns `None` if they are invalid or hold
+/// another key.
 pub(super) fn state_value(key: &StateKey, entry: &[u8]) -> Option<StateValue> {
     let (found, value) = decode::<(StateKey, StateValue)>(entry).ok()?;
     (found == *key).then_some(value)
 }
 
-/// Hash of the value of a stored state entry: its bytes are what is hashed.
+/// Computes the value hash of a state entry directly from its stored bytes, without decoding them.
 pub(super) fn state_value_hash(entry: &[u8]) -> ValueHash {
     let mut hasher = blake3::Hasher::new();
     hasher.update(Domain::StateValue.tag()).update(entry);
     ValueHash(*hasher.finalize().as_bytes())
 }
 
-/// A stored state entry as the tree sees it.
+/// Converts a stored state entry into the key hash and value hash that the Merkle tree uses.
 pub(super) fn pair(key: &[u8], entry: &[u8]) -> Result<Pair, StoreError> {
     let hash = key
         .try_into()
@@ -206,7 +212,8 @@ pub(super) fn pair(key: &[u8], entry: &[u8]) -> Result<Pair, StoreError> {
     Ok((KeyHash(hash), state_value_hash(entry)))
 }
 
-/// The value that an index has at a key.
+/// Decodes the value of an index entry, if there is one. A value that cannot be decoded is reported as
+/// damage.
 pub(super) fn decoded<T: BorshDeserialize>(
     bytes: Option<Vec<u8>>,
     index: &'static str,

@@ -1,12 +1,13 @@
-//! Commits that the store lacks: durable in the journal, visible to readers, written behind in slices.
+//! The *tail* holds the commits that are in the journal and visible to readers, but not yet in the state
+//! store. They are written to the store in the background, in slices.
 //!
 //! ```text
 //!   commit ──► active ──seal──► sealed ──slices──► store
 //!               grows            never changes
 //! ```
 //!
-//! A key that several blocks change is written once a batch. At most one batch is sealed: what comes
-//! meanwhile goes into the active one, and commits wait when that is full.
+//! A key that several blocks change is written once per batch. At most one batch is sealed for writing. New
+//! commits go into the active batch, and wait when that is full.
 
 mod entered;
 
@@ -23,12 +24,12 @@ use std::collections::BTreeMap;
 use std::ops::Bound;
 use std::sync::Arc;
 
-/// Memory of a state entry's place in a batch.
+/// Estimated memory that a batch uses to track one state entry, in bytes.
 const STATE_BYTES: usize = 64;
-/// Memory of an index entry.
+/// Estimated memory of an index entry in addition to its key and value, in bytes.
 const INDEX_BYTES: usize = 160;
 
-/// A block's changes, and the place of one among them.
+/// A reference to one changed entry, as its block's shared changes and an index into them.
 struct Changed(Arc<Changes>, u32);
 
 impl Changed {
@@ -37,12 +38,12 @@ impl Changed {
     }
 }
 
-/// What an entry takes, about.
+/// Estimates the memory of a state entry, in bytes.
 pub(super) fn weight(entry: &Entry) -> usize {
     let elsewhere = match &entry.value {
         None | Some(StateValue::Seated(_) | StateValue::Balance(_)) => 0,
         Some(StateValue::Account(account)) => size_of_val(&*account.keys),
-        // At most what it is as bytes.
+        // The encoded size is an upper bound for the heap memory.
         Some(value) => borsh::object_length(value).unwrap_or(0),
     };
     let name = match &entry.key {
@@ -52,15 +53,15 @@ pub(super) fn weight(entry: &Entry) -> usize {
     size_of::<Entry>() + elsewhere + name
 }
 
-/// What consecutive commits write, by absolute value.
+/// The state and index entries that consecutive commits write to the store, as absolute values.
 pub(super) struct Batch {
-    /// The last commit in it, and where the journal is to be read from once all of it is in the store.
+    /// The checkpoint that the store reaches once the whole batch is written.
     pub(super) applied: Applied,
-    /// The tree after that commit.
+    /// The Merkle tree after the batch's last commit.
     pub(super) tree: Tree,
-    /// Journal bytes committed since the ledger was opened, up to that commit.
+    /// Journal bytes committed since the ledger was opened, up to the batch's last commit.
     pub(super) journal_bytes: u64,
-    /// Commits in it.
+    /// Number of commits in the batch.
     pub(super) heights: u32,
     pub(super) bytes: usize,
     state: BTreeMap<KeyHash, Changed>,
@@ -77,7 +78,7 @@ pub(super) struct Slice {
     pub(super) run_entries: usize,
 }
 
-/// Where the writing of a batch has come to.
+/// The position up to which a batch has been written to the store.
 #[derive(Clone, Debug, Default)]
 pub(super) enum Cursor {
     #[default]
@@ -98,10 +99,10 @@ impl Batch {
         self.state.is_empty() && self.index.is_empty() && self.runs.is_empty()
     }
 
-    /// Adds what a block changed, or some of it, and who holds what by that: the hash of each key, best ascending, and
-    /// its place among the changes.
+    /// Adds all or part of a block's state changes, and the resulting updates of the holdings index. `places`
+    /// gives each key's hash and its index in `changes`, preferably sorted by hash.
     pub(super) fn set(&mut self, changes: &Arc<Changes>, places: impl IntoIterator<Item = (KeyHash, u32)>) {
-        // All of them are in memory while one is wanted.
+        // Count all changes, because a reference to one keeps all of them in memory.
         self.bytes += changes.iter().map(|entry| STATE_BYTES + weight(entry)).sum::<usize>();
         let changed = places.into_iter().map(|(hash, place)| (hash, Changed(Arc::clone(changes), place)));
         self.state.extend(changed);

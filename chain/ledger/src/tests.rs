@@ -1,4 +1,4 @@
-//! The ledger over a disk and a store in memory, and in a folder.
+//! Tests of the ledger, both in memory and in a real directory.
 
 mod archives;
 mod commit;
@@ -55,7 +55,7 @@ fn id(i: u8) -> AccountId {
     IDS[usize::from(i)]
 }
 
-/// Copies a folder with everything below.
+/// Copies a directory recursively.
 pub(crate) fn copy_folder(from: &Path, to: &Path) {
     std::fs::create_dir_all(to).unwrap();
     for entry in std::fs::read_dir(from).unwrap() {
@@ -85,7 +85,7 @@ fn transfer(from: u8, nonce: u64, to: u8) -> Transaction {
     Transaction::sign(body, CHAIN, &[&key(from)]).unwrap()
 }
 
-/// Three transfers, one of them to a new account.
+/// Builds three transfers, one of them to a new account.
 fn transfers(height: u64, nonce: u64) -> Vec<Transaction> {
     let new = 100 + u8::try_from(height % 100).unwrap();
     vec![
@@ -95,7 +95,8 @@ fn transfers(height: u64, nonce: u64) -> Vec<Transaction> {
     ]
 }
 
-/// The block at `height` on a parent, where all before it were such blocks.
+/// Builds the standard test block at `height`. The nonces assume that all earlier blocks are standard test
+/// blocks too.
 fn block(height: u64, parent: BlockHash, parent_result: &BlockResult) -> Block {
     block_of(height, parent, parent_result, transfers(height, height - 1))
 }
@@ -104,7 +105,7 @@ fn next_nonce(ledger: &Ledger, account: u8) -> u64 {
     ledger.reader().account_entry(id(account)).unwrap().unwrap().nonce.0
 }
 
-/// The block at `height` on a parent, with a change of a seat.
+/// Builds the block at `height` with a validator set change.
 fn changing(
     ledger: &Ledger,
     height: u64,
@@ -119,7 +120,7 @@ fn changing(
     block_of(height, parent.0, parent.1, vec![transaction])
 }
 
-/// Commits a change of a seat on the tip.
+/// Commits a block with a validator set change on the tip.
 fn commit_change(
     ledger: &mut Ledger,
     leaves: Option<u16>,
@@ -180,12 +181,12 @@ fn memory(disk: &MemDisk, store: &MemoryStore) -> Result<Opened, LedgerError> {
     with(disk, store, manual())
 }
 
-/// An empty one.
+/// Returns an empty snapshot catalog.
 pub(crate) fn shelf() -> Shelf {
     Shelf::open_with(Arc::new(MemDisk::new(1)), Path::new("/journal"), &genesis()).unwrap()
 }
 
-/// Without threads.
+/// Returns ledger options without background threads.
 fn manual() -> LedgerOptions {
     LedgerOptions { background: false, ..LedgerOptions::default() }
 }
@@ -193,7 +194,7 @@ fn manual() -> LedgerOptions {
 fn with(disk: &MemDisk, store: &MemoryStore, options: LedgerOptions) -> Result<Opened, LedgerError> {
     let (disk, folder) = (Arc::new(disk.clone()), Path::new("/journal"));
     if disk.list(folder).is_ok_and(|names| names.is_empty()) {
-        // Segments that are there keep their size; opening reads all of a segment.
+        // Use small segments, because existing segments keep their size and opening reads a whole segment.
         let small = Options { segment_bytes: 512 * 1024, record_bytes_max: 500 * 1024 };
         drop(Journal::open(Arc::clone(&disk) as Arc<dyn Disk>, folder, Owner::Chain(CHAIN), small)?);
     }
@@ -212,7 +213,7 @@ fn damage_run(store: &MemoryStore, index: Index) {
     store.disk.damage(&run_files(store, index)[0], 40, &[0xa5; 8]).unwrap();
 }
 
-/// Everything that two ledgers of one chain must agree on.
+/// Returns everything that two ledgers of the same chain must agree on.
 fn summary(opened: &Opened) -> (Tip, Vec<CommittedBlock>, Vec<Option<AccountRecord>>) {
     let reader = &opened.reader;
     let tip = opened.ledger.tip().clone();
@@ -383,7 +384,7 @@ fn a_folder_has_one_process_and_one_chain() {
     let again = Ledger::open(folder.path(), &genesis()).unwrap();
     assert_eq!(summary(&again), first);
     drop(again);
-    // What sled does not open is moved aside and made again.
+    // A store that sled cannot open is moved aside and rebuilt.
     std::fs::write(folder.path().join("state/sled/db"), b"garbage").unwrap();
     std::fs::write(folder.path().join("state/sled/conf"), b"garbage").unwrap();
     std::fs::write(folder.path().join("state/sled/snap.0000000000000000.generating"), b"half").unwrap();

@@ -1,4 +1,4 @@
-//! The committed tip, and the next one.
+//! The tip, which describes the last committed block, and how a commit advances it.
 
 use crate::error::LedgerError;
 use crate::journal_records::CommitRef;
@@ -11,20 +11,20 @@ use quorate_types::state::StateError;
 use quorate_types::validator::ValidatorSet;
 use std::sync::Arc;
 
-/// The committed tip.
+/// The last committed block, and the epoch and validators of the next one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Tip {
-    /// Its height; 0 is genesis.
+    /// The block's height, which is 0 at genesis.
     pub height: Height,
-    /// The block; the chain id at height 0.
+    /// The block's hash, or the chain id at height 0.
     pub block: BlockHash,
-    /// The block's time; the genesis document's at height 0.
+    /// The block's timestamp, or that of the genesis document at height 0.
     pub timestamp_ms: TimestampMs,
-    /// The state after it.
+    /// The result of executing the block, including the state root.
     pub result: BlockResult,
-    /// Its certificate, or that of a descendant (R22); `None` at height 0.
+    /// The commit certificate of the block or of a descendant (R22). It is `None` at height 0.
     pub certificate: Option<CommitCertificate>,
-    /// Whether it was the last block of its epoch (R45).
+    /// Whether the block is the last of its epoch (R45).
     pub ends_epoch: bool,
     /// Epoch of the next height.
     pub epoch: Epoch,
@@ -46,7 +46,7 @@ impl Tip {
         })
     }
 
-    /// The tip after a block is committed on it.
+    /// Returns the tip that results from committing a child block on this one.
     pub(super) fn after(&self, header: &Header, record: &CommitRef<'_>) -> Self {
         let next = next_epoch(record.changes);
         let (epoch, validators) = match next {

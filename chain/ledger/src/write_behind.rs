@@ -1,4 +1,4 @@
-//! Writing the tail into the store, in slices beside everything else.
+//! Writes committed blocks (the tail) into the state store in the background, in small slices.
 
 use crate::error::{LedgerError, StoreError};
 use crate::index_runs::Writer;
@@ -11,44 +11,48 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-/// About a millisecond's work.
+/// The size of one slice of writing, which takes about a millisecond.
 const SLICE: Slice = Slice { rows: 128, run_entries: 2_048 };
-/// Between two slices while commits have room: others get disk and processor.
+/// The pause between two slices while commits are not waiting, which leaves the disk and the CPU to other
+/// work.
 const PAUSE: Duration = Duration::from_millis(1);
-/// How long a batch waits for more commits to come into it: an entry that changes meanwhile is written once, and
-/// fewer runs are to be merged.
+/// The time for which a batch waits for more commits. Larger batches write a frequently changed entry only
+/// once, and create fewer runs to merge.
 const LINGER: Duration = Duration::from_secs(2);
 /// Heights after which a checkpoint is due.
 pub(super) const CHECKPOINT_HEIGHTS: u64 = 2_000;
 /// Journal bytes after which a checkpoint is due.
 pub(super) const CHECKPOINT_BYTES: u64 = 64 * 1024 * 1024;
-/// A tree is written at a checkpoint if it takes no more than this, or than what was committed since the last.
+/// A checkpoint also saves the Merkle tree if its file is at most this many bytes, or at most the bytes
+/// committed since the tree was last saved.
 const TREE_FILE_BYTES: u64 = 1024 * 1024;
-/// Bytes of a key in the tree's file, about: 33 a leaf, and leaves are a third full.
+/// Approximate bytes per key in the Merkle tree's file. A leaf takes 33 bytes, and is about a third full.
 const TREE_KEY_BYTES: u64 = 4;
 
-/// What the thread does next.
+/// The next task of the background thread.
 enum Work {
-    /// A slice of a batch.
+    /// Write one slice of a batch.
     Write,
-    /// A slice of merges, while the next batch still grows.
+    /// Advance the merges of index runs by one slice, while the next batch still grows.
     Merge,
 }
 
-/// Who holds it writes into the store.
+/// The state of writing into the store. Only the holder of its lock may write.
 #[derive(Debug)]
 struct Pen {
     at: Cursor,
     runs: Writer,
     /// Height and journal bytes of the last checkpoint.
     checkpointed: (u64, u64),
-    /// Journal bytes at the last tree that was written.
+    /// The count of committed journal bytes when the Merkle tree was last saved.
     tree_at: Option<u64>,
 }
 
-/// Writes the tail into the store. Who has the pen does: the thread, or whoever calls for it.
+/// Writes committed blocks into the state store. The background thread or any caller can do the work, one at
+/// a time.
 pub(super) struct WriteBehind {
-    /// Dropped first, because it removes unfinished files and needs the store's lock for that.
+    /// The writing state. It is dropped first, because it removes unfinished files and needs the store's lock
+    /// for that.
     pen: Mutex<Pen>,
     shared: Arc<Shared>,
     /// Whether runs are to be merged or removed.
@@ -57,14 +61,15 @@ pub(super) struct WriteBehind {
 }
 
 impl WriteBehind {
-    /// Goes on with these runs.
+    /// Creates the background writer, which continues the given index runs.
     pub(super) fn new(shared: Arc<Shared>, runs: Writer) -> Self {
         let merging = AtomicBool::new(runs.is_busy());
         let pen = Mutex::new(Rank::Pen, Pen { at: Cursor::Start, runs, checkpointed: (0, 0), tree_at: None });
         Self { pen, shared, merging, closing: AtomicBool::new(false) }
     }
 
-    /// Writes at most `max` entries of what the store lacks, and merges runs meanwhile; whether there is more.
+    /// Writes at most `max` pending entries into the store, and advances the merges. Returns whether work
+    /// remains.
     pub(super) fn write_slice(&self, max: usize) -> Result<bool, LedgerError> {
         self.write(Slice { rows: max, run_entries: max })
     }
@@ -104,8 +109,8 @@ impl WriteBehind {
         Ok(more)
     }
 
-    /// Merges runs by at most `max` entries each, and shows readers the runs that there are now; whether there is more
-    /// to merge or remove.
+    /// Advances each merge by at most `max` entries, and publishes the current runs to readers. Returns
+    /// whether runs remain to be merged or removed.
     fn merge(&self, pen: &mut Pen, max: usize) -> Result<bool, LedgerError> {
         let show = |runs: &Arc<_>| self.shared.show_runs(runs);
         let merged = guarded::<_, StoreError>(|| pen.runs.work(max, show));
@@ -115,7 +120,7 @@ impl WriteBehind {
         Ok(busy)
     }
 
-    /// Takes a slice of what leads to the blocks below a height out of the store; whether there is more.
+    /// Removes one slice of the index entries of the blocks below `first`. Returns whether more remain.
     pub(super) fn prune_slice(&self, first: Height) -> Result<bool, LedgerError> {
         self.shared.check()?;
         let (mut pen, store) = (self.pen.lock(), self.shared.store.as_ref());
@@ -131,7 +136,8 @@ impl WriteBehind {
         self.merge(&mut pen, SLICE.run_entries).map(|_| false)
     }
 
-    /// The store is durable up to a batch that is in it.
+    /// Takes a checkpoint at a batch that has been written completely, and saves the Merkle tree if that is
+    /// due.
     fn checkpoint_at(&self, pen: &mut Pen, batch: &Batch) -> Result<(), LedgerError> {
         let bytes = batch.tree.len().saturating_mul(TREE_KEY_BYTES);
         let since = pen.tree_at.map_or(u64::MAX, |at| batch.journal_bytes - at);
@@ -149,7 +155,7 @@ impl WriteBehind {
         Ok(())
     }
 
-    /// Writes everything and makes it durable; `current` stands for a tail without commits.
+    /// Writes all pending batches and takes a checkpoint. `current` is an empty batch that describes the tip.
     pub(super) fn checkpoint(&self, current: Batch) -> Result<(), LedgerError> {
         while self.shared.inner().batches().next().is_some() {
             self.write(SLICE)?;
@@ -157,7 +163,8 @@ impl WriteBehind {
         self.checkpoint_at(&mut self.pen.lock(), &current)
     }
 
-    /// Waits, or writes itself, until the tail has room for a commit.
+    /// Blocks until the unwritten commits leave room for another one. Without a background thread, it writes
+    /// them itself.
     pub(super) fn make_room(&self) -> Result<(), LedgerError> {
         loop {
             self.shared.check()?;
@@ -179,7 +186,7 @@ impl WriteBehind {
         }
     }
 
-    /// Waits for something to do; `None` when the ledger closes.
+    /// Waits for the next task. Returns `None` when the ledger closes or fails.
     fn wait_for_work(&self) -> Option<Work> {
         let mut inner = self.shared.inner();
         while !self.closing.load(Ordering::Relaxed) && self.shared.failure().is_none() {
@@ -198,9 +205,10 @@ impl WriteBehind {
         None
     }
 
-    /// Ends the thread after the slice that it is at.
+    /// Stops the background thread after its current slice.
     pub(super) fn close(&self) {
-        // With the lock that it waits with: it sees this before it waits, or is woken.
+        // Hold the lock that the thread waits with, so that it either sees the flag before waiting or is
+        // woken.
         let inner = self.shared.inner();
         self.closing.store(true, Ordering::Relaxed);
         drop(inner);
@@ -214,7 +222,7 @@ impl WriteBehind {
                 Work::Write => self.write(SLICE),
                 Work::Merge => self.merge(&mut self.pen.lock(), SLICE.run_entries),
             };
-            // What it failed at is remembered, and stops the ledger.
+            // The failed call has already recorded the error and stopped the ledger.
             let Ok(_) = done else { break };
             if !self.shared.inner().is_full(&self.shared.options) {
                 std::thread::sleep(PAUSE);

@@ -20,7 +20,7 @@ pub(super) type Built = (Run, Option<Arc<RunFile>>);
 pub(super) struct Build {
     run: Run,
     directory: RunDirectory,
-    /// Created by the first write.
+    /// The output file, which the first write creates.
     file: Option<Arc<dyn DiskFile>>,
     /// The unfinished page of each depth, starting with the leaf.
     open_pages: Vec<Encoder>,

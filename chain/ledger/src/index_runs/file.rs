@@ -1,4 +1,5 @@
-//! Searching and walking one run file. A page that is missing or damaged is an error, never an answer.
+//! Searches and iterates over one run file. A missing or damaged page causes an error, and is never treated
+//! as an absent key.
 
 use super::page::{Address, Decoder, Malformed, PAGE_BYTES};
 use crate::error::StoreError;

@@ -11,7 +11,7 @@ use crate::error::StoreError;
 use crate::store::{Run, RunDirectory, Store, StoreBug, Table};
 use std::sync::Arc;
 
-/// A key above all rows.
+/// A key that is greater than the key of every row in the table of runs.
 const END: [u8; 80] = [u8::MAX; 80];
 /// Number of rows that are read at once to be removed.
 const REMOVED_ROWS: usize = 64;

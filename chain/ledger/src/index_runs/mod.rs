@@ -45,6 +45,7 @@ pub(super) use writer::Writer;
 
 /// Number of runs of one level that are merged into one run of the next.
 const MERGED_RUNS: usize = 8;
-/// Maximum number of runs in one level of an index. A merge is finished at once if its level exceeds this number, which
-/// also bounds the open files. Only a disk without room for the merge's output lets the level grow further, until it is full.
+/// Maximum number of runs in one level of an index, which also bounds the open files. If a level exceeds it,
+/// its merge is finished at once. The level grows further only while the disk has no room for the merge's
+/// output.
 const RUNS_A_LEVEL_MAX: usize = 16;

@@ -6,11 +6,11 @@
 
 use crate::store::{Index, Run};
 
-/// Size of every page.
+/// Size of every page of a run file, in bytes.
 pub(super) const PAGE_BYTES: usize = 4_096;
 const CHECKSUM_BYTES: usize = 4;
 const HEADER_BYTES: usize = CHECKSUM_BYTES + 3;
-/// Size of the largest entry, which is a key of the history index with a page number.
+/// Size in bytes of the largest entry, which is a key of the history index with a page number.
 const ENTRY_BYTES: usize = 52;
 
 /// The position of a page, which its checksum covers so that a page in the wrong place is detected.
@@ -18,7 +18,8 @@ const ENTRY_BYTES: usize = 52;
 pub(super) struct Address<'a> {
     pub(super) run: &'a Run,
     pub(super) number: u64,
-    /// The root's checksum also covers the run's number of entries, so a truncated file has no valid root.
+    /// Whether the page is the root. The root's checksum also covers the run's number of entries, so a
+    /// truncated file has no valid root.
     pub(super) is_root: bool,
 }
 

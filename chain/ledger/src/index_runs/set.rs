@@ -11,7 +11,7 @@ use std::sync::Arc;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct RunSet {
     pub(super) manifest: Manifest,
-    /// A run without entries has no file.
+    /// The open file of each run. A run without entries has no file.
     pub(super) files: BTreeMap<Run, Arc<RunFile>>,
 }
 

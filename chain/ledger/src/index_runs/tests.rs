@@ -1,4 +1,5 @@
-//! Runs against what went into them: batches, merges, pruning, crashes and the migration.
+//! Tests that index runs return exactly what was written, across batches, merges, pruning, crashes and the
+//! migration.
 
 use super::*;
 use crate::options::IndexLevel;
@@ -9,10 +10,10 @@ use quorate_types::ids::Height;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Accounts of the tests' histories.
+/// Number of accounts in the tests' history index.
 const ACCOUNTS: u8 = 3;
 
-/// What the block of a height enters into the indexes: ascending, and the same whenever it is asked for.
+/// Generates the index entries of the block at `height`, deterministically from the seed.
 fn entered(seed: u64, height: u64) -> BTreeMap<(Index, Vec<u8>), Vec<u8>> {
     let hash = |part: u64| *blake3::hash(&borsh(&(seed, height, part))).as_bytes();
     let mut entries = BTreeMap::new();
@@ -114,7 +115,7 @@ impl Rig {
         }
     }
 
-    /// Every key that must be there is, none else.
+    /// Asserts that the runs contain exactly the expected keys.
     fn check(&self) {
         let runs = self.writer.runs();
         runs.manifest.check(IndexLevel::Full, Height(self.tip)).unwrap();
@@ -122,7 +123,7 @@ impl Rig {
         for height in self.first..=self.tip + 2 {
             for (place, ((index, key), value)) in entered(self.seed, height).into_iter().enumerate() {
                 let expected = (height <= self.tip).then_some(value);
-                // Some of them: each is a page that is read.
+                // Check only a sample, because each lookup reads a page.
                 if place % 17 == 0 {
                     let found = runs.get(index, &key).unwrap();
                     assert_eq!(found, expected, "{index:?} of {height}");
@@ -308,7 +309,7 @@ fn a_level_has_a_bounded_number_of_runs_though_nobody_merges() {
     rig.check();
 }
 
-/// With each batch as many entries are merged as were written: merges are done before others are due.
+/// If each batch merges as many entries as it wrote, every merge finishes before the next one is due.
 #[test]
 fn merges_keep_pace_with_batches() {
     let mut rig = Rig::new(4);

@@ -1,4 +1,4 @@
-//! The writer of runs.
+//! Writes the index runs, which are the sorted, immutable files that hold the indexes.
 //!
 //! R64: a checkpoint lists a run only after its file and its name are durable. A file is removed only after a checkpoint
 //! without it is durable, and when no reader has it open.
@@ -16,7 +16,7 @@ use quorate_types::ids::Height;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 
-/// A run is rewritten when one in this many of its heights is pruned.
+/// A run is rewritten once the pruned share of its heights reaches 1 divided by this value.
 const PRUNED_SHARE: u64 = 3;
 /// Live bytes of replaced runs that justify an early checkpoint, which allows their files to be removed.
 const RECLAIM_BYTES: u64 = 16 * 1024 * 1024;

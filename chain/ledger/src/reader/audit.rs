@@ -1,8 +1,10 @@
-//! R54: everything that is kept, held against genesis and the certificates while the ledger is in use. The scrub finds what
-//! has rotted; this finds as well what somebody has written on purpose, with fitting checksums.
+//! Verifies all stored data against the genesis document and the commit certificates while the ledger is in
+//! use (R54). The scrub finds accidental damage. This audit also finds deliberate changes that have valid
+//! checksums.
 //!
-//! Each block names its parent and that one's result, so the tip's certificate proves them all. Their own certificates only
-//! serve others, and take longer than all the rest: they have a walk of their own. Indexes and the ranges of bases are the scrub's.
+//! Each block names its parent and the parent's result, so the tip's certificate proves all blocks. The other
+//! blocks' certificates are needed only by peers and clients, and take longer than everything else, so a
+//! separate pass verifies them. Indexes and the content of state snapshots are left to the scrub.
 
 use super::Reader;
 use crate::error::LedgerError;
@@ -18,11 +20,11 @@ use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::thread;
 
-/// How much of the progress that is shown is the blocks', percent; the rest is the state's.
+/// The share of the reported progress that is assigned to blocks, in percent. The state gets the rest.
 const BLOCKS_PERCENT: u64 = 50;
-/// Threads that read the state, if there are so many cores.
+/// Maximum number of threads that verify the state. Fewer are used on a machine with fewer cores.
 const THREADS: usize = 4;
-/// The state is shared out by the first byte of its keys' hashes.
+/// Number of parts into which the state is split for the threads, by the first byte of each key's hash.
 const SHARES: u64 = 256;
 
 type Progress<'a> = &'a mut dyn FnMut(u8) -> ControlFlow<()>;
@@ -44,11 +46,11 @@ fn verify(light: &LightClient, certified: &CertifiedHeader) -> Result<(), Ledger
 }
 
 impl Reader {
-    /// Proves validators, the roots of bases, blocks and state up to the present tip. `progress` hears the percentage, and
-    /// may end it.
+    /// Verifies the validator sets, the roots of state snapshots, the blocks and the state, up to the current
+    /// tip. `progress` receives the percentage done, and may cancel the audit.
     ///
     /// # Errors
-    /// The first thing that does not hold, or cannot be read; [`LedgerError::Interrupted`].
+    /// Returns the first mismatch or read error, or [`LedgerError::Interrupted`] if the audit was cancelled.
     pub fn audit(&self, progress: &mut dyn FnMut(u8) -> ControlFlow<()>) -> Result<(), LedgerError> {
         let tip = self.tip();
         let light = self.audit_epochs(&tip, progress)?;
@@ -69,10 +71,11 @@ impl Reader {
         self.shared.check()
     }
 
-    /// Verifies the certificate of each block that is kept. `pace` is called for each, and may rest or end it.
+    /// Verifies the commit certificate of every stored block. `pace` is called for each block, and may sleep
+    /// or cancel.
     ///
     /// # Errors
-    /// As [`Self::audit`].
+    /// Fails like [`Self::audit`].
     pub fn audit_certificates(&self, pace: Pace<'_>) -> Result<(), LedgerError> {
         let (tip, progress) = (self.tip(), &mut |_| pace());
         let light = self.audit_epochs(&tip, progress)?;
@@ -82,7 +85,7 @@ impl Reader {
         })
     }
 
-    /// Takes one share after the other, until none is left.
+    /// Verifies parts of the state, taking their numbers from the shared counter `next`, until none is left.
     fn audit_state(&self, next: &AtomicU64, progress: Progress<'_>) -> Result<(), LedgerError> {
         while let Ok(share) = u8::try_from(next.fetch_add(1, Ordering::Relaxed)) {
             tell(progress, BLOCKS_PERCENT + u64::from(share) * (100 - BLOCKS_PERCENT) / SHARES)?;
@@ -121,7 +124,9 @@ impl Reader {
         Ok(light)
     }
 
-    /// One of a later epoch was made meanwhile, or is from a transfer, and is looked at once the ledger has come to it.
+    /// Verifies the certificates and validator set changes that are stored with the state snapshots. A
+    /// snapshot of a later epoch, which was just created or downloaded, is skipped until the ledger reaches
+    /// that epoch.
     fn audit_bases(&self, light: &LightClient) -> Result<(), LedgerError> {
         for base in self.shelf().good().iter().filter(|base| base.id.epoch <= light.epoch()) {
             let (height, note) = (base.id.height, &base.note);
@@ -148,7 +153,8 @@ impl Reader {
         Ok(())
     }
 
-    /// From the tip down: each block must be the one that its child names, whoever has signed another.
+    /// Verifies the blocks from the tip downwards. Each must be the parent that its child names, even if
+    /// another block has a valid certificate.
     fn audit_blocks(
         &self,
         tip: &Tip,

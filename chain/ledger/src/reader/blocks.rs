@@ -1,4 +1,4 @@
-//! Committed blocks: what one is, and the last ones in memory.
+//! The type of a committed block, and the in-memory cache of the most recent ones.
 
 use crate::locks::{Mutex, Rank};
 use quorate_types::block::{Block, BlockResult, Header};
@@ -12,28 +12,29 @@ use quorate_types::transaction::Transaction;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// Committed blocks kept in memory.
+/// Maximum number of committed blocks that are cached in memory.
 pub(crate) const CACHED_BLOCKS_MAX: usize = 64;
-/// What they may take together: some 12,000 transfers, a second or two of a busy chain.
+/// Maximum memory of the cached blocks, in bytes. That is about 12,000 transfers, or one to two seconds of a
+/// busy chain.
 pub(crate) const CACHED_BYTES_MAX: usize = 16 * 1024 * 1024;
 
-/// A final block with everything that proves it and followed from it.
+/// A committed block with its commit certificate, its execution result and its receipts.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CommittedBlock {
     /// The block.
     pub block: Block,
-    /// The state after it.
+    /// The result of executing the block, including the state root.
     pub result: BlockResult,
-    /// Its certificate, or that of the last header of `path`.
+    /// The commit certificate of this block, or of the last header in `path` if that is not empty.
     pub certificate: CommitCertificate,
-    /// Headers up to the certified descendant (R22); mostly empty.
+    /// The headers that lead from this block to a certified descendant (R22). It is usually empty.
     pub path: List<Header, 0, PATH_HEADERS_MAX>,
-    /// What became of its transactions, in order.
+    /// The receipts of the block's transactions, in block order.
     pub receipts: Vec<Receipt>,
 }
 
 impl CommittedBlock {
-    /// A transaction by its place.
+    /// Returns the transaction at an index in the block, with its receipt.
     #[must_use]
     pub fn transaction(&self, index: u32) -> Option<TransactionRecord> {
         let at = index as usize;
@@ -42,7 +43,7 @@ impl CommittedBlock {
         Some(TransactionRecord { height, index, transaction, receipt })
     }
 
-    /// Header and result with what proves both.
+    /// Returns the block's header and result, with the certificate that proves both.
     #[must_use]
     pub fn certified(&self) -> CertifiedHeader {
         CertifiedHeader {
@@ -53,7 +54,8 @@ impl CommittedBlock {
         }
     }
 
-    /// A transaction by its place, with the ways from it and from its receipt up to header and result.
+    /// Returns the transaction at an index and its receipt, with Merkle proofs up to the block's header and
+    /// result.
     #[must_use]
     pub fn prove_transaction(&self, index: u32) -> Option<TransactionProof> {
         let (at, record) = (index as usize, self.transaction(index)?);
@@ -73,15 +75,15 @@ impl CommittedBlock {
 pub struct TransactionRecord {
     /// The block's height.
     pub height: Height,
-    /// Its place in the block.
+    /// The transaction's index in the block.
     pub index: u32,
     /// The transaction.
     pub transaction: Transaction,
-    /// What became of it.
+    /// The transaction's receipt.
     pub receipt: Receipt,
 }
 
-/// The last blocks, as many as there is room for; each with its [`weight`].
+/// A bounded cache of the most recent blocks, each with its estimated memory (see [`weight`]).
 pub(super) struct RecentBlocks(Mutex<VecDeque<(Arc<CommittedBlock>, usize)>>);
 
 impl RecentBlocks {
@@ -89,7 +91,7 @@ impl RecentBlocks {
         Self(Mutex::new(Rank::Blocks, VecDeque::new()))
     }
 
-    /// Adds the next block, and lets go of those that there is no room for.
+    /// Adds the newest block, and evicts the oldest ones that exceed the limits.
     pub(super) fn remember(&self, block: &Arc<CommittedBlock>) {
         let newest = (Arc::clone(block), weight(block));
         let (mut blocks, mut bytes) = (self.0.lock(), 0);
@@ -105,7 +107,7 @@ impl RecentBlocks {
         drop(oldest);
     }
 
-    /// A block that is in memory.
+    /// Returns the block at a height if it is cached.
     pub(super) fn at(&self, height: Height) -> Option<Arc<CommittedBlock>> {
         let blocks = self.0.lock();
         blocks.iter().rev().map(|(block, _)| block).find(|block| block.block.header.height == height).cloned()
@@ -122,7 +124,7 @@ impl RecentBlocks {
     }
 }
 
-/// What a block takes in memory, about.
+/// Estimates the memory that a block uses, in bytes.
 fn weight(CommittedBlock { block, receipts, .. }: &CommittedBlock) -> usize {
     let of_receipt = |receipt: &Receipt| {
         let fixed = size_of::<Receipt>() + size_of_val(&*receipt.events);

@@ -1,18 +1,18 @@
-//! Reading what is committed, from any thread. Calls block on the disk.
+//! Read access to the committed chain from any thread. Calls block on disk I/O.
 //!
-//! | file | what |
+//! | file | content |
 //! | --- | --- |
-//! | `blocks.rs` | committed blocks, and the last ones in memory |
+//! | `blocks.rs` | committed blocks, and the cache of recent ones |
 //! | `stream.rs` | [`BlockWithChanges`]: durable blocks with their state changes, for indexers |
 //! | `consumers.rs` | [`Consumers`]: registering as a consumer of those blocks, and acknowledging them |
-//! | `audit.rs` | all of it against genesis and the certificates |
-//! | `audit_changes.rs` | the journal's state changes against the certified state roots |
-//! | `pruned_blocks.rs` | what is still known of blocks that are pruned |
+//! | `audit.rs` | verifies the stored data against genesis and the certificates |
+//! | `audit_changes.rs` | verifies the journal's state changes against the certified state roots |
+//! | `pruned_blocks.rs` | the headers and epoch ends that remain after pruning |
 //! | `snapshot_entries.rs` | the entries of a state snapshot |
 //! | `state_at.rs` | [`StateAt`]: the state at one height |
 //! | `memory.rs` | reporting and limiting the ledger's memory |
-//! | `nonce_lookup.rs` | a transaction by account and nonce |
-//! | `state_proofs.rs` | [`Recorded`]: the same with proof of all that was read |
+//! | `nonce_lookup.rs` | finds a transaction by account and nonce |
+//! | `state_proofs.rs` | [`Recorded`]: reads the state, and proves every entry that was read |
 
 mod audit;
 mod audit_changes;
@@ -49,12 +49,13 @@ use quorate_types::validator::ValidatorSet;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// How often something at the tip is read again because its height was given up meanwhile.
+/// Maximum number of attempts to read at the tip. A read is repeated if its height stops being retained while
+/// it runs.
 const TIP_READS_MAX: usize = 16;
-/// Most places of one answer of [`Reader::history`].
+/// Maximum number of entries that one call of [`Reader::history`] returns.
 pub const HISTORY_PAGE_MAX: usize = 1_000;
 
-/// Reads what is committed. Cheap to clone.
+/// A handle for reading committed blocks and state from any thread. It is cheap to clone.
 #[derive(Clone)]
 pub struct Reader {
     shared: Arc<Shared>,
@@ -70,7 +71,7 @@ impl std::fmt::Debug for Reader {
 }
 
 impl Reader {
-    /// Blocks that are read without the disk.
+    /// Returns the number of blocks in the in-memory cache.
     #[cfg(test)]
     pub(super) fn cached(&self) -> usize {
         self.recent.count()
@@ -80,12 +81,12 @@ impl Reader {
         Self { shared, recent: Arc::new(RecentBlocks::new()), scrub, executor }
     }
 
-    /// Keeps the block that was committed last at hand.
+    /// Adds a newly committed block to the in-memory cache.
     pub(super) fn remember(&self, block: &Arc<CommittedBlock>) {
         self.recent.remember(block);
     }
 
-    /// The chain.
+    /// Returns the chain id.
     #[must_use]
     pub fn chain(&self) -> ChainId {
         self.shared.chain
@@ -104,10 +105,10 @@ impl Reader {
         self.shared.tip()
     }
 
-    /// The block at a height; `None` above the tip, at 0, and for what has been pruned.
+    /// Returns the block at a height. Returns `None` for height 0, above the tip, and for pruned blocks.
     ///
     /// # Errors
-    /// When journal or store fail.
+    /// Fails if the journal or the store cannot be read.
     pub fn block(&self, height: Height) -> Result<Option<Arc<CommittedBlock>>, LedgerError> {
         if let Some(block) = self.recent_block(height) {
             return Ok(Some(block));
@@ -123,16 +124,17 @@ impl Reader {
         })
     }
 
-    /// The block at a height if it is in memory, as the last ones are unless they are large: never waits for the disk.
+    /// Returns the block at a height if it is cached in memory, as recent blocks are unless they are large.
+    /// This call does no I/O.
     #[must_use]
     pub fn recent_block(&self, height: Height) -> Option<Arc<CommittedBlock>> {
         self.recent.at(height).filter(|_| height >= self.first_block())
     }
 
-    /// The block with a hash.
+    /// Returns the committed block with this hash.
     ///
     /// # Errors
-    /// When journal or store fail.
+    /// Fails if the journal or the store cannot be read.
     pub fn block_by_hash(&self, hash: BlockHash) -> Result<Option<Arc<CommittedBlock>>, LedgerError> {
         match self.shared.block_height(hash)? {
             Some(height) => self.block(height),
@@ -140,19 +142,19 @@ impl Reader {
         }
     }
 
-    /// The validators of an epoch; `None` above the tip's.
+    /// Returns the validator set of an epoch, or `None` for an epoch after the tip's.
     ///
     /// # Errors
-    /// When the store fails.
+    /// Returns the error of the state store.
     pub fn validators_of(&self, epoch: Epoch) -> Result<Option<ValidatorSet>, LedgerError> {
         Ok(self.shared.epoch_start(epoch)?.map(|start| start.validators))
     }
 
-    /// The epoch of a height and its validators, by which the height's certificate is to be verified; `None`
-    /// for genesis, and above the next height.
+    /// Returns the epoch of a height and the validator set that certifies its block. Returns `None` for
+    /// height 0 and for heights beyond the next block.
     ///
     /// # Errors
-    /// When the store fails.
+    /// Returns the error of the state store.
     pub fn validators_at(&self, height: Height) -> Result<Option<(Epoch, ValidatorSet)>, LedgerError> {
         let tip = self.tip();
         if height == Height::ZERO || height > tip.height.next() {
@@ -170,11 +172,11 @@ impl Reader {
         Ok(self.validators_of(epoch)?.map(|validators| (epoch, validators)))
     }
 
-    /// The last block of an epoch, whose certificate ended it (R46); `None` if the epoch goes on, or the block is
-    /// pruned: [`Self::end_of`] is kept for ever.
+    /// Returns the last block of an epoch, whose certificate ended it (R46). Returns `None` if the epoch has
+    /// not ended or the block is pruned. [`Self::end_of`] also works after pruning.
     ///
     /// # Errors
-    /// When journal or store fail.
+    /// Fails if the journal or the store cannot be read.
     pub fn epoch_end(&self, epoch: Epoch) -> Result<Option<Arc<CommittedBlock>>, LedgerError> {
         match self.shared.epoch_start(epoch.next())? {
             Some(next) => self.block(next.first.previous()),
@@ -182,10 +184,10 @@ impl Reader {
         }
     }
 
-    /// A committed transaction.
+    /// Returns the committed transaction with this id.
     ///
     /// # Errors
-    /// When journal or store fail.
+    /// Fails if the journal or the store cannot be read.
     pub fn transaction(&self, id: TransactionId) -> Result<Option<TransactionRecord>, LedgerError> {
         Ok(self.indexed_transaction(id)?.filter(|found| found.transaction.id() == id))
     }
@@ -224,23 +226,24 @@ impl Reader {
     /// The state at a committed height.
     ///
     /// # Errors
-    /// [`LedgerError::Pruned`] says which heights are kept.
+    /// Returns [`LedgerError::Pruned`], with the range of readable heights, if this height is not retained.
     pub fn at(&self, height: Height) -> Result<StateAt, LedgerError> {
         StateAt::new(&self.shared, Some(height))
     }
 
-    /// The state at the tip of now.
+    /// Returns the state at the current tip.
     ///
     /// # Errors
-    /// None that is known: the tip's is always kept.
+    /// No failure is expected, because the tip's state is always retained.
     pub fn latest(&self) -> Result<StateAt, LedgerError> {
         StateAt::new(&self.shared, None)
     }
 
-    /// Reads at one height, the tip's; again at a later one if that went too fast.
+    /// Runs `read` on the state at the tip. If that height stops being retained during the call, it retries
+    /// at the new tip.
     ///
     /// # Errors
-    /// Those of `read`.
+    /// Returns the error of `read`.
     pub fn at_tip<T>(&self, read: impl Fn(&StateAt) -> Result<T, LedgerError>) -> Result<T, LedgerError> {
         let mut answer = read(&self.latest()?);
         for _ in 1..TIP_READS_MAX {
@@ -252,10 +255,10 @@ impl Reader {
         answer
     }
 
-    /// An entry at the tip; [`Self::latest`] also says which height that is.
+    /// Returns a state entry at the tip. Use [`Self::latest`] if you also need the height.
     ///
     /// # Errors
-    /// When the store fails.
+    /// Returns the error of the state store.
     pub fn get(&self, key: &StateKey) -> Result<Option<StateValue>, LedgerError> {
         self.at_tip(|state| state.get(key))
     }
@@ -263,7 +266,7 @@ impl Reader {
     /// An account with its balances at the tip, all at one height.
     ///
     /// # Errors
-    /// When the store fails.
+    /// Returns the error of the state store.
     pub fn account(&self, id: AccountId) -> Result<Option<AccountRecord>, LedgerError> {
         self.at_tip(|state| state.account(id))
     }
@@ -271,16 +274,18 @@ impl Reader {
     /// An entry with its proof under the tip's state root.
     ///
     /// # Errors
-    /// When the store fails or does not fit the tree.
+    /// Fails if the store cannot be read or does not match the Merkle tree.
     pub fn prove(&self, key: &StateKey) -> Result<StateProof, LedgerError> {
         self.at_tip(|state| state.prove(key))
     }
 
-    /// Where the transactions of an account are, latest first: those that it acts for and those that touched
-    /// it, as height and index in the block. `before` is the last place of the page before.
+    /// Returns the height and block index of an account's transactions, newest first. These are the
+    /// transactions that it sent or that affected it. For the next page, pass the last entry of the previous
+    /// page as `before`.
     ///
     /// # Errors
-    /// [`LedgerError::NotIndexed`] below [`IndexLevel::Full`]; else when the store fails.
+    /// Returns [`LedgerError::NotIndexed`] below [`IndexLevel::Full`], and otherwise fails if the store
+    /// cannot be read.
     pub fn history(
         &self,
         account: AccountId,
@@ -314,19 +319,20 @@ impl Reader {
             .collect())
     }
 
-    /// How far the scrub is.
+    /// Returns the progress of the background check of stored data (the scrub).
     #[must_use]
     pub fn scrub(&self) -> ScrubStatus {
         self.scrub.status()
     }
 
-    /// What was found damaged while the ledger ran, if anything: it has stopped then.
+    /// Returns a description of the damage that has stopped the running ledger, if there is any.
     #[must_use]
     pub fn failure(&self) -> Option<String> {
         self.shared.failure().map(str::to_owned)
     }
 
-    /// Whether it has stopped for damage that the next opening mends.
+    /// Returns whether the ledger has stopped because of damage to the state store, which the next opening
+    /// rebuilds.
     #[must_use]
     pub fn is_store_damaged(&self) -> bool {
         self.shared.failure().is_some() && self.shared.store.damaged().is_some()

@@ -1,33 +1,38 @@
-//! The transaction with which an account used a nonce. No index has it: the account's history is in order, so a few looks find it.
+//! Finds the transaction with which an account used a nonce. There is no index for this, but the account's
+//! history is in nonce order, so a binary search finds it.
 
 use super::{Reader, TransactionRecord};
 use crate::error::LedgerError;
 use quorate_types::ids::{AccountId, Height, Nonce};
 
-/// Blocks with transactions of others that touched the account, which are passed over before nobody looks further.
+/// Maximum number of blocks that one search step skips because they have only other accounts' transactions
+/// that affected this account. Beyond it, the search gives up.
 const PASSED_MAX: usize = 1_024;
-/// Places of the history that are read at once.
+/// Number of history entries that are read at once.
 const PAGE: usize = 64;
 
-/// The account's last own transaction below a height.
+/// The result of looking for the last block below a height in which the account sent a transaction.
 enum Look {
-    /// It is in the same block as the one that is wanted.
+    /// That block contains the transaction with the requested nonce.
     Found(Box<TransactionRecord>),
     Other(Height, Nonce),
-    /// There is none.
+    /// The account sent no transaction below the height.
     Nothing,
-    /// Too many others are before it.
+    /// The search gave up, because too many blocks had only other accounts' transactions.
     Hidden,
 }
 
 impl Reader {
-    /// The committed transaction with which an account used a nonce. `None` also where a thousand of others that touched the
-    /// account hide it.
+    /// Returns the committed transaction with which an account used a nonce. It also returns `None` if the
+    /// search has to skip more than 1,024 blocks in which only other accounts' transactions affected this
+    /// account.
     ///
     /// # Errors
-    /// [`LedgerError::NotIndexed`] below [`IndexLevel::Full`](crate::IndexLevel::Full); else when journal or store fail.
+    /// Returns [`LedgerError::NotIndexed`] below [`IndexLevel::Full`](crate::IndexLevel::Full), and otherwise
+    /// fails if the journal or the store cannot be read.
     pub fn sent(&self, account: AccountId, nonce: Nonce) -> Result<Option<TransactionRecord>, LedgerError> {
-        // It is above `low` and below `high`, if anywhere. What was sent just now is asked for most.
+        // The transaction lies between `low` and `high`, exclusive. Start at the top, because recent ones are
+        // requested most.
         let (mut low, mut high) = (Height::ZERO, self.tip().height.next());
         let mut below = high;
         while low.next() < high {

@@ -1,4 +1,5 @@
-//! What is still known of blocks that are pruned: the ends of epochs, and the headers up to a base.
+//! Reads the data that remains after pruning: the last header of each epoch, and the headers stored with
+//! state snapshots.
 
 use super::{Reader, another_block};
 use crate::error::LedgerError;
@@ -9,13 +10,14 @@ use quorate_types::proof::EpochEnd;
 use quorate_types::{Epoch, Header, Height};
 
 impl Reader {
-    /// The bases.
+    /// Returns the ledger's catalog of state snapshots.
     #[must_use]
     pub fn shelf(&self) -> &Shelf {
         &self.shared.shelf
     }
 
-    /// No block below this height is kept: 1 on an archive node. Right after a state transfer it is the one above the tip.
+    /// Returns the lowest height whose block is kept, which is 1 on an archive node. Right after a state
+    /// transfer, it is the height above the tip.
     #[must_use]
     pub fn first_block(&self) -> Height {
         self.shelf().first()
@@ -36,7 +38,8 @@ impl Reader {
         Some((segments + end.offset).saturating_sub(from.offset))
     }
 
-    /// Why there is no block at a height up to the tip.
+    /// Returns the error for a missing block at or below the tip: `Pruned` if it was pruned, and `Damaged`
+    /// otherwise.
     pub(crate) fn lacks(&self, height: Height) -> LedgerError {
         match self.first_block() {
             first if height < first => LedgerError::Pruned { first, last: self.tip().height },
@@ -44,10 +47,10 @@ impl Reader {
         }
     }
 
-    /// The header of a block that is kept, or of one of the last 64 up to a base.
+    /// Returns the header of a stored block, or of one of the last 64 blocks up to a state snapshot.
     ///
     /// # Errors
-    /// When journal or store fail.
+    /// Fails if the journal or the store cannot be read.
     pub fn header(&self, height: Height) -> Result<Option<Header>, LedgerError> {
         let kept = self.shared.read_block(height, |place| {
             let header: Header = front(&self.shared.journal.read(place.body)?.1, place.body)?;
@@ -60,20 +63,23 @@ impl Reader {
         Ok(kept.or_else(noted).filter(|_| height <= self.tip().height))
     }
 
-    /// Header and result of a block that is kept, or of a base's, with what proves them.
+    /// Returns the header, result and certificate of a stored block, or of the block at a state snapshot's
+    /// height.
     ///
     /// # Errors
-    /// When journal or store fail.
+    /// Fails if the journal or the store cannot be read.
     pub fn certified(&self, height: Height) -> Result<Option<CertifiedHeader>, LedgerError> {
         let noted = || self.shelf().at(height).filter(|_| height <= self.tip().height);
         let kept = self.block(height)?.map(|block| block.certified());
         Ok(kept.or_else(|| noted().map(|base| base.note.certified.clone())))
     }
 
-    /// How an epoch ended (R46), whether its last block is kept or not; `None` if it goes on.
+    /// Returns the certified last header of an epoch and the next validator set (R46), even if the block is
+    /// pruned. Returns `None` if the epoch has not ended.
     ///
     /// # Errors
-    /// When journal or store fail, or the end's own file is damaged.
+    /// Fails if the journal or the store cannot be read, or if the file that records the epoch's end is
+    /// damaged.
     pub fn end_of(&self, epoch: Epoch) -> Result<Option<EpochEnd>, LedgerError> {
         let Some(next) = self.shared.epoch_start(epoch.next())? else { return Ok(None) };
         let last = match self.block(next.first.previous())? {

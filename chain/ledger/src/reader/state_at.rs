@@ -19,25 +19,26 @@ use std::sync::Arc;
 pub struct AccountRecord {
     /// The account.
     pub account: Account,
-    /// What it holds, ascending by asset; at most 1,000 are listed.
+    /// The account's balances, in ascending order of asset. At most 1,000 are listed.
     pub balances: Vec<(AssetId, Holding)>,
-    /// The height at which it was read.
+    /// The height at which the account was read.
     pub height: Height,
 }
 
-/// An entry, or that there is none, with what proves it under the state root of a height.
+/// A state entry's value or absence, with a Merkle proof against the state root of one height.
 #[derive(Clone, Debug)]
 pub struct StateProof {
-    /// The tip at which it was read: its result holds the state root, its certificate proves that.
+    /// The block at which the entry was read. Its result holds the state root, and its certificate proves
+    /// that result.
     pub tip: Arc<Tip>,
     /// The value; `None` if there is none.
     pub value: Option<StateValue>,
-    /// From the value's hash, or its absence, up to the state root.
+    /// The Merkle proof from the value's hash, or from its absence, to the state root.
     pub proof: Proof,
 }
 
-/// Reads the state at one height, from any thread. Calls block on the disk. Once the height is no longer kept,
-/// whatever is asked answers [`LedgerError::Pruned`].
+/// Reads the state at one height, from any thread. Calls block on disk I/O. Once the height is no longer
+/// retained, every read returns [`LedgerError::Pruned`].
 #[derive(Clone)]
 pub struct StateAt {
     shared: Arc<Shared>,
@@ -52,7 +53,7 @@ impl std::fmt::Debug for StateAt {
 }
 
 impl StateAt {
-    /// The state at a height, or at the tip.
+    /// Opens the state at `height`, or at the tip for `None`.
     pub(super) fn new(shared: &Arc<Shared>, height: Option<Height>) -> Result<Self, LedgerError> {
         let (tip, tree) = {
             let inner = shared.inner();
@@ -62,22 +63,23 @@ impl StateAt {
         Ok(Self { shared: Arc::clone(shared), tip, tree })
     }
 
-    /// The height.
+    /// Returns the height of this state.
     #[must_use]
     pub fn height(&self) -> Height {
         self.tip.height
     }
 
-    /// The tip as it was at this height: the block, its result, its certificate.
+    /// Returns the block hash, result and certificate of this state's height.
     #[must_use]
     pub const fn tip(&self) -> &Arc<Tip> {
         &self.tip
     }
 
-    /// An entry.
+    /// Returns the value of a state entry.
     ///
     /// # Errors
-    /// [`LedgerError::Pruned`]; else when the store fails.
+    /// Returns [`LedgerError::Pruned`] if the height is no longer retained, and otherwise fails if the store
+    /// cannot be read.
     pub fn get(&self, key: &StateKey) -> Result<Option<StateValue>, LedgerError> {
         Ok(self.shared.read(Some(self.tip.height), key)?)
     }
@@ -85,17 +87,18 @@ impl StateAt {
     /// An account with its balances.
     ///
     /// # Errors
-    /// As [`Self::get`].
+    /// Fails like [`Self::get`].
     pub fn account(&self, id: AccountId) -> Result<Option<AccountRecord>, LedgerError> {
         let Some(StateValue::Account(account)) = self.get(&StateKey::Account(id))? else { return Ok(None) };
         let balances = self.judge(balances(self, id, &account))?;
         Ok(Some(AccountRecord { account, balances, height: self.tip.height }))
     }
 
-    /// What reading gave. A store that lacks what must be there is damaged, and the ledger stops.
+    /// Converts the result of a state read into a ledger result. If a required entry is missing, the store is
+    /// damaged and the ledger stops.
     ///
     /// # Errors
-    /// As [`Self::get`].
+    /// Fails like [`Self::get`].
     pub fn judge<T>(&self, read: Result<T, StateError>) -> Result<T, LedgerError> {
         match read {
             Err(StateError::Missing(what)) => {
@@ -108,7 +111,7 @@ impl StateAt {
     /// An entry with its proof under the height's state root.
     ///
     /// # Errors
-    /// As [`Self::get`]; when the store does not fit the root, it is damaged.
+    /// Fails like [`Self::get`]. A store that does not match the state root is reported as damaged.
     pub fn prove(&self, key: &StateKey) -> Result<StateProof, LedgerError> {
         let value = self.get(key)?;
         let hash = key.hash();
@@ -122,7 +125,8 @@ impl StateAt {
         Ok(StateProof { tip: Arc::clone(&self.tip), value, proof })
     }
 
-    /// Either the height was given up meanwhile, or the store is damaged.
+    /// Returns the error for a failed proof: `Pruned` if the height is no longer retained. Otherwise the
+    /// store is damaged, and the ledger stops.
     fn not_proven(&self, error: &StateError) -> LedgerError {
         if let Err(pruned) = self.shared.inner().history.at(self.tip.height) {
             return pruned.into();
@@ -142,7 +146,8 @@ impl StateReader for StateAt {
     }
 }
 
-/// What is indexed, what is on its way there, and what was removed since.
+/// Lists the assets that an account may hold at this height. It combines the holdings index, its unwritten
+/// updates, and the balances that later blocks removed.
 impl Holdings for StateAt {
     fn held(&self, id: AccountId) -> Result<BTreeSet<AssetId>, StateError> {
         let (first, last) = ([id.0, [0; 32]].concat(), [id.0, [0xff; 32]].concat());
@@ -156,7 +161,7 @@ impl Holdings for StateAt {
             }
         }
         assets.extend(self.shared.inner().history.removed(self.tip.height, id));
-        // Any of those may be gone from the store, or gone at this height.
+        // Read extra rows, because each asset found so far may be absent from the store or at this height.
         let stored = self.shared.store.range(Table::Holdings, &first, &last, BALANCES_MAX + assets.len());
         let stored = stored.inspect_err(|error| self.shared.fail(&error.to_string()));
         let stored = stored.map_err(|error| StateError::Store(error.to_string()))?;

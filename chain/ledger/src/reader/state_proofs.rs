@@ -1,4 +1,4 @@
-//! Reading with proof: what is read is noted, and proven afterwards.
+//! Records which state entries a query reads, and proves them afterwards.
 
 use super::StateAt;
 use crate::error::LedgerError;
@@ -9,7 +9,7 @@ use quorate_types::state::{Holdings, StateError, StateKey, StateReader, StateVal
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 
-/// The state at one height, and which of its entries were asked for.
+/// A reader of the state at one height that records the keys of all entries that are read.
 #[derive(Debug)]
 pub struct Recorded<'a> {
     state: &'a StateAt,
@@ -30,10 +30,10 @@ impl Holdings for Recorded<'_> {
 }
 
 impl StateAt {
-    /// Reads, and proves every entry that was read under the height's state root.
+    /// Runs `read`, and proves every entry that it read against this height's state root.
     ///
     /// # Errors
-    /// As [`Self::get`]; when nothing was read, or more than a proof may hold.
+    /// Fails like [`Self::get`], or if `read` read no entry or more entries than a proof can hold.
     pub fn prove_read<T>(
         &self,
         read: impl FnOnce(&Recorded<'_>) -> Result<T, StateError>,

@@ -1,4 +1,4 @@
-//! The first checkpoint of an empty store: at the newest base that is whole, or else at genesis.
+//! Initialises an empty state store from the newest intact state snapshot, or else from genesis.
 
 use super::{PROGRESS_HEIGHTS, REPLAY_BATCH_BYTES, Truth, Watch, damaged, write};
 use crate::error::{LedgerError, StoreError};
@@ -14,7 +14,7 @@ use quorate_types::state::tree::{KeyHash, Pair, Tree};
 use quorate_types::state::{StateError, StateKey};
 use quorate_types::{Epoch, Header, Height, ValidatorSet};
 
-/// Entries of genesis that go into the store at once.
+/// Number of genesis entries that are written to the store at once.
 const GENESIS_ENTRIES: usize = 4_096;
 
 pub(super) fn begin(
@@ -36,7 +36,8 @@ pub(super) fn begin(
     if !truth.shelf.is_pruned() {
         return at_genesis(truth, store, level);
     }
-    // A good one that is left lies above the journal's end. Nothing else gives a state, so its transfer is finished now.
+    // Any intact snapshot that remains lies above the journal's end. It is the only source of a state, so
+    // complete its interrupted transfer now.
     let above = truth.shelf.good().pop().ok_or_else(|| truth.shelf.no_base())?;
     truth.shelf.keep_from(above.id.height.next())?;
     at_base(truth, &above, store, level, watch)?.ok_or_else(|| truth.shelf.no_base())
@@ -48,7 +49,7 @@ fn at_genesis(
     index: IndexLevel,
 ) -> Result<Applied, LedgerError> {
     store.clear()?;
-    // A store is filled in the order of its table.
+    // `fill` needs the entries in the order of their key hashes.
     let mut entries: Vec<_> = genesis.entries.iter().map(|entry| (entry.0.hash(), entry)).collect();
     entries.sort_unstable_by_key(|(hash, _)| *hash);
     for some in entries.chunks(GENESIS_ENTRIES) {
@@ -60,7 +61,8 @@ fn at_genesis(
     Ok(applied)
 }
 
-/// The next entries in the order of their hashes, and who holds what by them.
+/// Writes the next state entries, which must ascend by key hash, and adds their balances to the holdings
+/// index.
 fn fill(store: &dyn Store, entries: impl Iterator<Item = (KeyHash, Vec<u8>)>) -> Result<(), StoreError> {
     let entries: Vec<_> = entries.map(|(hash, entry)| (hash.0.to_vec(), entry)).collect();
     let keys = entries.iter().filter_map(|(_, entry)| StateKey::deserialize(&mut &entry[..]).ok());
@@ -75,7 +77,8 @@ fn set_epoch(store: &dyn Store, epoch: Epoch, after: Height, set: &ValidatorSet)
     store.set(table, &key, start.as_deref())
 }
 
-/// `None` if the journal ends below the base: a crash came between a transfer's last two steps.
+/// Initialises the store from a state snapshot. Returns `None` if the journal ends below the snapshot, which
+/// happens after a crash between the last two steps of a state transfer.
 fn at_base(
     truth: Truth<'_>,
     base: &Base,
@@ -101,7 +104,7 @@ fn go_on(watch: Watch<'_>, height: Height) -> Result<(), LedgerError> {
     if watch(height).is_break() { Err(LedgerError::Interrupted) } else { Ok(()) }
 }
 
-/// The entries into the store, and the tree over them.
+/// Writes a snapshot's entries into the store, and returns their Merkle tree.
 fn load(shelf: &Shelf, base: &Base, store: &dyn Store, watch: Watch<'_>) -> Result<Tree, LedgerError> {
     let file = base.judge(shelf.file(base))?;
     let working = shelf.begin(Task::Loading, base.id.height, base.id.bytes);
@@ -119,7 +122,8 @@ fn load(shelf: &Shelf, base: &Base, store: &dyn Store, watch: Watch<'_>) -> Resu
     failed.map_or(Ok(tree), Err)
 }
 
-/// Indexes the blocks that are kept, up to the base; says where the journal is to be read from for those above it.
+/// Indexes the stored blocks up to the snapshot's height, and returns the point from which replay continues.
+/// Returns `None` if the journal ends earlier.
 fn index(
     Truth { shelf, journal, .. }: Truth<'_>,
     base: &Base,

@@ -1,4 +1,5 @@
-//! A cache bounded in bytes: what was not used since the hand came by goes first (CLOCK).
+//! A cache with a size limit in bytes. It uses CLOCK eviction, which removes entries that were not used since
+//! the last sweep.
 
 use super::slots::Slots;
 use hashbrown::{DefaultHashBuilder, HashTable};
@@ -7,12 +8,12 @@ use quorate_types::state::{Entry, StateKey};
 use std::hash::{BuildHasher, Hash};
 use std::sync::Arc;
 
-/// What an entry costs beside its value: its slot and place.
+/// Memory that an entry's slot and hash table entry use in addition to its value, in bytes.
 const ENTRY_BYTES: usize = 48;
 /// The number of entries that one step of a resize evicts.
 const EVICTIONS_PER_STEP: usize = 1_024;
 
-/// What is found in a cache, by a key of its own.
+/// A cacheable value that contains its own key.
 pub(super) trait Keyed {
     type Key: Hash + Eq;
     /// The memory of an entry in addition to the size that the caller states, in bytes.
@@ -27,7 +28,7 @@ impl Keyed for Entry {
     }
 }
 
-/// A leaf by its digest.
+/// Merkle tree leaves are cached under their digests.
 impl Keyed for (Digest, Arc<[Pair]>) {
     type Key = Digest;
     // The last term is for the reference counts and for the allocator's rounding.
@@ -37,9 +38,10 @@ impl Keyed for (Digest, Arc<[Pair]>) {
     }
 }
 
-/// Values by key. Which one is evicted does not depend on the order of the hash table.
+/// A size-limited cache of values by key. Eviction is deterministic, because it does not depend on the hash
+/// table's order.
 pub(super) struct Cache<V> {
-    /// Places in `slots`, by a hash that nobody outside can foresee.
+    /// The indexes into `slots`, under a randomly seeded hash that an attacker cannot predict.
     places: HashTable<usize>,
     hashes: DefaultHashBuilder,
     slots: Slots<Slot<V>>,
@@ -73,13 +75,13 @@ impl<V: Keyed> Cache<V> {
         Some(&slot.value)
     }
 
-    /// Keeps a value of so many bytes, in the place of an older one of the same key.
+    /// Inserts a value of size `bytes`, replacing any value with the same key.
     pub(super) fn insert(&mut self, value: V, bytes: usize) {
         let (hash, bytes) = (self.hashes.hash_one(value.key()), bytes + V::OVERHEAD_BYTES);
         if let Some(at) = self.place(hash, value.key()) {
             self.put(at, Slot { hash, value, bytes, used: true });
         } else if bytes <= self.bytes_max {
-            // Before it is there: what has not been used yet would go first.
+            // Evict before inserting, because the new entry is unused and would be evicted first.
             self.make_room(bytes);
             self.places.insert_unique(hash, self.slots.len(), |at| self.slots[*at].hash);
             self.slots.push(Slot { hash, value, bytes, used: false });
@@ -87,7 +89,8 @@ impl<V: Keyed> Cache<V> {
         }
     }
 
-    /// Keeps a value in the slot of one with another key, which has just been read: no third slot is touched.
+    /// Inserts a value into the slot of the entry with the key `old`. That slot has just been read, so
+    /// reusing it avoids touching another one.
     pub(super) fn replace(&mut self, old: &V::Key, value: V, bytes: usize) {
         let hash = self.hashes.hash_one(value.key());
         let slot = self.place(self.hashes.hash_one(old), old);
@@ -112,7 +115,7 @@ impl<V: Keyed> Cache<V> {
         }
     }
 
-    /// Forgets a value.
+    /// Removes the value with this key, if it is cached.
     pub(super) fn remove(&mut self, key: &V::Key) {
         if let Some(at) = self.place(self.hashes.hash_one(key), key) {
             self.take(at);
@@ -125,7 +128,7 @@ impl<V: Keyed> Cache<V> {
         }
     }
 
-    /// Takes one that was not used since the hand was there last.
+    /// Evicts the next entry that has not been used since the clock hand last passed it.
     fn evict(&mut self) {
         loop {
             self.hand %= self.slots.len();
@@ -139,7 +142,7 @@ impl<V: Keyed> Cache<V> {
         self.hand += 1;
     }
 
-    /// Takes a slot out; the last one comes to its place.
+    /// Removes the entry in a slot, and moves the last entry into that slot.
     fn take(&mut self, at: usize) {
         self.unlist(at);
         self.bytes -= self.slots.swap_remove(at).map_or(0, |slot| slot.bytes);
@@ -170,7 +173,7 @@ impl<V: Keyed> Cache<V> {
 mod tests {
     use super::*;
 
-    /// Key and value.
+    /// A test entry, consisting of a key and a value.
     impl Keyed for (u32, u32) {
         type Key = u32;
         fn key(&self) -> &u32 {
@@ -182,7 +185,7 @@ mod tests {
     fn what_is_replaced_goes_and_what_replaces_it_is_there_once() {
         let mut cache = Cache::new(100 * (ENTRY_BYTES + 10));
         (0..3).for_each(|key| cache.insert((key, key), 10));
-        // By a new key, by one that is there, by itself, and what is not there.
+        // The cases are a new key, an existing key, the same key, and an old key that is absent.
         for (old, new) in [(0, 5), (1, 2), (5, 5), (9, 6)] {
             cache.replace(&old, (new, 7), 20);
         }

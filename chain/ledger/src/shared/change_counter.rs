@@ -1,19 +1,22 @@
-//! How much each of the last blocks has changed. Bases are due by that, and else every commit would be read again to count it.
+//! Remembers the size of each recent block's state changes. The snapshot schedule depends on these sizes, and
+//! would otherwise have to read every commit again.
 
 use crate::journal_records::length;
 use quorate_types::ids::Height;
 use quorate_types::state::Changes;
 use std::collections::VecDeque;
 
-/// Heights that it is known of: minutes of a busy chain, for the time in which a base is made and nothing is counted.
+/// Number of heights whose sizes are remembered. It covers minutes of a busy chain, because the schedule
+/// reads none of them while a snapshot is created.
 const HEIGHTS_MAX: usize = 16_384;
 
-/// Bytes of changes: the same however many records they are in.
+/// Returns the encoded size of state changes in bytes. It does not depend on how they are split into journal
+/// records.
 pub(crate) fn changed_bytes(changes: &Changes) -> u64 {
     length(changes) - size_of::<u32>() as u64
 }
 
-/// Of consecutive heights, the tip's last.
+/// The size in bytes of the state changes of consecutive blocks, ending with the tip.
 #[derive(Debug, Default)]
 pub(crate) struct ChangedBytes(VecDeque<(Height, u64)>);
 
@@ -25,7 +28,8 @@ impl ChangedBytes {
         self.0.push_back((height, bytes));
     }
 
-    /// `None` of a block from before the ledger was opened, or of long ago.
+    /// Returns the size of a block's changes, or `None` if the block is too old or was committed before the
+    /// ledger was opened.
     pub(crate) fn at(&self, height: Height) -> Option<u64> {
         let at = self.0.binary_search_by_key(&height, |(height, _)| *height).ok()?;
         Some(self.0[at].1)

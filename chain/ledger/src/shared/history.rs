@@ -1,7 +1,8 @@
-//! The last states that can be read: for each height the tree, and what its block overwrote.
+//! The recent states that remain readable. For each height it keeps the Merkle tree and the values that the
+//! block overwrote.
 //!
-//! Values at the tip are in cache, tail and store. The value at an older height is what the first later block
-//! that changed it found there.
+//! Values at the tip are in the cache, the unwritten commits or the store. The value at an older height is
+//! the one that the first later change overwrote.
 
 use crate::tip::Tip;
 use quorate_types::ids::{AccountId, AssetId, Height};
@@ -12,11 +13,11 @@ use std::sync::Arc;
 
 /// The default memory limit of the recent states, in bytes. Above it, fewer states are kept than `retain_states`.
 pub(crate) const HISTORY_BYTES_MAX: usize = 64 * 1024 * 1024;
-/// States that are kept whatever they take.
+/// Number of states that are kept regardless of the memory limit.
 const KEPT_MIN: usize = 2;
-/// Memory of an inner node of the tree.
+/// Estimated memory of an inner node of the Merkle tree, in bytes.
 const INNER_NODE_BYTES: usize = 720;
-/// Memory of an overwritten entry beside its value's own.
+/// Estimated memory of an overwritten entry in addition to its value, in bytes.
 const ENTRY_BYTES: usize = 32;
 
 /// An entry as it was before a block changed it.
@@ -26,7 +27,7 @@ pub(crate) type Before = (KeyHash, Entry);
 pub(crate) struct Past {
     pub(crate) tip: Arc<Tip>,
     pub(crate) tree: Tree,
-    /// What the block overwrote, ascending by hash.
+    /// The previous values of the entries that the block changed, in ascending order of key hash.
     before: Vec<Before>,
     /// Balances that the block removed, ascending.
     removed: Vec<(AccountId, AssetId)>,
@@ -34,7 +35,7 @@ pub(crate) struct Past {
 }
 
 impl Past {
-    /// `before` ascends by hash.
+    /// Creates the state after one block. `before` must be sorted by key hash.
     pub(crate) fn new(tip: Arc<Tip>, tree: Tree, before: Vec<Before>, value_bytes: usize) -> Self {
         let bytes = value_bytes + before.len() * ENTRY_BYTES + tree_bytes(tree.len(), before.len());
         Self { tip, tree, before, removed: Vec::new(), bytes }
@@ -53,8 +54,8 @@ impl Past {
     }
 }
 
-/// What a version of a tree of so many keys has for itself after so many changes: the inner nodes on the ways
-/// to them.
+/// Estimates the memory that a tree version does not share with its parent, which is the inner nodes on the
+/// paths to its changed keys.
 fn tree_bytes(keys: u64, changes: usize) -> usize {
     let mut nodes = 0;
     let mut width = 1u64;
@@ -75,7 +76,7 @@ pub(super) fn whole_tree_bytes(keys: u64) -> u64 {
     levels.map(|width| ((keys - width * first) / span).min(width)).sum::<u64>() * INNER_NODE_BYTES as u64
 }
 
-/// Consecutive heights, the tip's last.
+/// The retained states of consecutive heights, ending with the tip.
 pub(crate) struct History {
     past: VecDeque<Past>,
     states_max: usize,
@@ -99,7 +100,7 @@ impl History {
         self.past.front().map_or(Height::ZERO, |past| past.tip.height)
     }
 
-    /// The tip's.
+    /// Returns the tip's height.
     pub(crate) fn last(&self) -> Height {
         self.past.back().map_or(Height::ZERO, |past| past.tip.height)
     }
@@ -114,7 +115,7 @@ impl History {
         place.and_then(|place| self.past.get(place)).ok_or_else(|| self.pruned())
     }
 
-    /// Adds the next height and lets go of the oldest ones that are too many.
+    /// Adds the next height, and drops the oldest ones that exceed the count or memory limit.
     pub(crate) fn push(&mut self, past: Past) {
         self.bytes += past.bytes;
         self.past.push_back(past);
@@ -125,13 +126,13 @@ impl History {
         }
     }
 
-    /// The heights above one, ascending.
+    /// Iterates over the retained states above `height`, in ascending order.
     fn above(&self, height: Height) -> impl DoubleEndedIterator<Item = &Past> {
         let skipped = height.0.saturating_add(1).saturating_sub(self.first().0);
         self.past.iter().skip(usize::try_from(skipped).unwrap_or(usize::MAX))
     }
 
-    /// What an entry was at a height, if it was changed since.
+    /// Returns an entry's value at `height` if a later block has changed it, and `None` otherwise.
     pub(super) fn before(&self, height: Height, hash: &KeyHash) -> Option<&Entry> {
         self.above(height).find_map(|past| {
             let at = past.before.binary_search_by_key(hash, |(hash, _)| *hash).ok()?;
@@ -139,13 +140,14 @@ impl History {
         })
     }
 
-    /// The same for a height that may have been given up meanwhile.
+    /// Returns an entry's value at `height` if a later block has changed it. Fails if that height is no
+    /// longer retained.
     pub(super) fn since(&self, height: Height, hash: &KeyHash) -> Result<Option<&Entry>, StateError> {
         if height < self.first() { Err(self.pruned()) } else { Ok(self.before(height, hash)) }
     }
 
-    /// The entries in a range of hashes that were changed since a height, the latest change first: what comes
-    /// later goes before.
+    /// Returns the values that blocks above `height` overwrote in a range of key hashes, newest block first.
+    /// If a key occurs several times, its last occurrence is the value at `height`.
     pub(super) fn before_range(
         &self,
         height: Height,
@@ -156,7 +158,7 @@ impl History {
         self.above(height).rev().flat_map(move |past| past.range(&first, &last))
     }
 
-    /// Assets of which an account's balance was removed since a height.
+    /// Returns the assets for which a block above `height` removed the account's balance.
     pub(crate) fn removed(&self, height: Height, account: AccountId) -> Vec<AssetId> {
         let of = |past: &'_ Past| {
             let from = past.removed.partition_point(|(owner, _)| *owner < account);

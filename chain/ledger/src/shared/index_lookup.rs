@@ -1,8 +1,9 @@
-//! Reading the indexes: tail, then store. What the store does not have was never there, though sled loses pages where a
-//! file rots and says nothing.
+//! Index lookups, which search the unwritten commits first and then the store.
 //!
-//! An entry of the state is compared with the tree. A block or epoch up to the tip must be there, and an account says
-//! how much it holds. The other indexes are files that the manifest lists, with checksummed pages (`index_runs/`).
+//! sled can silently lose pages of a damaged file, so absence is always cross-checked. A state entry is
+//! compared with the Merkle tree. Every block and epoch up to the tip must be present, and an account records
+//! how many balances it has. The other indexes are files with checksummed pages, which the manifest lists
+//! (`index_runs/`).
 
 use super::Shared;
 use crate::error::{LedgerError, StoreError};
@@ -14,7 +15,7 @@ use quorate_types::ids::{BlockHash, Epoch, Height, TransactionId};
 use std::sync::Arc;
 
 impl Shared {
-    /// What an index has at a key.
+    /// Returns the value at a key of an index table, including unwritten updates.
     fn indexed(&self, key: &IndexKey) -> Result<Option<Vec<u8>>, LedgerError> {
         if let Some(value) = self.inner().unwritten_index(key) {
             return Ok(value.clone());
@@ -22,7 +23,7 @@ impl Shared {
         self.store.get(key.0, &key.1).map_err(|error| self.unreadable(error))
     }
 
-    /// The store could not be read: the ledger stops.
+    /// Stops the ledger because the store could not be read, and returns the error.
     fn unreadable(&self, error: StoreError) -> LedgerError {
         self.fail(&error.to_string());
         error.into()
@@ -62,7 +63,7 @@ impl Shared {
         read(&self.runs()).map_err(|error| self.unreadable(error))
     }
 
-    /// What an index whose entries are set once has at a key.
+    /// Returns the value at a key of an index that is stored in runs, including unwritten entries.
     fn entered<T: borsh::BorshDeserialize>(
         &self,
         index: Index,
@@ -79,14 +80,15 @@ impl Shared {
     pub(crate) fn block_place(&self, height: Height) -> Result<Option<BlockPlace>, LedgerError> {
         let tip = self.tip().height;
         let place = self.index(Table::Blocks, &height.0.to_be_bytes())?;
-        // Afterwards: pruning says where the blocks begin before it removes anything.
+        // Check this after the lookup, because pruning raises the first height before it removes anything.
         if height < self.shelf.first() {
             return Ok(None);
         }
         self.there(place, height <= tip, || format!("the index entry for block {height} is missing"))
     }
 
-    /// Reads something of a block; `None` above the tip and for what is pruned, meanwhile too.
+    /// Calls `read` with a block's journal positions. Returns `None` above the tip and for a pruned block,
+    /// even if it is pruned during the call.
     pub(crate) fn read_block<T>(
         &self,
         height: Height,
@@ -116,13 +118,14 @@ impl Shared {
         self.there(start, epoch <= last, || format!("the index entry for epoch {epoch} is missing"))
     }
 
-    /// Refuses what this node does not index.
+    /// Fails with `NotIndexed` if this node's index level is below `level`.
     pub(crate) fn needs(&self, level: IndexLevel, what: &'static str) -> Result<(), LedgerError> {
         let own = self.options.index;
         if own >= level { Ok(()) } else { Err(LedgerError::NotIndexed { what, level, own }) }
     }
 
-    /// What an index must have, or may.
+    /// Passes on the result of an index lookup. If the entry is absent although `must_be` is set, it stops
+    /// the ledger.
     fn there<T>(
         &self,
         found: Option<T>,
@@ -132,7 +135,7 @@ impl Shared {
         if found.is_none() && must_be { Err(self.missing(what())) } else { Ok(found) }
     }
 
-    /// Something is missing in the store: the ledger stops.
+    /// Stops the ledger because a required entry is missing from the store, and returns the error.
     pub(crate) fn missing(&self, what: String) -> LedgerError {
         self.fail(&what);
         StoreError::Failed(what).into()

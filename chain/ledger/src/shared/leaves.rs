@@ -1,4 +1,5 @@
-//! The state at a height as the tree reads it: leaves, from store, tail and history.
+//! Assembles the Merkle tree's leaves at a height from the store, the unwritten commits and the recent
+//! states.
 
 use super::Shared;
 use crate::state_and_index_updates::pair;
@@ -10,11 +11,12 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// How often a leaf is read again because blocks changed it meanwhile.
+/// Maximum number of attempts to read a leaf that concurrent commits keep changing.
 const LEAF_READS_MAX: usize = 64;
 
 impl Shared {
-    /// The pairs below a prefix at a height, or at the tip. What the store has of an entry is shown on the way.
+    /// Returns the key hashes and value hashes under a prefix at `height`, or at the tip for `None`. Each
+    /// entry that is read from the store is also passed to `show`.
     fn pairs(
         &self,
         height: Option<Height>,
@@ -37,7 +39,7 @@ impl Shared {
                 entries.extend(before.map(|(hash, entry)| (*hash, digest(entry))));
                 (entries, tip)
             };
-            // One more than a leaf holds shows that the store does not fit the tree.
+            // Reading one pair more than a leaf can hold reveals a store that does not match the tree.
             let max = LEAF_KEYS_MAX + 1 + entries.len();
             let stored = self.store.range(Table::State, &first.0, &last.0, max);
             for (key, entry) in stored.map_err(|error| self.failed(error))? {
@@ -63,7 +65,7 @@ fn digest(entry: &Entry) -> Option<tree::ValueHash> {
     entry.value.as_ref().map(|value| value_hash(&entry.key, value))
 }
 
-/// The state at a height, or at the tip, as the tree reads it.
+/// A source of Merkle tree leaves for the state at one height, or at the tip.
 pub(crate) struct Leaves<'a> {
     pub(crate) shared: &'a Shared,
     pub(crate) height: Option<Height>,
@@ -84,11 +86,12 @@ impl LeafSource for Leaves<'_> {
     }
 }
 
-/// The same, remembering what the store has of one entry when it is asked for its leaf.
+/// A leaf source that also captures the stored bytes of one wanted entry while reading its leaf, which saves
+/// a second read.
 pub(super) struct Seeing<'a> {
     leaves: Leaves<'a>,
     wanted: KeyHash,
-    /// `None` while no leaf was read.
+    /// The wanted entry's stored bytes or its absence. The outer value is `None` until a leaf has been read.
     seen: RefCell<Option<Option<Vec<u8>>>>,
 }
 
@@ -98,7 +101,7 @@ impl<'a> Seeing<'a> {
         Self { leaves, wanted, seen: RefCell::default() }
     }
 
-    /// The entry in the store.
+    /// Returns the wanted entry's stored bytes, and reads the store only if they were not captured.
     pub(super) fn entry(self) -> Result<Option<Vec<u8>>, StateError> {
         let Leaves { shared, .. } = self.leaves;
         match self.seen.into_inner() {

@@ -1,24 +1,26 @@
-//! What readers and the one writer share, and how an entry is read at a height.
+//! The data that the readers and the single writer share, and the procedure that reads a state entry at a
+//! height.
 //!
 //! ```text
 //!   changed since the height? ──► history: what the first later block found there
 //!   else the value at the tip ──► cache, tail (active, sealed), store
 //! ```
 //!
-//! None of these locks is held while the store is read. What is read there may already be a later block's: but a block's
-//! changes go to the store only after it is published, with what it overwrote. So history is asked again
-//! afterwards, for the blocks that were published meanwhile.
+//! No lock on this data is held while the store is read, so the store may return a later block's value.
+//! However, a block's changes reach the store only after the block is published with the values that it
+//! overwrote. A reader therefore checks the recent states again afterwards, for blocks that were published in
+//! the meantime.
 //!
-//! | file | what |
+//! | file | content |
 //! | --- | --- |
-//! | `history.rs` | the last states: trees, and what blocks overwrote |
-//! | `cache.rs` | a cache bounded in bytes |
+//! | `history.rs` | the recent states, with their trees and overwritten values |
+//! | `cache.rs` | a cache with a size limit in bytes |
 //! | `slots.rs` | the chunked list that holds a cache's entries |
 //! | `memory.rs` | measuring the memory of these parts, and resizing the caches |
-//! | `change_counter.rs` | how much the last blocks have changed |
-//! | `leaves.rs` | reading the tree at a height, leaf by leaf |
+//! | `change_counter.rs` | the size of the recent blocks' state changes |
+//! | `leaves.rs` | reading the Merkle tree's leaves at a height |
 //! | `version_reader.rs` | reading the state after an executed block |
-//! | `index_lookup.rs` | reading the indexes; that what the store does not have was never there |
+//! | `index_lookup.rs` | index lookups, and the detection of lost entries |
 
 mod cache;
 pub(super) mod change_counter;
@@ -52,7 +54,7 @@ use quorate_types::state::tree::{Digest, KeyHash, Pair, Tree};
 use quorate_types::state::{Entry, StateError, StateKey, StateValue, Version};
 use std::sync::{Arc, Condvar, MutexGuard, OnceLock};
 
-/// What readers and the one writer share.
+/// The ledger's data that the readers and the single writer share.
 pub(super) struct Shared {
     pub(super) chain: ChainId,
     pub(super) shelf: Shelf,
@@ -61,39 +63,40 @@ pub(super) struct Shared {
     pub(super) journal: journal::Reader,
     pub(super) options: LedgerOptions,
     inner: Mutex<Inner>,
-    /// Signalled when a batch is in the store, and when nothing more will come.
+    /// Signalled when a batch has been written to the store, and when the ledger stops.
     pub(super) room: Condvar,
-    /// Signalled when there is enough to write behind, or the ledger closes.
+    /// Signalled when enough commits wait to be written to the store, and when the ledger closes.
     pub(super) work: Condvar,
-    /// The tip for those who want nothing else: they wait for nobody.
+    /// A copy of the tip under its own lock, so that readers that need nothing else do not wait for a commit.
     tip: RwLock<Arc<Tip>>,
-    /// Leaves by their digests.
+    /// The cache of Merkle tree leaves, by digest.
     leaves: Mutex<Cache<(Digest, Arc<[Pair]>)>>,
-    /// The runs that are in the store.
+    /// The current set of index runs.
     runs: RwLock<Arc<RunSet>>,
     failure: OnceLock<String>,
 }
 
-/// What changes with each commit, as a whole.
+/// The in-memory data that each commit updates atomically.
 pub(super) struct Inner {
     pub(super) history: History,
     pub(super) changed: ChangedBytes,
     pub(super) active: Option<Batch>,
-    /// Commits that are not durable yet. While there are any, nothing of the active batch may go into the store, which
-    /// must never hold what the journal lost.
+    /// Number of commits that are not synced to the journal yet. While there are any, the active batch must
+    /// not be written, because the store must never hold a commit that the journal could lose.
     pub(super) unsynced: u64,
     pub(super) sealed: Option<Arc<Batch>>,
-    /// Entries at the tip.
+    /// The cache of state entries at the tip.
     values: Cache<Entry>,
 }
 
-/// A commit, to be shown.
+/// The data needed to make a commit visible to readers.
 pub(super) struct Publication<'a> {
     pub(super) commit: Commit<'a>,
-    /// Its entries for the runs. They are computed first, because readers wait while a commit is published.
+    /// The commit's entries for the index runs. They are computed in advance, because readers wait while a
+    /// commit is published.
     pub(super) runs: Vec<(RunKey, RunValue)>,
     pub(super) version: &'a Version,
-    /// The new tip's, its leaves given back.
+    /// The new tip's Merkle tree, with its leaves released from memory.
     pub(super) tree: Tree,
     pub(super) before: Vec<Before>,
     pub(super) tip: Tip,
@@ -153,7 +156,7 @@ impl Shared {
         Height(inner.history.last().0 - inner.unsynced)
     }
 
-    /// Why the ledger must not be used any more, if so.
+    /// Fails if the ledger has stopped because of damage.
     pub(super) fn check(&self) -> Result<(), LedgerError> {
         self.failure.get().map_or(Ok(()), |what| Err(LedgerError::Failed(what.clone())))
     }
@@ -162,7 +165,8 @@ impl Shared {
         self.failure.get().map(String::as_str)
     }
 
-    /// Something stored is damaged: the ledger stops, and the next opening makes the store again.
+    /// Stops the ledger because the store is damaged, and marks the store so that the next opening rebuilds
+    /// it.
     pub(super) fn fail(&self, what: &str) {
         if self.stop(what) {
             tracing::error!("the state store will be rebuilt at the next start");
@@ -176,7 +180,7 @@ impl Shared {
         }
     }
 
-    /// The ledger must not be used any more; whether this is the first reason.
+    /// Stops the ledger for the given reason. Returns `false` if it had already stopped.
     pub(super) fn stop(&self, what: &str) -> bool {
         let first = self.failure.set(what.to_owned()).is_ok();
         if first {
@@ -192,7 +196,7 @@ impl Shared {
         StateError::Store(error.to_string())
     }
 
-    /// An entry at a height, or at the tip.
+    /// Reads a state entry at `height`, or at the tip for `None`.
     pub(super) fn read(
         &self,
         height: Option<Height>,
@@ -236,8 +240,9 @@ impl Shared {
         Ok(entry.value)
     }
 
-    /// What the store has at a key, which must be what the tree of a height has. If the height's entry was changed
-    /// since, both may differ and either may be another's.
+    /// Reads an entry from the store and verifies it against the Merkle tree of `height`. If a later block
+    /// has changed the entry, the result is unreliable, so the caller must check the recent states
+    /// afterwards.
     fn stored(
         &self,
         height: Height,
@@ -255,7 +260,7 @@ impl Shared {
         value.map(Some).ok_or_else(|| format!("the stored entry {key:?} does not match the state root"))
     }
 
-    /// What a block is about to overwrite at the tip.
+    /// Returns the values at the tip of the entries that a block is about to change.
     pub(super) fn before(&self, version: &Version) -> Result<Vec<Before>, LedgerError> {
         let before = version.hashed().map(|(hash, Entry { key, .. })| {
             let value = self.read(None, key)?;
@@ -277,7 +282,7 @@ impl Shared {
         }
     }
 
-    /// Shows a commit, whole and at once.
+    /// Makes a commit visible to readers atomically.
     pub(super) fn publish(&self, new: Publication<'_>) {
         let Publication { commit, runs, version, tree, before, tip, applied, journal_bytes } = new;
         let (tip, changed) = (Arc::new(tip), changed_bytes(version.changes()));
@@ -302,9 +307,10 @@ impl Shared {
         *self.tip.write() = tip;
     }
 
-    /// Keeps the leaves that a version is about to give back, in the place of those that it replaces.
+    /// Caches the Merkle tree leaves that `version` is about to release, replacing the old leaves of the tree
+    /// `replaced`.
     pub(super) fn keep_leaves(&self, replaced: &Tree, version: &Version) {
-        // The walks first, one after the other: the processor then waits for several nodes at once.
+        // Do all tree lookups first, so that the processor can overlap their cache misses.
         let both =
             |(hash, _): &(KeyHash, u32)| (replaced.leaf_digest(hash), version.tree().loaded_leaf(hash));
         let changed: Vec<_> = version.places().iter().map(both).collect();
@@ -322,7 +328,8 @@ impl Shared {
 }
 
 impl Inner {
-    /// Whether the active batch takes half of what the store may lack, and may go there.
+    /// Returns whether the active batch should be written to the store, because it is durable and has reached
+    /// half of a lag limit.
     pub(super) fn is_full(&self, options: &LedgerOptions) -> bool {
         self.unsynced == 0
             && self.active.as_ref().is_some_and(|batch| {
@@ -331,14 +338,15 @@ impl Inner {
             })
     }
 
-    /// Nothing more comes into the active batch: it is what the store gets next, unless it still gets another.
+    /// Closes the active batch so that it is written to the store next. Does nothing while another batch is
+    /// being written or a commit is unsynced.
     pub(super) fn seal(&mut self) {
         if self.sealed.is_none() && self.unsynced == 0 {
             self.sealed = self.active.take().map(Arc::new);
         }
     }
 
-    /// The batches that the store lacks, later ones last.
+    /// Returns the batches that are not completely in the store yet, oldest first.
     pub(super) fn batches(&self) -> impl DoubleEndedIterator<Item = &Batch> {
         self.sealed.as_deref().into_iter().chain(&self.active)
     }

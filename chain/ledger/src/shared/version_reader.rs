@@ -3,7 +3,8 @@
 use super::Shared;
 use quorate_types::state::{StateError, StateKey, StateReader, StateValue, Version};
 
-/// Reads entries of a version: what it and its unstored ancestors changed, else the store.
+/// Reads the state after an executed block. It checks the changes of that block and its uncommitted ancestors
+/// first, and then the committed state.
 pub struct VersionReader<'a> {
     pub(crate) version: &'a Version,
     pub(crate) shared: &'a Shared,

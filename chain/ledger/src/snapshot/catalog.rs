@@ -1,4 +1,5 @@
-//! The bases that count, the ends of epochs, and the first block that is kept. Anybody reads; one thread writes.
+//! The catalog of complete state snapshots, epoch ends and the first kept block. Any thread can read it, and
+//! one thread writes.
 
 use super::file::BaseFile;
 use super::files::{Folder, Kind, Pace};
@@ -18,12 +19,12 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
-/// Bases that are kept.
+/// Number of intact state snapshots that are kept.
 const KEPT: usize = 2;
-/// Between two lines of progress in the log.
+/// Interval between two progress messages in the log.
 const TELL_EVERY: Duration = Duration::from_secs(5);
 
-/// A base that was read back once.
+/// A complete state snapshot, which was read back and verified once.
 #[derive(Debug)]
 pub(crate) struct Base {
     pub(crate) id: BaseId,
@@ -40,7 +41,8 @@ impl Base {
         self.damage.get().is_none()
     }
 
-    /// Remembers it if reading has found damage.
+    /// Passes on the result of reading this snapshot, and marks the snapshot as damaged if the error reports
+    /// damage.
     pub(crate) fn judge<T>(&self, read: Result<T, LedgerError>) -> Result<T, LedgerError> {
         if let Err(LedgerError::Damaged { what, .. }) = &read
             && self.damage.set(what.clone()).is_ok()
@@ -51,7 +53,8 @@ impl Base {
     }
 }
 
-/// A ledger's bases. They can be read and mended without its journal and store.
+/// The catalog of a ledger's state snapshots (the `bases/` directory). It can be read and repaired without
+/// opening the journal or the state store.
 #[derive(Debug)]
 pub struct Shelf {
     pub(crate) folder: Folder,
@@ -59,15 +62,16 @@ pub struct Shelf {
     pub(crate) first_validators: ValidatorSet,
     first: AtomicU64,
     bases: Mutex<BTreeMap<Height, Arc<Base>>>,
-    /// But for the bases.
+    /// The reported status, except for the list of snapshots, which `status` adds.
     shown: Mutex<BaseStatus>,
 }
 
 impl Shelf {
-    /// That of the journal in a folder of any disk.
+    /// Opens the snapshot catalog in the journal directory `journal` of any `Disk`. Snapshots with a damaged
+    /// manifest are left out.
     ///
     /// # Errors
-    /// Those of the disk. What is damaged is left out.
+    /// Fails if the disk cannot be read.
     pub fn open_with(
         disk: Arc<dyn Disk>,
         journal: &Path,
@@ -76,7 +80,7 @@ impl Shelf {
         let folder = Folder::new(disk, journal, genesis.chain);
         let first = folder.list(Kind::First)?.pop().unwrap_or_default().max(1);
         let mut bases = BTreeMap::new();
-        // From a lower one no blocks lead to the tip.
+        // An older snapshot is useless, because the blocks between it and the tip are pruned.
         for height in folder.list(Kind::Note)?.into_iter().filter(|height| *height >= first - 1) {
             if let Some((id, note)) = folder.read(Kind::Note, height)? {
                 bases.insert(Height(height), Base::new(id, note));
@@ -92,16 +96,18 @@ impl Shelf {
         })
     }
 
-    /// That of a node's data folder. Whoever changes it holds the journal's lock.
+    /// Opens the snapshot catalog of a node's data directory. A caller that changes it must hold the
+    /// journal's lock.
     ///
     /// # Errors
-    /// As [`Self::open_with`]; when the folder is of another chain or format.
+    /// Fails like [`Self::open_with`], or if the directory has another chain or an unsupported format.
     pub fn open(data: &Path, genesis: &GenesisState) -> Result<Self, LedgerError> {
         let (disk, format) = (Arc::new(quorate_journal::FsDisk), FolderFormat::of(data, genesis.chain)?);
         Ok(Self { format, ..Self::open_with(disk, &crate::data_directory::journal_folder(data), genesis)? })
     }
 
-    /// Makes durable what a process that was killed had only written, before anything stands on it.
+    /// Syncs the snapshot manifests before anything relies on them, because a killed process may have left
+    /// them unsynced.
     pub(crate) fn settle(&self) -> Result<(), LedgerError> {
         for base in self.bases() {
             self.folder.keep(Kind::Note, base.id.height.0, &(base.id, base.note.clone()))?;
@@ -114,19 +120,20 @@ impl Shelf {
         self.folder.chain
     }
 
-    /// No block below this height is kept.
+    /// Returns the lowest height whose block is kept.
     #[must_use]
     pub fn first(&self) -> Height {
         Height(self.first.load(Ordering::SeqCst))
     }
 
-    /// Whether the first blocks are gone, so that the state cannot be made from genesis.
+    /// Returns whether the first blocks are pruned, so that the state cannot be rebuilt from genesis.
     #[must_use]
     pub fn is_pruned(&self) -> bool {
         self.first() > Height(1)
     }
 
-    /// Whether there is nothing to make the state from, for all that is known: a base must come from others.
+    /// Returns whether the state cannot be rebuilt locally, because blocks are pruned and no snapshot is
+    /// intact. A snapshot must then come from peers.
     #[must_use]
     pub fn is_bare(&self) -> bool {
         self.is_pruned() && self.good().is_empty()
@@ -139,12 +146,12 @@ impl Shelf {
         LedgerError::Damaged { height: self.first(), what: what.into() }
     }
 
-    /// Ascending.
+    /// Returns all state snapshots, in ascending order of height.
     pub(crate) fn bases(&self) -> Vec<Arc<Base>> {
         self.bases.lock().values().cloned().collect()
     }
 
-    /// Those that nothing is known against, ascending.
+    /// Returns the state snapshots in which no damage has been found, in ascending order of height.
     pub(crate) fn good(&self) -> Vec<Arc<Base>> {
         self.bases().into_iter().filter(|base| base.is_good()).collect()
     }
@@ -168,13 +175,15 @@ impl Shelf {
         self.folder.read(Kind::End, epoch.0)
     }
 
-    /// The end of an epoch that is over at a base. Without it no base above it is whole.
+    /// Reads the file that records the end of an epoch. If it is missing or damaged, all snapshots of later
+    /// epochs are marked as damaged.
     pub(crate) fn needed_end(&self, epoch: Epoch) -> Result<End, LedgerError> {
         let end = self.end(epoch)?.ok_or_else(|| self.missing(self.first(), Kind::End, epoch.0));
         self.bases().iter().filter(|base| base.id.epoch > epoch).fold(end, |end, base| base.judge(end))
     }
 
-    /// The ends of all epochs before a base, if they and its note are on the disk.
+    /// Reads the ends of all epochs before a snapshot. Fails if one of them or the snapshot's manifest is
+    /// missing or damaged.
     pub(crate) fn ends(&self, id: &BaseId) -> Result<Vec<End>, LedgerError> {
         let ends: Vec<_> =
             (0..id.epoch.0).map(|epoch| self.needed_end(Epoch(epoch))).collect::<Result<_, _>>()?;
@@ -183,10 +192,11 @@ impl Shelf {
         if is_whole { Ok(ends) } else { Err(self.missing(id.height, Kind::Note, id.height.0)) }
     }
 
-    /// The last epoch up to a height's whose beginning has a file here, and its validators.
+    /// Returns the epoch of `height` and its validator set, as far as the stored epoch ends show. Without a
+    /// later record, the result is the last known epoch.
     ///
     /// # Errors
-    /// When the system refuses something.
+    /// Fails if a file cannot be read.
     pub fn validators_at(&self, height: Height) -> Result<(Epoch, ValidatorSet), LedgerError> {
         for epoch in self.folder.list(Kind::End)?.into_iter().rev().map(Epoch) {
             if let Some((_, set)) = self.end(epoch)?.filter(|(last, _)| last.header.height < height) {
@@ -196,7 +206,7 @@ impl Shelf {
         Ok((Epoch::ZERO, self.first_validators.clone()))
     }
 
-    /// The ledger's tip at a base.
+    /// Returns the tip that the ledger has at a snapshot's height.
     pub(crate) fn tip(&self, Base { id, note, .. }: &Base) -> Result<Tip, LedgerError> {
         let header = &note.certified.header;
         let validators = match id.epoch {
@@ -215,15 +225,15 @@ impl Shelf {
         })
     }
 
-    /// Reads all of a base.
+    /// Reads and verifies a whole snapshot, and marks it if it is damaged.
     pub(crate) fn read(&self, base: &Base, pace: Pace<'_>) -> Result<(), LedgerError> {
         base.judge(self.ends(&base.id).and_then(|_| self.file(base)?.check(drop, pace)))
     }
 
-    /// Reads all bases; [`Self::status`] then says what is damaged.
+    /// Reads and verifies all snapshots. Afterwards, [`Self::status`] reports which ones are damaged.
     ///
     /// # Errors
-    /// When the system refuses something, or `pace` ends it.
+    /// Fails on an I/O error that is not damage, or if `pace` cancels the check.
     pub fn check(&self, pace: Pace<'_>) -> Result<(), LedgerError> {
         for base in self.good() {
             match self.read(&base, pace) {
@@ -234,7 +244,8 @@ impl Shelf {
         Ok(())
     }
 
-    /// R56: a base counts once it is durable and read back, with the ends of epochs before it.
+    /// Adds a snapshot to the catalog. It counts only once it is durable and has been read back, together
+    /// with the ends of all earlier epochs (R56).
     pub(crate) fn add(
         &self,
         file: &BaseFile,
@@ -248,7 +259,7 @@ impl Shelf {
             file.check(|bytes| working.advance(bytes), pace)?;
         }
         for (epoch, end) in (0..).zip(ends) {
-            // A transfer that was given up may have left one of another chain of validators.
+            // An abandoned transfer may have left an epoch end from another sequence of validator sets.
             if self.end(Epoch(epoch))?.is_some_and(|(last, _)| last.header != end.0.header) {
                 self.folder.remove(Kind::End, epoch)?;
             }
@@ -259,7 +270,7 @@ impl Shelf {
         self.folder.sync()?;
         self.ends(&id)?;
         self.bases.lock().insert(id.height, Base::new(id, note));
-        // Another one may have lacked nothing but an epoch's end.
+        // A snapshot that only lacked an epoch end may be intact again now.
         for other in self.bases().iter().filter(|other| !other.is_good()) {
             if self.read(other, pace).is_ok() {
                 self.bases.lock().insert(other.id.height, Base::new(other.id, other.note.clone()));
@@ -268,7 +279,7 @@ impl Shelf {
         Ok(())
     }
 
-    /// Removes the bases below the last two good ones that the ledger has come to.
+    /// Removes the snapshots that are older than the two newest intact ones at or below `tip`.
     pub(crate) fn trim(&self, tip: Height) -> Result<(), LedgerError> {
         let older = self.good().iter().rev().map(|base| base.id.height).filter(|at| *at <= tip).nth(KEPT - 1);
         self.remove_below(older.unwrap_or_default())
@@ -290,7 +301,7 @@ impl Shelf {
         Ok(())
     }
 
-    /// Removes what work that never came to its end has left, but for a base that is to be gone on with.
+    /// Removes the files of unfinished work, except for the snapshot at `begun`, which will be resumed.
     pub(crate) fn sweep(&self, begun: Option<Height>) -> Result<(), LedgerError> {
         for kind in [Kind::Sort, Kind::Note, Kind::Base] {
             for height in self.folder.list(kind)?.into_iter().map(Height) {
@@ -303,7 +314,8 @@ impl Shelf {
         Ok(())
     }
 
-    /// From now on, and after any crash, the blocks below a height count as gone. Older programs would take that for damage.
+    /// Durably records that the blocks below `first` are pruned. It raises the data format first, because
+    /// older releases would report the missing blocks as damage.
     pub(crate) fn keep_from(&self, first: Height) -> Result<(), LedgerError> {
         if first <= self.first() {
             return Ok(());
@@ -317,14 +329,15 @@ impl Shelf {
         self.remove_below(first.previous())
     }
 
-    /// The bases, and what is done with them.
+    /// Returns the state snapshots and the work that is in progress on them.
     #[must_use]
     pub fn status(&self) -> BaseStatus {
         let bases = self.bases().iter().map(|base| (base.id, base.damage.get().cloned())).collect();
         BaseStatus { bases, ..self.shown.lock().clone() }
     }
 
-    /// Says why what is due cannot be done, or that it can; the log hears each reason once.
+    /// Reports why due snapshot work is delayed, or clears the report for `None`. A reason is logged only
+    /// when it changes.
     pub fn wait(&self, why: Option<String>) {
         let mut shown = self.shown.lock();
         if let Some(why) = why.as_ref().filter(|_| shown.waits != why) {
@@ -337,7 +350,7 @@ impl Shelf {
         self.shown.lock().blamed = blamed;
     }
 
-    /// Shows long work, until the answer is dropped.
+    /// Reports a long-running task in the status, until the returned guard is dropped.
     pub(crate) fn begin(&self, task: Task, height: Height, total: u64) -> Working<'_> {
         let now = Instant::now();
         self.shown.lock().work = Some(Work { task, height, done: 0, total, began: now, told: now });
@@ -346,7 +359,7 @@ impl Shelf {
     }
 }
 
-/// Long work that is shown.
+/// A guard that reports the progress of a long-running snapshot task until it is dropped.
 #[derive(Debug)]
 pub(crate) struct Working<'a>(&'a Shelf);
 

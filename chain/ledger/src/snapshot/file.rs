@@ -1,4 +1,5 @@
-//! A base's file, the same bytes on every node. Whatever is read of it is checked.
+//! The file of a state snapshot, which has the same bytes on every node. Everything that is read from it is
+//! verified.
 //!
 //! ```text
 //! | magic (8) | chain id (32) | height (8) | ranges | rows, 77 bytes each | number of rows (4) |
@@ -20,12 +21,12 @@ fn row_at(id: &BaseId, index: u32) -> u64 {
     HEAD_BYTES + id.bytes + u64::from(index) * ROW_BYTES as u64
 }
 
-/// The length of a base's file.
+/// Returns the length of a snapshot's file, in bytes.
 pub(crate) fn file_bytes(id: &BaseId) -> u64 {
     row_at(id, id.ranges) + size_of::<u32>() as u64
 }
 
-/// A file, and what it is said to be.
+/// An open snapshot file, with the chain, id and state root that its content must match.
 #[derive(Debug)]
 pub(crate) struct BaseFile {
     pub(crate) file: File,
@@ -43,7 +44,7 @@ impl BaseFile {
         LedgerError::Damaged { height: self.id.height, what: format!("{}: {what}", self.file.path.display()) }
     }
 
-    /// A sector that cannot be read is damage like any other.
+    /// Reads bytes from the file. An I/O error that is not a resource shortage is reported as damage.
     fn read(&self, offset: u64, length: usize) -> Result<Vec<u8>, LedgerError> {
         self.file.read(offset, length).map_err(|error| match &error {
             LedgerError::Io { source, .. } if error.lack().is_none() => self.damaged(source),
@@ -51,7 +52,7 @@ impl BaseFile {
         })
     }
 
-    /// Writes what stands around the ranges, and makes all of it durable.
+    /// Writes the file's header and its table of ranges, and syncs the file.
     pub(crate) fn close(&mut self, rows: &[Row]) -> Result<(), LedgerError> {
         let table: Vec<_> = rows.iter().flat_map(encode).chain(self.id.ranges.to_le_bytes()).collect();
         self.file.write(0, &self.head())?;
@@ -78,7 +79,8 @@ impl BaseFile {
         row.open(&self.read(row.offset, row.length as usize)?).map_err(|what| self.damaged(what))
     }
 
-    /// The bytes of a range, without the rest of the table: a row that has rotted fits no range.
+    /// Reads and verifies one range, using only its own row of the table. A damaged row is detected because
+    /// no range matches it.
     pub(crate) fn range(&self, index: u32) -> Result<Vec<u8>, LedgerError> {
         let row = self.read(row_at(&self.id, index), ROW_BYTES)?;
         let row =
@@ -90,7 +92,7 @@ impl BaseFile {
         Ok(bytes)
     }
 
-    /// Reads all of it; `read` hears the bytes of each range.
+    /// Reads and verifies the whole file. `read` receives the size of each range in bytes.
     pub(crate) fn check(&self, mut read: impl FnMut(u64), pace: Pace<'_>) -> Result<(), LedgerError> {
         for row in self.table()? {
             self.items(&row)?;

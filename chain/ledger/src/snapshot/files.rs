@@ -1,4 +1,5 @@
-//! The folder of the bases. Nothing in it is renamed: a small file is whole by its checksum, a large one by its note.
+//! The directory of the state snapshots. No file in it is ever renamed. A small file is complete if its
+//! checksum matches, and a snapshot file is complete once its manifest (`.note`) exists.
 
 use crate::error::LedgerError;
 use borsh::{BorshDeserialize, BorshSerialize};
@@ -10,30 +11,32 @@ use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-/// Bytes between two syncs of a large file: a vote's sync waits for all that the disk has yet to write.
+/// Bytes written between two syncs of a large file. Frequent syncs keep votes fast, because a vote's sync
+/// waits for all pending writes of the disk.
 const SLICE_BYTES: usize = 2 * 1024 * 1024;
-/// No small file has more, whatever a damaged file system says.
+/// Maximum number of bytes read from a small file, even if a damaged file system reports a greater length.
 const SMALL_BYTES: u64 = 1024 * 1024;
 
-/// Called every few milliseconds of long work. It may rest, or end the work with [`LedgerError::Interrupted`].
+/// A callback that long-running work calls every few milliseconds. It may sleep, or cancel the work with
+/// [`LedgerError::Interrupted`].
 pub type Pace<'a> = &'a mut dyn FnMut() -> ControlFlow<()>;
 
 pub(crate) fn rest(pace: Pace<'_>) -> Result<(), LedgerError> {
     if pace().is_break() { Err(LedgerError::Interrupted) } else { Ok(()) }
 }
 
-/// What a file is. Its name is a number and the kind.
+/// The kind of a file in the snapshot directory. A file's name is a number with the kind as its extension.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Kind {
-    /// The state after a height.
+    /// A state snapshot, which holds the whole state after one height.
     Base,
-    /// What makes that count.
+    /// The manifest of a snapshot. A snapshot counts only once this file exists.
     Note,
-    /// Sorted changes, while that is made.
+    /// A temporary file of sorted state changes, used while a snapshot is created.
     Sort,
-    /// The end of an epoch.
+    /// The last certified header of an epoch, with the next validator set.
     End,
-    /// Empty: no block below this height is kept.
+    /// An empty marker file, whose number is the lowest height with a kept block.
     First,
 }
 
@@ -60,7 +63,7 @@ fn found<T>(result: io::Result<T>) -> io::Result<Option<T>> {
     }
 }
 
-/// Made with its first file.
+/// The directory of the state snapshots. It is created with its first file.
 #[derive(Debug)]
 pub(crate) struct Folder {
     disk: Arc<dyn Disk>,
@@ -70,7 +73,8 @@ pub(crate) struct Folder {
 }
 
 impl Folder {
-    /// It lies in the journal's: the two are the ledger only together, and whoever moves one moves both.
+    /// Locates the snapshot directory inside the journal's directory. A pruned ledger needs both, so they
+    /// must always move together.
     pub(super) fn new(disk: Arc<dyn Disk>, journal: &Path, chain: ChainId) -> Self {
         Self { disk, journal: journal.to_owned(), path: journal.join("bases"), chain }
     }
@@ -79,7 +83,7 @@ impl Folder {
         self.path.join(format!("{number:012}.{}", kind.extension()))
     }
 
-    /// The numbers of a kind, ascending.
+    /// Returns the numbers of the files of one kind, in ascending order.
     pub(super) fn list(&self, kind: Kind) -> Result<Vec<u64>, LedgerError> {
         let names = found(self.disk.list(&self.path)).map_err(failed(&self.path))?.unwrap_or_default();
         let number = |name: &String| name.strip_suffix(kind.extension())?.strip_suffix('.')?.parse().ok();
@@ -92,7 +96,7 @@ impl Folder {
         self.disk.free_bytes(&self.journal).map_err(failed(&self.journal))
     }
 
-    /// A base is not begun, as fewer bytes are free.
+    /// Returns the error for a snapshot that cannot be started because fewer than `bytes` bytes are free.
     pub(crate) fn no_room(&self, height: Height, bytes: u64) -> LedgerError {
         let needs = format!(
             "the state snapshot needs {} MiB of free space, including twice disk_reserve_bytes",
@@ -101,7 +105,7 @@ impl Folder {
         failed(&self.path(Kind::Base, height.0))(io::Error::new(ErrorKind::StorageFull, needs))
     }
 
-    /// In the place of one that is there, with so many bytes reserved.
+    /// Creates a file and reserves `bytes` bytes for it, replacing any existing file.
     pub(crate) fn create(&self, kind: Kind, number: u64, bytes: u64) -> Result<File, LedgerError> {
         self.disk.create_dir_all(&self.path).map_err(failed(&self.path))?;
         let path = self.path(kind, number);
@@ -120,7 +124,7 @@ impl Folder {
         found(self.disk.remove(&path)).map(drop).map_err(failed(&path))
     }
 
-    /// Makes the names durable.
+    /// Syncs the directory, so that created and removed file names are durable.
     pub(super) fn sync(&self) -> Result<(), LedgerError> {
         self.disk.sync_dir(&self.path).map_err(failed(&self.path))
     }
@@ -131,7 +135,7 @@ impl Folder {
         hasher.finalize().into()
     }
 
-    /// What a small file holds; `None` if it is missing or not whole.
+    /// Reads and decodes a small file. Returns `None` if it is missing or damaged.
     pub(super) fn read<T: BorshDeserialize>(
         &self,
         kind: Kind,
@@ -147,7 +151,8 @@ impl Folder {
         Ok(whole.and_then(|(bytes, _)| decode(bytes).ok()))
     }
 
-    /// Makes a small file's content durable. One that is whole stays: between two there would be none.
+    /// Writes a small file with a checksum, and syncs it. An intact existing file is kept, because a crash
+    /// during its replacement would leave none.
     pub(super) fn keep<T>(&self, kind: Kind, number: u64, value: &T) -> Result<(), LedgerError>
     where
         T: BorshSerialize + BorshDeserialize,
@@ -161,7 +166,7 @@ impl Folder {
     }
 }
 
-/// An open file. It can still be read when it is removed.
+/// An open file in the snapshot directory. It stays readable after it has been removed.
 #[derive(Debug)]
 pub(crate) struct File {
     file: Arc<dyn DiskFile>,
@@ -180,7 +185,7 @@ impl File {
         Ok(bytes)
     }
 
-    /// Syncs whenever a slice is full.
+    /// Writes at an offset, and syncs first if the unsynced data would exceed `SLICE_BYTES`.
     pub(crate) fn write(&mut self, offset: u64, bytes: &[u8]) -> Result<(), LedgerError> {
         if self.unsynced + bytes.len() > SLICE_BYTES {
             self.sync()?;

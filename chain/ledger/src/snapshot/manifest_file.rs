@@ -1,4 +1,4 @@
-//! What names a base, and what certifies it.
+//! The identity of a state snapshot, and the certified headers that prove it.
 
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::certificate::CertifiedHeader;
@@ -6,36 +6,38 @@ use quorate_types::codec::List;
 use quorate_types::state::tree::Digest;
 use quorate_types::{Epoch, Header, Height, ValidatorSet};
 
-/// Headers before a base's own. Each header has its parent's hash and result, so that 64 of those are known (R17).
+/// Maximum number of ancestor headers stored with a snapshot's own header. Each header has its parent's hash
+/// and result, so the last 64 of those stay known (R17).
 pub(crate) const EARLIER_MAX: usize = 63;
 
-/// A base, as all honest nodes name it.
+/// The identity of a state snapshot. All honest nodes compute the same value for the same height.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, BorshDeserialize)]
 pub struct BaseId {
-    /// The block after which it is the state.
+    /// The height of the last block that the snapshot includes.
     pub height: Height,
     /// The epoch of the next block.
     pub epoch: Epoch,
-    /// Of all its entries.
+    /// Total size of the snapshot's entries, in bytes.
     pub bytes: u64,
-    /// How many ranges they are in.
+    /// Number of ranges (chunks) into which the entries are split.
     pub ranges: u32,
-    /// Hash of its table.
+    /// The hash of the snapshot's table of ranges.
     pub table: Digest,
-    /// Hash of the ends of all epochs before.
+    /// The hash of the last headers and results of all earlier epochs.
     pub ends: Digest,
 }
 
-/// What certifies a base. It differs from node to node, as certificates do.
+/// The certified header of a snapshot's height, with its ancestors. It can differ between nodes, because
+/// certificates do.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(crate) struct Note {
     pub(crate) certified: CertifiedHeader,
-    /// Descending from its parent.
+    /// The ancestor headers in descending order, starting with the parent of the certified header.
     pub(crate) earlier: List<Header, 0, EARLIER_MAX>,
 }
 
 impl Note {
-    /// Descending.
+    /// Returns the certified header and its ancestors, in descending order of height.
     pub(crate) fn headers(&self) -> impl Iterator<Item = &Header> {
         std::iter::once(&self.certified.header).chain(self.earlier.iter())
     }
@@ -44,7 +46,8 @@ impl Note {
 /// The last block of an epoch, and the validators of the next.
 pub(crate) type End = (CertifiedHeader, ValidatorSet);
 
-/// What names the ends of epochs, whoever signed them.
+/// Hashes the last headers and results of epochs. Certificates are left out, so the hash does not depend on
+/// the signers.
 pub(crate) fn ends_digest(ends: &[End]) -> Digest {
     let mut hasher = blake3::Hasher::new();
     for (last, _) in ends {

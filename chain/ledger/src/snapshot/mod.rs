@@ -1,18 +1,20 @@
-//! A base: the whole state after one height, in a form that proves itself. Pruning, state transfer, repair and backups stand on it.
+//! State snapshots, which hold the whole state after one height in a form that can be verified from genesis.
+//! Pruning, state transfer, repair and backups rely on them. Public names and files call a snapshot a base,
+//! and its manifest a note.
 //!
 //! ```text
 //!  genesis ─► ends of epochs ─► validators ─► note: certified header ─► state root ─► table ─► ranges ─► entries
 //! ```
 //!
-//! | file | what |
+//! | file | content |
 //! | --- | --- |
 //! | `range.rs` | the entries of one subtree, and their digest |
-//! | `table.rs` | where the ranges are, and the root that they hash to |
-//! | `manifest_file.rs` | what names a base and what certifies it |
-//! | `files.rs` | the folder: small files with checksums, large ones written in slices |
-//! | `file.rs` | a base's file |
-//! | `status.rs` | what others see |
-//! | `catalog.rs` | [`Shelf`]: the bases that count, the ends of epochs, and the first block that is kept |
+//! | `table.rs` | the locations of the ranges, and the root that they hash to |
+//! | `manifest_file.rs` | a snapshot's identity and its certified headers |
+//! | `files.rs` | the directory, with small checksummed files and large files that are synced in slices |
+//! | `file.rs` | the file of one snapshot |
+//! | `status.rs` | the status that is reported to operators |
+//! | `catalog.rs` | [`Shelf`]: the complete snapshots, the epoch ends, and the first kept block |
 
 mod catalog;
 mod file;

@@ -1,4 +1,5 @@
-//! A range: the entries below one prefix of the partition tree, each key ‖ value, ascending by the hash of the key.
+//! A range is one chunk of a state snapshot. It holds the entries under one prefix of the Merkle tree, each
+//! as key and value, in ascending order of key hash.
 
 use crate::state_and_index_updates::state_value_hash;
 use borsh::{BorshDeserialize, BorshSerialize};
@@ -6,10 +7,11 @@ use quorate_types::mistakes::Mistake;
 use quorate_types::state::tree::{Digest, EMPTY, KeyHash, Pair, Prefix, inner_digest, leaf_digest};
 use quorate_types::state::{StateKey, StateValue};
 
-/// Bytes of a range. The largest leaf has about three quarters as many, so whatever has more can be divided.
+/// Maximum size of a range, in bytes. The largest leaf is about three quarters of this, so a larger subtree
+/// can always be split.
 pub(crate) const RANGE_BYTES_MAX: usize = 1024 * 1024;
 
-/// An entry as a base and the store have it.
+/// A state entry in the encoding that snapshots and the store use, with its key hash and value hash.
 #[derive(Clone, Debug)]
 pub(crate) struct Item {
     pub(crate) pair: Pair,
@@ -22,18 +24,18 @@ impl Item {
     }
 }
 
-/// What the table says of a range.
+/// One row of a snapshot's table, which locates a range and gives its digest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(crate) struct Row {
     pub(crate) prefix: Prefix,
-    /// In the file.
+    /// The range's byte offset in the snapshot file.
     pub(crate) offset: u64,
     pub(crate) length: u32,
     pub(crate) digest: Digest,
 }
 
 impl Row {
-    /// The entries, if these bytes are the range; else what is wrong with them.
+    /// Decodes the bytes of a range and verifies them against this row. The error describes the mismatch.
     pub(crate) fn open(&self, mut bytes: &[u8]) -> Result<Vec<Item>, String> {
         let prefix = self.prefix;
         if bytes.len() != self.length as usize {
@@ -66,7 +68,7 @@ impl Row {
     }
 }
 
-/// Of the subtree at `prefix` with these pairs, which lie below it and ascend.
+/// Computes the digest of the subtree at `prefix`. The pairs must lie under that prefix, in ascending order.
 pub(crate) fn digest(prefix: &Prefix, mut pairs: &[Pair]) -> Digest {
     leaf_digest(pairs).unwrap_or_else(|| {
         inner_digest(&std::array::from_fn(|nibble| {

@@ -1,25 +1,25 @@
-//! What others see of the bases.
+//! The status of the state snapshots, as reported to operators.
 
 use super::manifest_file::BaseId;
 use quorate_types::Height;
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-/// Long work on a base.
+/// A long-running task on a state snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Task {
-    /// It is made from the one before and the journal.
+    /// The snapshot is being created from the previous snapshot and the journal.
     Making,
-    /// Its ranges, or the damaged ones, come from peers.
+    /// The snapshot's ranges, or only its damaged ones, are being downloaded from peers.
     Fetching,
-    /// It is read back, before it counts.
+    /// The snapshot is being read back and verified before it is used.
     Checking,
-    /// The store is made from it.
+    /// The state store is being rebuilt from the snapshot.
     Loading,
 }
 
 impl Task {
-    /// As log and API call it.
+    /// Returns the task's name in logs and in the API.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -31,30 +31,31 @@ impl Task {
     }
 }
 
-/// How far that is.
+/// The progress of a long-running task on a state snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Work {
-    /// What is done.
+    /// The task that is in progress.
     pub task: Task,
-    /// The base's height.
+    /// The snapshot's height.
     pub height: Height,
-    /// Bytes so far.
+    /// Number of bytes processed so far.
     pub done: u64,
-    /// Bytes in all.
+    /// Total number of bytes to process.
     pub total: u64,
     pub(super) began: Instant,
-    /// When the log heard of it last.
+    /// The time of the last progress message in the log.
     pub(super) told: Instant,
 }
 
 impl Work {
-    /// Bytes a second so far.
+    /// Returns the average speed so far, in bytes per second.
     #[must_use]
     pub fn rate(&self) -> u64 {
         (self.done as f64 / self.began.elapsed().as_secs_f64().max(0.001)) as u64
     }
 
-    /// How long the rest takes at that rate; `None` before the first bytes.
+    /// Estimates the remaining time from the average speed. Returns `None` before any bytes have been
+    /// processed.
     #[must_use]
     pub fn left(&self) -> Option<Duration> {
         let rate = self.rate();
@@ -62,16 +63,16 @@ impl Work {
     }
 }
 
-/// The bases of a ledger, and what is done with them.
+/// A ledger's state snapshots, and the work that is in progress on them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct BaseStatus {
-    /// Ascending, each with what is damaged of it.
+    /// The snapshots in ascending order of height, each with a description of its damage if it has any.
     pub bases: Vec<(BaseId, Option<String>)>,
-    /// What is under way.
+    /// The task that is in progress, if any.
     pub work: Option<Work>,
-    /// Why what is due cannot be done.
+    /// The reason why due work is delayed, if it is.
     pub waits: Option<String>,
-    /// Peers that failed the last transfer, and how.
+    /// The peers that misbehaved or failed during the last state transfer, each with the reason.
     pub blamed: BTreeMap<String, String>,
 }

@@ -1,4 +1,4 @@
-//! A base's table: a row for each range, ascending. Subtrees without entries have none.
+//! A snapshot's table, which has one row per range in ascending order of prefix. Empty subtrees have no row.
 
 use super::manifest_file::BaseId;
 use super::range::{RANGE_BYTES_MAX, Row};
@@ -6,12 +6,13 @@ use quorate_types::StateRoot;
 use quorate_types::codec::encode;
 use quorate_types::state::tree::{Digest, EMPTY, Prefix, inner_digest};
 
-/// Bytes of a base's file before its first range.
+/// Size of the header before the first range in a snapshot file, in bytes.
 pub(crate) const HEAD_BYTES: u64 = 48;
-/// Ranges of a base that a node takes from others: enough for a terabyte.
+/// Maximum number of ranges in a snapshot that a node accepts from peers. It is enough for a terabyte of
+/// state.
 pub(crate) const RANGES_MAX: u32 = 1 << 21;
 
-/// What names a table.
+/// Returns the hash of a table, which is part of the snapshot's id.
 pub(crate) fn table_digest(rows: &[Row]) -> Digest {
     let mut hasher = blake3::Hasher::new();
     for row in rows {
@@ -20,8 +21,8 @@ pub(crate) fn table_digest(rows: &[Row]) -> Digest {
     hasher.finalize().into()
 }
 
-/// Whether these rows are the table of this base, and hash to its root. No certificate binds their lengths: only a range that
-/// fits its digest shows that its length was right.
+/// Checks that the rows match the snapshot's id and hash to the state root. No certificate covers the lengths
+/// in the rows, so a length is confirmed only when its range matches its digest.
 pub(crate) fn check_table(rows: &[Row], id: &BaseId, root: StateRoot) -> Result<(), String> {
     let end = rows.iter().try_fold(HEAD_BYTES, |at, row| {
         let fits = row.offset == at && (1..=RANGE_BYTES_MAX).contains(&(row.length as usize));
@@ -38,7 +39,8 @@ pub(crate) fn check_table(rows: &[Row], id: &BaseId, root: StateRoot) -> Result<
     Ok(())
 }
 
-/// Takes the rows at or below `prefix`, which are next. One that is out of its place is never taken.
+/// Consumes the leading rows that lie at or under `prefix`, and returns the digest of that subtree. A row
+/// that is out of order is never consumed.
 fn subtree(prefix: &Prefix, rows: &mut &[Row]) -> Digest {
     match rows.split_first() {
         Some((row, behind)) if row.prefix == *prefix => {

@@ -14,7 +14,7 @@ pub const CONSUMER_LAG_BYTES_MAX: u64 = 8 * 1024 * 1024 * 1024;
 /// The state of the periodic saving of positions.
 pub(super) struct Saving {
     last_attempt: Instant,
-    /// The last attempt failed and was logged.
+    /// Whether the last attempt to save failed and was logged.
     is_failing: bool,
 }
 

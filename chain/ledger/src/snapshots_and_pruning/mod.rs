@@ -1,12 +1,13 @@
-//! Making bases, pruning below them and reading them again, beside the writer, on a thread of the caller's.
+//! Creates state snapshots, prunes old blocks and checks the snapshots for damage. This work runs beside the
+//! writer, on a thread that the caller provides.
 //!
-//! | file | what |
+//! | file | content |
 //! | --- | --- |
-//! | `snapshot_schedule.rs` | when the next snapshot is due |
-//! | `sort.rs` | changes by the hashes of their keys: sorted runs, merged |
-//! | `range_split.rs` | sorted entries into ranges |
-//! | `snapshot_builder.rs` | a base from the one before and the journal |
-//! | `prune.rs` | R56: which blocks go |
+//! | `snapshot_schedule.rs` | decides when the next snapshot is due |
+//! | `sort.rs` | an external merge sort of state changes by key hash |
+//! | `range_split.rs` | splits sorted entries into ranges |
+//! | `snapshot_builder.rs` | builds a snapshot from the previous one and the journal |
+//! | `prune.rs` | decides which blocks are pruned (R56) |
 //! | `consumer_holds.rs` | the blocks that are retained for registered consumers |
 
 mod consumer_holds;
@@ -33,21 +34,24 @@ use quorate_types::state::Changes;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// When bases are made, and which blocks are kept. With neither `retain_blocks` nor `retain_time` all are.
+/// The settings for state snapshots and pruning. If neither `retain_blocks` nor `retain_time` is set, all
+/// blocks are kept.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct UpkeepOptions {
-    /// At least so many blocks are kept.
+    /// Minimum number of recent blocks to keep.
     pub retain_blocks: Option<u64>,
-    /// At least the blocks of so much time before the tip's are kept.
+    /// Minimum time span of blocks to keep, measured back from the tip's timestamp.
     pub retain_time: Option<Duration>,
-    /// A base is begun only if twice so many bytes stay free.
+    /// The disk reserve in bytes. A snapshot is started only if twice this amount would stay free.
     pub reserve_bytes: u64,
-    /// Fewest bytes of changes between two bases. Nodes have the same bases only with the same number.
+    /// Minimum bytes of state changes between two snapshots. Nodes create identical snapshots only if they
+    /// use the same value.
     pub distance_bytes: u64,
-    /// Most bytes of a range, 1 MiB or fewer. Nodes have the same bases only with the same number.
+    /// Maximum size of a snapshot's ranges in bytes, at most 1 MiB. Nodes create identical snapshots only if
+    /// they use the same value.
     pub range_bytes: usize,
-    /// Memory in which changes are sorted, bytes.
+    /// Memory for sorting state changes while a snapshot is created, in bytes.
     pub sort_bytes: usize,
     /// Maximum number of unacknowledged blocks that are retained for a registered consumer. Pruning ignores a consumer
     /// that is further behind the tip. The default is [`CONSUMER_LAG_BLOCKS_MAX`].
@@ -83,26 +87,28 @@ impl UpkeepOptions {
     }
 }
 
-/// Blocks since a base, or since genesis.
+/// The blocks that follow the last snapshot (or genesis) and have been counted towards the next one.
 #[derive(Clone, Copy, Debug, Default)]
 struct Stretch {
     after: Height,
     last: Height,
-    /// Bytes of their changes.
+    /// Total size of these blocks' state changes, in bytes.
     changed: u64,
 }
 
-/// Keeps a ledger's bases. It holds the store open: drop it with the ledger.
+/// Creates a ledger's state snapshots and prunes its old blocks. It keeps the store open, so drop it with the
+/// ledger.
 pub struct Upkeep {
     shared: Arc<Shared>,
     reader: Reader,
     options: UpkeepOptions,
-    /// With the bytes of its entries; given up with the first blocks.
+    /// The genesis state and the size of its entries in bytes. It is dropped once the first blocks are
+    /// pruned.
     genesis: Option<(Arc<GenesisState>, u64)>,
     counted: Stretch,
     pruning: Pruning,
     saving: Saving,
-    /// The base that the scrub is at, and its next range.
+    /// The height of the snapshot that the scrub is checking, and the index of its next range.
     scrubbed: (Height, u32),
 }
 
@@ -113,7 +119,7 @@ impl std::fmt::Debug for Upkeep {
 }
 
 impl Upkeep {
-    /// A ledger has one at most.
+    /// Creates the snapshot and pruning service of a ledger. A ledger must have at most one.
     #[must_use]
     pub fn new(ledger: &Ledger, genesis: Arc<GenesisState>, options: UpkeepOptions) -> Self {
         let bytes = genesis.entries.iter().map(|entry| length(&entry)).sum();
@@ -129,7 +135,7 @@ impl Upkeep {
         }
     }
 
-    /// What a block changed, record by record.
+    /// Reads a block's state changes from the journal, and passes them to `take` one record at a time.
     fn changes(
         &self,
         height: Height,
@@ -142,7 +148,8 @@ impl Upkeep {
         found.others(journal).try_for_each(|changes| take(&changes?))
     }
 
-    /// The older base goes first if only that makes the room.
+    /// Ensures that the disk has room for a new snapshot of `bytes` bytes. It removes the older snapshot only
+    /// if that is necessary and frees enough space.
     fn make_room(&self, bytes: u64, older: Option<&Base>) -> Result<(), LedgerError> {
         let shelf = &self.shared.shelf;
         shelf.sweep(None)?;
@@ -155,10 +162,11 @@ impl Upkeep {
         }
     }
 
-    /// Reads the next range of the bases; whether the walk goes on. What is damaged shows in [`Shelf::status`](crate::Shelf::status).
+    /// Verifies the next range of the state snapshots, and returns `false` once all are checked. Damage is
+    /// reported in [`Shelf::status`](crate::Shelf::status).
     ///
     /// # Errors
-    /// When the system refuses something.
+    /// Fails on an I/O error that is not damage, such as a resource shortage.
     pub fn scrub(&mut self) -> Result<bool, LedgerError> {
         let (shelf, (height, next)) = (&self.shared.shelf, std::mem::take(&mut self.scrubbed));
         let Some(base) = shelf.good().into_iter().find(|base| base.id.height >= height) else {

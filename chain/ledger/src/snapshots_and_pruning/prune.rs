@@ -1,7 +1,9 @@
-//! R56: blocks go only below the older of two good bases, below every kept or uncommitted body and below what the last checkpoint
-//! needs. Pruning waits for no peer, but it waits for local consumers of the block stream (`consumer_holds.rs`).
+//! Prunes old blocks (R56). A block is removed only if it lies below the older of two intact snapshots, below
+//! every retained or uncommitted block body, and below everything that the last checkpoint needs. Pruning
+//! waits for no peer, but it waits for local consumers of the block stream (`consumer_holds.rs`).
 //!
-//! First the shelf says durably where the blocks begin. All else follows from that, and is done again after a crash.
+//! The snapshot catalog first records the new lowest height durably. All deletions follow from that record,
+//! and are repeated after a crash.
 
 use super::Upkeep;
 use crate::error::LedgerError;
@@ -17,11 +19,11 @@ use std::sync::Arc;
 pub(super) struct Pruning {
     journal: Pruner,
     write_behind: Arc<WriteBehind>,
-    /// For each segment the highest block whose body it holds. Bodies are not in the order of heights.
+    /// The highest block whose body each journal segment holds. Bodies are not stored in order of height.
     highest: BTreeMap<u64, Height>,
-    /// Up to which block that is known.
+    /// The height up to which `highest` has been filled.
     seen: Height,
-    /// Below this height the store has nothing of blocks.
+    /// The height below which the store's block index entries have been removed.
     swept: Height,
 }
 
@@ -49,7 +51,7 @@ impl Upkeep {
         }
         let (first, pruning) = (shelf.first(), &mut self.pruning);
         pruning.highest.retain(|_, highest| *highest >= first);
-        // The checkpoint's place lies before the bodies of all blocks above it, committed or not.
+        // The checkpoint's journal position precedes the bodies of all later blocks, committed or not.
         let body = pruning.highest.keys().next().map(|segment| Position::start_of(*segment));
         let mut needed = body.map_or(applied.scan_from, |body| body.min(applied.scan_from));
         if Mistake::PruneKeptBodies.is_made() {

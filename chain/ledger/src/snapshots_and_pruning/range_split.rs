@@ -1,4 +1,5 @@
-//! Sorted entries into ranges: each the highest subtree that has no more than so many bytes, or is a leaf.
+//! Splits sorted entries into a snapshot's ranges. Each range is the largest subtree that fits the size
+//! limit, or a single leaf.
 
 use crate::error::LedgerError;
 use crate::replay::damaged;
@@ -10,9 +11,10 @@ use std::collections::VecDeque;
 pub(super) struct Cutter {
     file: File,
     rows: Vec<Row>,
-    /// Subtrees that are not written yet, the next one last.
+    /// A stack of the subtrees that are not written yet, with the next one on top.
     open: Vec<Prefix>,
-    /// Their entries so far, each with the offset behind it: one more than a range takes, at most.
+    /// The buffered entries, each with the file offset at which it will end. They exceed one range by at most
+    /// one entry.
     held: VecDeque<(Item, u64)>,
     last: Option<KeyHash>,
     written: u64,
@@ -33,7 +35,7 @@ impl Cutter {
         }
     }
 
-    /// Whether a range was written by it.
+    /// Adds the next entry, and returns whether that caused a range to be written.
     pub(super) fn push(&mut self, item: Item) -> Result<bool, LedgerError> {
         if self.last.replace(item.pair.0) >= Some(item.pair.0) {
             return Err(damaged(
@@ -54,7 +56,8 @@ impl Cutter {
         entries > LEAF_KEYS_MAX && self.held[entries - 1].1 - self.written > self.bytes_max
     }
 
-    /// Writes the next subtree or divides it. Either all of it is held, or too much.
+    /// Writes the next subtree as a range, or splits it into its children if it is too large. The buffer must
+    /// hold either the whole subtree or more than one range.
     fn cut(&mut self) -> Result<(), LedgerError> {
         let prefix = self
             .open
@@ -79,7 +82,7 @@ impl Cutter {
         Ok(())
     }
 
-    /// The file with all ranges, and their rows.
+    /// Writes the remaining ranges, and returns the file with the rows of its table.
     pub(super) fn finish(mut self) -> Result<(File, Vec<Row>), LedgerError> {
         while !self.held.is_empty() {
             self.cut()?;
@@ -98,7 +101,8 @@ mod tests {
     use quorate_types::{Epoch, StateRoot};
     use std::collections::BTreeMap;
 
-    /// Entries by their keys and lengths; the table must hash to their tree's root.
+    /// Splits entries with the given keys and lengths into ranges, and asserts that the table hashes to their
+    /// Merkle root.
     fn cut(entries: &BTreeMap<KeyHash, usize>, bytes_max: usize) -> Vec<Row> {
         let items: Vec<_> =
             entries.iter().map(|(key, bytes)| Item::new(*key, vec![key.0[31]; *bytes])).collect();
@@ -138,7 +142,7 @@ mod tests {
 
     proptest! {
         #![proptest_config(ProptestConfig { cases: 48, rng_seed: proptest::test_runner::RngSeed::Fixed(1), ..ProptestConfig::default() })]
-        /// Keys share up to 30 bytes, as ground ones would.
+        /// Keys share prefixes of up to 30 bytes, as they would if an attacker had searched for such hashes.
         #[test]
         fn each_range_is_the_highest_subtree_that_fits(drawn in prop::collection::vec((any::<[u8; 32]>(), 0..3usize, 1..60usize), 1..600)) {
             let ground = |(mut key, kind, bytes): ([u8; 32], usize, usize)| {

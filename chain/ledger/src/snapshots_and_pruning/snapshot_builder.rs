@@ -1,4 +1,5 @@
-//! A base from the one before, or from genesis, and the journal's changes since. The store's state is not read.
+//! Builds a state snapshot from the previous one (or genesis) and the journal's later changes. It does not
+//! read the store's state.
 
 use super::range_split::Cutter;
 use super::sort::{Sorted, Sorter};
@@ -16,7 +17,8 @@ use quorate_types::state::Entry;
 use quorate_types::state::tree::KeyHash;
 use quorate_types::{Epoch, Height};
 
-/// Hands on the changes up to a key; whether that one is changed.
+/// Passes the sorted changes up to the key `last` to the range splitter. Returns whether `last` itself was
+/// changed.
 fn changes_up_to(
     last: KeyHash,
     sorted: &mut Sorted,
@@ -36,13 +38,14 @@ fn changes_up_to(
 }
 
 impl Upkeep {
-    /// Makes the base at the end of the stretch that is counted.
+    /// Creates the snapshot at the last counted height, starting from the snapshot `before` or from genesis.
     pub(super) fn make(&self, before: Option<&Base>, pace: Pace<'_>) -> Result<(), LedgerError> {
         let (shelf, Stretch { last: height, changed, .. }) = (&self.shared.shelf, self.counted);
         let (note, ends) = (self.note(height)?, self.ends(height)?);
         let working = shelf.begin(Task::Making, height, changed + before.map_or(0, |base| base.id.bytes));
         let mut sorted = self.sort(&working, pace)?;
-        // A damaged one that no peer could mend. Its good ranges are given up only for a base before it that is whole.
+        // This replaces a damaged snapshot that no peer could repair. Verify the previous one before
+        // discarding the ranges that are still intact.
         if let Some(base) = before.filter(|_| shelf.at(height).is_some()) {
             shelf.read(base, pace)?;
         }

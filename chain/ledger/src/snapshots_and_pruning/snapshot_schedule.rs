@@ -6,7 +6,8 @@ use crate::shared::change_counter::changed_bytes;
 use crate::snapshot::{Pace, rest};
 use quorate_types::Height;
 
-/// What a block counts for beside its changes, so that a chain of empty blocks is pruned too.
+/// Bytes that each block counts for in addition to its changes, so that a chain of empty blocks is also
+/// pruned.
 const BLOCK_BYTES: u64 = 1024;
 
 impl Upkeep {
@@ -14,7 +15,7 @@ impl Upkeep {
     /// made one.
     ///
     /// # Errors
-    /// None of them harms the ledger, and the next call tries again. A full disk is one.
+    /// Fails on a full disk, for example. No error harms the ledger, and the next call tries again.
     pub fn step(&mut self, pace: Pace<'_>) -> Result<bool, LedgerError> {
         self.shared.check()?;
         self.save_positions_if_due();
@@ -41,7 +42,8 @@ impl Upkeep {
         self.shared.shelf.trim(durable).map(|()| true)
     }
 
-    /// Goes on to the first block at which so much has changed after a height; whether there is one yet.
+    /// Counts the blocks above `after` until their changes reach `due` bytes. Returns `false` if it reaches
+    /// `tip` first.
     fn count(&mut self, after: Height, tip: Height, due: u64, pace: Pace<'_>) -> Result<bool, LedgerError> {
         if self.counted.after != after {
             self.counted = Stretch { after, last: after, changed: 0 };
@@ -57,7 +59,7 @@ impl Upkeep {
         Ok(true)
     }
 
-    /// Bytes of a block's changes.
+    /// Returns the size of a block's state changes, in bytes.
     fn changed_at(&self, height: Height, pace: Pace<'_>) -> Result<u64, LedgerError> {
         let known = self.shared.inner().changed.at(height);
         if let Some(bytes) = known {

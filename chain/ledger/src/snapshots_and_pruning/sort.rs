@@ -1,5 +1,6 @@
-//! Changes by the hashes of their keys, the last of each: runs are sorted in memory, written in chunks, and merged.
-//! Their file has no checksums: the root shows whether the base is right.
+//! An external merge sort of state changes by key hash, which keeps the last change of each key. Runs are
+//! sorted in memory, written in chunks and then merged. The temporary file has no checksums, because the
+//! state root verifies the result.
 
 use crate::error::LedgerError;
 use crate::replay::damaged;
@@ -9,12 +10,12 @@ use quorate_types::codec::{decode, encode};
 use quorate_types::state::tree::KeyHash;
 use std::collections::{BTreeMap, VecDeque};
 
-/// Of each run so much is in memory while they are merged.
+/// Size in bytes of the chunk of each run that is in memory during the merge.
 const CHUNK_BYTES: usize = 32 * 1024;
-/// Memory of a change beside its entry.
+/// Estimated memory of a change in addition to its entry, in bytes.
 const CHANGE_BYTES: usize = 96;
 
-/// An entry's bytes, or `None` for one that is removed.
+/// A key hash with the entry's encoding, or with `None` if the entry is removed.
 pub(super) type Change = (KeyHash, Option<Vec<u8>>);
 
 fn weight(entry: Option<&Vec<u8>>) -> usize {
@@ -23,7 +24,7 @@ fn weight(entry: Option<&Vec<u8>>) -> usize {
 
 #[derive(Default)]
 struct Run {
-    /// Offset and length of those that are not read yet.
+    /// The file offset and length of each chunk that has not been read yet.
     chunks: VecDeque<(u64, usize)>,
     read: std::vec::IntoIter<Change>,
 }
@@ -42,7 +43,7 @@ impl Sorter {
         Self { file, end: 0, runs: Vec::new(), held: BTreeMap::new(), held_bytes: 0, bytes_max }
     }
 
-    /// Later ones count.
+    /// Adds a change, which overrides any earlier change of the same key.
     pub(super) fn push(&mut self, (key, mut entry): Change, pace: Pace<'_>) -> Result<(), LedgerError> {
         entry.iter_mut().for_each(Vec::shrink_to_fit);
         self.held_bytes += weight(entry.as_ref());
@@ -104,7 +105,7 @@ impl Sorted {
         self.heads.first_key_value().map(|((key, _), _)| *key)
     }
 
-    /// The next change, unless its key is above this one.
+    /// Returns the next change in key order, unless its key is greater than `last`.
     pub(super) fn next_up_to(&mut self, last: KeyHash) -> Result<Option<Change>, LedgerError> {
         while self.peek().is_some_and(|key| key <= last)
             && let Some(((key, run), entry)) = self.heads.pop_first()

@@ -1,6 +1,8 @@
-//! Who is asked for what. Nobody is waited for: what takes long is asked of another source as well.
+//! Assigns the requests of a snapshot download to peers. A slow request is also sent to another peer, so no
+//! single peer can stall the download.
 //!
-//! Each source proves the table by itself, so that it alone is to blame if that fails. Ranges come from all of them.
+//! The proof of the snapshot's table comes from one peer at a time, so that a failure can be attributed to
+//! that peer. The ranges come from all peers.
 
 use super::chunk_writer::Taking;
 use super::messages::Ask;
@@ -14,32 +16,34 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 use std::time::{Duration, Instant};
 
-/// Ranges that one source is asked for at once, while it answers quickly.
+/// Maximum number of ranges requested from one peer at once, while it answers quickly.
 const WINDOW: usize = 8;
-/// Asks under way, of all sources together.
+/// Maximum number of outstanding requests over all peers.
 const ASKED_MAX: usize = 32;
-/// After so long the same is asked of one more source.
+/// Time after which an unanswered request is also sent to another peer.
 const PATIENCE: Duration = Duration::from_millis(500);
-/// An answer that takes longer shows a slow link: one ask at a time, so that each is answered before it is given up.
+/// A response time above this indicates a slow link. That peer then gets one request at a time, so that none
+/// times out.
 const SLOW: Duration = Duration::from_secs(2);
-/// Asks in a row that a source may leave unanswered.
+/// Number of consecutive unanswered requests after which a peer is dropped.
 const SILENCES: u32 = 3;
-/// Ranges that a source may lack. With more it has given the base up.
+/// Maximum number of requested items that a peer may lack. A peer that lacks more is assumed to have removed
+/// the snapshot.
 const LACKS: usize = 256;
 
 #[derive(Debug, Default)]
 struct Source {
     proving: Option<Proving>,
-    /// It has had its turn at proving.
+    /// Whether this peer has already been asked to prove the snapshot.
     tried: bool,
     asked: BTreeMap<Ask, Instant>,
-    /// How many more than one ask it may have.
+    /// Number of outstanding requests that this peer may have in addition to the first.
     credit: usize,
     silences: u32,
     lacks: BTreeSet<Ask>,
 }
 
-/// One try to take a base from peers, each of which is a `P`.
+/// One attempt to download a state snapshot from peers. `P` identifies a peer.
 #[derive(Debug)]
 pub struct Transfer<'a, P> {
     shelf: &'a Shelf,
@@ -47,22 +51,23 @@ pub struct Transfer<'a, P> {
     trust: Option<Pin>,
     reserve_bytes: u64,
     sources: BTreeMap<P, Source>,
-    /// When the last source began to prove.
+    /// The time at which a peer was last asked to start a proof.
     turn: Option<Instant>,
     taking: Option<Taking<'a>>,
     blamed: BTreeMap<String, String>,
     received_bytes: u64,
-    /// The time that the last quickly answered range took.
+    /// The response time of the last range that was answered quickly.
     range_time: Duration,
 }
 
 impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
-    /// `trust` is the latest epoch that the node knows of, by its own ledger or by a member (R50). Nothing else may write the
-    /// shelf meanwhile.
+    /// Starts a download. `trust` is the latest epoch that the node trusts, from its own ledger or from a
+    /// trusted checkpoint (R50). Nothing else may write to `shelf` during the download.
     #[must_use]
     pub fn new(shelf: &'a Shelf, choice: Choice<P>, trust: Option<Pin>, reserve_bytes: u64) -> Self {
         let sources = choice.sources.iter().map(|peer| (*peer, Source::default())).collect();
-        // Of a base that counts here the name says all: it binds the table.
+        // A snapshot that this node already has needs no trusted checkpoint, because its id commits to its
+        // table.
         let trust = trust
             .filter(|_| choice.leaps || shelf.at(choice.id.height).is_none_or(|own| own.id != choice.id));
         Self {
@@ -79,7 +84,8 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
         }
     }
 
-    /// Whom to ask for what, if anybody. Each ask must come back to [`Self::answered`].
+    /// Returns the next request and the peer to send it to, if there is one. The outcome of each request must
+    /// be passed to [`Self::answered`].
     pub fn next(&mut self, now: Instant) -> Option<(P, Ask)> {
         if self.asked().count() >= ASKED_MAX {
             return None;
@@ -122,10 +128,10 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
         })
     }
 
-    /// Takes in an answer, or `None` where none came.
+    /// Processes a peer's response, or `None` if the request got no response.
     ///
     /// # Errors
-    /// Those of the own disk; the transfer is over then.
+    /// Fails if this node's disk fails, which ends the transfer.
     pub fn answered(
         &mut self,
         (peer, ask): (P, Ask),
@@ -199,16 +205,18 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
         self.taking.as_ref().is_some_and(|taking| taking.missing.is_empty())
     }
 
-    /// Whether there is nothing to wait for, once [`Self::next`] has nothing to ask.
+    /// Returns whether the transfer is complete or has no outstanding request. Call it after [`Self::next`]
+    /// has returned `None`.
     #[must_use]
     pub fn is_over(&self) -> bool {
         self.is_whole() || self.asked().next().is_none()
     }
 
-    /// Makes the base count, or says what nobody has sent. What has come stays for the next try.
+    /// Adds the downloaded snapshot to the catalog. If parts are missing, the inner error describes them, and
+    /// the received ranges are kept for the next attempt.
     ///
     /// # Errors
-    /// Those of the own disk.
+    /// Fails if this node's disk fails.
     pub fn finish(self, now: Instant, pace: Pace<'_>) -> Result<Result<(), String>, LedgerError> {
         self.finish_if(now, pace, |_| true)
     }

@@ -1,5 +1,5 @@
-//! Ranges into the file of a base whose table is proven. What is there already and fits stays: so a transfer goes on after a
-//! crash, and of a damaged base only the damaged ranges are fetched.
+//! Writes received ranges into the file of a snapshot whose table is verified. Valid ranges that are already
+//! in the file are kept, so a transfer resumes after a crash, and a repair fetches only the damaged ranges.
 
 use super::snapshot_verification::Proving;
 use crate::error::LedgerError;
@@ -15,13 +15,14 @@ pub(crate) struct Taking<'a> {
     ends: Vec<End>,
     note: Note,
     rows: Vec<Row>,
-    /// By row.
+    /// The table indexes of the ranges that are still missing.
     pub(crate) missing: BTreeSet<u32>,
     working: Working<'a>,
 }
 
 impl<'a> Taking<'a> {
-    /// A new file must leave twice the reserve.
+    /// Opens or creates the snapshot's file, and finds the missing ranges. Fails if completing the file would
+    /// leave less than twice `reserve_bytes` free.
     pub(crate) fn begin(
         shelf: &'a Shelf,
         proven: Proving,
@@ -64,7 +65,7 @@ impl<'a> Taking<'a> {
         &self.note.certified.header
     }
 
-    /// Writes a range, or says what is wrong with it.
+    /// Verifies a range and writes it. The inner error describes why the range is invalid.
     pub(crate) fn take(&mut self, index: u32, bytes: &[u8]) -> Result<Result<(), String>, LedgerError> {
         let row = &self.rows[index as usize];
         let verdict = row.open(bytes).map(drop);
@@ -76,7 +77,8 @@ impl<'a> Taking<'a> {
         Ok(verdict)
     }
 
-    /// The base counts. If the ledger `leaps`, it goes on from there when it is opened next.
+    /// Completes the file and adds the snapshot to the catalog. If `leaps` is set, the ledger continues from
+    /// the snapshot when it is next opened.
     pub(crate) fn finish(mut self, leaps: bool, pace: Pace<'_>) -> Result<(), LedgerError> {
         self.file.close(&self.rows)?;
         self.shelf.add(&self.file, self.note, &self.ends, pace)?;

@@ -1,4 +1,5 @@
-//! What a node asks a source, and the answers. An empty one says that the source does not have it, or not whole.
+//! The requests and responses of state transfer. An empty response means that the peer lacks the data, or
+//! that its copy is damaged.
 
 use crate::error::LedgerError;
 use crate::reader::Reader;
@@ -7,7 +8,8 @@ use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::codec::{List, encode};
 use quorate_types::{Epoch, Header, Height};
 
-/// Bases of an offer: two, and one that is about to replace the older.
+/// Maximum number of snapshots in an offer: the two that a node keeps, and one that is about to replace the
+/// older.
 const OFFERED: usize = 3;
 const PAGE_ENDS: usize = 32;
 const PAGE_HEADERS: usize = 512;
@@ -20,34 +22,35 @@ pub(super) type Headers = List<Header, 1, PAGE_HEADERS>;
 /// Answer to [`Ask::Table`].
 pub(super) type Rows = List<Row, 1, PAGE_ROWS>;
 
-/// What is asked about bases. No answer has much more than 1 MiB.
+/// A request for state snapshot data. No response is much larger than 1 MiB.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, BorshDeserialize)]
 #[borsh(use_discriminant = true)]
 #[repr(u8)]
 #[non_exhaustive]
 pub enum Ask {
-    /// An [`Offer`].
+    /// Requests the peer's [`Offer`], which lists its snapshots.
     Offer = 1,
-    /// The ends of epochs from this one on.
+    /// Requests the certified last headers of epochs and the next validator sets, starting with this epoch.
     Ends(Epoch) = 2,
-    /// What certifies the base of a height.
+    /// Requests the certified headers that prove the snapshot at this height.
     Note(Height) = 3,
-    /// The first block of an epoch, certified, and the epoch's validators.
+    /// Requests the certified first header of an epoch, and the epoch's validator set.
     Opening(Epoch) = 4,
-    /// Headers from this height downward.
+    /// Requests block headers from this height downwards.
     Headers(Height) = 5,
-    /// The rows of a base's table from this one on.
+    /// Requests the table of the snapshot at this height, starting with this row.
     Table(Height, u32) = 6,
-    /// A range of a base, by its row.
+    /// Requests one range of the snapshot at this height, by its row in the table.
     Range(Height, u32) = 7,
 }
 
-/// What a node says that it has.
+/// The blocks and state snapshots that a node claims to have.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Offer {
-    /// Its first block.
+    /// The lowest height whose block the node keeps.
     pub first: Height,
-    /// Its bases, the newest first. Of a damaged one it still has most ranges.
+    /// The node's snapshots, newest first. Damaged ones are included, because most of their ranges are still
+    /// usable.
     pub bases: List<BaseId, 0, OFFERED>,
 }
 
@@ -55,7 +58,7 @@ fn page<T: BorshSerialize>(items: &[T]) -> Option<Vec<u8>> {
     (!items.is_empty()).then(|| encode(&items))
 }
 
-/// What cannot be read is not served.
+/// Converts the result of a lookup into a response, which is empty if the data is missing or cannot be read.
 fn served(found: Result<Option<Vec<u8>>, LedgerError>) -> Vec<u8> {
     found
         .inspect_err(|error| tracing::debug!(%error, "cannot answer a request for state snapshot data"))
@@ -65,7 +68,8 @@ fn served(found: Result<Option<Vec<u8>>, LedgerError>) -> Vec<u8> {
 }
 
 impl Shelf {
-    /// Answers without blocks, as a node does whose ledger does not open.
+    /// Answers a request from the snapshot files alone, which also works if the ledger cannot be opened.
+    /// Requests that need blocks get an empty response.
     #[must_use]
     pub fn answer(&self, ask: Ask) -> Vec<u8> {
         served(self.find(ask))
@@ -95,7 +99,7 @@ impl Shelf {
 }
 
 impl Reader {
-    /// Answers a peer that takes a base. Whatever is sent was checked as it was read.
+    /// Answers a request from a peer that downloads a state snapshot. All data is verified as it is read.
     #[must_use]
     pub fn answer(&self, ask: Ask) -> Vec<u8> {
         served(self.find(ask))

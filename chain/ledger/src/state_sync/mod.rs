@@ -1,4 +1,5 @@
-//! A base from peers: for a node that is far behind, and for one whose own is damaged. Knows no network, and time is passed in.
+//! Downloads a state snapshot from peers, for a node that is far behind or whose own snapshot is damaged. The
+//! module does no network I/O, and the caller passes in the time.
 //!
 //! This module is public as `transfer`, which is its released name.
 

@@ -1,4 +1,5 @@
-//! Which of the bases that peers offer. No offer has to be true; agreement only keeps a liar from costing a node its blocks.
+//! Chooses among the state snapshots that peers offer. Offers are not trusted. Requiring several equal offers
+//! only keeps a Byzantine peer from making a node discard its blocks.
 
 use super::messages::Offer;
 use crate::snapshot::{BaseId, Shelf};
@@ -6,34 +7,38 @@ use quorate_types::Height;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A node that lacks fewer blocks up to a base fetches those, if anybody has them.
+/// A node that is fewer than this many blocks behind a snapshot fetches the blocks instead, if any peer has
+/// them.
 pub const FAR_HEIGHTS: u64 = 64;
 
-/// What a node wants a base for.
+/// The reason why a node needs a state snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Need {
-    /// It is at this height, and takes a base if that is the shorter way.
+    /// The node is at this height, and takes a snapshot if that is faster than fetching the blocks.
     Behind(Height),
-    /// It is at this height, and no blocks come.
+    /// The node is at this height, and cannot get further blocks from its peers.
     Stuck(Height),
-    /// A base of its own is damaged, or none is left. With its height, if its ledger opens.
+    /// One of the node's snapshots is damaged, or none is left. The value is the node's height, if its ledger
+    /// opens.
     Mend(Option<Height>),
 }
 
-/// A base, and whom it can be had from.
+/// A state snapshot to download, and the peers that offer it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Choice<P> {
-    /// The base.
+    /// The identity of the snapshot.
     pub id: BaseId,
-    /// Who offers it.
+    /// The peers that offer the snapshot.
     pub sources: BTreeSet<P>,
-    /// Whether the ledger is to go on from it without the blocks below. It must be opened anew then.
+    /// Whether the ledger will continue from the snapshot and discard the blocks below it. The ledger must
+    /// then be reopened.
     pub leaps: bool,
-    /// Who offers something else for its height.
+    /// The peers that offer a different snapshot for the same height.
     pub(super) dissenters: BTreeSet<P>,
 }
 
-/// The bases that meet a need, the best first. So many offers of the same are `enough` for one of them to be honest.
+/// Returns the offered snapshots that meet a need, the best first. `enough` is the number of equal offers
+/// that guarantees at least one honest peer among them.
 #[must_use]
 pub fn choose<P: Copy + Ord>(
     shelf: &Shelf,
@@ -59,7 +64,8 @@ pub fn choose_among<P: Copy + Ord>(
         offers.iter().filter(|(_, offer)| offer.bases.iter().any(has)).map(|(peer, _)| *peer).collect()
     };
     let own = |id: &BaseId| shelf.at(id.height).filter(|base| base.id == *id);
-    // The blocks from one base to the next change as many bytes as a base has.
+    // The blocks between two snapshots change as many bytes as a snapshot has, so skipping a whole interval
+    // pays off.
     let is_far = |id: &BaseId, tip: Height| {
         let spans = votes(&who(&|other| tip < other.height && other.height < id.height)) >= enough;
         let is_new = shelf.bases().iter().all(|base| base.id.height > tip);

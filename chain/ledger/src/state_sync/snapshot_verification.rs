@@ -1,7 +1,8 @@
-//! R57: from the genesis document to a base's table, by the answers of one source.
+//! Verifies a snapshot's table, starting from the genesis document and using the responses of one peer (R57).
 //!
-//! A base is not executed, so whoever has stolen the keys of its epoch could certify any state. A base of an epoch before the
-//! trusted one therefore counts only if headers lead down to it from a block that the trusted validators have signed.
+//! A snapshot is not checked by execution, so an attacker with the keys of an old epoch could certify any
+//! state. A snapshot from before the trusted epoch is therefore accepted only if a chain of headers links it
+//! to a block that the trusted validators have signed.
 
 use super::messages::{Ask, Ends, Headers, Rows};
 use crate::snapshot::{BaseId, EARLIER_MAX, End, Note, RANGES_MAX, Row, Shelf, check_table, ends_digest};
@@ -11,13 +12,14 @@ use quorate_types::mistakes::Mistake;
 use quorate_types::proof::{EpochEnd, LightClient, Pin};
 use quorate_types::{Header, ValidatorSet};
 
-/// Bytes of the ends of epochs that one source may send: a hundred thousand of ten validators each.
+/// Maximum total size of the epoch ends that one peer may send, in bytes. It allows 100,000 epochs with ten
+/// validators.
 const ENDS_BYTES_MAX: usize = 256 * 1024 * 1024;
 
-/// Why an answer proves nothing.
+/// The reason why a peer's response is rejected.
 type Refusal = Box<dyn std::error::Error>;
 
-/// What is proven so far.
+/// The state of a snapshot's verification, with the parts that are verified so far.
 #[derive(Clone, Debug)]
 pub(crate) struct Proving {
     pub(super) id: BaseId,
@@ -25,9 +27,9 @@ pub(crate) struct Proving {
     pub(super) ends: Vec<End>,
     ends_bytes: usize,
     pub(super) note: Option<Note>,
-    /// Until the note is tied to it.
+    /// The trusted checkpoint. It becomes `None` once the snapshot's header is linked to it.
     trust: Option<Pin>,
-    /// The lowest header that is.
+    /// The lowest header that has been linked to the trusted checkpoint so far.
     trusted: Option<Header>,
     pub(super) rows: Vec<Row>,
 }
@@ -52,7 +54,7 @@ impl Proving {
         }
     }
 
-    /// What is to be asked next; `None` when the table is proven.
+    /// Returns the next request to send, or `None` once the table is verified.
     pub(crate) fn wants(&self) -> Option<Ask> {
         let (height, rows) = (self.id.height, self.rows.len() as u32);
         match (&self.note, self.trust, &self.trusted) {
@@ -64,7 +66,7 @@ impl Proving {
         }
     }
 
-    /// Takes the answer to what it [wants](Self::wants).
+    /// Verifies and applies the response to the request that [wants](Self::wants) returned.
     pub(crate) fn take(mut self, answer: &[u8]) -> Result<Self, Refusal> {
         match self.wants() {
             Some(Ask::Ends(_)) => self.take_ends(answer)?,
@@ -135,7 +137,8 @@ impl Proving {
         Ok(())
     }
 
-    /// This header is of the trusted chain.
+    /// Accepts a header as part of the trusted chain. Once it reaches the snapshot's height, it checks that
+    /// the snapshot's block is the header's parent.
     fn descend(&mut self, header: Header) -> Result<(), Refusal> {
         if header.height > self.id.height.next() {
             self.trusted = Some(header);

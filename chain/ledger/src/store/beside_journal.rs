@@ -18,7 +18,8 @@ pub(crate) fn with_run_directory(
     Box::new(WithRuns { store, runs })
 }
 
-/// A store that also reports what the operating system refused its run directory.
+/// A store combined with its run directory. It also reports the resource shortages that occur in that
+/// directory.
 struct WithRuns {
     store: Box<dyn Store>,
     runs: RunDirectory,

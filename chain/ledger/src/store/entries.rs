@@ -1,4 +1,4 @@
-//! All entries of a table between two keys, page by page.
+//! Iterates over a table's entries between two keys, reading one page at a time.
 
 use super::{Pair, Store, StoreError, Table};
 
@@ -10,7 +10,7 @@ pub(crate) fn behind(key: &[u8]) -> Vec<u8> {
     [key, &[0]].concat()
 }
 
-/// Entries in ascending order of their keys. Nothing follows an error.
+/// An iterator over a table's entries in ascending key order. It ends after the first error.
 pub(crate) struct Entries<'a> {
     store: &'a dyn Store,
     table: Table,
@@ -20,7 +20,7 @@ pub(crate) struct Entries<'a> {
 }
 
 impl<'a> Entries<'a> {
-    /// Those from `first` to `last`, both included.
+    /// Creates an iterator over the keys from `first` to `last`, both included.
     pub(crate) fn new(store: &'a dyn Store, table: Table, first: &[u8], last: &[u8]) -> Self {
         Self { store, table, from: Some(first.to_vec()), last: last.to_vec(), page: Vec::new().into_iter() }
     }

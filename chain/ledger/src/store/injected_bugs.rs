@@ -1,4 +1,5 @@
-//! Bugs that tests inject into the store, to show that the campaigns find them. Other builds cannot inject any.
+//! Bugs that tests inject into the store, to show that the fault tests detect them. Only test builds and
+//! builds with the `mistakes` feature can inject them.
 
 /// A storage rule that is broken on purpose.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -9,7 +10,7 @@ pub enum StoreBug {
     RunNotSynced,
     /// R64: a merged run's file is removed while the last checkpoint still lists it.
     RunRemovedBeforeCheckpoint,
-    /// R65: the floor rises above a blob that is not synced.
+    /// R65: the durable position of sled's log (the floor) passes a blob file that is not synced.
     BlobNotSynced,
     /// R65: a page's blobs are removed when a change is appended to the page, although they are still part of it.
     LiveBlobRemoved,
@@ -23,7 +24,7 @@ thread_local! {
 }
 
 impl StoreBug {
-    /// Makes the current thread commit this bug from now on, or none.
+    /// Enables this bug on the current thread, or disables injection for `None`.
     #[cfg(any(test, feature = "mistakes"))]
     #[cfg_attr(not(feature = "mistakes"), allow(unreachable_pub, reason = "only that feature exports it"))]
     pub fn inject(bug: Option<Self>) {

@@ -1,4 +1,4 @@
-//! Which runs there are (`index_runs/`): what a store notes of them with each checkpoint.
+//! The manifest, which lists the index runs (`index_runs/`). A store saves it with each checkpoint.
 
 use crate::error::StoreError;
 use crate::options::IndexLevel;
@@ -6,21 +6,22 @@ use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::ids::Height;
 use std::fmt;
 
-/// An index whose entries are set once.
+/// An index whose entries never change once written, and which is stored as sorted runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize, BorshDeserialize)]
 pub enum Index {
     /// Block hash → height.
     Hashes,
     /// Transaction id → height and index in the block.
     Transactions,
-    /// Account, height, index in the block (big endian): an account's transactions.
+    /// Lists each account's transactions. A key is an account, a height and an index in the block
+    /// (big-endian).
     History,
 }
 
 impl Index {
     pub(crate) const ALL: [Self; 3] = [Self::Hashes, Self::Transactions, Self::History];
 
-    /// As statistics and errors call it.
+    /// Returns the index's name in statistics and error messages.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -39,7 +40,7 @@ impl Index {
         }
     }
 
-    /// The first byte of its runs' names.
+    /// Returns the byte that identifies this index at the start of a run's name.
     const fn tag(self) -> u8 {
         match self {
             Self::Hashes => 0,
@@ -48,7 +49,7 @@ impl Index {
         }
     }
 
-    /// Whether it is kept at a level.
+    /// Returns whether a node with this index level keeps the index.
     pub(crate) const fn is_kept(self, level: IndexLevel) -> bool {
         matches!(
             (self, level),
@@ -59,24 +60,25 @@ impl Index {
     }
 }
 
-/// What the blocks of some consecutive heights have entered into an index.
+/// A run, which holds the sorted entries that a range of consecutive blocks added to one index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, BorshDeserialize)]
 pub struct Run {
-    /// The index.
+    /// The index that the run belongs to.
     pub index: Index,
-    /// The first height.
+    /// The first height that the run covers.
     pub first: Height,
-    /// The last one.
+    /// The last height that the run covers.
     pub last: Height,
-    /// How often its entries were merged.
+    /// The merge level, which is the number of times that the entries have been merged.
     pub level: u8,
-    /// How many there are.
+    /// Number of entries in the run.
     pub entries: u64,
 }
 
-/// The level of the run that stands for the heights that are pruned. It has no entries, and is never merged.
+/// The level of the placeholder run that covers the pruned heights. That run has no entries and is never
+/// merged.
 const PRUNED: u8 = u8::MAX;
-/// Size of a run's name.
+/// Size in bytes of a run's name, which encodes its index and its range of heights.
 const NAME_BYTES: usize = 17;
 
 impl Run {
@@ -101,8 +103,8 @@ impl fmt::Display for Run {
     }
 }
 
-/// The runs of all indexes, each index's ascending by heights and without a gap from height 1 on. Noted with each
-/// checkpoint.
+/// The list of all index runs, which is saved with each checkpoint. The runs of an index cover all heights
+/// from 1, in order and without gaps.
 #[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Manifest(Vec<Run>);
 
@@ -112,13 +114,13 @@ impl Manifest {
         self.0.iter().filter(move |run| run.index == index)
     }
 
-    /// All runs.
+    /// Returns the runs of all indexes.
     #[must_use]
     pub fn runs(&self) -> &[Run] {
         &self.0
     }
 
-    /// The last height whose block is in an index.
+    /// Returns the last height that an index covers, or 0 if it has no runs.
     pub(crate) fn last(&self, index: Index) -> Height {
         self.of(index).next_back().map_or(Height::ZERO, |run| run.last)
     }
@@ -147,12 +149,13 @@ impl Manifest {
         self.0.retain(|run| !runs.contains(run));
     }
 
-    /// Takes out everything that is not kept at a level.
+    /// Removes and returns the runs of the indexes that `level` does not keep.
     pub(crate) fn lower(&mut self, level: IndexLevel) -> Vec<Run> {
         self.0.extract_if(.., |run| !run.index.is_kept(level)).collect()
     }
 
-    /// Puts one run without entries in the place of an index's runs up to a height; gives those.
+    /// Replaces an index's runs up to the height `last` with one empty placeholder run, and returns the
+    /// replaced runs.
     pub(crate) fn prune(&mut self, index: Index, last: Height) -> Vec<Run> {
         let gone: Vec<_> = self.0.extract_if(.., |run| run.index == index && run.last <= last).collect();
         if last > Height::ZERO {
@@ -161,10 +164,10 @@ impl Manifest {
         gone.into_iter().filter(|run| run.level != PRUNED).collect()
     }
 
-    /// Whether it holds the indexes of a level up to a height, no more and no less.
+    /// Checks that the runs cover exactly the indexes of `level` and exactly the heights up to `height`.
     ///
     /// # Errors
-    /// What is missing, or too much.
+    /// Names the first index that covers too little or too much.
     pub(crate) fn check(&self, level: IndexLevel, height: Height) -> Result<(), StoreError> {
         for index in Index::ALL {
             let mut last = Some(Height::ZERO);

@@ -1,4 +1,5 @@
-//! A store in memory that can lose what was not checkpointed.
+//! An in-memory store for tests and simulation, which can simulate losing the writes since the last
+//! checkpoint.
 
 use super::run_directory::RUNS;
 use super::{Applied, Manifest, Pair, RunDirectory, Store, StoreError, Table, TreeFile, open, seal};
@@ -14,7 +15,7 @@ struct Image {
     tables: Tables,
     applied: Option<Applied>,
     manifest: Manifest,
-    /// As a [`TreeFile`]'s bytes.
+    /// The saved Merkle tree, encoded as a [`TreeFile`].
     tree: Option<Vec<u8>>,
     damaged: Option<String>,
 }
@@ -23,11 +24,12 @@ struct Image {
 struct State {
     now: Image,
     durable: Tables,
-    /// Values that were set, since ever.
+    /// Number of writes and removals since the store was created.
     sets: u64,
 }
 
-/// Clones share one store, so that it outlives a simulated crash of its ledger.
+/// An in-memory state store. Clones share their content, so the store outlives a simulated crash of its
+/// ledger.
 #[derive(Clone, Debug)]
 pub struct MemoryStore {
     state: Arc<Mutex<State>>,
@@ -53,8 +55,8 @@ impl MemoryStore {
         state.now.tables = state.durable.clone();
     }
 
-    /// Loses some of what was set since the last checkpoint: for each key its last value is there or the one of
-    /// the checkpoint, as the seed wants.
+    /// Simulates a torn power loss. Each key that changed since the last checkpoint randomly keeps either its
+    /// latest value or the checkpoint's, depending on the seed.
     pub fn tear(&self, seed: u64) {
         self.disk.power_loss(PowerLoss::Tear { seed });
         let mut state = self.state();
@@ -81,25 +83,25 @@ impl MemoryStore {
         }
     }
 
-    /// Changes the bytes of the kept tree; whether there is one.
+    /// Lets `damage` modify the bytes of the saved Merkle tree. Returns whether a saved tree exists.
     pub fn damage_tree(&self, damage: impl FnOnce(&mut Vec<u8>)) -> bool {
         self.state().now.tree.as_mut().map(damage).is_some()
     }
 
-    /// Changes a stored value's bytes, checksum and all.
+    /// Lets `damage` modify a stored value's bytes, including its checksum. Returns whether the value exists.
     pub fn damage(&self, table: Table, key: &[u8], damage: impl FnOnce(&mut Vec<u8>)) -> bool {
         let mut state = self.state();
         let value = state.now.tables.get_mut(&table).and_then(|entries| entries.get_mut(key));
         value.map(damage).is_some()
     }
 
-    /// How many values were set or removed since the store was made.
+    /// Returns the number of writes and removals since the store was created.
     #[must_use]
     pub fn sets(&self) -> u64 {
         self.state().sets
     }
 
-    /// Every key of a table.
+    /// Returns every key of a table.
     #[must_use]
     pub fn keys(&self, table: Table) -> Vec<Vec<u8>> {
         self.state().now.tables.get(&table).map(|t| t.keys().cloned().collect()).unwrap_or_default()

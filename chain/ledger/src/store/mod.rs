@@ -1,7 +1,8 @@
-//! State and indexes by key. Everything in a store can be made again from the journal.
+//! The state store, which holds the state and the indexes by key. All its content can be rebuilt from the
+//! journal.
 //!
-//! Two stores: sled in a folder, and memory for the simulator. Every value carries a checksum over its table,
-//! key and bytes, checked when it is read.
+//! There are two implementations: sled on disk, and memory for the simulator. Every value has a checksum over
+//! its table, key and bytes, which is verified on each read.
 
 mod beside_journal;
 mod entries;
@@ -35,16 +36,16 @@ use quorate_journal::Position;
 use quorate_types::ids::Height;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-/// What an entry belongs to.
+/// A table of the state store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Table {
     /// Key hash → state key and value.
     State,
-    /// Account and asset of every balance there is.
+    /// The account and asset of every existing balance, which lets a reader list an account's assets.
     Holdings,
-    /// Height (big endian) → where the block is in the journal.
+    /// Maps a height (big-endian) to the block's location in the journal.
     Blocks,
-    /// Epoch (big endian) → its first height and its validators.
+    /// Maps an epoch (big-endian) to its first height and its validator set.
     Epochs,
     /// The pages of the index runs in a store from before release 0.5. Opening the ledger moves them to files.
     Runs,
@@ -64,92 +65,96 @@ impl Table {
     }
 }
 
-/// Up to where the journal's commits are durably in the store.
+/// A checkpoint of the store, which records up to which commit the store is durable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Applied {
     /// The last block whose changes are in the store.
     pub height: Height,
-    /// Where to read the journal from: everything later, and every body that was not committed yet.
+    /// The journal position at which replay starts. It precedes all later commits and all bodies that were
+    /// still uncommitted.
     pub scan_from: Position,
-    /// What is indexed.
+    /// The index level that the store has.
     pub index: IndexLevel,
 }
 
 /// A key and its value.
 pub(super) type Pair = (Vec<u8>, Vec<u8>);
 
-/// Ordered tables of bytes. Values are checked as they are read.
+/// A key-value store with ordered tables. Each value's checksum is verified when it is read.
 pub trait Store: Send + Sync {
     /// The value at a key.
     ///
     /// # Errors
-    /// When the store fails or the value is damaged.
+    /// Fails if the store cannot be read or the value is damaged.
     fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError>;
 
     /// Sets or, with `None`, removes a value. Not durable before [`Store::checkpoint`].
     ///
     /// # Errors
-    /// When the store fails.
+    /// Returns the error of the state store.
     fn set(&self, table: Table, key: &[u8], value: Option<&[u8]>) -> Result<(), StoreError>;
 
-    /// Adds entries to [`Table::State`] that ascend and lie above all that it has; a store may know a quicker way for that.
+    /// Adds entries to [`Table::State`]. Their keys must ascend and be greater than all existing keys, which
+    /// lets an implementation load them in bulk.
     ///
     /// # Errors
-    /// When the store fails.
+    /// Returns the error of the state store.
     fn fill(&self, entries: Vec<Pair>) -> Result<(), StoreError> {
         entries.iter().try_for_each(|(key, value)| self.set(Table::State, key, Some(value)))
     }
 
-    /// The pairs from `first` to `last`, both included, ascending, at most `max`.
+    /// Returns at most `max` entries with keys from `first` to `last`, both included, in ascending order.
     ///
     /// # Errors
-    /// When the store fails or a value is damaged.
+    /// Fails if the store cannot be read or a value is damaged.
     fn range(&self, table: Table, first: &[u8], last: &[u8], max: usize) -> Result<Vec<Pair>, StoreError>;
 
-    /// The last pairs from `first` to `last`, both included, descending, at most `max`.
+    /// Returns at most `max` entries with keys from `last` down to `first`, both included, in descending
+    /// order.
     ///
     /// # Errors
-    /// When the store fails or a value is damaged.
+    /// Fails if the store cannot be read or a value is damaged.
     fn last(&self, table: Table, first: &[u8], last: &[u8], max: usize) -> Result<Vec<Pair>, StoreError>;
 
-    /// Makes everything so far durable, then `applied` itself and which runs there are.
+    /// Makes all writes so far durable, and then durably records `applied` and the manifest of index runs.
     ///
     /// # Errors
-    /// When anything could not be synced: the caller must not rely on the store after a crash.
+    /// Fails if anything could not be synced. The caller must then not rely on the store after a crash.
     fn checkpoint(&self, applied: Applied, manifest: &Manifest) -> Result<(), StoreError>;
 
-    /// The last checkpoint; `None` in a new store, or where it can't be believed.
+    /// Returns the last checkpoint, or `None` if the store is new or its checkpoint record is invalid.
     fn applied(&self) -> Option<Applied>;
 
-    /// The runs that there were at the last checkpoint.
+    /// Returns the index runs as of the last checkpoint.
     fn manifest(&self) -> Manifest;
 
-    /// Keeps a tree, durably, in the place of the one before.
+    /// Durably saves the Merkle tree, replacing the previous one.
     ///
     /// # Errors
-    /// When it could not be written.
+    /// Fails if it could not be written.
     fn save_tree(&self, tree: &TreeFile) -> Result<(), StoreError>;
 
-    /// The tree that was kept last; `None` if there is none that can be believed.
+    /// Returns the last saved Merkle tree, or `None` if it is missing or invalid.
     fn saved_tree(&self) -> Option<TreeFile>;
 
-    /// Notes, durably, that the store is damaged and must be made again.
+    /// Durably marks the store as damaged, so that it is rebuilt.
     ///
     /// # Errors
-    /// When it could not be written.
+    /// Fails if it could not be written.
     fn mark_damaged(&self, what: &str) -> Result<(), StoreError>;
 
-    /// What was noted as damaged.
+    /// Returns the description of the damage, if the store is marked as damaged.
     fn damaged(&self) -> Option<String>;
 
-    /// Removes everything, what [`Store::damaged`] and [`Store::saved_tree`] tell as well.
+    /// Removes all content, including the damage mark ([`Store::damaged`]) and the saved tree
+    /// ([`Store::saved_tree`]).
     ///
     /// # Errors
-    /// When the store fails.
+    /// Returns the error of the state store.
     fn clear(&self) -> Result<(), StoreError>;
 
-    /// What the system refused, if that is why this store fails: nothing is damaged then, but the store must be opened
-    /// anew.
+    /// Returns the resource shortage that makes this store fail, if there is one. The data is then intact,
+    /// but the store must be reopened.
     fn refused(&self) -> Option<LedgerError> {
         None
     }
@@ -166,13 +171,14 @@ pub trait Store: Send + Sync {
     }
 }
 
-/// Runs what may panic inside of sled, which it does on some damage.
+/// Runs a call into sled and converts a panic into an error, because sled panics on some kinds of damage.
 pub(super) fn guarded<T, E: From<StoreError>>(run: impl FnOnce() -> Result<T, E>) -> Result<T, E> {
     let panicked = |_| Err(StoreError::Failed("the database engine (sled) panicked".into()).into());
     catch_unwind(AssertUnwindSafe(run)).unwrap_or_else(panicked)
 }
 
-/// What is behind an error: what the system refused the store, if it did.
+/// Returns the root cause of an error. If a store error was caused by a resource shortage, the result is that
+/// shortage.
 pub(super) fn cause(store: &dyn Store, error: LedgerError) -> LedgerError {
     let of_store = error.is_of_store() || matches!(error, LedgerError::Failed(_));
     of_store.then(|| store.refused()).flatten().unwrap_or(error)
@@ -189,7 +195,7 @@ fn checksum(table: Table, key: &[u8], value: &[u8]) -> [u8; CHECKSUM_BYTES] {
     sum
 }
 
-/// A value as it is stored: its bytes, then their checksum.
+/// Returns a value in its stored form, with its checksum appended.
 fn seal(table: Table, key: &[u8], value: &[u8]) -> Vec<u8> {
     [value, &checksum(table, key, value)].concat()
 }

@@ -4,19 +4,19 @@ use quorate_journal::Lack;
 use std::io;
 use std::sync::{Arc, OnceLock};
 
-/// The first refusal that a store has met. Clones share it.
+/// The first resource shortage, such as a full disk, that a store has met. Clones share it.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Refusal(Arc<OnceLock<io::Error>>);
 
 impl Refusal {
-    /// Keeps `error` if it is the first refusal.
+    /// Keeps `error` if it is a resource shortage and none has been recorded yet.
     pub(super) fn remember(&self, error: io::Error) {
         if Lack::of(&error).is_some() {
             let _ = self.0.set(error);
         }
     }
 
-    /// Returns a copy of the first refusal.
+    /// Returns a copy of the recorded error.
     pub(super) fn get(&self) -> Option<io::Error> {
         let error = self.0.get()?;
         let copy = || io::Error::new(error.kind(), error.to_string());

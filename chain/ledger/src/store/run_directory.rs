@@ -63,7 +63,8 @@ impl RunDirectory {
         Some(LedgerError::Io { path: self.path.clone(), source: self.refused.get()? })
     }
 
-    /// Converts an error that concerns `subject`, and remembers it if it is a refusal.
+    /// Converts an I/O error about `subject` into a store error, and remembers it if it is a resource
+    /// shortage.
     pub(crate) fn failed(&self, subject: &dyn Display, error: io::Error) -> StoreError {
         let message = match error.kind() {
             ErrorKind::NotFound => format!("the file of {subject} is missing"),

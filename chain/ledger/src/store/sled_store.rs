@@ -1,20 +1,21 @@
-//! sled 0.34.7 in a folder: the one file that knows it, with those in `sled_store/`.
+//! The state store on sled 0.34.7. Only this file and those in `sled_store/` use sled.
 //!
-//! What is done about what it does (measured):
+//! The store works around the following measured behaviour of sled:
 //!
-//! - Values are small and inserted one by one, as large batches leak.
-//! - An insertion costs the same whatever its size, so a large state lies in pages (`state.rs`).
-//! - Its `flush` never syncs, so the files are synced through handles of our own and only then is the applied height
-//!   written.
-//! - It does not sync the name of the snapshot that it writes at opening, and a loss of power can leave holes in its log
-//!   (`floor.rs`).
-//! - It leaks the files in which it keeps large records (`blobs.rs`), and never shrinks by much (`rewrite.rs`).
-//! - A left-over `snap.*.generating` makes every later `open` fail, so it is removed.
-//! - It writes at nearly every opening, so a full disk keeps it from opening. What the system refuses is told apart from
-//!   damage everywhere (`refused`); only what is damaged is moved aside by the caller and made again from the journal.
-//! - Who waits for a write that fails may wait for ever (`waker.rs`).
-//! - Some damage makes a call compute for ever (`stuck_calls.rs`).
-//! - Its cache evicts late, which matters for large values (`touch.rs`).
+//! - Large batches leak, so values are small and are inserted one by one.
+//! - An insertion costs the same whatever its size, so a large state is grouped into pages (`state.rs`).
+//! - `flush` never syncs, so the store syncs the files through its own handles before it records the applied
+//!   height.
+//! - sled does not sync the name of the snapshot that it writes at opening, and a power loss can leave holes
+//!   in its log (`floor.rs`).
+//! - sled leaks the files that hold large records (`blobs.rs`), and never shrinks by much (`rewrite.rs`).
+//! - A leftover `snap.*.generating` file makes every later `open` fail, so the store removes it.
+//! - sled writes at nearly every opening, so it cannot open on a full disk. The store therefore distinguishes
+//!   resource shortages from damage everywhere (`refused`). The caller moves only a damaged store aside and
+//!   rebuilds it from the journal.
+//! - A thread that waits for a failed write may never be woken (`waker.rs`).
+//! - Some kinds of damage make a call loop forever (`stuck_calls.rs`).
+//! - The cache evicts late, which matters for large values (`touch.rs`).
 
 mod blobs;
 #[cfg(test)]
@@ -54,34 +55,34 @@ use waker::Waker;
 
 /// The directory with sled's own files.
 const SLED: &str = "sled";
-/// While it is there the store is open, or was not closed.
+/// The name of the marker file that exists while the store is open, and remains after a crash.
 const OPEN: &str = "open";
-/// What was found damaged.
+/// The name of the file that marks the store as damaged and describes the damage.
 const DAMAGED: &str = "damaged";
-/// The kept tree.
+/// The name of the file with the saved Merkle tree.
 const TREE: &str = "tree";
 /// The table of the state's pages.
 const PAGES: &str = "pages";
-/// Most bytes of the note on what is damaged.
+/// Maximum size of the description in the `damaged` file, in bytes.
 const DAMAGED_BYTES_MAX: usize = 1_000;
 
 type Tables = BTreeMap<&'static str, sled::Tree>;
 
-/// The store of a node.
+/// The on-disk state store of a node, built on sled.
 #[derive(Debug)]
 pub struct SledStore {
     folder: PathBuf,
-    /// `None` only while this is dropped.
+    /// The sled database. It is `None` only while the store is being dropped.
     database: Option<sled::Db>,
-    /// By their names.
+    /// The sled trees, by table name.
     tables: Tables,
     hand: Mutex<Hand>,
-    /// Who reads the state sees no page change.
+    /// Held for reading while the state is read, so that no page changes during the read.
     pages: RwLock<()>,
     floor: Floor,
-    /// What the last checkpoint noted.
+    /// The content of the checkpoint file.
     noted: Mutex<Note>,
-    /// The directory of the index runs. It also remembers what the system refused the store first.
+    /// The directory of the index runs. It also remembers the store's first resource shortage.
     runs: RunDirectory,
     watch: Arc<Watch>,
     waker: Waker,
@@ -91,7 +92,8 @@ fn failed(error: impl std::fmt::Display) -> StoreError {
     StoreError::Failed(error.to_string())
 }
 
-/// The system's error: sled hands on copies, of which only the text is whole.
+/// Recovers the operating system's error from one of sled's copies, which keep the error code only in their
+/// text.
 fn original(error: io::Error) -> io::Error {
     let text = error.to_string();
     let code = text.split_once("Os { code: ").and_then(|(_, rest)| rest.split_once(',')?.0.parse().ok());
@@ -111,12 +113,13 @@ impl SledStore {
         self.tables.get(name).ok_or_else(|| failed("a database table is missing"))
     }
 
-    /// Reads or writes a bounded amount; on damaged files that may panic, or never end.
+    /// Runs a bounded read or write on sled, guarded against the panics and endless loops that damaged files
+    /// can cause.
     fn call<T>(&self, call: impl FnOnce() -> Result<T, StoreError>) -> Result<T, StoreError> {
         self.watch.over(|| guarded(call))
     }
 
-    /// Sets or removes a value as it is stored; whether there was one.
+    /// Sets or removes a value that is already in its stored form. Returns whether the key had a value.
     fn write(&self, table: &str, key: &[u8], sealed: Option<Vec<u8>>) -> Result<bool, StoreError> {
         let tree = self.table(table)?;
         let new_bytes = sealed.as_ref().map_or(0, Vec::len);
@@ -133,14 +136,14 @@ impl SledStore {
         self.raise_floor()
     }
 
-    /// Changes the note, durably.
+    /// Durably replaces the checkpoint file.
     fn note(&self, note: Note) -> Result<(), StoreError> {
         files::write_note(&self.folder, &note).map_err(|error| self.denied(error))?;
         *self.noted.lock() = note;
         self.raise_floor()
     }
 
-    /// What the system refused, us or a thread of sled's.
+    /// Returns the resource shortage that this store or one of sled's threads has met, if any.
     fn refusal(&self) -> Option<io::Error> {
         self.runs.refused.get().or_else(|| match self.database.as_ref()?.context.global_error() {
             Err(sled::Error::Io(error)) => Some(original(error)).filter(|error| Lack::of(error).is_some()),
@@ -148,7 +151,7 @@ impl SledStore {
         })
     }
 
-    /// An error of the system; what it refused is remembered.
+    /// Converts an I/O error into a store error, and remembers it if it is a resource shortage.
     fn denied(&self, error: io::Error) -> StoreError {
         let error = original(error);
         let told = failed(&error);
@@ -156,7 +159,7 @@ impl SledStore {
         told
     }
 
-    /// An error of sled's.
+    /// Converts an error of sled into a store error, and remembers it if it is a resource shortage.
     fn failed(&self, error: sled::Error) -> StoreError {
         if let sled::Error::Io(error) = error { self.denied(error) } else { failed(error) }
     }
@@ -243,7 +246,7 @@ impl Store for SledStore {
     }
 
     fn last(&self, table: Table, first: &[u8], last: &[u8], max: usize) -> Result<Vec<Pair>, StoreError> {
-        // The ledger never reads it backwards.
+        // This is slow, but the ledger never reads the state backwards.
         if table == Table::State {
             return Ok(self.range(table, first, last, usize::MAX)?.into_iter().rev().take(max).collect());
         }
@@ -296,7 +299,7 @@ impl Store for SledStore {
     fn damaged(&self) -> Option<String> {
         let mut note = Vec::new();
         let file = File::open(self.folder.join(DAMAGED)).ok()?;
-        // A note that can't be read is a note too.
+        // The store counts as damaged even if the description cannot be read.
         let _ = file.take(DAMAGED_BYTES_MAX as u64).read_to_end(&mut note);
         Some(String::from_utf8_lossy(&note).into_owned())
     }
@@ -324,7 +327,8 @@ impl Store for SledStore {
 
 impl Drop for SledStore {
     fn drop(&mut self) {
-        // When that has come back, nothing is left to be written, or sled has given up: nothing below waits for ever.
+        // Once the flush returns, sled has either written everything or failed, so nothing below can block
+        // forever.
         let flushed = self.database().map(|database| guarded(|| database.flush().map_err(failed)));
         let flushed = flushed.map(|flushed| flushed.and_then(|_| self.raise_floor()));
         self.waker.stop();
@@ -333,7 +337,7 @@ impl Drop for SledStore {
             drop((tables, database));
             Ok(())
         });
-        // Left behind it only costs a look at the next opening.
+        // If the marker stays, the only cost is an extra check at the next opening.
         if flushed.is_ok_and(|flushed| flushed.is_ok()) && closed.is_ok() {
             let _ = self.remove(OPEN);
         }

@@ -1,4 +1,5 @@
-//! The tree's digests as a checkpoint keeps them, so that opening need not read the whole state.
+//! The file with the saved digests of the Merkle tree, which lets the ledger open without reading the whole
+//! state.
 
 use super::Applied;
 use borsh::{BorshDeserialize, BorshSerialize};
@@ -7,19 +8,19 @@ use std::io::{self, ErrorKind, Read, Write};
 
 const MAGIC: [u8; 8] = *b"QRTTREE1";
 
-/// A tree and the height that it is of.
+/// A saved Merkle tree, and the checkpoint that it belongs to.
 ///
-/// Bytes: magic, height and place in the journal, the tree's own bytes, BLAKE3 of all of that. They are read
-/// and written as a stream.
+/// The file holds a magic value, the height and journal position, the encoded tree, and a BLAKE3 hash of all
+/// that. It is read and written as a stream.
 #[derive(Clone, Debug)]
 pub struct TreeFile {
-    /// The height, and where the journal is to be read from for everything later.
+    /// The tree's height, and the journal position from which later commits are replayed.
     pub applied: Applied,
     /// The tree after that height.
     pub tree: Tree,
 }
 
-/// Hashes what passes through.
+/// A reader or writer that hashes all bytes that pass through it.
 struct Hashing<T> {
     inner: T,
     hasher: blake3::Hasher,
@@ -46,10 +47,10 @@ impl<T: Read> Read for Hashing<T> {
 }
 
 impl TreeFile {
-    /// Writes it.
+    /// Writes the tree file to `into`.
     ///
     /// # Errors
-    /// The writer's.
+    /// Fails if writing fails.
     pub fn write(&self, into: impl Write) -> io::Result<()> {
         let mut into = Hashing { inner: into, hasher: blake3::Hasher::new() };
         into.write_all(&MAGIC)?;
@@ -60,10 +61,10 @@ impl TreeFile {
         into.inner.flush()
     }
 
-    /// Reads it.
+    /// Reads and verifies a tree file.
     ///
     /// # Errors
-    /// The reader's, and `InvalidData` when these are not the bytes that were written.
+    /// Returns `InvalidData` if the file is damaged, or the reader's error.
     pub fn read(from: impl Read) -> io::Result<Self> {
         let damaged =
             || io::Error::new(ErrorKind::InvalidData, "the file with the saved Merkle tree is damaged");

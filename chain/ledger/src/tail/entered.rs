@@ -1,5 +1,5 @@
-//! What the blocks of a batch have entered into the indexes whose entries are set once. Each block's entries are sorted by
-//! themselves while the processor has them at hand; the blocks are merged only as they are written.
+//! A batch's entries for the indexes that are stored as runs. Each block's entries are sorted separately
+//! while they are in the CPU cache, and the blocks are merged only when they are written.
 
 use crate::state_and_index_updates::{RunKey, RunValue};
 use std::cmp::Reverse;
@@ -8,11 +8,11 @@ use std::collections::binary_heap::PeekMut;
 
 pub(super) type Row = (RunKey, RunValue);
 
-/// Of consecutive heights. No key is there twice.
+/// The sorted index rows of consecutive blocks, one list per block. No key occurs twice.
 #[derive(Default)]
 pub(super) struct Entered(Vec<Box<[Row]>>);
 
-/// How many rows of each block have been taken.
+/// The number of rows of each block that have already been written.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Taken(Vec<usize>);
 
@@ -36,7 +36,8 @@ impl Entered {
         })
     }
 
-    /// The keys from `first` to `last`, both included: the last block's first, and those of a block descending.
+    /// Iterates over the keys from `first` to `last`, both included, newest block first and descending within
+    /// each block.
     pub(super) fn latest(&self, first: RunKey, last: RunKey) -> impl Iterator<Item = &RunKey> {
         self.0.iter().rev().flat_map(move |rows| {
             let rows = &rows[rows.partition_point(|row| row.0 < first)..];
@@ -44,7 +45,7 @@ impl Entered {
         })
     }
 
-    /// The rows that have not been taken yet, ascending; each counts as taken once it is given.
+    /// Merges the rows that are not taken yet in ascending order, and marks each returned row as taken.
     pub(super) fn rest<'a>(&'a self, Taken(taken): &'a mut Taken) -> impl Iterator<Item = &'a Row> {
         taken.resize(self.0.len(), 0);
         let head = |block: usize, at: usize| Some(Reverse((self.0[block].get(at)?, block)));
@@ -69,7 +70,8 @@ mod tests {
     use crate::store::Index;
     use std::collections::BTreeMap;
 
-    /// Blocks of 0 to 11 rows, and the same as one map. Keys of an account differ only behind its name, and ascend by heights.
+    /// Builds blocks of 0 to 11 rows, and one map with the same rows. An account's keys share its id as a
+    /// prefix, and ascend by height.
     fn both() -> (Entered, BTreeMap<RunKey, RunValue>) {
         let (mut entered, mut all) = (Entered::default(), BTreeMap::new());
         for height in 0..30u8 {

@@ -1,4 +1,4 @@
-//! Export and import: nothing is lost, nothing forged gets in, and what was stopped goes on.
+//! Tests that export and import lose nothing, reject forged blocks, and resume after an interruption.
 
 use super::*;
 use crate::tools::{
@@ -8,7 +8,7 @@ use crate::tools::{
 use std::io::{Read, Seek};
 use std::ops::ControlFlow;
 
-/// The validators change here, and the epoch with them.
+/// The height at which the validator set changes and the epoch ends.
 const CHANGE: Height = Height(4);
 
 fn go_on(_: Stage, _: u64, _: u64) -> ControlFlow<()> {
@@ -19,7 +19,7 @@ fn empty(seed: u64) -> Opened {
     memory(&MemDisk::new(seed), &MemoryStore::default()).unwrap()
 }
 
-/// Eight blocks, two epochs; the second block is proven by its child's certificate (R22).
+/// Commits eight blocks in two epochs. The second block is proven by its child's certificate (R22).
 pub(super) fn chain(ledger: &mut Ledger) {
     commit_next(ledger).unwrap();
     let tip = ledger.tip().clone();
@@ -178,7 +178,7 @@ fn no_changed_bit_gets_in() {
     }
 }
 
-/// Every checksum is right, as its writer is the forger.
+/// Forged blocks are rejected even though the forger has written valid checksums.
 #[test]
 fn no_forged_block_gets_in() {
     let source = source();
@@ -241,7 +241,7 @@ fn no_forged_block_gets_in() {
             other => panic!("{what}: {other}"),
         };
         assert_eq!((at, copy.ledger.tip().height), ((5, Height(6)), Height(5)), "{what}");
-        // The refusal left nothing behind: the honest one is taken.
+        // The rejection left nothing behind, so the honest archive can still be imported.
         import(&mut copy.ledger, written(1, &honest).as_slice(), 0, &mut go_on).unwrap();
         assert_eq!(summary(&copy), summary(&source), "{what}");
     }

@@ -1,8 +1,8 @@
-//! What a certificate and its path of headers must say before a block becomes final.
+//! Tests of the checks on a certificate and its header path before a block is committed.
 
 use super::*;
 
-/// Three blocks, each on the one before, executed but not committed.
+/// Executes a chain of three blocks without committing them.
 fn three(ledger: &mut Ledger) -> [(Block, BlockResult); 3] {
     let tip = ledger.tip().clone();
     let (mut parent, mut result) = (tip.block, tip.result);
@@ -77,7 +77,8 @@ fn a_height_or_epoch_that_does_not_follow_the_tip_is_refused() {
     }
 }
 
-/// R36: what others certified and this node did not get is no fault of the certificate.
+/// A certified result that differs from this node's own is reported as divergence, not as an invalid
+/// certificate (R36).
 #[test]
 fn another_result_than_the_own_one_is_told_apart() {
     let mut opened = memory(&MemDisk::new(32), &MemoryStore::default()).unwrap();
@@ -102,8 +103,8 @@ fn another_result_than_the_own_one_is_told_apart() {
     ledger.commit(second.hash(), List::default(), certify(&second, &second_result)).unwrap();
 }
 
-/// R47b: a loss of power takes the last block if nothing was synced since it was settled, and no other; its body is there.
-/// The store, which loses nothing here, never has what the journal lost.
+/// A power loss removes only the last commit, and only if it was not synced. Its body survives. The store,
+/// which loses nothing in this test, never holds a commit that the journal lost (R47b).
 #[test]
 fn r47b_only_the_last_settled_block_may_be_lost_and_the_store_is_never_ahead() {
     for synced in [false, true] {

@@ -1,4 +1,5 @@
-//! Damage and its repair: what is kept for opening, what is found while running, scrubbing, the probe, rot.
+//! Tests of damage and its repair: the saved Merkle tree, damage found at run time, the scrub, the probe and
+//! bit rot.
 
 use super::storage::committed_to;
 use super::*;
@@ -22,7 +23,7 @@ fn opening_takes_the_kept_tree_and_reads_the_state_when_it_does_not_fit() {
     commit_next(&mut again.ledger).unwrap();
     let whole = summary(&again);
     drop(again);
-    // Any bit of it.
+    // Flip bits at many offsets of the saved tree.
     for at in (0..).step_by(97) {
         let mut fits = false;
         store.damage_tree(|bytes| {
@@ -38,7 +39,7 @@ fn opening_takes_the_kept_tree_and_reads_the_state_when_it_does_not_fit() {
     }
 }
 
-/// The tree of another state, with a right checksum, is found by its root.
+/// A saved tree of another state is rejected by its root, even with a valid checksum.
 #[test]
 fn a_kept_tree_of_another_state_is_not_believed() {
     let (disk, store) = (MemDisk::new(57), MemoryStore::default());
@@ -63,7 +64,7 @@ fn damage_found_while_running_stops_the_ledger_and_the_next_opening_mends_it() {
     committed_to(&mut opened.ledger, 8);
     opened.ledger.checkpoint().unwrap();
     let whole = summary(&opened);
-    // With a checksum that fits, so that only the root tells.
+    // The forged entry has a valid checksum, so only the state root reveals it.
     let key = StateKey::Account(id(30));
     let forged = state_and_index_updates::state_entry(&key, &StateValue::Account(Account::default()));
     store.set(Table::State, &key.hash().0, Some(&forged)).unwrap();
@@ -172,7 +173,7 @@ fn a_note_on_damage_is_short() {
     assert_eq!(store.damaged(), None);
 }
 
-/// After a crash somebody else looks first; what that one warns of is moved aside and made again.
+/// After a crash, the probe checks the store first. A store that it rejects is moved aside and rebuilt.
 #[test]
 fn a_store_that_was_not_closed_is_probed() {
     let folder = tempfile::tempdir().unwrap();
@@ -204,8 +205,8 @@ fn a_store_that_was_not_closed_is_probed() {
     assert_eq!(summary(&opened), whole);
 }
 
-/// With a snapshot in place sled opens without reading its log: damage shows later, while the state is read,
-/// and such a database can't even be emptied.
+/// If sled has a snapshot, it opens without reading its log. Damage then shows only when the state is read,
+/// and such a database cannot even be emptied.
 #[test]
 fn rot_in_the_files_of_sled_is_found_by_opening_or_scrub_and_mended() {
     const PLACES: usize = 8;
@@ -247,7 +248,7 @@ fn rot_in_the_files_of_sled_is_found_by_opening_or_scrub_and_mended() {
     assert!(mended > 0, "no place that was damaged is in use");
 }
 
-/// sled loses pages of a file that rots, and says nothing.
+/// sled silently loses pages of a damaged file, which must cause an error and not a "not found" result.
 #[test]
 fn what_a_store_lost_is_never_not_found() {
     type Read = fn(&Opened) -> Result<(), LedgerError>;
@@ -265,7 +266,7 @@ fn what_a_store_lost_is_never_not_found() {
         read(&memory(&disk, &store).unwrap()).unwrap();
         assert!(store.get(table, key).unwrap().is_some(), "{table:?}");
         store.set(table, key, None).unwrap();
-        // Opening may notice it already, by what it reads itself.
+        // Opening may already detect the loss in the entries that it reads.
         let opened = match memory(&disk, &store) {
             Ok(opened) if opened.report.rebuilt.is_none() => {
                 read(&opened).unwrap_err();
@@ -337,7 +338,7 @@ fn an_account_holds_what_it_says() {
     assert!(error.to_string().contains("0 of the 1 balances"), "{error}");
 }
 
-/// With a checksum that fits, as a page has it that lost its last changes.
+/// A stale value with a valid checksum, as in a page that lost its last changes, is detected.
 #[test]
 fn an_older_value_is_not_taken_for_the_state() {
     let (disk, store) = (MemDisk::new(66), MemoryStore::default());
@@ -357,7 +358,7 @@ fn an_older_value_is_not_taken_for_the_state() {
     assert!(memory(&disk, &store).unwrap().report.rebuilt.is_some());
 }
 
-/// No page is missing, wherever the writer was, whatever is indexed.
+/// No page of an index run is missing after a crash at any point, at any index level.
 #[test]
 fn runs_are_whole_after_every_crash_and_change_of_the_index() {
     use IndexLevel::{Full, None, Tx};

@@ -1,4 +1,5 @@
-//! Changes of the validators: where an epoch ends, who may join, and reading it back (R45, R46, R46b).
+//! Tests of validator set changes: where an epoch ends, which validators may join, and reading epochs back
+//! (R45, R46, R46b).
 
 use super::*;
 use quorate_types::decision::DecisionError;
@@ -59,7 +60,7 @@ fn r45_the_block_that_changes_the_set_is_the_last_of_its_epoch() {
     assert_eq!(opened.reader.get(&seated).unwrap(), Some(StateValue::Seated(Epoch(1))));
 }
 
-/// Why a block with this change is refused on the tip.
+/// Returns the reason why a block with this validator set change is rejected on the tip.
 fn refusal(ledger: &Ledger, leaves: Option<u16>, joins: Option<(u16, u16)>) -> Option<DecisionError> {
     let tip = ledger.tip();
     let parent = (tip.block, &tip.result);
@@ -107,7 +108,7 @@ fn r46b_a_consensus_key_is_seated_once() {
     assert_eq!(refusal(&opened.ledger, Some(3), Some((3, 3))), used(3));
 }
 
-/// What anyone can ask about epochs, of every height that there is and the ones around.
+/// Returns the answers to all epoch queries, for every existing height and epoch and a few beyond.
 fn epochs(reader: &Reader) -> Vec<String> {
     let heights = (0..=reader.tip().height.0 + 2).map(|h| format!("{:?}", reader.validators_at(Height(h))));
     let ends = (0..=reader.tip().epoch.0 + 1)
@@ -165,7 +166,8 @@ fn epochs_are_read_back_after_any_loss_of_the_store() {
         assert_eq!((summary(&again), epochs(&again.reader)), before);
         assert_eq!(again.ledger.executed(again.ledger.tip().block).unwrap().result, before.0.0.result);
     };
-    // The store holds more than its checkpoint says, as sled may; then no more; then nothing at all.
+    // First the store is ahead of its checkpoint, as sled can be. Then it matches the checkpoint, and finally
+    // it is empty.
     check(&store, 8);
     check(&store, 0);
     check(&MemoryStore::default(), 14);

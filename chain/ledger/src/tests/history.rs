@@ -1,4 +1,4 @@
-//! What a chain leaves to its successor.
+//! Tests of the final state and the block history that a chain leaves to its successor.
 
 use super::*;
 use crate::tools::{End, History, HistoryError, LastBlock, PastBlock, Stage, end, write_history};
@@ -14,7 +14,8 @@ fn empty() -> Ledger {
     memory(&MemDisk::new(1), &MemoryStore::default()).unwrap().ledger
 }
 
-/// A ledger that lacks the last two of so many blocks, and all of them as another one has committed them.
+/// Returns a ledger that lacks the last two of `count` blocks, and all the blocks as another ledger has
+/// committed them.
 fn behind(count: usize) -> (Ledger, Vec<PastBlock>) {
     let (mut ahead, mut behind) = (empty(), empty());
     (2..count).for_each(|_| drop(commit_next(&mut behind).unwrap()));
@@ -93,7 +94,7 @@ fn no_changed_byte_of_a_history_is_believed_or_overlooked() {
         blake3::hash(&bytes).to_string(),
         "0fc16a6c5c8c08fea912c60d2c7806c90fe8ce920604e4f0c702ff036e6fc11e"
     );
-    // Among them lengths far above the longest record.
+    // Some of these changes produce lengths far above the longest record.
     for (at, byte) in (0..).zip(bytes) {
         file.write_all_at(&[byte ^ 0x80], at).unwrap();
         let verdict = open().and_then(|history| history.verify(&mut go_on));

@@ -1,14 +1,14 @@
-//! What opening notices, says, and mends at once.
+//! Tests of the damage that opening a ledger detects, reports and repairs.
 
 use super::*;
 use crate::tools::{Stage, ToolError, repair_index};
 use std::fs;
 use std::ops::ControlFlow;
 
-/// What two ledgers of one chain agree on.
+/// The data that two ledgers of the same chain must agree on.
 type Summary = (Tip, Vec<CommittedBlock>, Vec<Option<AccountRecord>>);
 
-/// A folder with some blocks, closed in peace, and what it reads as.
+/// Returns a cleanly closed data directory with `blocks` blocks, and a summary of its content.
 fn closed(blocks: usize) -> (tempfile::TempDir, Summary) {
     let folder = tempfile::tempdir().unwrap();
     let mut opened = Ledger::open(folder.path(), &genesis()).unwrap();
@@ -63,7 +63,7 @@ fn a_damaged_chain_file_is_named_and_may_be_removed() {
         assert!(matches!(tool, Err(ToolError::Ledger(LedgerError::ChainFile(_)))), "{tool:?}");
     }
     fs::remove_file(&path).unwrap();
-    // The journal knows whose it is.
+    // The journal's segment headers also name the chain.
     let other = GenesisState { chain: ChainId([8; 32]), ..genesis() };
     let refused = Ledger::open(folder.path(), &other).unwrap_err();
     assert!(refused.to_string().contains("belongs to the chain"), "{refused}");

@@ -1,4 +1,4 @@
-//! Blocks beside the tip: whose state they follow, dropping them, and how many there may be.
+//! Tests of executed but uncommitted blocks: their parent states, discarding them, and their limit.
 
 use super::*;
 use quorate_types::execution::BlockError;
@@ -15,7 +15,7 @@ fn empty(height: u64, parent: BlockHash, parent_result: &BlockResult, salt: u64)
     block
 }
 
-/// `count` empty blocks, each on the one before, executed from the tip on.
+/// Executes a chain of `count` empty blocks on the tip.
 fn chain(ledger: &mut Ledger, count: usize) -> Vec<(Block, BlockResult)> {
     let tip = ledger.tip().clone();
     let (mut parent, mut result) = (tip.block, tip.result);

@@ -1,8 +1,8 @@
-//! The transaction with which an account used a nonce.
+//! Tests of finding a transaction by account and nonce.
 
 use super::*;
 
-/// Where it was found.
+/// Returns the height and block index of the transaction with which an account used a nonce.
 fn place(reader: &Reader, account: AccountId, nonce: u64) -> Option<(u64, u32)> {
     let found = reader.sent(account, Nonce(nonce)).unwrap()?;
     assert_eq!((found.transaction.body().account, found.transaction.body().nonce), (account, Nonce(nonce)));

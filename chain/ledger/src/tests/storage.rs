@@ -1,4 +1,5 @@
-//! Writing behind, past states, opening by the kept tree, damage while running, index levels.
+//! Tests of background writes, past states, opening from the saved Merkle tree, damage at run time and index
+//! levels.
 
 use super::*;
 use crate::shared::{history, leaves};
@@ -111,7 +112,7 @@ fn the_store_lags_by_a_bounded_number_of_heights_and_bytes() {
             let (heights, bytes) =
                 inner.batches().fold((0, 0), |sum, batch| (sum.0 + batch.heights, sum.1 + batch.bytes));
             assert!(heights <= options.lag_heights, "{heights} at {height}");
-            // A batch is full with the block that fills it.
+            // A batch may exceed its limit by the block that fills it.
             assert!(bytes as u64 <= options.lag_bytes + 20_000, "{bytes} at {height}");
         }
         assert_eq!(opened.reader.block(Height(1)).unwrap().unwrap().block.header.height, Height(1));
@@ -266,7 +267,7 @@ fn a_page_of_history_has_an_end() {
     }
 }
 
-/// A reader looks by the runs of a moment, and what they were merged into has taken their place.
+/// A reader still finds every entry in its set of index runs after a merge has replaced them.
 #[test]
 fn who_reads_while_runs_are_merged_finds_everything() {
     let (disk, store) = (MemDisk::new(67), MemoryStore::default());
@@ -292,8 +293,8 @@ fn who_reads_while_runs_are_merged_finds_everything() {
     assert_eq!((remaining(), shared.failure()), (0, None));
 }
 
-/// The real threads over a real folder: readers at the tip and below see one height each, whatever the writer
-/// is at; what they saw is there after reopening.
+/// With real threads and a real directory, each read at or below the tip sees one consistent height while the
+/// writer commits. Everything that was read is still there after reopening.
 #[test]
 fn readers_beside_writer_and_commits_see_one_height() {
     let folder = tempfile::tempdir().unwrap();
@@ -350,7 +351,7 @@ fn held_of(height: u64) -> Holding {
     Holding { amount: Amount(height.into()), frozen: false }
 }
 
-/// Blocks that touch one leaf over and over, with deletions: the tree of every kept height stays provable.
+/// Blocks repeatedly add and delete entries of one leaf, and every retained height can still be proven.
 #[test]
 fn a_past_height_is_proven_though_its_leaf_was_split_and_joined() {
     let (disk, store) = (MemDisk::new(61), MemoryStore::default());
@@ -363,7 +364,7 @@ fn a_past_height_is_proven_though_its_leaf_was_split_and_joined() {
         block.header.transaction_count = 0;
         block.header.transactions_root = transactions_root(&[]);
         opened.ledger.execute(&block).unwrap();
-        // What no instruction does yet: entries appear and go.
+        // Add and remove entries directly, in a pattern that no instruction produces.
         let mut changes: Changes = (0..40u8)
             .filter(|i| (u64::from(*i) + height).is_multiple_of(3))
             .map(|i| {

@@ -1,4 +1,4 @@
-//! Verifying finds whatever is damaged and changes nothing; repairing keeps everything that is whole.
+//! Tests that verification finds all damage and changes nothing, and that repair keeps all intact data.
 
 use super::archives::chain;
 use super::journal::{Disk, Journal, Options, Owner, SEGMENT_HEADER_BYTES};
@@ -26,7 +26,8 @@ fn all(disk: &MemDisk, store: &MemoryStore) -> Verified {
     looked_at(disk, store, &VerifyOptions::default())
 }
 
-/// The chain of [`chain`], durable in the store up to height 8, with three more blocks and one body above the tip; where its journal ends.
+/// Stores the blocks of [`chain`] with a checkpoint at height 8, then three more blocks and one uncommitted
+/// body. Also returns the offset of the journal's end.
 fn stored(seed: u64) -> (MemDisk, MemoryStore, u64) {
     let (disk, store) = (MemDisk::new(seed), MemoryStore::default());
     let mut opened = memory(&disk, &store).unwrap();
@@ -103,7 +104,7 @@ fn r54_forged_changes_in_the_journal_are_found() {
     assert!(matches!(walk(&opened), Err(LedgerError::Damaged { height: Height(1), .. })));
 }
 
-/// Each with fitting checksums, in a store that opens.
+/// The audit finds forged entries that have valid checksums, in a store that opens normally.
 #[test]
 fn r54_an_audit_finds_what_an_intruder_has_written_into_the_store() {
     fn epoch(store: &MemoryStore, epoch: u64, first: u64, seats: u16) {
@@ -169,7 +170,7 @@ fn a_whole_ledger_is_whole_and_stays_as_it_is() {
 #[test]
 fn an_unsynced_tail_is_no_damage_and_is_left_alone() {
     let (disk, store, end) = stored(71);
-    // Of what was being written only a later part has reached the disk.
+    // Only a later part of an interrupted write has reached the disk.
     disk.damage(Path::new(SEGMENT), end + 1024, &[0x51; 20]).unwrap();
     let before = disk.contents(Path::new(SEGMENT)).unwrap();
     let verified = all(&disk, &store);
@@ -185,7 +186,7 @@ fn every_changed_bit_of_the_journal_is_found() {
     for at in places {
         let byte = disk.contents(Path::new(SEGMENT)).unwrap()[at as usize];
         disk.damage(Path::new(SEGMENT), at, &[byte ^ (1 << (at % 8))]).unwrap();
-        // Another format's number is told from damage by nobody.
+        // Damage to the version field looks like another format, so verification may also fail.
         let store: Box<dyn Store> = Box::new(store.clone());
         let disk_again: Arc<dyn Disk> = Arc::new(disk.clone());
         let options = VerifyOptions::default();
@@ -227,7 +228,7 @@ fn all_damage_is_told_with_the_height_from_which_on_and_what_is_still_good() {
     assert_eq!(findings.remedy(), Remedy::Import);
 }
 
-/// Whole records with wrong content, as a mistaken or malicious program would leave them.
+/// Verification finds intact records with wrong content, as a faulty or malicious program would write them.
 #[test]
 fn what_certificates_and_roots_do_not_prove_is_found() {
     type Change = fn(&mut CommitRecord);
@@ -386,7 +387,7 @@ fn a_folder_is_verified_counted_executed_again_and_repaired() {
     assert_eq!(counted.state["parameters"].entries, 1);
     assert!(counted.bytes_per_transaction() > counted.journal_bytes_per_transaction());
 
-    // sled's files are gone: what the journal has makes them again, and the old ones are kept.
+    // sled's files are destroyed. The store is rebuilt from the journal, and the old files are kept.
     std::fs::write(data.join("state/sled/db"), b"garbage").unwrap();
     std::fs::write(data.join("state/sled/conf"), b"garbage").unwrap();
     let verified = verify(data, &genesis(), &VerifyOptions::default(), &mut go_on).unwrap();

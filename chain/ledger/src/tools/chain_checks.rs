@@ -1,4 +1,4 @@
-//! What a block must follow from, and what must prove it: for all tools the same.
+//! The checks that all ledger tools use to verify a block against its parent and its certificate.
 
 use crate::tip::Tip;
 use quorate_types::block::{Block, BlockResult, Header};
@@ -10,40 +10,41 @@ use quorate_types::state::tree;
 use quorate_types::validator::ValidatorSet;
 use std::sync::Arc;
 
-/// Why a block is not the proven next one.
+/// The reason why a block is not the certified successor of the previous one.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LinkError {
-    /// It is of another height.
+    /// The block does not have the next height.
     #[error("the block has the unexpected height {0}")]
     Height(Height),
-    /// Its parent is another block.
+    /// The block's parent hash is not that of the previous block.
     #[error("the block's parent hash does not match the previous block")]
     Parent,
-    /// Its header says another result of its parent.
+    /// The block's header states a different execution result for the previous block.
     #[error("the block's header does not match the previous block's execution result")]
     ParentResult,
-    /// Its transactions are not those of its header.
+    /// The block's transactions do not match its header.
     #[error("the block's transactions do not match its header")]
     Transactions,
-    /// Header, result, path or signatures do not fit.
+    /// The commit certificate is invalid, or does not match the block's header, result or header path.
     #[error("the block's commit certificate is invalid: {0}")]
     Certificate(#[from] CertificateError),
-    /// The certified result changes the validators to a set that is not the one known of.
+    /// The next validator set does not match the hash in the block's certified result.
     #[error("the next validator set does not match the hash in the block's execution result")]
     NextValidators,
 }
 
-/// The block before: what the next one must follow from.
+/// The facts about the previous block against which the next one is verified.
 #[derive(Clone, Debug)]
 pub(super) struct Link {
     pub(super) height: Height,
-    /// The block and its result; not known behind damage.
+    /// The hashes of the previous block and of its result, or `None` if damage has made them unknown.
     pub(super) parent: Option<(BlockHash, ResultHash)>,
-    /// Who certifies the next block; not known behind damage that may have hidden a change.
+    /// The epoch and validator set that certify the next block, or `None` if damage may have hidden a set
+    /// change.
     pub(super) voters: Option<(Epoch, Arc<ValidatorSet>)>,
 }
 
-/// What is said to prove a block.
+/// A block with the result and the certificate that are claimed to prove it.
 pub(super) struct Proof<'a> {
     pub(super) block: &'a Block,
     pub(super) result: &'a BlockResult,
@@ -68,8 +69,9 @@ impl Link {
         }
     }
 
-    /// Whether the block is the next one, whole, and certified by the validators of its epoch (R1, R2, R22).
-    /// Signatures are verified strictly. What is not known of the block before is not compared.
+    /// Checks that the block is the next one, is complete, and is certified by its epoch's validators (R1,
+    /// R2, R22). Signatures are verified strictly. Checks that need an unknown fact about the previous block
+    /// are skipped.
     pub(super) fn check(&self, chain: ChainId, proof: &Proof<'_>) -> Result<(), LinkError> {
         let header = &proof.block.header;
         if header.height != self.height.next() {
@@ -96,7 +98,8 @@ impl Link {
         Ok(certified.verify(*epoch, validators, chain)?)
     }
 
-    /// On to the block, whose result binds the next validators: `change` if it ended its epoch, else the same.
+    /// Advances to a block, and checks that its result commits to the next validator set. `change` is the new
+    /// epoch and set if the block ended its epoch.
     pub(super) fn follow(
         &mut self,
         block: &Block,

@@ -1,4 +1,4 @@
-//! Why a tool ends early.
+//! The errors of the ledger tools.
 
 use super::archive::ArchiveError;
 use super::chain_checks::LinkError;
@@ -6,70 +6,71 @@ use crate::error::LedgerError;
 use quorate_types::ids::{BlockHash, ChainId, Height};
 use std::path::PathBuf;
 
-/// Why a tool ends early. The text is for the operator.
+/// The reason why a ledger tool failed. The messages are written for operators.
 #[derive(Debug, thiserror::Error)]
 pub enum ToolError {
     /// The ledger failed, is locked, or is of another chain.
     #[error(transparent)]
     Ledger(#[from] LedgerError),
-    /// There is nothing to look at.
+    /// The data directory contains no ledger.
     #[error(
         "there is no ledger in {0}. Check that this is the `data` directory of a node that has been started \
          before"
     )]
     NoLedger(PathBuf),
-    /// [`Progress`](super::Progress) said so.
+    /// The [`Progress`](super::Progress) callback cancelled the tool.
     #[error("the command was interrupted before it finished. No data was damaged")]
     Interrupted,
-    /// The archive can't be read, or not written.
+    /// The archive could not be read or written.
     #[error(transparent)]
     Archive(#[from] ArchiveError),
-    /// A block of the archive does not prove itself.
+    /// A block of the archive failed verification.
     #[error("archive record {record} at byte {offset}: block {height} is rejected: {why}")]
     Refused {
         /// Number of the record, from 0.
         record: u64,
-        /// Where it begins in the stream.
+        /// The record's byte offset in the archive.
         offset: u64,
         /// The block's height.
         height: Height,
-        /// What does not hold.
+        /// The check that failed.
         why: LinkError,
     },
-    /// The own execution of a certified block gave something else, or the ledger failed with it.
+    /// Executing a certified block gave a different result, or the ledger failed while importing it.
     #[error("archive record {record} at byte {offset}: cannot import block {height}: {source}")]
     Import {
         /// Number of the record, from 0.
         record: u64,
-        /// Where it begins in the stream.
+        /// The record's byte offset in the archive.
         offset: u64,
         /// The block's height.
         height: Height,
-        /// What the ledger said.
+        /// The ledger's error.
         source: LedgerError,
     },
     /// The archive is of another chain.
     #[error("the archive is for the chain {found}, but the ledger is for {expected}")]
     OtherChain {
-        /// The ledger's.
+        /// The ledger's chain id.
         expected: ChainId,
-        /// The archive's.
+        /// The archive's chain id.
         found: ChainId,
     },
-    /// The archive has another block at a height of the ledger: one of the two is not of this chain.
+    /// The archive and the ledger have different blocks at the same height, so one of them is not from this
+    /// chain.
     #[error(
         "the archive conflicts with the ledger at height {height}: the archive has the block {archived}, \
          but the ledger has {own}"
     )]
     Fork {
-        /// Where they differ.
+        /// The height at which the blocks differ.
         height: Height,
-        /// The archive's block.
+        /// The hash of the archive's block.
         archived: BlockHash,
-        /// The ledger's block.
+        /// The hash of the ledger's block.
         own: BlockHash,
     },
-    /// The archive begins above what the ledger can take next.
+    /// The archive starts above the next height that the ledger needs.
     #[error(
         "the archive begins at height {first}, but the ledger needs block {next} next. Import an archive \
          with the earlier blocks first"
@@ -77,43 +78,43 @@ pub enum ToolError {
     Gap {
         /// The archive's first height.
         first: Height,
-        /// The height that the ledger can take.
+        /// The next height that the ledger needs.
         next: Height,
     },
-    /// The heights that are asked for are not there.
+    /// The requested range of heights is not within the ledger.
     #[error("the heights {from} to {to} are not a range within the ledger, whose last block is {tip}")]
     Heights {
-        /// The first one asked for.
+        /// The first requested height.
         from: Height,
-        /// The last one.
+        /// The last requested height.
         to: Height,
-        /// The ledger's last.
+        /// The height of the ledger's last block.
         tip: Height,
     },
-    /// A block of the own ledger does not prove itself: it is not handed on.
+    /// A block of this node's own ledger failed verification, so it was not exported.
     #[error("block {height} of this ledger fails verification ({why}). Run `quorate ledger verify`")]
     Unproven {
-        /// Which one.
+        /// The height of the invalid block.
         height: Height,
-        /// What does not hold.
+        /// The check that failed.
         why: LinkError,
     },
-    /// The journal, which the store would be made from, is damaged.
+    /// The state store cannot be rebuilt, because the journal is damaged.
     #[error(
         "cannot rebuild the state store, because the journal is damaged in {places} places. The first is: \
          {first}. Nothing was changed. Run `quorate ledger verify` for details, then replace the ledger as \
          docs/operating/ledger-tools.md describes"
     )]
     JournalDamaged {
-        /// How many places.
+        /// The number of damaged places in the journal.
         places: u64,
-        /// The first of them.
+        /// A description of the first damaged place.
         first: String,
     },
 }
 
 impl ToolError {
-    /// Of work that the tool's progress may have stopped.
+    /// Converts the error of a long-running ledger call, and maps a cancellation to `ToolError::Interrupted`.
     pub(super) fn of_long_work(error: LedgerError) -> Self {
         match error {
             LedgerError::Interrupted => Self::Interrupted,

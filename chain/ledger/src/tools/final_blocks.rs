@@ -1,4 +1,5 @@
-//! The end of a chain that has lost its quorum (R49): its last blocks executed without certificates, and the state after them.
+//! Computes the end of a chain that has lost its quorum (R49). It executes the last blocks, which have no
+//! certificates, and returns the resulting state.
 
 use super::error::ToolError;
 use super::history::PastBlock;
@@ -12,19 +13,20 @@ use quorate_types::Block;
 use quorate_types::state::{StateKey, StateValue};
 use std::collections::BTreeMap;
 
-/// What a chain leaves to its successor.
+/// The last blocks and the final state that a chain leaves to its successor.
 #[derive(Debug)]
 pub struct End {
     /// The blocks above the ledger's tip, ascending.
     pub blocks: Vec<PastBlock>,
-    /// All of the state after them. Whoever uses it compares it with the root.
+    /// The whole state after these blocks. The caller must compare it with the state root.
     pub entries: BTreeMap<StateKey, StateValue>,
 }
 
-/// Executes blocks upward from the tip and reads the whole state. Nothing is committed.
+/// Executes the blocks in `last` on top of the tip, and returns the whole resulting state. Nothing is
+/// committed.
 ///
 /// # Errors
-/// When a block does not follow from the one before or its result; else those of the ledger.
+/// Fails if a block does not match its predecessor's hash or result, or if the ledger fails.
 pub fn end<'a>(
     ledger: &mut Ledger,
     last: impl IntoIterator<Item = &'a Block>,

@@ -1,16 +1,17 @@
-//! What an operator does with the ledger of a stopped node. Each takes the ledger's lock.
+//! Tools that an operator runs on the ledger of a stopped node. Each takes the ledger's lock, except for
+//! creating a backup.
 //!
-//! | file | what |
+//! | file | content |
 //! | --- | --- |
-//! | `verify/` | finds everything that is damaged; changes nothing |
-//! | `stats.rs` | what a ledger holds; changes nothing |
-//! | `repair.rs` | the store made again from the journal |
-//! | `archive/` | blocks with their certificates as a stream: format, export, import |
-//! | `backup/` | a base and the blocks above it as a stream; made without the lock, while the node runs |
-//! | `final_blocks.rs` `history/` | what a chain leaves to its successor: the last state; all blocks, to be read in place |
-//! | `chain_checks.rs` | what a block must follow from |
-//! | `pages.rs` | all entries of a table, past damaged ones |
-//! | `error.rs` | why a tool ends early |
+//! | `verify/` | finds all damage, and changes nothing |
+//! | `stats.rs` | counts the ledger's content, and changes nothing |
+//! | `repair.rs` | rebuilds the state store from the journal |
+//! | `archive/` | exports and imports blocks with their certificates |
+//! | `backup/` | a state snapshot and the blocks above it, created while the node runs |
+//! | `final_blocks.rs` `history/` | the final state and the block history for a successor chain |
+//! | `chain_checks.rs` | verifies a block against its parent and its certificate |
+//! | `pages.rs` | iterates over a table, continuing past damaged entries |
+//! | `error.rs` | the errors of the tools |
 
 mod archive;
 mod backup;
@@ -58,27 +59,27 @@ pub fn is_in_use(data: &Path, chain: ChainId) -> bool {
     matches!(journal, Err(journal::Error::Locked { .. }))
 }
 
-/// What a tool is busy with.
+/// The stage of a tool's work, which also determines the unit of its progress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stage {
-    /// Looking through the journal, bytes.
+    /// Scanning the journal. Progress is in bytes.
     Journal,
-    /// Looking through the store, entries.
+    /// Scanning the state store. Progress is in entries.
     Store,
-    /// Making the store again, blocks.
+    /// Rebuilding the state store. Progress is in blocks.
     Rebuild,
-    /// Writing blocks into an archive, blocks.
+    /// Writing blocks to an archive. Progress is in blocks.
     Export,
-    /// Reading what an archive holds already, bytes.
+    /// Reading an existing archive. Progress is in bytes.
     Archive,
-    /// Executing and committing blocks of an archive, bytes of it.
+    /// Executing and committing an archive's blocks. Progress is in bytes of the archive.
     Import,
 }
 
-/// Hears how far a tool has come, and may stop it.
+/// A callback that receives a tool's progress, and may cancel the tool.
 pub trait Progress {
-    /// `done` of `total` of a stage, in the stage's unit; a `total` of 0 is not known. `Break` stops the tool at
-    /// a point where nothing is half-written.
+    /// Reports that `done` of `total` units of a stage are complete. A `total` of 0 means unknown. Returning
+    /// `Break` stops the tool at a point where nothing is partly written.
     fn at(&mut self, stage: Stage, done: u64, total: u64) -> ControlFlow<()>;
 }
 
@@ -88,7 +89,7 @@ impl<F: FnMut(Stage, u64, u64) -> ControlFlow<()>> Progress for F {
     }
 }
 
-/// Says how far it is; an error when that stops the tool.
+/// Reports progress, and returns `Interrupted` if the callback cancels the tool.
 fn tell(progress: &mut dyn Progress, stage: Stage, done: u64, total: u64) -> Result<(), ToolError> {
     match progress.at(stage, done, total) {
         ControlFlow::Continue(()) => Ok(()),
@@ -96,12 +97,13 @@ fn tell(progress: &mut dyn Progress, stage: Stage, done: u64, total: u64) -> Res
     }
 }
 
-/// Where the store is in a data folder.
+/// Returns the directory of the state store within a data directory.
 fn store_folder(data: &Path) -> PathBuf {
     data.join("state")
 }
 
-/// Takes the lock of the ledger in a data folder, if there is one of this chain.
+/// Locks the ledger in a data directory and opens its journal for a scan. Fails if there is no ledger of this
+/// chain.
 fn survey(data: &Path, genesis: &GenesisState) -> Result<Survey, ToolError> {
     let chain = genesis.chain;
     let folder = journal_folder(data);

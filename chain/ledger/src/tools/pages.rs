@@ -1,19 +1,19 @@
-//! All entries of a table in order, past those that are damaged.
+//! Iterates over all entries of a table in order, continuing past damaged ones.
 
 use crate::error::StoreError;
 use crate::store::{PAGE, Pair, Store, Table, behind, guarded};
 
-/// Above every key of every table.
+/// A key that is greater than every key of every table.
 const ABOVE: [u8; 80] = [0xff; 80];
 
-/// Entries in ascending order of their keys. A damaged one is an error, and the next follows; after a failure of
-/// the store nothing does.
+/// An iterator over a table's entries in ascending key order. It yields an error for a damaged entry and
+/// continues, but ends after any other failure of the store.
 pub(super) struct Pages<'a> {
     store: &'a dyn Store,
     table: Table,
     from: Option<Vec<u8>>,
     page: std::vec::IntoIter<Pair>,
-    /// A damaged entry behind the page.
+    /// The error for a damaged entry that follows the current page.
     damaged: Option<StoreError>,
 }
 
@@ -26,7 +26,7 @@ impl<'a> Pages<'a> {
         guarded(|| self.store.range(self.table, first, last, PAGE))
     }
 
-    /// The next page: full, or up to the table's end or a damaged entry.
+    /// Loads the next page, which ends early at the end of the table or at a damaged entry.
     fn turn(&mut self, from: &[u8]) -> Result<(), StoreError> {
         let page = match self.range(from, &ABOVE) {
             Err(StoreError::Damaged { table, key }) => {
@@ -46,11 +46,11 @@ impl<'a> Pages<'a> {
         Ok(())
     }
 
-    /// The entries from `from` to the one before `key`, of which there are fewer than a page.
+    /// Reads the entries from `from` up to, but excluding, the damaged `key`. They are fewer than a page.
     fn before(&self, from: &[u8], key: &[u8]) -> Result<Vec<Pair>, StoreError> {
         let mut pairs = Vec::new();
         let mut first = from.to_vec();
-        // One at a time: no key is known that is just below another.
+        // Read one entry at a time, because the range is inclusive and the key just below `key` is unknown.
         while first.as_slice() < key {
             let next = guarded(|| self.store.range(self.table, &first, key, 1));
             match next {

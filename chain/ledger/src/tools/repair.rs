@@ -1,4 +1,4 @@
-//! The store made again from the journal.
+//! Rebuilds the state store from the journal.
 
 use super::error::ToolError;
 use super::{Progress, Stage, store_folder, survey, tell};
@@ -13,22 +13,23 @@ use quorate_types::genesis::GenesisState;
 use quorate_types::ids::Height;
 use std::path::{Path, PathBuf};
 
-/// What a repair did.
+/// A summary of a finished repair.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Repaired {
-    /// The ledger's tip.
+    /// The height of the ledger's last block after the repair.
     pub tip: Height,
-    /// Where the old store was moved; it may be removed. `None` if there was none.
+    /// The path to which the old store was moved, or `None` if there was none. It is safe to delete.
     pub aside: Option<PathBuf>,
-    /// What opening did.
+    /// The report from opening the ledger, which performed the rebuild.
     pub report: OpenReport,
 }
 
-/// Moves state and indexes aside and makes them again from the journal, which is looked through first: a store
-/// is never given up for a journal that can't replace it. Ended early, the next start or repair does the rest.
+/// Moves the state store aside and rebuilds it from the journal. The journal is scanned first, so that a
+/// store is never given up for a journal that cannot replace it. If the repair is interrupted, the next start
+/// or repair completes it.
 ///
 /// # Errors
-/// [`ToolError::JournalDamaged`] changes nothing.
+/// Returns [`ToolError::JournalDamaged`] if the journal is damaged, in which case nothing is changed.
 pub fn repair_index(
     data: &Path,
     genesis: &GenesisState,
@@ -62,7 +63,8 @@ pub fn repair_index(
     let move_aside = || SledStore::move_aside(&folder);
     let aside = folder.is_dir().then(move_aside).transpose();
     let aside = aside.map_err(|source| LedgerError::Io { path: folder.clone(), source })?;
-    // Opening takes the lock itself. A node that gets in between does the same.
+    // Release the lock, because opening takes it again. A node that starts in between performs the same
+    // rebuild.
     drop(survey);
     let mut watch = |height: Height| progress.at(Stage::Rebuild, height.0, blocks);
     // Rebuilding replays stored changes and executes no block, so it works whichever executor the chain uses.

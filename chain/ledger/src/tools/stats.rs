@@ -1,4 +1,4 @@
-//! What a ledger holds, and how much room that takes.
+//! Statistics on a ledger's content and its disk usage.
 
 use super::error::ToolError;
 use super::pages::Pages;
@@ -22,21 +22,21 @@ use std::path::Path;
 /// Entries between two reports of progress.
 const PROGRESS_ENTRIES: u64 = 4_096;
 
-/// What a kind of entries takes.
+/// The number and size of the entries of one kind.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct KindStats {
-    /// How many.
+    /// Number of entries.
     pub entries: u64,
     /// Bytes of keys and values, without what the store adds.
     pub bytes: u64,
 }
 
-/// What a ledger holds.
+/// Statistics on a ledger's blocks, state and disk usage.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Stats {
-    /// The last block.
+    /// The height of the last block.
     pub height: Height,
-    /// The epoch of the next one.
+    /// The epoch of the next block.
     pub epoch: Epoch,
     /// Committed transactions.
     pub transactions: u64,
@@ -44,17 +44,18 @@ pub struct Stats {
     pub failed: u64,
     /// The first block's time; `None` if there is none.
     pub first_ms: Option<TimestampMs>,
-    /// The last block's.
+    /// The last block's timestamp, or `None` if there is no block.
     pub last_ms: Option<TimestampMs>,
-    /// Height up to which the store was made durable last.
+    /// The height of the state store's last checkpoint.
     pub checkpoint: Option<Height>,
-    /// Journal files.
+    /// Number of journal segment files.
     pub segments: usize,
     /// Size of the journal files on disk in bytes, after compression and including preallocated space.
     pub journal_bytes: u64,
-    /// Bytes of bodies in them, of blocks that were never committed too.
+    /// Total size of the block bodies in the journal in bytes, including blocks that were never committed.
     pub body_bytes: u64,
-    /// Bytes of commits in them: certificates, results, receipts, changes.
+    /// Total size of the commit records in the journal, in bytes. They hold certificates, results, receipts
+    /// and changes.
     pub commit_bytes: u64,
     /// Bytes of the store's files.
     pub store_bytes: u64,
@@ -62,7 +63,7 @@ pub struct Stats {
     pub state: BTreeMap<String, KindStats>,
     /// Entries of the indexes by name.
     pub indexes: BTreeMap<String, KindStats>,
-    /// Places that could not be read; `verify` says which.
+    /// Number of places that could not be read. `verify` lists them.
     pub damaged: u64,
 }
 
@@ -85,23 +86,25 @@ impl Stats {
         self.state.values().chain(self.indexes.values()).map(|kind| kind.bytes).sum()
     }
 
-    /// Bytes in all files for each committed transaction; `None` without one.
+    /// Returns the disk bytes of journal and store per committed transaction, or `None` if there is no
+    /// transaction.
     #[must_use]
     pub const fn bytes_per_transaction(&self) -> Option<u64> {
         (self.journal_bytes + self.store_bytes).checked_div(self.transactions)
     }
 
-    /// Bytes of bodies and commits for each committed transaction; `None` without one.
+    /// Returns the bytes of block bodies and commit records per committed transaction, or `None` if there is
+    /// no transaction.
     #[must_use]
     pub const fn journal_bytes_per_transaction(&self) -> Option<u64> {
         (self.body_bytes + self.commit_bytes).checked_div(self.transactions)
     }
 }
 
-/// Counts what the ledger in a data folder holds. What is damaged is left out.
+/// Collects statistics on the ledger in a data directory. Damaged data is left out.
 ///
 /// # Errors
-/// When it can't be looked at.
+/// Fails if the ledger cannot be opened for reading.
 pub fn stats(data: &Path, genesis: &GenesisState, progress: &mut dyn Progress) -> Result<Stats, ToolError> {
     stats_with_journal(data, genesis, progress).map(|(stats, _)| stats)
 }
@@ -159,7 +162,7 @@ fn journal(
             }
             journal_records::CHANGES => stats.commit_bytes += bytes,
             kind => match journal_records::decode_commit(kind, &entry.payload) {
-                // Pruned, in a segment that stays.
+                // This block is pruned, but its segment still exists.
                 Ok(found) if journal_records::is_commit(kind) && found.commit.height <= stats.height => {}
                 Ok(found) if journal_records::is_commit(kind) => {
                     stats.commit_bytes += bytes;
@@ -238,13 +241,13 @@ fn tables(stats: &mut Stats, store: &dyn Store, progress: &mut dyn Progress) -> 
     tell(progress, Stage::Store, done, done)
 }
 
-/// What a kind of state entries is called: its variant's name, in lower case.
+/// Returns the name of a state key's kind, which is its variant's name in lower case.
 fn kind(key: &StateKey) -> String {
     let name = format!("{key:?}");
     name.chars().take_while(char::is_ascii_alphanumeric).collect::<String>().to_ascii_lowercase()
 }
 
-/// Bytes of all files below a folder; none if it is not there.
+/// Returns the total size of all files below a directory in bytes, or 0 if the directory does not exist.
 fn folder_bytes(folder: &Path) -> Result<u64, ToolError> {
     let failed = |source| ToolError::from(LedgerError::Io { path: folder.to_path_buf(), source });
     let entries = match std::fs::read_dir(folder) {

@@ -24,7 +24,7 @@ pub struct BlockState {
     shared: Arc<Shared>,
     /// The changes of the blocks above `committed`.
     version: Version,
-    /// The ledger's tip when this was created.
+    /// The height of the ledger's tip when this value was created.
     committed: Height,
     context: Context,
     parent: Parent,
@@ -63,7 +63,7 @@ impl BlockState {
         &self.context.validators
     }
 
-    /// Returns the rules for the block's children.
+    /// Returns the protocol rules for the block's children.
     ///
     /// # Errors
     /// Returns [`StateError::Rules`] if this release does not support their protocol version.

@@ -1,4 +1,4 @@
-//! Making an executed block final.
+//! Commits executed blocks.
 
 use super::Ledger;
 use super::speculative_execution::Overlay;
@@ -17,16 +17,17 @@ use quorate_types::mistakes::Mistake;
 use quorate_types::state::Version;
 use std::sync::Arc;
 
-/// Fetched blocks that share a sync. Only after one can the store take them, or make the writer wait.
+/// Maximum number of fetched blocks that share one journal sync. Only synced blocks can be written to the
+/// store, or make the writer wait for it.
 const FETCHED_A_SYNC: u64 = 32;
-/// Their bytes in the journal, beyond which no further one joins them.
+/// Journal bytes of unsynced fetched blocks at which they are synced before another is added.
 const FETCHED_BYTES_A_SYNC: u64 = 1024 * 1024;
 
 impl Ledger {
-    /// Makes an executed child of the tip final, durably: [`Self::settle`] and [`Self::sync`].
+    /// Durably commits an executed child of the tip, by calling [`Self::settle`] and then [`Self::sync`].
     ///
     /// # Errors
-    /// Those of the two.
+    /// Returns the error of either call.
     pub fn commit(
         &mut self,
         hash: BlockHash,
@@ -38,16 +39,20 @@ impl Ledger {
         Ok(committed)
     }
 
-    /// Makes an executed child of the tip final and shows it to everybody. It becomes durable with the next
-    /// [`Self::sync`], or before the next block is settled: a loss of power takes one block at most, which q validators
-    /// hold with its prepared certificate and will show again (R47b). Of an epoch's last block it is durable when this
-    /// returns (R45). The caller has verified the certificate's signatures; `path` holds the headers from the block's
-    /// child to the certified block, if that is a descendant (R22).
+    /// Commits an executed child of the tip and makes it visible to readers, without waiting for the disk.
+    ///
+    /// The block becomes durable with the next [`Self::sync`], or before the next block is committed. A power
+    /// loss therefore loses at most one block, which a quorum of validators holds with its prepared
+    /// certificate and will present again (R47b). The last block of an epoch is durable when this call
+    /// returns (R45).
+    ///
+    /// The caller must have verified the certificate's signatures. If the certificate is for a descendant,
+    /// `path` holds the headers from the block's child to that descendant (R22).
     ///
     /// # Errors
     /// [`LedgerError::NotExecuted`], [`LedgerError::Certificate`] and [`LedgerError::Diverged`] change
-    /// nothing; after the last one nothing may be voted on (R36), after any other error the node must stop. Nor does
-    /// a journal that is full change anything: once there is room, the same call may be made again.
+    /// nothing, but the node must not vote after `Diverged` (R36). A full disk under the journal also changes
+    /// nothing, and the call can be repeated once there is room. After any other error the node must stop.
     pub fn settle(
         &mut self,
         hash: BlockHash,
@@ -58,11 +63,11 @@ impl Ledger {
         self.settle_fetched(hash, path, certificate)
     }
 
-    /// As [`Self::settle`], for a block that others had certified before it came here: several such share a sync. What a loss
-    /// of power takes of them is fetched again.
+    /// Commits a block like [`Self::settle`], for a block that was fetched with its certificate. Several such
+    /// blocks share one sync, because any that a power loss removes can be fetched again.
     ///
     /// # Errors
-    /// As there.
+    /// Returns the same errors as `settle`.
     pub fn settle_fetched(
         &mut self,
         hash: BlockHash,
@@ -73,7 +78,7 @@ impl Ledger {
         let overlay = self.overlays.get(&hash).filter(|overlay| overlay.parent == self.tip.block);
         let overlay = overlay.ok_or(LedgerError::NotExecuted(hash))?;
         self.check_certified(hash, overlay, &path, &certificate)?;
-        // Before anything is written: waiting here keeps the tail of what the store lacks bounded.
+        // Wait here, before anything is written, to bound the commits that are not in the store yet.
         self.write_behind.make_room()?;
         let before = self.shared.before(&overlay.version)?;
         let Some(mut overlay) = self.overlays.remove(&hash) else {
@@ -95,7 +100,8 @@ impl Ledger {
             }
         };
         self.shared.keep_leaves(self.version.tree(), &overlay.version);
-        // Blocks that are executed on it give back the leaves that they share with it.
+        // Keep the loaded leaves for now, so that descendant blocks can release the ones that they share with
+        // this block.
         let loaded = (!self.overlays.is_empty()).then(|| overlay.version.clone());
         overlay.version = overlay.version.into_evicted();
         let (version, block) = (&overlay.version, &overlay.block);
@@ -108,7 +114,8 @@ impl Ledger {
             self.rebase_overlays(&loaded);
         }
         let body = length(block);
-        // What changed goes into the store too, and of the receipts about as much into its indexes.
+        // Count the record twice, because the changes also go into the store, and the receipts add about
+        // their size in indexes.
         self.written = body + 2 * bytes.saturating_sub(length(&(&path, &certificate)));
         self.journal_bytes += bytes + body;
         let publication = Publication {
@@ -143,21 +150,22 @@ impl Ledger {
         Ok(())
     }
 
-    /// Bytes that the last commit since opening makes this node write, about: journal and store together, beside what
-    /// proves the block.
+    /// Estimates the bytes that the last commit writes to journal and store together, excluding its
+    /// certificate. The result is 0 before the first commit since opening.
     #[must_use]
     pub const fn written(&self) -> u64 {
         self.written
     }
 
-    /// Where opening can start once the store holds everything up to the tip.
+    /// Returns the checkpoint from which opening can start once the store holds everything up to the tip.
     pub(crate) fn applied(&self) -> Applied {
         let end = self.journal.end();
         let scan_from = self.bodies.values().map(|(_, position)| *position).min().unwrap_or(end).min(end);
         Applied { height: self.tip.height, scan_from, index: self.shared.options.index }
     }
 
-    /// Whether the certificate proves this child of the tip, and its result is the own one.
+    /// Checks that the certificate proves this child of the tip, and that the certified result equals this
+    /// node's result.
     fn check_certified(
         &self,
         hash: BlockHash,
@@ -180,7 +188,7 @@ impl Ledger {
     }
 }
 
-/// What makes an executed block final.
+/// Builds the commit record of an executed block.
 fn record<'a>(
     block: BlockHash,
     body: Position,
@@ -192,7 +200,7 @@ fn record<'a>(
     CommitRef { height, block, body, certificate, path, result, receipts, changes }
 }
 
-/// R36.
+/// Fails with `Diverged` if this node's execution result differs from the certified one (R36).
 fn same_result(height: Height, own: ResultHash, certified: ResultHash) -> Result<(), LedgerError> {
     if own == certified { Ok(()) } else { Err(LedgerError::Diverged { height, own, certified }) }
 }

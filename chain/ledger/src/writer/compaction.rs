@@ -20,14 +20,15 @@ use std::time::{Duration, Instant};
 const IDLE_PAUSE: Duration = Duration::from_secs(1);
 /// Time to wait after a failure, for example on a full disk.
 const RETRY_PAUSE: Duration = Duration::from_mins(1);
-/// Rest time per unit of work for segments that were already closed when compression started. It limits the conversion
-/// of an existing journal to a tenth of one core. New segments get half a core, so that compression keeps up.
+/// Sleep time per unit of working time for segments that were already closed when compression started. It
+/// limits the conversion of an existing journal to a tenth of one core. New segments get half a core, so that
+/// compression keeps up.
 const BACKLOG_REST_FACTOR: u32 = 9;
 
 /// The state of journal compaction. Dropping it stops the thread after its current frame.
 #[derive(Default)]
 pub(super) struct Compaction {
-    /// `None` while compaction is off.
+    /// The compression worker, or `None` while compaction is off.
     worker: Option<Worker>,
     /// The thread stops when the sender is dropped.
     thread: Option<(Sender<()>, JoinHandle<()>)>,

@@ -12,7 +12,7 @@ use std::sync::Arc;
 pub struct JournalSync {
     pending: PendingSync,
     shared: Arc<Shared>,
-    /// The last commit that it covers.
+    /// The height of the last commit that this sync covers.
     height: Height,
 }
 

@@ -1,16 +1,16 @@
-//! A known mistake, made on purpose in test builds, so that tests show that it would be found. The feature
-//! `mistakes` is for the tests' crate only.
+//! A bug that test builds inject to show that the tests detect it. Only the tests' crate enables the feature
+//! `mistakes`.
 
 use super::Ledger;
 use quorate_types::state::{StateError, Version};
 
 impl Ledger {
-    /// From now on the state root leaves out what blocks change in one bucket of four.
+    /// Injects a bug: from now on, the state root ignores changes to a quarter of the key space.
     pub const fn skip_bucket(&mut self) {
         self.skips_bucket = true;
     }
 
-    /// Returns `child`, with a wrong state root if the mistake is being made.
+    /// Returns `child`, with a wrong state root if the bug is injected.
     pub(super) fn mistaken(&self, parent: &Version, child: Version) -> Result<Version, StateError> {
         if !self.skips_bucket {
             return Ok(child);

@@ -1,14 +1,14 @@
-//! [`Ledger`], the one writer: bodies, and what is durable.
+//! [`Ledger`], the single writer, which stores, executes and commits blocks.
 //!
-//! | file | what |
+//! | file | content |
 //! | --- | --- |
-//! | `speculative_execution.rs` | execution beside the tip, by the parent's state |
+//! | `speculative_execution.rs` | executes uncommitted blocks on their parents' states |
 //! | `block_state.rs` | the state after a block, for other threads |
-//! | `journal_sync.rs` | making bodies and commits durable |
-//! | `commit.rs` | what makes an executed block final |
-//! | `compaction.rs` | values stored once, and the compression of closed segments |
-//! | `threads.rs` | the ledger's own threads, for what is written behind and for the scrub |
-//! | `open.rs` | opening: journal and store |
+//! | `journal_sync.rs` | makes bodies and commits durable |
+//! | `commit.rs` | commits an executed block |
+//! | `compaction.rs` | stores long values only once, and compresses closed segments |
+//! | `threads.rs` | the background threads that write the store and run the scrub |
+//! | `open.rs` | opens the journal and the store |
 
 mod block_state;
 mod commit;
@@ -54,16 +54,18 @@ use threads::Threads;
 pub const BODIES_MAX: usize = 1_024;
 const _: () = assert!(BODIES_MAX >= 4 * WINDOW_MAX as usize, "several windows, and one or two more a view");
 
-/// The ledger. Owned by one thread.
+/// The writer of the ledger, which stores, executes and commits blocks. A single thread owns it.
 pub struct Ledger {
-    /// First, so that they have ended when the journal's lock is let go.
+    /// The background threads. They are declared first, so that they end before the journal's lock is
+    /// released.
     _threads: Threads,
-    /// Declared before the journal for the same reason.
+    /// The compression thread. It is declared before the journal, so that it ends before the journal's lock
+    /// is released.
     compaction: compaction::Compaction,
     /// Declared before the journal, so that the positions are saved while its lock is still held.
     _consumers: CloseOnDrop,
     pub(super) chain: ChainId,
-    /// What the tip lays down for its children.
+    /// The parameters, protocol version and validators that apply to the tip's children.
     pub(super) context: Context,
     pub(super) journal: Journal,
     pub(super) shared: Arc<Shared>,
@@ -73,13 +75,13 @@ pub struct Ledger {
     tip: Tip,
     pub(super) version: Version,
     pub(super) overlays: Overlays,
-    /// How often a block was executed or looked up.
+    /// Number of calls to `execute`, which serves as the clock for evicting the least recently used overlay.
     executions: u64,
-    /// About what the last commit makes this node write.
+    /// Estimated bytes that the last commit writes to disk.
     written: u64,
     /// Bytes committed to the journal since it was opened.
     journal_bytes: u64,
-    /// Those of them that were durable when the last commit began.
+    /// The value of `journal_bytes` when a commit last found all earlier commits durable.
     synced_bytes: u64,
     /// A sync that covers the last commit.
     last_commit_sync: Option<JournalSync>,
@@ -109,15 +111,16 @@ impl Ledger {
         &self.context.parameters
     }
 
-    /// The rules that the next block goes by; for other parents see [`Self::version_at`].
+    /// Returns the protocol rules for the next block. For other parents, see [`Self::version_at`].
     ///
     /// # Errors
-    /// [`StateError::Rules`] when this program does not know them: another one must go on.
+    /// Returns [`StateError::Rules`] if this release does not support the protocol version, so the node must
+    /// be upgraded.
     pub fn rules(&self) -> Result<&'static Rules, StateError> {
         Rules::known(self.context.rules)
     }
 
-    /// For readers on other threads.
+    /// Returns a reader that other threads can use.
     #[must_use]
     pub fn reader(&self) -> Reader {
         self.reader.clone()
@@ -135,12 +138,12 @@ impl Ledger {
         self.write_body(hash, block).map(|_| ())
     }
 
-    /// Where the body is in the journal; writes it if it is not there.
+    /// Returns the journal position of a block's body, and appends the body first if it is not stored yet.
     pub(super) fn write_body(&mut self, hash: BlockHash, block: &Block) -> Result<Position, LedgerError> {
         if let Some((_, position)) = self.bodies.get(&hash) {
             return Ok(*position);
         }
-        // Before anything is in the folder that an older program would take for damage.
+        // Raise the format before the directory holds anything that an older release would report as damage.
         let generation = block.transactions.iter().map(|transaction| transaction.readable_since()).max();
         if block.header.version >= 3 || generation >= Some(4) {
             self.shared.shelf.format.raise(data_directory::FORMAT_WITH_CONTRACTS)?;
@@ -152,10 +155,10 @@ impl Ledger {
         Ok(position)
     }
 
-    /// A block above the tip whose body is here, or a committed one.
+    /// Returns the block with this hash, if it is committed or its body is stored above the tip.
     ///
     /// # Errors
-    /// When the journal is damaged.
+    /// Fails if the journal is damaged.
     pub fn body(&self, hash: BlockHash) -> Result<Option<Block>, LedgerError> {
         match self.bodies.get(&hash) {
             Some((_, position)) => Ok(Some(journal_records::read_body(&self.shared.journal, *position)?)),

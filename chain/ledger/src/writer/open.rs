@@ -1,4 +1,5 @@
-//! Opening: one process a folder, one chain a folder, a store that is made again when it is damaged.
+//! Opens a ledger. It ensures that a data directory has one process and one chain, and rebuilds a damaged
+//! state store.
 
 use super::Ledger;
 use super::speculative_execution::Context;
@@ -29,14 +30,14 @@ use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-/// What opening did.
+/// A report of the recovery work that opening a ledger performed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct OpenReport {
     /// Committed blocks whose changes were replayed from the journal.
     pub replayed: u64,
-    /// Why the store was made again from the journal, if it was.
+    /// The reason why the state store was rebuilt from the journal, if it was.
     pub rebuilt: Option<String>,
-    /// Whether the tree came from a checkpoint, so that the state was not read.
+    /// Whether the Merkle tree was loaded from its saved copy, which avoids reading the whole state.
     pub from_kept_tree: bool,
     /// Unsynced bytes that a crash left in the journal and that were discarded.
     pub torn_tail: Option<TornTail>,
@@ -45,31 +46,32 @@ pub struct OpenReport {
 /// An open ledger.
 #[derive(Debug)]
 pub struct Opened {
-    /// The one writer.
+    /// The ledger's single writer.
     pub ledger: Ledger,
-    /// For other threads.
+    /// A reader that other threads can use.
     pub reader: Reader,
     /// The [`BODIES_MAX`](super::BODIES_MAX) most recently stored bodies above the tip, by ascending height (R43).
     pub uncommitted: Vec<Block>,
-    /// What opening did.
+    /// The recovery work that opening performed.
     pub report: OpenReport,
 }
 
 impl Ledger {
-    /// Opens or makes the ledger in a node's data folder, with the defaults of [`LedgerOptions`]. A store that
-    /// does not open, or does not fit the journal, is moved aside and made again.
+    /// Opens or creates the ledger in a node's data directory, with the default [`LedgerOptions`]. A state
+    /// store that cannot be opened, or does not match the journal, is moved aside and rebuilt.
     ///
     /// # Errors
-    /// [`LedgerError::Locked`], [`LedgerError::OtherChain`], [`LedgerError::OtherFormat`], or what is damaged
-    /// beyond repair.
+    /// Returns [`LedgerError::Locked`], [`LedgerError::OtherChain`] or [`LedgerError::OtherFormat`], or
+    /// reports damage that a rebuild cannot repair.
     pub fn open(data: &Path, genesis: &GenesisState) -> Result<Opened, LedgerError> {
         LedgerOptions::default().open(data, genesis)
     }
 
-    /// Opens a ledger on any disk and store, for instance in memory: with the defaults, but without threads.
+    /// Opens a ledger on any disk and store, for example in memory. It uses the default options, but no
+    /// background threads.
     ///
     /// # Errors
-    /// As [`Self::open`].
+    /// Fails like [`Self::open`].
     pub fn open_with(
         disk: Arc<dyn Disk>,
         folder: &Path,
@@ -82,18 +84,18 @@ impl Ledger {
 }
 
 impl LedgerOptions {
-    /// Opens or makes the ledger in a node's data folder, as [`Ledger::open`] does.
+    /// Opens or creates the ledger in a node's data directory like [`Ledger::open`], but with these options.
     ///
     /// # Errors
-    /// As there.
+    /// Returns the same errors as `Ledger::open`.
     pub fn open(&self, data: &Path, genesis: &GenesisState) -> Result<Opened, LedgerError> {
         self.clone().with_native_executor().open(data, genesis)
     }
 
-    /// Opens a ledger on any disk and store, as [`Ledger::open_with`] does.
+    /// Opens a ledger on any disk and store like [`Ledger::open_with`], but with these options.
     ///
     /// # Errors
-    /// As there.
+    /// Returns the same errors as `Ledger::open_with`.
     pub fn open_with(
         &self,
         disk: Arc<dyn Disk>,
@@ -142,7 +144,7 @@ impl WithExecutor<LedgerOptions> {
     }
 }
 
-/// Opens it for one who hears how far a replay is.
+/// Opens the ledger in a data directory, and reports the progress of the journal replay to `watch`.
 pub(crate) fn open_watched(
     data: &Path,
     genesis: &GenesisState,
@@ -164,7 +166,8 @@ pub(crate) fn open_watched(
     shelf.settle()?;
     // The positions lie outside the journal's directory, so that they survive when the ledger is replaced.
     let consumers = Registry::open(disk, data.join(consumers::DIRECTORY), genesis.chain)?;
-    // After a state transfer: nothing is wrong with it, and nobody will want to look at it.
+    // After a state transfer the old store is obsolete but not damaged, so delete it instead of moving it
+    // aside.
     if SledStore::noted_in(&folder).is_some_and(|applied| applied.height.next() < shelf.first()) {
         std::fs::remove_dir_all(&folder).map_err(|source| io(&folder, source))?;
     }
@@ -200,7 +203,7 @@ const fn owner(genesis: &GenesisState) -> Owner {
     Owner::Chain(genesis.chain)
 }
 
-/// Whether a store that a crash left can be opened without harm.
+/// Runs the configured probe on a store that was not closed cleanly, to check that opening it is safe.
 fn probed(folder: &Path, options: &LedgerOptions) -> Result<(), Unopened> {
     match &options.probe {
         Some(probe) if SledStore::was_left_open(folder) => {
@@ -301,10 +304,10 @@ fn start(
     Ok(Opened { reader: ledger.reader(), ledger, uncommitted: uncommitted?, report })
 }
 
-/// A store, where its replay has come to, and why it was made again, if it was.
+/// An up-to-date store, the outcome of its replay, and the reason why it was rebuilt, if it was.
 type BroughtUp = (Box<dyn Store>, Replayed, Option<String>);
 
-/// The store at the journal's last commit, made again if that is what it takes.
+/// Brings the store up to the journal's last commit, and rebuilds it if it is damaged.
 fn bring_up(
     truth: Truth<'_>,
     mut store: Box<dyn Store>,
@@ -335,8 +338,8 @@ fn bring_up(
     }
 }
 
-/// That a store with blocks knows of a checkpoint: the first one comes before the first block. A store that lost
-/// only that would be emptied and filled again without a word.
+/// Checks that a store with blocks has a checkpoint, because the first checkpoint precedes the first block.
+/// Otherwise a store that lost only its checkpoint file would be rebuilt silently.
 fn check_noted(store: &dyn Store) -> Result<(), StoreError> {
     let heights = (0u64.to_be_bytes(), u64::MAX.to_be_bytes());
     if store.applied().is_none() && !store.range(Table::Blocks, &heights.0, &heights.1, 1)?.is_empty() {
@@ -365,7 +368,7 @@ fn context(tip: &Tip, parameters: Parameters, rules: u16) -> Context {
     }
 }
 
-/// Moves what is in the folder aside and makes an empty store there.
+/// Moves the damaged store aside, and creates an empty one in its place.
 fn new_store(folder: &Path, cache_bytes: u64) -> Result<SledStore, LedgerError> {
     let aside = SledStore::move_aside(folder).map_err(|source| io(folder, source))?;
     tracing::warn!(
@@ -378,7 +381,7 @@ fn new_store(folder: &Path, cache_bytes: u64) -> Result<SledStore, LedgerError> 
     })
 }
 
-/// Why a store stays closed that may be as good as ever.
+/// Converts an error that prevented opening a possibly intact store. A held lock becomes `Locked`.
 fn refused(folder: &Path, error: std::io::Error) -> LedgerError {
     if error.kind() == ErrorKind::WouldBlock { LedgerError::Locked(folder.into()) } else { io(folder, error) }
 }

@@ -1,4 +1,5 @@
-//! Blocks executed beside the tip: each on its parent's state, by its parent's parameters and epoch.
+//! Executes blocks before they are committed, each on its parent's state and with its parent's parameters and
+//! epoch.
 
 use super::Ledger;
 use crate::error::LedgerError;
@@ -19,16 +20,16 @@ use quorate_types::validator::ValidatorSet;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// Most executed blocks that wait for their commit. When there are so many, one that no other builds on goes
-/// for the next; it can be executed again.
+/// Maximum number of executed blocks that wait for their commit. At the limit, a block without executed
+/// children is evicted for the next one, and can be executed again later.
 pub const OVERLAYS_MAX: usize = 128;
 const _: () = assert!(OVERLAYS_MAX >= 2 * WINDOW_MAX as usize, "a whole window, and what a view dropped");
 
-/// What the state after a block lays down for its children.
+/// The parameters, protocol version and validator set that a block's state defines for its children.
 #[derive(Clone, Debug)]
 pub(crate) struct Context {
     pub(crate) parameters: Arc<Parameters>,
-    /// The version of the rules.
+    /// The protocol version.
     pub(crate) rules: u16,
     pub(crate) epoch: Epoch,
     pub(crate) validators: Arc<ValidatorSet>,
@@ -54,12 +55,12 @@ impl Context {
     }
 }
 
-/// What executing a block gave.
+/// The outcome of executing a block.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ExecutedBlock {
-    /// The state after it.
+    /// The block's execution result, including the state root.
     pub result: BlockResult,
-    /// Whether it is the last block of its epoch: its execution changed the validators (R45).
+    /// Whether the block changed the validator set, which makes it the last block of its epoch (R45).
     pub ends_epoch: bool,
 }
 
@@ -77,10 +78,10 @@ pub(crate) struct Overlay {
     pub(crate) version: Version,
     pub(crate) receipts: Vec<Receipt>,
     pub(crate) executed: ExecutedBlock,
-    /// For its children.
+    /// The parameters, protocol version and validators that apply to the block's children.
     pub(crate) context: Context,
     pub(crate) block: Block,
-    /// Number of the last execution or look-up.
+    /// The value of the ledger's execution counter when this block was last executed or requested again.
     used: u64,
 }
 
@@ -93,12 +94,12 @@ impl Overlay {
     }
 }
 
-/// The tip or an executed block, as what its children build on.
+/// The tip or an executed block, in its role as the parent of further blocks.
 pub(super) struct Base<'a> {
     pub(super) version: &'a Version,
     pub(super) context: &'a Context,
     pub(super) parent: Parent,
-    /// It ends its epoch and is not committed: it has no children yet (R45).
+    /// Whether the block ends its epoch and is not committed yet. It cannot have children until it is (R45).
     pub(super) ending: bool,
 }
 
@@ -137,13 +138,14 @@ impl Ledger {
         ParentState::of_version(reader, &base.context.parameters, self.chain)
     }
 
-    /// The parameters in the state after the tip or an executed block: those of its children.
+    /// Returns the chain parameters for the children of `block`, which must be the tip or an executed block.
     #[must_use]
     pub fn parameters_at(&self, block: BlockHash) -> Option<&Parameters> {
         self.base(block).map(|base| &*base.context.parameters)
     }
 
-    /// The version of the rules of the tip's or an executed block's children, whether this program knows it or not.
+    /// Returns the protocol version for the children of the tip or of an executed block, even if this release
+    /// does not support it. For any other block, it returns the version for the tip's children.
     #[must_use]
     pub fn version_at(&self, block: BlockHash) -> u16 {
         self.base(block).map_or(self.context.rules, |base| base.context.rules)
@@ -155,11 +157,12 @@ impl Ledger {
         self.base(block).map(|base| base.parent.timestamp_ms)
     }
 
-    /// R6 against the parent's state. `authentic` says which transactions' signatures are known to hold.
+    /// Checks whether a block is valid on its parent's state (R6). `authentic` returns true for the
+    /// transactions whose signatures the caller has already verified.
     ///
     /// # Errors
-    /// What is wrong with the block, or with the own disk. [`BlockError::EpochEnd`] when the block is of the
-    /// epoch that starts after a parent that is not committed yet.
+    /// Returns the reason why the block is invalid, or a failure of this node's disk. Returns
+    /// [`BlockError::EpochEnd`] if the block starts a new epoch and its parent is not committed yet.
     pub fn validate(
         &self,
         block: &Block,
@@ -172,12 +175,13 @@ impl Ledger {
         if base.ending { Err(BlockError::EpochEnd(block.header.parent)) } else { Ok(()) }
     }
 
-    /// Executes a block on its parent's state and keeps the outcome beside the tip. Again is a look-up. At most
-    /// [`OVERLAYS_MAX`] outcomes are kept.
+    /// Executes a block on its parent's state, and keeps the outcome in memory until the commit. Calling it
+    /// again for the same block returns the kept outcome. At most [`OVERLAYS_MAX`] outcomes are kept.
     ///
     /// # Errors
-    /// [`LedgerError::NotExecuted`] when the parent was not, [`LedgerError::EpochEnd`] when the parent ends
-    /// its epoch and is not committed, [`LedgerError::OverlaysFull`] when there is no room; else the disk's.
+    /// Returns [`LedgerError::NotExecuted`] if the parent was not executed, [`LedgerError::EpochEnd`] if the
+    /// parent ends its epoch and is not committed, and [`LedgerError::OverlaysFull`] if no outcome can be
+    /// evicted. It also fails if the state cannot be read.
     ///
     /// # Panics
     /// Panics if a custom [`BlockExecutor`](crate::BlockExecutor) does not return one receipt per transaction.
@@ -238,8 +242,8 @@ impl Ledger {
         }
     }
 
-    /// What goes for a child of `parent` when there is no room: of the blocks that nothing builds on, the one
-    /// executed or asked for longest ago.
+    /// Chooses the executed block to evict for a child of `parent`, if the limit is reached. It is the least
+    /// recently used block without children.
     fn displaced(&self, parent: BlockHash) -> Result<Option<BlockHash>, LedgerError> {
         if self.overlays.len() < OVERLAYS_MAX {
             return Ok(None);
@@ -251,7 +255,7 @@ impl Ledger {
         oldest.map(Some).ok_or(LedgerError::OverlaysFull(self.overlays.len()))
     }
 
-    /// What executing the tip or an executed block gave.
+    /// Returns the outcome of executing `block`, if it is the tip or an executed block.
     #[must_use]
     pub fn executed(&self, block: BlockHash) -> Option<ExecutedBlock> {
         if block == self.tip.block {
@@ -267,8 +271,8 @@ impl Ledger {
         Some(VersionReader { version: base.version, shared: &self.shared })
     }
 
-    /// R23: forgets what executing a block that a view dropped gave, and all that was executed on top of it.
-    /// Their bodies stay, so they can be executed again. The tip and unknown blocks are left alone.
+    /// Discards the execution of a block that a view change dropped, and of all its descendants (R23). Their
+    /// bodies stay, so they can be executed again. Does nothing for the tip or an unknown block.
     pub fn discard(&mut self, block: BlockHash) {
         if !self.overlays.contains_key(&block) {
             return;
@@ -290,9 +294,9 @@ impl Ledger {
         overlays
     }
 
-    /// Puts what builds on the new tip onto the version that the store now holds, so that neither versions nor
-    /// leaves pile up however long blocks are in flight. R23: what does not build on it can never be committed
-    /// and is dropped.
+    /// Rebases the executed descendants of the new tip onto its stored version, so that old versions and
+    /// leaves do not accumulate while blocks are in flight. Other executed blocks can never be committed, and
+    /// are dropped (R23).
     pub(super) fn rebase_overlays(&mut self, committed: &Version) {
         for (hash, mut overlay) in self.take_overlays() {
             let parent = if overlay.parent == self.tip.block {

@@ -1,4 +1,4 @@
-//! The ledger's own threads, and what they do done by explicit calls.
+//! The ledger's background threads, and the calls that do the same work in a ledger without them.
 
 use super::Ledger;
 use crate::error::LedgerError;
@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::sync::mpsc::{Sender, channel};
 use std::thread::JoinHandle;
 
-/// The threads; they end when this is dropped, after the slice or step that they are at.
+/// The ledger's background threads. Dropping this value stops them after their current slice or step.
 pub(super) struct Threads {
     write_behind: Arc<WriteBehind>,
     /// Dropped to end the scrub.
@@ -19,7 +19,7 @@ pub(super) struct Threads {
 }
 
 impl Threads {
-    /// Starts them, if the ledger is to have any.
+    /// Starts the background threads, if the options enable them.
     pub(super) fn start(
         options: &LedgerOptions,
         write_behind: &Arc<WriteBehind>,
@@ -56,18 +56,18 @@ impl Drop for Threads {
         self.write_behind.close();
         drop(self.scrubs.take());
         for thread in self.running.drain(..) {
-            // A panic of sled's was caught and is remembered already.
+            // Any panic in sled has already been caught and recorded.
             let _ = thread.join();
         }
     }
 }
 
 impl Ledger {
-    /// Writes at most `entries` of what the store lacks; whether there is more. A ledger with threads of its
-    /// own does that by itself.
+    /// Writes at most `entries` pending entries into the state store, and returns whether more remain. A
+    /// ledger with background threads does this by itself.
     ///
     /// # Errors
-    /// When the store fails; the node must then stop.
+    /// Fails if the store cannot be written. The node must then stop.
     pub fn write_behind(&self, entries: usize) -> Result<bool, LedgerError> {
         self.write_behind.write_slice(entries)
     }
@@ -75,18 +75,18 @@ impl Ledger {
     /// Makes the store durable up to the tip, so that opening starts there.
     ///
     /// # Errors
-    /// When anything could not be synced; the node must then stop.
+    /// Fails if anything could not be synced. The node must then stop.
     pub fn checkpoint(&mut self) -> Result<(), LedgerError> {
         self.sync()?;
         let tree = self.version.tree().clone();
         self.write_behind.checkpoint(Batch::new(self.applied(), tree, self.journal_bytes))
     }
 
-    /// The next step of a scrub, a leaf or a block; whether the walk goes on after it. A ledger with threads
-    /// of its own does that by itself.
+    /// Advances the scrub by one leaf or block, and returns `false` when the pass is complete. A ledger with
+    /// background threads does this by itself.
     ///
     /// # Errors
-    /// What is damaged; the node must then stop.
+    /// Returns the damage that was found. The node must then stop.
     pub fn scrub(&self) -> Result<bool, LedgerError> {
         self.scrub.step()
     }

@@ -4,8 +4,9 @@
 //! mistakes that for a moved pointer (`mark_replace` in its segment.rs). It also postpones all other removals until their
 //! log segment is full, and forgets them when it closes. This module therefore follows the log itself.
 //!
-//! R65: a blob is synced before the floor passes its record. It is removed only after a durable floor has passed the
-//! record that replaces its page. Recovery then skips the records of the missing blob, and applies the replacement.
+//! R65: a blob is synced before the floor (the durable position of the log, see `floor.rs`) passes its
+//! record. It is removed only after a durable floor has passed the record that replaces its page. Recovery
+//! then skips the records of the missing blob, and applies the replacement.
 
 use super::files::{self, found};
 use super::log_format::{Record, SEGMENT_BYTES, SEGMENT_HEADER_BYTES, decode_log, decode_snapshot};
@@ -134,7 +135,7 @@ impl Blobs {
         }
     }
 
-    /// Removes the dead blobs. The floor must be durable at the position up to which the log was read.
+    /// Removes the dead blobs. The log must already be durable up to the position to which it was read.
     pub(super) fn remove_dead(&mut self) -> io::Result<()> {
         while let Some(blob) = self.dead.pop() {
             found(fs::remove_file(self.path(blob)))?;

@@ -1,4 +1,5 @@
-//! sled's blobs: that dead ones go while the store is open, that live ones stay, and the decoding behind that.
+//! Tests that sled's dead blobs are removed while the store is open, that live ones stay, and that the log is
+//! decoded correctly.
 
 use super::log_format::{SEGMENT_HEADER_BYTES, decode_log, decode_snapshot};
 use super::*;

@@ -1,4 +1,4 @@
-//! The files of a store, beside what sled does with its own.
+//! The state store's own files, such as the checkpoint file, and helpers for sled's directory.
 
 use super::{DAMAGED, DAMAGED_BYTES_MAX};
 use crate::store::{Applied, Manifest};
@@ -10,17 +10,18 @@ use std::io::{self, ErrorKind, Write};
 use std::path::Path;
 use std::time::Duration;
 
-/// The note of the last checkpoint.
+/// The name of the checkpoint file.
 pub(super) const APPLIED: &str = "applied";
 
-/// Behind the note of a store with pages. Programs that know none cannot read it then, and make the store again.
+/// A marker in the checkpoint file of a store whose state has pages. Releases without page support cannot
+/// parse such a file, so they rebuild the store.
 const PAGED: &[u8] = b"paged";
 
-/// Ends the note of a store whose index runs are files. Programs before 0.5 cannot read such a note, so they rebuild the
-/// store and never search it for runs that it no longer has.
+/// The marker that ends the checkpoint file of a store whose index runs are files. Releases before 0.5 cannot
+/// parse such a file, so they rebuild the store instead of searching it for runs that it no longer has.
 const RUN_FILES: &[u8] = b"files";
 
-/// What a checkpoint notes.
+/// The content of the checkpoint file.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Note {
     pub(super) checkpoint: Option<(Applied, Manifest)>,
@@ -30,7 +31,7 @@ pub(super) struct Note {
     pub(super) has_run_files: bool,
 }
 
-/// `None` where there is nothing.
+/// Converts a `NotFound` error into `None`.
 pub(super) fn found<T>(result: io::Result<T>) -> io::Result<Option<T>> {
     match result {
         Ok(value) => Ok(Some(value)),
@@ -39,7 +40,8 @@ pub(super) fn found<T>(result: io::Result<T>) -> io::Result<Option<T>> {
     }
 }
 
-/// sled#1527: with this file in place every later `open` answers Corruption; without it nothing is missing.
+/// Removes sled's unfinished snapshot files. With one in place, every `open` fails with `Corruption`
+/// (sled#1527), and removing it loses no data.
 pub(super) fn remove_unfinished_snapshots(sled: &Path) -> io::Result<()> {
     for entry in found(fs::read_dir(sled))?.into_iter().flatten() {
         let path = entry?.path();
@@ -54,8 +56,8 @@ pub(super) fn remove_unfinished_snapshots(sled: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Refuses files that another process has open: sled calls that an error like any other. Of a store that was just closed a
-/// thread of sled's may hold the lock a little longer; that is waited for.
+/// Fails with `WouldBlock` if another process has the database open, which sled reports only as a generic
+/// error. It retries for a second, because a thread of a just closed store may still hold the lock.
 pub(super) fn check_unlocked(sled: &Path) -> io::Result<()> {
     const TRIES: u32 = 100;
     let Some(file) = found(File::open(sled.join("db")))? else { return Ok(()) };
@@ -68,7 +70,7 @@ pub(super) fn check_unlocked(sled: &Path) -> io::Result<()> {
     Ok(file.try_lock()?)
 }
 
-/// Syncs every file below a folder, and the folders.
+/// Syncs a directory and all files and directories below it.
 pub(super) fn sync_folder(folder: &Path) -> io::Result<()> {
     for entry in fs::read_dir(folder)? {
         let path = entry?.path();
@@ -88,13 +90,13 @@ pub(super) fn snapshot_name(sled: &Path) -> io::Result<Option<OsString>> {
     Ok(names.into_iter().filter(|name| name.as_encoded_bytes().starts_with(b"snap.")).max())
 }
 
-/// Notes, durably, that the store must be made again.
+/// Durably marks the store as damaged, so that the next opening rebuilds it.
 pub(super) fn write_damaged(folder: &Path, what: &str) -> io::Result<()> {
     let note: String = what.chars().take(DAMAGED_BYTES_MAX / 4).collect();
     replace(folder, DAMAGED, |mut file| file.write_all(note.as_bytes()))
 }
 
-/// Without a checkpoint there is no file.
+/// Durably writes the checkpoint file. Does nothing if there is no checkpoint yet.
 pub(super) fn write_note(folder: &Path, note: &Note) -> io::Result<()> {
     let Some(checkpoint) = &note.checkpoint else { return Ok(()) };
     let paged = if note.is_paged { PAGED } else { &[] };
@@ -104,10 +106,10 @@ pub(super) fn write_note(folder: &Path, note: &Note) -> io::Result<()> {
     replace(folder, APPLIED, |mut file| file.write_all(&bytes))
 }
 
-/// What makes no sense is as good as not there: the store is then made again.
+/// Reads the checkpoint file. An invalid file is treated as missing, which causes a rebuild of the store.
 ///
 /// # Errors
-/// When it is there and can't be read.
+/// Fails if the file exists but cannot be read.
 pub(super) fn read_note(folder: &Path) -> io::Result<Note> {
     let read = |bytes: Vec<u8>| {
         let (mut body, sum) = bytes.split_at_checked(bytes.len().checked_sub(blake3::OUT_LEN)?)?;
@@ -126,7 +128,7 @@ pub(super) fn read_note(folder: &Path) -> io::Result<Note> {
     Ok(found(fs::read(folder.join(APPLIED)))?.and_then(read).unwrap_or_default())
 }
 
-/// Writes a file durably, whole or not at all.
+/// Replaces a file atomically and durably.
 pub(super) fn replace(
     folder: &Path,
     name: &str,

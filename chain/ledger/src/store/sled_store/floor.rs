@@ -1,9 +1,11 @@
-//! The *floor*: the place in sled's log up to which all is durable. Opening cuts the log back to it.
+//! The *floor* is the position in sled's log up to which everything is durable. Opening the store truncates
+//! the log to it.
 //!
-//! sled takes for durable what it has merely written. So it writes over what it has replaced, and after a loss of power it steps
-//! over a record whose file (*blob*) is gone, or over a torn segment, and applies what follows: half of a split, for instance.
-//! Hence the log and its blobs are synced each time that a segment is full, which is before sled frees what that segment
-//! replaces, and then the place is noted. What lies above it the journal has, too.
+//! sled treats written data as durable even if it is not synced, and overwrites the data that it replaces.
+//! After a power loss, sled also skips a torn segment or a record whose file (*blob*) is missing, and applies
+//! what follows, such as half of a node split. The store therefore syncs the log and its blobs whenever a
+//! segment is full, which is before sled frees what that segment replaces, and then records the position.
+//! Everything above the floor can be replayed from the journal.
 
 use super::blobs::Blobs;
 use super::files::{self, APPLIED, found};
@@ -15,28 +17,30 @@ use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// The note of the floor. It is written in place, and fits into a sector.
+/// The name of the file that records the floor. It fits into one sector and is overwritten in place.
 const FLOOR: &str = "floor";
-/// Bytes of written and replaced values after which the floor rises although no segment is full. Large values take almost
-/// no room in the log, so their dead blobs would otherwise pile up.
+/// Bytes of written and replaced values after which sled's log is synced and the floor is raised, although no
+/// segment is full. Large values take almost no room in the log, so their dead blobs would otherwise pile up.
 const RAISE_BYTES: u64 = 8 * 1024 * 1024;
 
-/// Raises the floor of an open store. A place counts the bytes that the log has ever had (sled's LSN).
+/// Maintains the floor of an open store, which is the durable position in sled's log. A position counts all
+/// bytes that were ever written to the log (sled's LSN).
 #[derive(Debug)]
 pub(super) struct Floor {
     folder: PathBuf,
     log: File,
     note: File,
-    /// The first place that is not known to be durable, and the blobs that the log needs up to there.
+    /// The first log position that is not known to be durable, and the blobs that the log needs up to there.
     at: Mutex<(u64, Blobs)>,
-    /// Bytes of values that were written or replaced since the floor last rose.
+    /// Bytes of values that were written or replaced since the floor (the durable log position) was last
+    /// raised.
     changed_bytes: AtomicU64,
-    /// Size of the log and the live blobs when the floor last rose.
+    /// Size in bytes of sled's log and live blobs when the floor (the durable log position) was last raised.
     disk_bytes: AtomicU64,
 }
 
 impl Floor {
-    /// Syncs all of sled's files, and lays the floor under everything that it has written.
+    /// Syncs all of sled's files, and sets the floor to the end of the log.
     pub(super) fn new(folder: &Path, database: &sled::Db) -> io::Result<Self> {
         let sled = folder.join("sled");
         let blobs = Blobs::new(&sled, written(database))?;
@@ -63,7 +67,7 @@ impl Floor {
         self.changed_bytes.fetch_add(bytes as u64, Ordering::Relaxed);
     }
 
-    /// Raises the floor if a segment has been filled or many bytes have changed.
+    /// Syncs the log and raises the floor if a segment has been filled or `RAISE_BYTES` have changed.
     pub(super) fn keep(&self, database: &sled::Db) -> sled::Result<()> {
         if self.changed_bytes.load(Ordering::Relaxed) >= RAISE_BYTES {
             database.flush()?;
@@ -73,8 +77,8 @@ impl Floor {
         Ok(self.raise(database)?)
     }
 
-    /// Makes everything that sled has written durable, and removes the blobs that are dead by then. This must also follow
-    /// each change of the checkpoint's note.
+    /// Makes everything that sled has written durable, and removes the blobs that are dead by then. Call it
+    /// after each change of the checkpoint file too, because the floor's checksum covers that file.
     pub(super) fn raise(&self, database: &sled::Db) -> io::Result<()> {
         let mut guard = self.at.lock();
         let (at, blobs) = &mut *guard;
@@ -90,13 +94,14 @@ impl Floor {
     }
 }
 
-/// Returns the place behind what sled has handed to the system.
+/// Returns the log position just after the last byte that sled has passed to the operating system.
 fn written(database: &sled::Db) -> u64 {
     behind(database.context.pagecache.log.stable_offset())
 }
 
-/// A place and a checksum. That covers the checkpoint and the name of sled's snapshot, so the note is void once a program that
-/// knows no floor has built either of them on what lies above it.
+/// Encodes the floor file, which holds a position and a checksum. The checksum also covers the checkpoint
+/// file and the name of sled's snapshot. The floor thus becomes invalid if an older release, which ignores
+/// it, has advanced either one.
 fn note_of(folder: &Path, place: u64) -> io::Result<Vec<u8>> {
     let snapshot = files::snapshot_name(&folder.join("sled"))?.unwrap_or_default().into_encoded_bytes();
     let checkpoint = found(fs::read(folder.join(APPLIED)))?.unwrap_or_default();
@@ -104,18 +109,19 @@ fn note_of(folder: &Path, place: u64) -> io::Result<Vec<u8>> {
     Ok([&place.to_le_bytes()[..], sum.as_bytes()].concat())
 }
 
-/// What a segment's header says.
+/// The header of one segment of sled's log.
 struct Segment {
-    /// Where it lies in the file.
+    /// The segment's byte offset in the log file.
     offset: u64,
-    /// The place of its first byte.
+    /// The log position of the segment's first byte.
     place: u64,
-    /// Up to where the log was written when it was begun.
+    /// The position up to which the log had been written when this segment was started.
     written: u64,
 }
 
-/// A header is a checksum and two numbers with all but their sign inverted (`SegmentHeader` in sled's logger.rs). Those of free
-/// segments, which are zeros, name no place at which a segment can begin.
+/// Reads the headers of the log's segments. A header has a checksum and two numbers with all bits but the
+/// sign inverted (`SegmentHeader` in sled's logger.rs). Free segments are skipped, because their zeros decode
+/// to no valid start position.
 fn segments(log: &File) -> io::Result<Vec<Segment>> {
     let (mut segments, mut numbers) = (Vec::new(), [[0; 8]; 2]);
     for offset in (0..log.metadata()?.len().saturating_sub(19)).step_by(SEGMENT_BYTES as usize) {
@@ -128,12 +134,13 @@ fn segments(log: &File) -> io::Result<Vec<Segment>> {
     Ok(segments)
 }
 
-/// sled tells the last place that is written, or −1.
+/// Converts sled's last written position, which is −1 for an empty log, into the position after it.
 fn behind(last: i64) -> u64 {
     u64::try_from(last).map_or(0, |last| last + 1)
 }
 
-/// Erases what a closed store's log has above the floor. sled removes the blobs that belong to it.
+/// Zeroes the part of a closed store's log that lies above the floor. sled then removes the blobs of that
+/// part.
 pub(super) fn cut_back(folder: &Path) -> io::Result<()> {
     let note = found(fs::read(folder.join(FLOOR)))?.unwrap_or_default();
     let Some(floor) = note.first_chunk().copied().map(u64::from_le_bytes) else { return Ok(()) };
@@ -143,8 +150,8 @@ pub(super) fn cut_back(folder: &Path) -> io::Result<()> {
         return Ok(());
     }
     let segments = segments(&log)?;
-    // sled frees what a segment replaces once a header says that the next one is being written. If it got so far before the floor
-    // could follow, its own way of recovering is the better chance.
+    // sled frees what a segment replaces once a header shows that the next one is being written. If that
+    // happened before the floor could follow, sled's own recovery is more likely to succeed.
     if segments
         .iter()
         .any(|segment| segment.written.saturating_sub(1) / SEGMENT_BYTES > floor / SEGMENT_BYTES)

@@ -16,7 +16,7 @@ fn applied(height: u64) -> Applied {
     Applied { height: Height(height), scan_from: Position::default(), index: IndexLevel::None }
 }
 
-/// Writes keys past the floor's back, as a program does that knows none.
+/// Writes keys without updating the floor, as an older release would.
 fn write(database: &sled::Db, keys: std::ops::Range<u16>) {
     let tree = database.open_tree(TABLE.name()).unwrap();
     for key in keys.map(u16::to_be_bytes) {
@@ -29,7 +29,7 @@ fn keys(store: &SledStore) -> usize {
     store.range(TABLE, &[], &[u8::MAX; 2], usize::MAX).unwrap().len()
 }
 
-/// What `kill -9` would leave.
+/// Returns a copy of the store's directory as `kill -9` would leave it.
 fn killed(folder: &TempDir) -> TempDir {
     let image = TempDir::new().unwrap();
     copy_folder(folder.path(), image.path());

@@ -82,7 +82,7 @@ pub(super) fn decode_log(mut bytes: &[u8], from: u64) -> Option<Vec<Record>> {
 pub(super) struct Snapshot {
     /// The first position of the log that the snapshot does not include.
     pub(super) end: u64,
-    /// Each live blob, after the page that it belongs to.
+    /// Each live blob, as a pair of its page and its name.
     pub(super) blobs: Vec<(u64, u64)>,
 }
 

@@ -17,10 +17,10 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-/// Why a store does not open.
+/// The reason why a store could not be opened.
 #[derive(Debug)]
 pub(crate) enum Unopened {
-    /// The system refused something. It says nothing about the store.
+    /// A resource shortage or a lock prevented the opening. The store may well be intact.
     Refused(io::Error),
     /// The store's files are damaged.
     Damaged(StoreError),
@@ -41,10 +41,10 @@ impl From<sled::Error> for Unopened {
 }
 
 impl SledStore {
-    /// Opens or makes the store in `folder`.
+    /// Opens or creates the store in `folder`.
     ///
     /// # Errors
-    /// When sled does not open what is there, a panic of its included.
+    /// Fails if sled cannot open the existing files, or panics on them.
     pub fn open(folder: &Path, cache_bytes: u64) -> Result<Self, StoreError> {
         Self::try_open(folder, cache_bytes).map_err(|why| match why {
             Unopened::Refused(error) => failed(error),
@@ -52,11 +52,11 @@ impl SledStore {
         })
     }
 
-    /// Opens the store in `folder` and closes it again, to see whether that does harm. Where the system refuses something
-    /// there is nothing to be said against the store.
+    /// Opens the store in `folder` and closes it again, to check that its files are usable. A resource
+    /// shortage does not count as a failure.
     ///
     /// # Errors
-    /// When it is damaged.
+    /// Fails if the store is damaged.
     pub fn probe(folder: &Path, cache_bytes: u64) -> Result<(), StoreError> {
         match Self::try_open(folder, cache_bytes) {
             Err(Unopened::Damaged(error)) => Err(error),
@@ -64,13 +64,14 @@ impl SledStore {
         }
     }
 
-    /// Says what this process does when a call into a damaged store never comes back. The store is noted as damaged by then, and
-    /// the next opening makes it again; but only the end of the process ends that call. What is said first counts.
+    /// Sets the process-wide handler for a call into a damaged store that never returns. The store is already
+    /// marked for a rebuild when the handler runs, but only exiting the process ends the stuck call. Only the
+    /// first handler that is set is used.
     pub fn when_stuck(then: impl Fn(StoreError) + Send + Sync + 'static) {
         let _ = WHEN_STUCK.set(Box::new(then));
     }
 
-    /// The same as [`Self::open`], telling damage from everything else.
+    /// Opens the store like [`Self::open`], with an error that distinguishes damage from other failures.
     pub(crate) fn try_open(folder: &Path, cache_bytes: u64) -> Result<Self, Unopened> {
         let path = folder.join(SLED);
         files::check_unlocked(&path)?;
@@ -78,22 +79,24 @@ impl SledStore {
         rewrite::settle(folder, &note)?;
         fs::create_dir_all(&path)?;
         if Self::was_left_open(folder) {
-            // Opening writes over what a killed process had replaced: that must be durable.
+            // Opening overwrites data that a killed process had replaced, so the replacements must be durable
+            // first.
             files::sync_folder(&path)?;
         }
         fs::write(folder.join(OPEN), b"")?;
         files::remove_unfinished_snapshots(&path)?;
         let noted = Mutex::new(Rank::Store, note);
-        // Whether there is a note on damage must not depend on it either.
+        // Fail now if the damage mark cannot be opened, because it would later appear to be absent.
         found(File::open(folder.join(DAMAGED)))?;
         floor::cut_back(folder)?;
         let (database, tables) = open_sled(&path, cache_bytes)?;
-        // The name of a new store.
+        // Make the directory name of a new store durable.
         File::open(folder.join(".."))?.sync_all()?;
         let (floor, watch) = (Floor::new(folder, &database)?, Arc::new(Watch::new()));
         let waker = Waker::start(&database, lookout(Arc::clone(&watch), folder.to_path_buf()))?;
         let runs = RunDirectory::new(Arc::new(FsDisk), folder.join(RUNS));
-        // The other half is for pages, indexes, and what sled keeps of a node's past.
+        // The other half of the cache is for pages, indexes, and the older versions that sled keeps of its
+        // nodes.
         let (hand, pages) =
             (Mutex::new(Rank::Hand, Hand::new(cache_bytes / 2)), RwLock::new(Rank::Pages, ()));
         let store = Self {
@@ -128,12 +131,13 @@ impl SledStore {
         RunDirectory::new(Arc::new(FsDisk), folder.join(RUNS)).keep_only(&manifest).map_err(Unopened::Damaged)
     }
 
-    /// Tells a refusal by the operating system from damage.
+    /// Classifies a failure during opening as either a resource shortage or damage.
     pub(super) fn unopened(&self, error: StoreError) -> Unopened {
         self.refusal().map_or(Unopened::Damaged(error), Unopened::Refused)
     }
 
-    /// Pages that a checkpoint does not name were left by an older program, which has made the store again without them.
+    /// Removes state pages that the checkpoint does not declare. They remain when an older release without
+    /// page support has rebuilt the store.
     fn settle_pages(&self) -> Result<(), StoreError> {
         let has_pages = self.call(|| self.scan(Layer::Pages, &[]).next().transpose())?.is_some();
         let mut noted = self.noted.lock();
@@ -151,16 +155,17 @@ impl SledStore {
         folder.join(OPEN).try_exists().unwrap_or(true)
     }
 
-    /// The last checkpoint of the store in `folder`, which stays closed.
+    /// Reads the last checkpoint of the store in `folder` without opening the store.
     #[must_use]
     pub fn noted_in(folder: &Path) -> Option<Applied> {
         files::read_note(folder).ok()?.checkpoint.map(|(applied, _)| applied)
     }
 
-    /// Moves a folder that does not open aside, keeping it for inspection; gives its new name.
+    /// Renames a store directory that cannot be opened, so that it is kept for inspection. Returns the new
+    /// path.
     ///
     /// # Errors
-    /// When it can't be renamed.
+    /// Fails if it can't be renamed.
     pub fn move_aside(folder: &Path) -> io::Result<PathBuf> {
         for number in 1..1000 {
             let aside = folder.with_extension(format!("damaged-{number}"));
@@ -191,7 +196,8 @@ fn open_sled(path: &Path, cache_bytes: u64) -> Result<(sled::Db, Tables), Unopen
         Ok((database, tables))
     };
     let opened = catch_unwind(AssertUnwindSafe(open));
-    // It may have panicked over what the system refused a thread of its.
+    // Check for an I/O error first, because a resource shortage in one of sled's threads may have caused a
+    // panic.
     config.global_error()?;
     Ok(opened.map_err(|_| {
         Unopened::Damaged(failed("the database engine (sled) panicked while opening its files"))

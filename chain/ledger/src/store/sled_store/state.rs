@@ -1,4 +1,5 @@
-//! The table of the state, in two layers: *recent* entries one by one, over *pages* of some sixteen.
+//! The state table, in two layers. *Recent* entries are stored one by one, and override *pages* of about
+//! sixteen entries. *Folding* moves recent entries into the pages.
 //!
 //! ```text
 //!   set ──► recent   a₂    c₂ d✝          h₂ │     k₂     m₂          ✝ removed: an empty value
@@ -6,11 +7,13 @@
 //!   fill ─► pages   [a b c d e] [f g h i j] [k l m n]                 each under the last key that it may hold
 //! ```
 //!
-//! An insertion costs sled about the same whatever its size, and several times that if its node is not cached. So what changes
-//! lies close together, however large the state is, and the rest is written a page at a time. A small state has no pages.
+//! An insertion costs sled about the same whatever its size, and several times more if its node is not
+//! cached. The layers keep frequently changed entries close together, however large the state is, and write
+//! the rest one page at a time. A small state has no pages.
 //!
-//! No write of a fold changes what is read: a page before the entries that it takes over, the lower part of a page before the
-//! upper. sled loses only the end of what was written, so a fold may stop anywhere.
+//! No single write of a fold changes what readers see. A page is written before the recent entries that it
+//! absorbs are removed, and the lower part of a split page before the upper. A crash loses only sled's last
+//! writes, so a fold may stop at any point.
 
 use crate::error::StoreError;
 use crate::store::{Pair, Table, behind, open, seal};
@@ -18,13 +21,13 @@ use quorate_types::codec::{decode, encode};
 use sled::IVec;
 use std::cmp::Ordering;
 
-/// A page is divided when it has twice as much.
+/// Target size of a page, in bytes. A page is split when it reaches twice this size.
 const PAGE_BYTES: usize = 1_536;
-/// Bytes of recent entries that are folded at once, about 250 accounts.
+/// Bytes of recent entries that are folded into pages at once, which is about 250 accounts.
 const STRETCH_BYTES: usize = 32 * 1024;
-/// Bytes of pages that are written again for a byte of recent entries, at most.
+/// Maximum bytes of pages that a fold may rewrite per byte of recent entries.
 const REWRITTEN_PER_BYTE: usize = 8;
-/// The key of the last page: above every hash.
+/// The key of the last page, which is greater than every key hash.
 const END: [u8; 33] = [0xff; 33];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,22 +36,23 @@ pub(super) enum Layer {
     Pages,
 }
 
-/// Where the layers are kept. Values are as they are stored, with their checksums.
+/// The storage of the two layers. Values are in their stored form, including checksums.
 pub(super) trait Layers {
-    /// Ascending, from this key on.
+    /// Iterates over a layer's rows in ascending order, starting at the key `from`.
     fn scan(&self, layer: Layer, from: &[u8]) -> impl Iterator<Item = Result<(IVec, IVec), StoreError>>;
 
-    /// The key of the last page below this one.
+    /// Returns the key of the last page whose key is less than `key`.
     fn page_before(&self, key: &[u8]) -> Result<Option<IVec>, StoreError>;
 
-    /// Sets or removes a value; whether there was one.
+    /// Sets or removes a value, and returns whether the key had one.
     fn put(&self, layer: Layer, key: &[u8], value: Option<Vec<u8>>) -> Result<bool, StoreError>;
 }
 
-/// A key and its value, or that it was removed.
+/// A key with its new value, or with `None` if the entry was removed.
 type Change = (Vec<u8>, Option<Vec<u8>>);
 
-/// The entries from `first` to `last`, both included. No page may be written meanwhile.
+/// Iterates over the state entries from `first` to `last`, both included. No page may be written during the
+/// iteration.
 pub(super) fn entries(
     layers: &impl Layers,
     first: &[u8],
@@ -64,7 +68,7 @@ fn change((key, sealed): (IVec, IVec)) -> Result<Change, StoreError> {
     Ok((key.to_vec(), value))
 }
 
-/// Those of them that pages have.
+/// Iterates over the entries from `first` to `last` that the pages hold, ignoring the recent layer.
 fn paged(layers: &impl Layers, first: &[u8], last: &[u8]) -> impl Iterator<Item = Result<Pair, StoreError>> {
     let (mut pages, mut from) = (layers.scan(Layer::Pages, first), first.to_vec());
     let pages = std::iter::from_fn(move || {
@@ -82,7 +86,8 @@ fn paged(layers: &impl Layers, first: &[u8], last: &[u8]) -> impl Iterator<Item 
     })
 }
 
-/// A page's entries from a key on. Those that belong to the page before may still be in it, if a fold has stopped.
+/// Decodes a page, and returns its entries from the key `from` on. After an interrupted fold, a page may
+/// still hold entries that belong to the previous page.
 fn page(key: &[u8], sealed: &[u8], from: &[u8]) -> Result<Vec<Pair>, StoreError> {
     let damaged = |_| StoreError::Damaged { table: Table::State.name(), key: hex::encode(key) };
     let mut entries: Vec<Pair> = decode(&open(Table::State, key, sealed)?).map_err(damaged)?;
@@ -90,7 +95,7 @@ fn page(key: &[u8], sealed: &[u8], from: &[u8]) -> Result<Vec<Pair>, StoreError>
     Ok(entries)
 }
 
-/// Ascending entries after ascending changes.
+/// Applies sorted changes to sorted entries, and returns the resulting entries in order.
 fn overlaid(
     entries: impl Iterator<Item = Result<Pair, StoreError>>,
     changes: impl Iterator<Item = Result<Change, StoreError>>,
@@ -109,14 +114,15 @@ fn overlaid(
     std::iter::from_fn(next).filter_map(move |change| change.map(present).transpose())
 }
 
-/// Writes the state, and goes round the keys to fold what is recent.
+/// The writer of the state table. It also cycles through the key space to fold recent entries into pages.
 #[derive(Debug)]
 pub(super) struct Hand {
-    /// Bytes of recent entries from which on they are crowded.
+    /// The estimated size of the recent layer, in bytes, at which folding starts.
     room: u64,
-    /// It begins where the first look finds the writer, so that a node that starts often does not always fold the same keys.
+    /// The key at which the next fold starts. It starts at a key that was just written, so that a node that
+    /// restarts often does not always fold the same keys.
     at: Option<Vec<u8>>,
-    /// Bytes of entries that have become recent since the last look.
+    /// Bytes added to the recent layer since the last check for a due fold.
     added: usize,
 }
 
@@ -142,7 +148,7 @@ impl Hand {
         if !layers.put(Layer::Recent, key, sealed)? {
             self.added += bytes;
         }
-        // So it can fold twice as fast as entries come.
+        // Checking after half a stretch lets folding run twice as fast as new entries arrive.
         if 2 * self.added >= STRETCH_BYTES {
             self.added = 0;
             let from = self.at.take().unwrap_or_else(|| key.to_vec());
@@ -151,7 +157,8 @@ impl Hand {
         Ok(())
     }
 
-    /// Adds ascending entries above all that there are: as pages, unless the state seems small.
+    /// Adds sorted entries whose keys are greater than all existing ones. They are written as pages, unless
+    /// the state appears to be small.
     pub(super) fn fill(&mut self, layers: &impl Layers, entries: Vec<Pair>) -> Result<(), StoreError> {
         let (Some((first, _)), Some((last, _))) = (entries.first(), entries.last()) else { return Ok(()) };
         let bytes = entries.iter().map(size).sum();
@@ -161,7 +168,8 @@ impl Hand {
         entries.iter().try_for_each(|(key, value)| self.set(layers, key, Some(value)))
     }
 
-    /// Folds the next stretch of recent entries if that is due; gives where to look next.
+    /// Folds the next `STRETCH_BYTES` of recent entries if a fold is due. Returns the key at which to
+    /// continue.
     fn look(&self, layers: &impl Layers, from: Vec<u8>) -> Result<Vec<u8>, StoreError> {
         let (mut stretch, mut bytes, mut to) = (Vec::new(), 0, IVec::from(&END[..]));
         for row in layers.scan(Layer::Recent, &from) {
@@ -176,7 +184,7 @@ impl Hand {
                 break;
             }
         }
-        // The last stretch counts as a whole one, or the hand would never get past it.
+        // Count the last stretch as a full one, or folding would never get past it.
         let bytes = bytes.max(STRETCH_BYTES);
         if everywhere(bytes, &from, &to) < self.room
             || pages_exceed(layers, &from, &to, REWRITTEN_PER_BYTE * bytes)?
@@ -193,14 +201,15 @@ fn size((key, value): &Pair) -> usize {
     key.len() + value.len()
 }
 
-/// The bytes of a layer that is everywhere as dense as between two keys. Keys are hashes, so nothing need be counted; and whoever
-/// grinds keys gets a fold early or late, no more.
+/// Estimates the total size of a layer from the `bytes` that lie between two keys. Keys are uniformly
+/// distributed hashes, so nothing has to be counted. An attacker who searches for similar hashes can only
+/// shift the time of a fold.
 fn everywhere(bytes: usize, first: &[u8], last: &[u8]) -> u64 {
     let place = |key: &[u8]| u32::from_be_bytes(std::array::from_fn(|at| key.get(at).copied().unwrap_or(0)));
     (bytes as u64).saturating_mul(1 << 32) / (u64::from(place(last).saturating_sub(place(first))) + 1)
 }
 
-/// Whether the pages that lie wholly between two keys have more bytes.
+/// Returns whether the pages that lie entirely between two keys are larger than `bytes` in total.
 fn pages_exceed(layers: &impl Layers, first: &[u8], last: &[u8], bytes: usize) -> Result<bool, StoreError> {
     let mut found = 0;
     for row in layers.scan(Layer::Pages, first).skip(1) {
@@ -215,7 +224,7 @@ fn pages_exceed(layers: &impl Layers, first: &[u8], last: &[u8], bytes: usize) -
     Ok(false)
 }
 
-/// Makes ascending changes in the pages.
+/// Applies sorted changes to the pages.
 fn fold(layers: &impl Layers, changes: Vec<Change>) -> Result<(), StoreError> {
     let mut changes = changes.into_iter().peekable();
     while let Some((first, _)) = changes.peek() {
@@ -260,7 +269,8 @@ fn remove_page(layers: &impl Layers, key: &[u8]) -> Result<(), StoreError> {
     layers.put(Layer::Pages, key, None).map(drop)
 }
 
-/// What is too much goes into new pages below it.
+/// Writes entries to the page at `key`. If they are too large for one page, the lower ones go into new pages
+/// before it.
 fn write_page(layers: &impl Layers, key: &[u8], entries: &[Pair]) -> Result<(), StoreError> {
     let put = |key: &[u8], entries: &[Pair]| {
         layers.put(Layer::Pages, key, Some(seal(Table::State, key, &encode(&entries)))).map(drop)

@@ -63,13 +63,14 @@ fn key(number: u32) -> Vec<u8> {
     blake3::hash(&number.to_le_bytes()).as_bytes().to_vec()
 }
 
-/// Of about an account's size, with ascending keys.
+/// Generates `count` entries of about an account's size, in ascending key order.
 fn accounts(count: u32) -> Vec<Pair> {
     let all: Model = (0..count).map(|number| (key(number), vec![number as u8; 90])).collect();
     all.into_iter().collect()
 }
 
-/// One of so many keys, and nothing, an empty value, one of many pages, or a usual one.
+/// Generates a random change to one of `keys` keys: a removal, an empty value, a value of several pages, or
+/// an ordinary value.
 fn drawn(seed: u32, keys: u32) -> Change {
     let chance = key(seed);
     let length = match chance[2] {
@@ -89,7 +90,8 @@ fn apply(model: &mut Model, (key, value): Change) {
     };
 }
 
-/// Every third change is cut short after some writes. The state grows, so that pages are being divided then.
+/// Every third change is interrupted after a few writes. The state grows, so some interruptions hit a page
+/// split.
 #[test]
 fn it_reads_as_one_table_wherever_a_fold_has_stopped() {
     let (maps, mut model, mut hand, mut stops) = (Maps::default(), Model::new(), Hand::new(ROOM), 0);
@@ -205,7 +207,8 @@ fn applied() -> Applied {
     Applied { height: Height(1), scan_from: Position::default(), index: IndexLevel::None }
 }
 
-/// The real store: a reader finds every entry, and never an older value than it has seen.
+/// On the real store, a concurrent reader finds every entry, and never gets an older value than it has
+/// already seen.
 #[test]
 fn who_reads_beside_folds_misses_nothing() {
     let folder = tempfile::tempdir().unwrap();
@@ -255,7 +258,7 @@ fn the_real_store_keeps_its_entries_while_pages_are_removed() {
     }
 }
 
-/// What a program that knows no pages reads of the note.
+/// Returns whether a release without page support can parse the checkpoint file.
 fn older_program_reads(folder: &std::path::Path) -> bool {
     let note = std::fs::read(folder.join("applied")).unwrap();
     decode::<(Applied, Manifest)>(&note[..note.len() - blake3::OUT_LEN]).is_ok()

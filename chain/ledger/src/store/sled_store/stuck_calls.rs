@@ -1,8 +1,9 @@
-//! Finds a call into sled that will never end.
+//! Detects a call into sled that will never return.
 //!
-//! Where its log has lost a record in the middle of a merge of two nodes, sled opens without complaint, and whoever comes to
-//! these nodes tries to finish the merge for ever. So each call is noted, and one that computes for long is taken for that.
-//! Waiting does not count, so a slow disk, a busy machine or a paused one never make a good store look damaged.
+//! If sled's log has lost a record in the middle of a merge of two nodes, sled still opens, but any access to
+//! those nodes retries the merge forever. Each call is therefore tracked, and one that uses too much CPU time
+//! counts as stuck. Waiting does not count, so a slow disk or a busy or suspended machine never makes an
+//! intact store look damaged.
 //!
 //! The processor time of a thread is read from `/proc`, so stuck calls are detected only on Linux.
 
@@ -14,9 +15,9 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-/// Processor time that one call may take; the longest take milliseconds.
+/// CPU time after which a call counts as stuck. The longest normal calls take milliseconds.
 const PATIENCE: Duration = Duration::from_secs(10);
-/// What counts between two looks, at most: the clock of a machine that was paused may leap.
+/// Maximum CPU time charged between two samples, because the clock of a suspended machine may jump.
 const STEP: Duration = Duration::from_millis(500);
 
 type Stuck = Box<dyn Fn(StoreError) + Send + Sync>;
@@ -25,7 +26,7 @@ type Stuck = Box<dyn Fn(StoreError) + Send + Sync>;
 pub(super) static WHEN_STUCK: OnceLock<Stuck> = OnceLock::new();
 
 thread_local! {
-    /// Where the system tells of this thread; nowhere, if it does not.
+    /// The path of this thread's `stat` file in `/proc`, or an empty path if the system has none.
     static THREAD: Arc<Path> = {
         let thread = fs::canonicalize("/proc/thread-self");
         thread.map_or_else(|_| PathBuf::new(), |thread| thread.join("stat")).into()
@@ -35,18 +36,18 @@ thread_local! {
 #[derive(Debug)]
 struct Call {
     thread: Arc<Path>,
-    /// Its thread's processor time at the last look.
+    /// The CPU time of the calling thread at the last sample.
     seen: Option<Duration>,
     taken: Duration,
 }
 
-/// The calls that are under way.
+/// The calls into sled that are in progress.
 #[derive(Debug)]
 pub(super) struct Watch {
     calls: Mutex<Vec<Call>>,
 }
 
-/// Ends a call, also one that panics.
+/// A guard that unregisters a call when it ends, even if it panics.
 struct UnderWay<'a>(&'a Watch, Arc<Path>);
 
 impl Drop for UnderWay<'_> {
@@ -64,14 +65,15 @@ impl Watch {
     }
 
     pub(super) fn over<T>(&self, call: impl FnOnce() -> T) -> T {
-        // A thread that ends may drop something that reads.
+        // A destructor may read the store while its thread exits, when the thread-local path is already gone.
         let Ok(thread) = THREAD.try_with(Arc::clone) else { return call() };
         self.calls.lock().push(Call { thread: Arc::clone(&thread), seen: None, taken: Duration::ZERO });
         let _under_way = UnderWay(self, thread);
         call()
     }
 
-    /// The most processor time that a call under way has taken since the first look that met it.
+    /// Samples the running calls, and returns the most CPU time that any of them has used since its first
+    /// sample.
     fn look(&self) -> Duration {
         let mut longest = Duration::ZERO;
         for call in &mut *self.calls.lock() {
@@ -86,7 +88,8 @@ impl Watch {
     }
 }
 
-/// Looks whether a call is stuck; the first time that one is, notes the damage and tells the process.
+/// Returns a closure that checks for a stuck call. The first time it finds one, it marks the store as damaged
+/// and calls the `when_stuck` handler.
 pub(super) fn lookout(watch: Arc<Watch>, folder: PathBuf) -> impl FnMut() + Send {
     let mut told = false;
     move || {
@@ -109,7 +112,8 @@ pub(super) fn lookout(watch: Arc<Watch>, folder: PathBuf) -> impl FnMut() + Send
     }
 }
 
-/// A thread's processor time outside the kernel: field 14 in proc_pid_stat(5). The second is a name that may hold anything.
+/// Returns a thread's CPU time in user mode, which is field 14 in proc_pid_stat(5). Parsing starts after
+/// field 2, because that is a name with arbitrary characters.
 fn computed(stat: &Path) -> Option<Duration> {
     let stat = fs::read_to_string(stat).ok()?;
     let ticks: u64 = stat.rsplit_once(") ")?.1.split(' ').nth(11)?.parse().ok()?;
@@ -120,7 +124,7 @@ fn computed(stat: &Path) -> Option<Duration> {
 mod tests {
     use super::*;
 
-    /// Computes until this thread's clock has gone on by so much.
+    /// Keeps the CPU busy until this thread has used `lasts` more CPU time.
     fn compute(lasts: Duration) {
         let now = || THREAD.with(|stat| computed(stat)).unwrap();
         let until = now() + lasts;

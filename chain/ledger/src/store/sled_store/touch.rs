@@ -8,15 +8,15 @@
 const LARGE_BYTES: usize = 4 * 1024;
 /// The number of accesses after which a shard of sled's cache evicts.
 const BATCH_ACCESSES: usize = 64;
-/// The approximate number of values that a scan passes in one node.
+/// The approximate number of values in one of sled's nodes.
 const VALUES_PER_NODE: usize = 8;
 
-/// Reports a value of `bytes` that has been written.
+/// Makes sled's cache account for a value of size `bytes` that has just been written.
 pub(super) fn written(tree: &sled::Tree, key: &[u8], bytes: usize) {
     touch(tree, key, accesses(bytes));
 }
 
-/// Returns the rows from a key on, and reports each value that it returns.
+/// Iterates over the rows from a key on, and makes sled's cache account for each large value.
 pub(super) fn scan<'a>(
     tree: &'a sled::Tree,
     from: &[u8],
@@ -28,7 +28,8 @@ pub(super) fn scan<'a>(
     })
 }
 
-/// Returns a whole batch for a value of 16 KiB, and proportionally fewer accesses for a smaller one.
+/// Returns the number of extra accesses for a value of this size. It is a whole batch for 16 KiB, and
+/// proportionally fewer below that.
 fn accesses(bytes: usize) -> usize {
     if bytes < LARGE_BYTES { 0 } else { (bytes / 256).min(BATCH_ACCESSES) }
 }

@@ -1,30 +1,30 @@
-//! Wakes who waits for a write of sled's that has failed.
+//! Wakes threads that wait for a write that has failed inside sled.
 //!
-//! sled remembers the failure, and answers it to everybody who asks later; but who waits already is not always told
-//! (`exit_reservation` in sled's logger.rs), and would wait for ever: a flush, a read, the end of the program. Whoever
-//! asks next wakes all others. So somebody asks.
+//! sled returns the failure to every later call, but does not always notify threads that are already waiting
+//! (`exit_reservation` in sled's logger.rs). A flush, a read or the shutdown could then block forever. The
+//! next call wakes all waiters, so a background thread makes such a call.
 
 use std::io;
 use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
 use std::thread::{Builder, JoinHandle};
 use std::time::Duration;
 
-/// How often it looks whether something has failed.
+/// Interval at which the background thread checks whether sled has failed.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 
-/// The thread that asks.
+/// The background thread that calls into a failed sled, so that blocked threads wake up.
 #[derive(Debug)]
 pub(super) struct Waker {
-    /// Dropped to end it.
+    /// Dropping this sender stops the thread.
     stop: Option<Sender<()>>,
     thread: Option<JoinHandle<()>>,
 }
 
 impl Waker {
-    /// Starts it. It calls `also` each time that it looks.
+    /// Starts the thread, which also calls `also` at each check.
     ///
     /// # Errors
-    /// When the system refuses a thread.
+    /// Fails if the thread cannot be spawned.
     pub(super) fn start(database: &sled::Db, mut also: impl FnMut() + Send + 'static) -> io::Result<Self> {
         let (stop, stopped) = channel::<()>();
         let database = database.clone();
@@ -32,7 +32,7 @@ impl Waker {
             while stopped.recv_timeout(LOOK_EVERY) == Err(RecvTimeoutError::Timeout) {
                 also();
                 if database.context.global_error().is_err() {
-                    // Its answer is known.
+                    // The flush only serves to wake the waiters, and its error is already known.
                     let _ = database.flush();
                 }
             }
@@ -41,10 +41,10 @@ impl Waker {
         Ok(Self { stop: Some(stop), thread: Some(thread) })
     }
 
-    /// Ends it; it has let go of the database then.
+    /// Stops the thread and waits for it, after which it no longer holds the database.
     pub(super) fn stop(&mut self) {
         drop(self.stop.take());
-        // It has nothing to say.
+        // The thread returns no result.
         drop(self.thread.take().map(JoinHandle::join));
     }
 }

@@ -1,4 +1,4 @@
-//! Blocks of a ledger into an archive. What does not prove itself is not handed on.
+//! Exports a ledger's blocks to an archive. Each block is verified before it is written.
 
 use super::format::{ArchiveWriter, ArchivedBlock, END_BYTES, HEADER_BYTES};
 use super::reader::{ArchiveError, ArchiveFault, ArchiveReader};
@@ -14,28 +14,29 @@ use std::fs::File;
 use std::io::{self, BufReader, BufWriter, Seek, SeekFrom, Write};
 use std::sync::Arc;
 
-/// Blocks between two syncs of the archive's file: so many are written again after a power loss at most.
+/// Number of blocks between two syncs of the archive, and so the most that must be rewritten after a power
+/// loss.
 const SYNC_BLOCKS: u64 = 10_000;
 
-/// Which heights.
+/// The range of heights to export.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Range {
-    /// The first; the first that is kept if left out.
+    /// The first height to export. It defaults to the lowest height that the ledger keeps.
     pub from: Option<Height>,
-    /// The last; the tip if left out.
+    /// The last height to export. It defaults to the tip.
     pub to: Option<Height>,
 }
 
-/// What an export wrote.
+/// A summary of a finished export.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Exported {
     /// The archive's first height.
     pub first: Height,
-    /// Its last.
+    /// The archive's last height.
     pub last: Height,
-    /// Blocks that were there already.
+    /// Number of blocks that a resumed archive already held.
     pub kept: u64,
-    /// Blocks written now.
+    /// Number of blocks that this export wrote.
     pub written: u64,
     /// Length of the archive, bytes.
     pub bytes: u64,
@@ -44,8 +45,9 @@ pub struct Exported {
 /// Writes an archive of the heights in `range`.
 ///
 /// # Errors
-/// [`ToolError::Heights`]; [`ToolError::Unproven`] when a block of the own ledger does not hold; else those of
-/// ledger and sink. After any of them, and when interrupted, the sink holds a valid beginning.
+/// Returns [`ToolError::Heights`] for an invalid range, [`ToolError::Unproven`] if a block of this ledger
+/// fails verification, or an error of the ledger or the sink. After any error or interruption, the sink holds
+/// a valid prefix of the archive.
 pub fn export<W: Write>(
     reader: &Reader,
     genesis: &GenesisState,
@@ -59,11 +61,12 @@ pub fn export<W: Write>(
     Blocks { reader, first, last, kept: 0 }.write(writer, genesis, progress, &mut |_| Ok(()))
 }
 
-/// Goes on with the archive in `file`: what is behind its last whole block is replaced. An empty file is begun.
-/// The file is synced now and then, and at the end.
+/// Resumes the export into `file`, and replaces anything after its last complete block. An empty file starts
+/// a new archive. The file is synced periodically and at the end.
 ///
 /// # Errors
-/// As [`export`]; [`ToolError::OtherChain`], [`ToolError::Fork`] and faults of the archive leave it as it is.
+/// Fails like [`export`]. After [`ToolError::OtherChain`], [`ToolError::Fork`] or an error in the existing
+/// archive, the file is unchanged.
 pub fn resume_export(
     reader: &Reader,
     genesis: &GenesisState,
@@ -113,7 +116,7 @@ fn failed(offset: u64) -> impl Fn(io::Error) -> ToolError {
     move |error| ArchiveError { record: 0, offset, fault: ArchiveFault::Io(error) }.into()
 }
 
-/// An archive that is there.
+/// The valid prefix of an existing archive, from which an export resumes.
 struct Begun {
     first: Height,
     blocks: u64,
@@ -121,7 +124,8 @@ struct Begun {
     key: [u8; 32],
 }
 
-/// Reads the archive up to its end, or to what is not whole; `None` if not even its header is.
+/// Reads an existing archive up to its end or its first incomplete record. Returns `None` if even the header
+/// is incomplete.
 fn begun(reader: &Reader, file: &mut File, progress: &mut dyn Progress) -> Result<Option<Begun>, ToolError> {
     let total = file.metadata().map_err(failed(0))?.len();
     file.rewind().map_err(failed(0))?;
@@ -139,7 +143,8 @@ fn begun(reader: &Reader, file: &mut File, progress: &mut dyn Progress) -> Resul
         match archive.next_block() {
             Ok(Some(archived)) => last = Some((archived.block.header.height, archived.block.hash())),
             Ok(None) => break,
-            // What a crash leaves: a record that is cut short, or whose bytes did not all reach the disk.
+            // Any error other than I/O is a record that a crash cut short or tore, so the valid prefix ends
+            // there.
             Err(ArchiveError { fault: ArchiveFault::Io(error), .. }) => {
                 return Err(failed(archive.offset())(error));
             }
@@ -165,7 +170,7 @@ struct Blocks<'a> {
     reader: &'a Reader,
     first: Height,
     last: Height,
-    /// How many of them are.
+    /// Number of blocks that the archive already holds.
     kept: u64,
 }
 
@@ -199,7 +204,7 @@ impl Blocks<'_> {
                 writer.settle(sync).map_err(failed(at))?;
             }
         }
-        // An interrupted progress has nothing left to stop.
+        // Ignore a cancellation here, because all blocks are written.
         let _ = progress.at(Stage::Export, total, total);
         let (kept, first, last) = (self.kept, self.first, self.last);
         let at = writer.bytes();
@@ -208,7 +213,7 @@ impl Blocks<'_> {
         Ok(Exported { first, last, kept, written, bytes })
     }
 
-    /// What the block at `next` follows from.
+    /// Returns the parent block and validator set against which the block at `next` is verified.
     fn link(&self, genesis: &GenesisState, next: Height) -> Result<Link, ToolError> {
         let mut link = Link::genesis(genesis).map_err(|error| LedgerError::from(StateError::from(error)))?;
         if next > Height(1) {
@@ -225,7 +230,7 @@ impl Blocks<'_> {
         Ok(self.reader.block(height)?.ok_or_else(|| self.reader.lacks(height))?)
     }
 
-    /// The block at a height, which must hold.
+    /// Reads the block at a height, and verifies it against its parent and its certificate.
     fn proven(&self, link: &mut Link, height: Height) -> Result<ArchivedBlock, ToolError> {
         let committed = self.committed(height)?;
         let archived = ArchivedBlock::of(&committed);

@@ -1,4 +1,4 @@
-//! The bytes of an archive, and writing them.
+//! The binary format of a block archive, and its writer.
 
 use crate::reader::CommittedBlock;
 use borsh::{BorshDeserialize, BorshSerialize};
@@ -8,12 +8,13 @@ use quorate_types::codec::{List, encode};
 use quorate_types::ids::{ChainId, Height};
 use std::io::{self, Write};
 
-/// Format version this program writes and reads.
+/// The archive format version that this release writes and reads.
 pub const ARCHIVE_VERSION: u16 = 1;
-/// Longest payload of a record, bytes: a full block with the longest path and the largest certificate fits.
+/// Maximum size of a record's payload, in bytes. It fits a full block with the longest header path and the
+/// largest certificate.
 pub const ARCHIVE_RECORD_BYTES_MAX: usize = 8 * 1024 * 1024;
 
-/// What an archive begins with.
+/// The magic bytes at the start of an archive.
 pub const MAGIC: &[u8; 8] = b"QUORARCH";
 pub(super) const CHECKSUM_BYTES: usize = 16;
 /// Bytes of the header that its checksum covers.
@@ -25,19 +26,20 @@ const KEY_CONTEXT: &str = "quorate archive record key 1";
 
 /// Kind of a record with an [`ArchivedBlock`].
 pub(super) const BLOCK: u8 = 1;
-/// Kind of the last record: how many blocks there are.
+/// Kind of the archive's last record, which holds the number of blocks.
 pub(super) const END: u8 = 2;
 
-/// A block with what proves it. Receipts and state follow from executing it.
+/// A block with its result and commit certificate. Receipts and state are omitted, because executing the
+/// block reproduces them.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct ArchivedBlock {
     /// The block.
     pub block: Block,
-    /// The state after it.
+    /// The result of executing the block, including the state root.
     pub result: BlockResult,
-    /// Its certificate, or that of the last header of `path`.
+    /// The commit certificate of this block, or of the last header in `path` if that is not empty.
     pub certificate: CommitCertificate,
-    /// Headers up to the certified descendant (R22); mostly empty.
+    /// The headers that lead from this block to a certified descendant (R22). It is usually empty.
     pub path: List<Header, 0, PATH_HEADERS_MAX>,
 }
 
@@ -87,29 +89,30 @@ pub struct ArchiveWriter<W> {
     bytes: u64,
 }
 
-/// Bytes of the last record.
+/// Size of the archive's end record, in bytes.
 pub(super) const END_BYTES: u64 = (RECORD_HEADER_BYTES + 8) as u64;
 
 impl<W: Write> ArchiveWriter<W> {
     /// Begins an archive whose first block has the height `first`.
     ///
     /// # Errors
-    /// Those of the sink.
+    /// Returns the sink's error.
     pub fn begin(mut sink: W, chain: ChainId, first: Height) -> io::Result<Self> {
         let header = header(chain, first);
         sink.write_all(&header)?;
         Ok(Self { sink, key: record_key(&header), number: 0, bytes: HEADER_BYTES as u64 })
     }
 
-    /// Goes on behind `number` blocks that end at byte `bytes`, where the sink stands.
+    /// Resumes an archive that already has `number` blocks and `bytes` bytes. The sink must be positioned at
+    /// that offset.
     pub(super) fn go_on(sink: W, key: [u8; 32], number: u64, bytes: u64) -> Self {
         Self { sink, key, number, bytes }
     }
 
-    /// Appends a block. The caller keeps the order of heights.
+    /// Appends a block. The caller must append blocks in order of height.
     ///
     /// # Errors
-    /// `InvalidInput` when it is longer than [`ARCHIVE_RECORD_BYTES_MAX`]; those of the sink.
+    /// Returns `InvalidInput` if the block exceeds [`ARCHIVE_RECORD_BYTES_MAX`], or the sink's error.
     pub fn block(&mut self, block: &ArchivedBlock) -> io::Result<()> {
         self.record(BLOCK, &encode(block))
     }
@@ -117,29 +120,30 @@ impl<W: Write> ArchiveWriter<W> {
     /// Ends the archive and hands the sink back, flushed.
     ///
     /// # Errors
-    /// Those of the sink.
+    /// Returns the sink's error.
     pub fn end(mut self) -> io::Result<W> {
         self.record(END, &self.number.to_le_bytes())?;
         self.sink.flush()?;
         Ok(self.sink)
     }
 
-    /// Without an end: what was written is a valid beginning.
+    /// Flushes and returns the sink without writing the end record. The output is a valid prefix of an
+    /// archive.
     ///
     /// # Errors
-    /// Those of the sink.
+    /// Returns the sink's error.
     pub(super) fn leave(mut self) -> io::Result<W> {
         self.sink.flush()?;
         Ok(self.sink)
     }
 
-    /// Hands what was written so far to `sync`.
+    /// Flushes the sink and passes it to `sync`.
     pub(super) fn settle(&mut self, sync: &mut dyn FnMut(&mut W) -> io::Result<()>) -> io::Result<()> {
         self.sink.flush()?;
         sync(&mut self.sink)
     }
 
-    /// Bytes written so far, those before `go_on` included.
+    /// Returns the archive's length so far in bytes, including the part that existed before a resumed export.
     #[must_use]
     pub const fn bytes(&self) -> u64 {
         self.bytes

@@ -1,4 +1,5 @@
-//! Blocks of an archive into a ledger: each is proven, executed and compared before it is committed.
+//! Imports an archive's blocks into a ledger. Each block is verified, executed and compared with its
+//! certified result before it is committed.
 
 use super::format::ArchivedBlock;
 use super::reader::ArchiveReader;
@@ -11,25 +12,26 @@ use crate::writer::Ledger;
 use quorate_types::ids::{BlockHash, Height};
 use std::io::Read;
 
-/// What an import did.
+/// A summary of a finished import.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Imported {
     /// Blocks of the archive that the ledger had already.
     pub skipped: u64,
     /// Blocks that were committed.
     pub committed: u64,
-    /// Transactions in them.
+    /// Number of transactions in the committed blocks.
     pub transactions: u64,
     /// The ledger's tip afterwards.
     pub tip: Height,
 }
 
-/// Commits what the archive holds above the ledger's tip. `total` is the archive's length in bytes, 0 if that is
-/// not known. A block is durable once it is committed: an import that ends early goes on there.
+/// Commits the archive's blocks above the ledger's tip. `total` is the archive's length in bytes, or 0 if it
+/// is unknown. Each committed block is durable, so an interrupted import can be resumed.
 ///
 /// # Errors
-/// [`ToolError::OtherChain`], [`ToolError::Gap`], [`ToolError::Fork`], [`ToolError::Refused`],
-/// [`ToolError::Import`], [`ToolError::Archive`]. All blocks before are committed, nothing else is stored.
+/// Returns [`ToolError::OtherChain`], [`ToolError::Gap`], [`ToolError::Fork`], [`ToolError::Refused`],
+/// [`ToolError::Import`] or [`ToolError::Archive`]. The blocks before the error stay committed, and nothing
+/// else is stored.
 pub fn import<R: Read>(
     ledger: &mut Ledger,
     source: R,
@@ -48,7 +50,7 @@ pub fn import<R: Read>(
     let mut done = Imported { skipped: 0, committed: 0, transactions: 0, tip: ledger.tip().height };
     let outcome = blocks(ledger, &mut archive, total, progress, &mut done);
     if done.committed > 0 {
-        // Also after an error: the next start has less to replay.
+        // Take a checkpoint even after an error, so that the next start has less to replay.
         ledger.checkpoint()?;
     }
     outcome.map(|()| done)
@@ -61,7 +63,8 @@ fn blocks<R: Read>(
     progress: &mut dyn Progress,
     done: &mut Imported,
 ) -> Result<(), ToolError> {
-    // Each block binds all before it: of those that are there already only the last needs to be compared.
+    // A block's hash covers all its ancestors, so only the last block that the ledger already has needs
+    // comparing.
     let mut known: Option<(Height, BlockHash)> = None;
     loop {
         tell(progress, Stage::Import, archive.offset(), total)?;
@@ -87,14 +90,14 @@ fn blocks<R: Read>(
     }
 }
 
-/// Whether the ledger has this block too.
+/// Checks that the ledger has the archive's block `known` at the same height.
 fn same_chain(ledger: &Ledger, known: Option<(Height, BlockHash)>) -> Result<(), ToolError> {
     let Some((height, archived)) = known else { return Ok(()) };
     let Tip { height: tip, block, .. } = ledger.tip();
     let own = if height == *tip {
         *block
     } else {
-        // What is pruned here cannot be compared, and changes nothing.
+        // A pruned block cannot be compared, but skipping it changes nothing in the ledger.
         ledger.reader().header(height)?.map_or(archived, |own| own.hash())
     };
     if own == archived { Ok(()) } else { Err(ToolError::Fork { height, archived, own }) }

@@ -1,5 +1,5 @@
-//! An archive: a chain's blocks with their certificates as one stream, which anybody with the genesis document can
-//! check.
+//! A block archive, which is one stream of a chain's blocks and certificates. Anyone with the genesis
+//! document can verify it.
 //!
 //! ```text
 //! header | magic (8) | version (2) | zeros (6) | chain id (32) | first height (8) | checksum (16) |
@@ -7,16 +7,16 @@
 //! end    | a record with the number of blocks |
 //! ```
 //!
-//! Integers are little-endian. A record's checksum covers the header, the record's number, length and kind: a
-//! record that is moved, or taken from another archive, does not fit. Without its end an archive is cut short;
-//! every whole record before that can be used.
+//! Integers are little-endian. A record's checksum also covers the archive's header and the record's number,
+//! length and kind, so a record that is moved or taken from another archive is detected. An archive without
+//! an end record is truncated, but all its complete records can be used.
 //!
-//! | file | what |
+//! | file | content |
 //! | --- | --- |
-//! | `format.rs` | the bytes, and [`ArchiveWriter`] |
-//! | `reader.rs` | [`ArchiveReader`]: decodes what anybody wrote |
-//! | `export.rs` | blocks of a ledger into an archive |
-//! | `import.rs` | blocks of an archive into a ledger |
+//! | `format.rs` | the binary format, and [`ArchiveWriter`] |
+//! | `reader.rs` | [`ArchiveReader`], which decodes untrusted archives |
+//! | `export.rs` | exports a ledger's blocks to an archive |
+//! | `import.rs` | imports an archive's blocks into a ledger |
 
 mod export;
 mod format;

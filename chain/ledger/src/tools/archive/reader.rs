@@ -1,4 +1,5 @@
-//! Reading an archive that anybody may have written: every lie is an error with its place, and costs no memory.
+//! Reads an untrusted archive. Invalid content causes an error with its location, and a forged length
+//! allocates no memory.
 
 use super::format::{
     ARCHIVE_RECORD_BYTES_MAX, ARCHIVE_VERSION, ArchivedBlock, BLOCK, CHECKSUM_BYTES, END, HEADER_BYTES,
@@ -8,28 +9,28 @@ use quorate_types::codec::{DecodeError, decode};
 use quorate_types::ids::{ChainId, Height};
 use std::io::{self, Read};
 
-/// Where and why an archive can't be read or written further.
+/// The location and the cause of a failure to read or write an archive.
 #[derive(Debug, thiserror::Error)]
 #[error("archive record {record} at byte {offset}: {fault}")]
 pub struct ArchiveError {
-    /// Number of the record, from 0; 0 for the header too.
+    /// The number of the affected record, counted from 0. It is also 0 for an error in the header.
     pub record: u64,
     /// Where the record begins in the stream.
     pub offset: u64,
-    /// What is wrong.
+    /// The cause of the failure.
     pub fault: ArchiveFault,
 }
 
-/// What is wrong with an archive.
+/// The cause of a failure to read or write an archive.
 #[derive(Debug, thiserror::Error)]
 pub enum ArchiveFault {
-    /// The stream failed.
+    /// Reading or writing the stream failed.
     #[error("{0}")]
     Io(#[from] io::Error),
-    /// It is no archive.
+    /// The input does not start with an archive's magic bytes.
     #[error("the input is not a Quorate block archive")]
     Magic,
-    /// Another program wrote it.
+    /// The archive has a format version that this release cannot read.
     #[error(
         "the archive has format {0}, but this release reads format {ARCHIVE_VERSION}. Use the release that \
          wrote it"
@@ -38,49 +39,50 @@ pub enum ArchiveFault {
     /// The header is damaged.
     #[error("the archive's header is damaged")]
     Header,
-    /// The stream ends in the middle.
+    /// The archive is truncated.
     #[error(
         "the archive is truncated here, but all earlier blocks are intact. Complete it with `quorate ledger \
          export --resume`, then run the import again to continue"
     )]
     Cut,
-    /// A length that no block has.
+    /// A record declares a length above the limit.
     #[error(
         "the record declares {0} bytes, but the limit is {ARCHIVE_RECORD_BYTES_MAX}. The archive is damaged \
          or forged"
     )]
     TooLong(u64),
-    /// The bytes are not what was written.
+    /// A record does not match its checksum.
     #[error("the checksum does not match, so the archive is damaged here. Copy or export it again")]
     Checksum,
-    /// A kind that there is not.
+    /// A record has an unknown kind.
     #[error("the record has the unknown kind {0}")]
     Kind(u8),
     /// A block that can't be decoded.
     #[error("{0}")]
     Content(DecodeError),
-    /// A height out of order.
+    /// A block does not have the next height in sequence.
     #[error("expected block {expected}, but found block {found}")]
     Height {
-        /// Which comes next.
+        /// The height that should come next.
         expected: Height,
-        /// The block's.
+        /// The height of the block that was found.
         found: Height,
     },
-    /// The end says another number of blocks.
+    /// The end record declares a different number of blocks than the archive contains.
     #[error("the archive's end record declares {said} blocks, but the archive contains {found}")]
     Count {
-        /// What it says.
+        /// The number of blocks that the end record declares.
         said: u64,
-        /// How many there are.
+        /// The number of blocks in the archive.
         found: u64,
     },
-    /// Something stands behind the end.
+    /// There is data after the end record.
     #[error("there is unexpected data after the end of the archive")]
     Trailing,
 }
 
-/// Reads an archive from front to back. Checksums and order are checked; what the blocks say is not.
+/// Reads an archive sequentially. It checks the checksums and the order of heights, but does not verify the
+/// blocks.
 #[derive(Debug)]
 pub struct ArchiveReader<R> {
     source: R,
@@ -88,7 +90,7 @@ pub struct ArchiveReader<R> {
     first: Height,
     key: [u8; 32],
     number: u64,
-    /// Behind the last whole block.
+    /// The byte offset just after the last complete block.
     offset: u64,
     /// Where the record that was read last begins.
     record_at: u64,
@@ -96,10 +98,10 @@ pub struct ArchiveReader<R> {
 }
 
 impl<R: Read> ArchiveReader<R> {
-    /// Reads the header.
+    /// Reads and checks the archive's header.
     ///
     /// # Errors
-    /// When it is none, or none that this program reads.
+    /// Fails if the input is not an archive, or if its header is damaged or has an unsupported version.
     pub fn open(mut source: R) -> Result<Self, ArchiveError> {
         let fail = |fault| ArchiveError { record: 0, offset: 0, fault };
         let mut found = [0; HEADER_BYTES];
@@ -119,7 +121,8 @@ impl<R: Read> ArchiveReader<R> {
         chain.copy_from_slice(&found[16..48]);
         first.copy_from_slice(&found[48..56]);
         let (chain, first) = (ChainId(chain), Height(u64::from_le_bytes(first)));
-        // Making it again checks the checksum and all the zeros. No block has height 0, and none the last one.
+        // Encoding the header again checks its checksum and padding. No block can have height 0 or
+        // `u64::MAX`.
         if header(chain, first) != found || first == Height::ZERO || first.0 == u64::MAX {
             return Err(fail(ArchiveFault::Header));
         }
@@ -127,7 +130,7 @@ impl<R: Read> ArchiveReader<R> {
         Ok(Self { source, chain, first, key, number: 0, offset, record_at: offset, ended: false })
     }
 
-    /// Whose blocks they are, as it says.
+    /// Returns the chain id that the archive's header states.
     #[must_use]
     pub const fn chain(&self) -> ChainId {
         self.chain
@@ -151,7 +154,7 @@ impl<R: Read> ArchiveReader<R> {
         self.offset
     }
 
-    /// Number and place of the block that was read last.
+    /// Returns the record number and byte offset of the block that was read last.
     #[must_use]
     pub const fn place(&self) -> (u64, u64) {
         (self.number.saturating_sub(1), self.record_at)
@@ -161,10 +164,10 @@ impl<R: Read> ArchiveReader<R> {
         &self.key
     }
 
-    /// The next block; `None` behind the archive's end.
+    /// Reads the next block, or returns `None` at the end of the archive.
     ///
     /// # Errors
-    /// Says where and what; nothing can be read after that.
+    /// Returns the location and the cause of the failure. No further block can be read after an error.
     pub fn next_block(&mut self) -> Result<Option<ArchivedBlock>, ArchiveError> {
         if self.ended {
             return Ok(None);
@@ -188,7 +191,7 @@ impl<R: Read> ArchiveReader<R> {
         if length as usize > ARCHIVE_RECORD_BYTES_MAX {
             return Err(ArchiveFault::TooLong(length.into()));
         }
-        // Room grows with the bytes that come, not with the length that is said.
+        // The buffer grows with the bytes that arrive, so a forged length cannot allocate memory.
         let mut payload = Vec::new();
         self.source.by_ref().take(length.into()).read_to_end(&mut payload)?;
         if payload.len() < length as usize {
@@ -230,7 +233,7 @@ impl<R: Read> ArchiveReader<R> {
     }
 }
 
-/// Reads until `into` is full or the stream ends; gives how many bytes came.
+/// Reads until `into` is full or the stream ends, and returns the number of bytes read.
 fn fill(source: &mut impl Read, into: &mut [u8]) -> io::Result<usize> {
     let mut count = 0;
     while count < into.len() {

@@ -1,5 +1,6 @@
-//! A backup from the files of a node that may be running. Neither its lock nor its store is touched: a base never changes, and
-//! the journal only grows above it. What does not prove itself is not handed on.
+//! Creates a backup from the files of a node that may be running. It needs neither the node's lock nor its
+//! store, because a state snapshot never changes and the journal only grows above it. All data is verified
+//! before it is written.
 
 use super::{Backup, BackupError, MAGIC, refused};
 use crate::data_directory::{self, journal_folder};
@@ -18,13 +19,14 @@ use std::io::Write;
 use std::path::Path;
 use std::sync::Arc;
 
-/// How often the journal's end is looked for: a record that is being written looks damaged for a moment.
+/// Maximum number of attempts to find the journal's end. A record that is being written briefly looks
+/// damaged.
 const LOOKS: usize = 16;
 
-/// Writes a backup of the ledger in a data folder.
+/// Writes a backup of the ledger in the data directory `data`.
 ///
 /// # Errors
-/// When something of it is damaged; those of the sink, which holds no backup then.
+/// Fails if the ledger is damaged or the sink cannot be written. The sink then holds no usable backup.
 pub fn create_backup(
     data: &Path,
     genesis: &GenesisState,
@@ -83,7 +85,7 @@ fn write_base(
     Ok(())
 }
 
-/// The journal up to an end that is one.
+/// Opens a journal that may be in use, and retries until its last segment can be read without errors.
 fn look(folder: &Path, chain: ChainId) -> Result<journal::Reader, journal::Error> {
     let look = || {
         let journal = Survey::beside_writer(Arc::new(FsDisk), folder, Owner::Chain(chain))?;
@@ -106,7 +108,7 @@ fn commits(
     })
 }
 
-/// The last segment that begins before a height's commit.
+/// Returns the start of the last segment whose first commit is at or below `height`.
 fn start_of(journal: &journal::Reader, height: Height) -> Result<Position, LedgerError> {
     for start in (journal.first().segment..=journal.end().segment).rev().map(Position::start_of) {
         if commits(journal, start).next().transpose()?.is_some_and(|(first, _)| first <= height) {
@@ -116,7 +118,7 @@ fn start_of(journal: &journal::Reader, height: Height) -> Result<Position, Ledge
     Ok(journal.first())
 }
 
-/// The block of a commit, which must be the tip's child and becomes the tip.
+/// Reads the block of a commit record, verifies it as the child of `tip`, and advances `tip` to it.
 fn proven(
     journal: &journal::Reader,
     entry: &Entry,

@@ -1,15 +1,17 @@
-//! A backup: a base with its proofs, and the blocks above it. No key and no vote is in it.
+//! A backup, which holds a state snapshot with its proofs and the blocks above it. It contains no keys and no
+//! votes.
 //!
 //! ```text
 //! | magic (8) | chain id (32) | the base's name, or none | ends of epochs … | note | table … | ranges … | an archive |
 //! ```
 //!
-//! Each part between chain id and archive is a length (4) and what a source of a state transfer answers.
+//! Each part between the chain id and the archive is a 4-byte length, followed by the response that a peer
+//! would send in a state transfer.
 //!
-//! | file | what |
+//! | file | content |
 //! | --- | --- |
-//! | `create.rs` | from the files of a node that may be running |
-//! | `restore.rs` | into an empty data folder, believing nothing |
+//! | `create.rs` | creates a backup from the files of a node that may be running |
+//! | `restore.rs` | verifies a backup and restores it into an empty data directory |
 
 mod create;
 mod restore;
@@ -25,30 +27,31 @@ use quorate_types::{Epoch, Height, TimestampMs};
 
 const MAGIC: [u8; 8] = *b"QRTBACK1";
 
-/// What a backup holds.
+/// A summary of a backup's content.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Backup {
-    /// `None`: the chain was too young for one, and all its blocks are there.
+    /// The backup's state snapshot. It is `None` if the chain had none yet, in which case the backup has all
+    /// blocks.
     pub base: Option<BaseId>,
-    /// The last block.
+    /// The height of the backup's last block.
     pub tip: Height,
-    /// Its time.
+    /// The timestamp of the backup's last block.
     pub timestamp_ms: TimestampMs,
-    /// The epoch of the next one.
+    /// The epoch of the block after the backup's last one.
     pub epoch: Epoch,
 }
 
-/// Why a backup is not made, or not restored.
+/// The reason why a backup could not be created or restored.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum BackupError {
-    /// The ledger failed, a block does not hold, or the work was stopped.
+    /// The ledger failed, a block failed verification, or the operation was cancelled.
     #[error(transparent)]
     Tool(Box<ToolError>),
-    /// The stream failed.
+    /// Reading or writing the backup stream failed.
     #[error(transparent)]
     Io(#[from] std::io::Error),
-    /// It does not prove itself.
+    /// The backup failed verification, or cannot be restored here. The text gives the reason.
     #[error("{0}")]
     Refused(String),
 }

@@ -1,4 +1,5 @@
-//! A backup into an empty data folder: the base is proven as one from peers is, the blocks are executed as an archive's are.
+//! Restores a backup into an empty data directory. Its snapshot is verified as in a state transfer, and its
+//! blocks are executed as in an archive import.
 
 use super::{Backup, BackupError, MAGIC, refused};
 use crate::data_directory::{self, journal_folder};
@@ -18,7 +19,7 @@ use std::ops::ControlFlow;
 use std::path::Path;
 use std::sync::Arc;
 
-/// Bytes of a part of a backup: more than any answer has.
+/// Maximum size of one part of a backup, in bytes. It exceeds every state transfer response.
 const PART_BYTES_MAX: usize = 2 * 1024 * 1024;
 
 fn array<const N: usize>(source: &mut impl Read) -> std::io::Result<[u8; N]> {
@@ -38,10 +39,11 @@ fn part(source: &mut impl Read) -> Result<Vec<u8>, BackupError> {
     Ok(bytes)
 }
 
-/// Makes the ledger of a backup in `data`, where there is none. With `trust`, a block of that epoch must be in it (R57).
+/// Restores a backup into `data`, which must not contain a ledger. If a trusted checkpoint is given, the
+/// backup must contain a block of its epoch (R57).
 ///
 /// # Errors
-/// Says what does not hold. What is in `data` is of no use then.
+/// Reports the first check that fails. The content of `data` is then unusable.
 pub fn restore_backup(
     data: &Path,
     genesis: &GenesisState,
@@ -111,7 +113,8 @@ pub fn restore_backup_with_executor(
     Ok(Backup { base, tip: tip.height, timestamp_ms: tip.timestamp_ms, epoch: tip.epoch })
 }
 
-/// A new ledger in `data` begins at a base, which one source proves and sends.
+/// Starts a new ledger in `data` from the state snapshot `id`. `answer` supplies its proofs and ranges, as a
+/// peer would.
 pub(in crate::tools) fn plant(
     data: &Path,
     genesis: &GenesisState,

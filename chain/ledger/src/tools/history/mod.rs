@@ -1,4 +1,5 @@
-//! The history of a chain that has ended: an archive that is read in place, by height or id, and has receipts.
+//! The block history of a chain that has ended. Unlike an archive, it has receipts and supports lookups by
+//! height or id.
 //!
 //! ```text
 //! head    | magic (8) | version (2) | chain id (32) | last height (8) |
@@ -7,14 +8,15 @@
 //! a run   | first bytes of an id (8) | height (8) | …      ascending: the blocks and transactions since the last run
 //! ```
 //!
-//! It has no certificates, and its last blocks may never have had one. The successor's genesis document names the last block
-//! and its result, and each header binds the block and the result before it.
+//! The file has no certificates, and its last blocks may never have had one. Instead, the successor's genesis
+//! document names the last block and its result, and each header commits to the previous block and its
+//! result.
 //!
-//! | file | what |
+//! | file | content |
 //! | --- | --- |
-//! | `format.rs` | the bytes, and [`PastBlock`] |
-//! | `write.rs` | a ledger into a history |
-//! | `read.rs` | [`History`]: believes nothing that the last block does not bind |
+//! | `format.rs` | the file format, and [`PastBlock`] |
+//! | `write.rs` | writes a ledger's blocks as a history |
+//! | `read.rs` | [`History`], which verifies everything that it reads against the last block |
 
 mod format;
 mod read;

@@ -1,4 +1,4 @@
-//! Reading a history that anybody may have written, or may change meanwhile.
+//! Reads a block history file that is untrusted, and that may even change while it is open.
 
 use super::format::{
     ENTRY_BYTES, Entry, HEAD_BYTES, HistoryError, NextRun, PastBlock, ROW_BYTES, RUN_ENTRIES, Row, head, ids,
@@ -12,27 +12,29 @@ use std::fs::File;
 use std::io::ErrorKind;
 use std::os::unix::fs::FileExt;
 
-/// Heights from one block whose hash is kept in memory to the next: so many headers are read to verify one.
+/// Number of blocks in a stretch. One hash per stretch is kept in memory, so verifying a block reads this
+/// many headers.
 const STRETCH: u64 = 256;
-/// Longest record, bytes: above a journal's longest body and commit together.
+/// Maximum size of a record in bytes, which exceeds the journal's longest body and commit together.
 const RECORD_BYTES_MAX: u64 = 64 * 1024 * 1024;
-/// Entries of a run with the same first bytes that are tried. Nobody finds so many ids that agree in 64 bits.
+/// Maximum number of index entries with the same id prefix that a lookup tries. It is infeasible to find more
+/// ids that agree in 64 bits.
 const ALIKE: u64 = 8;
 
-/// What a history is verified against.
+/// The trusted last block of a chain, against which its history is verified.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LastBlock {
     /// The chain that has ended.
     pub chain: ChainId,
-    /// Where.
+    /// The height of the chain's last block.
     pub height: Height,
-    /// With which block.
+    /// The hash of the chain's last block.
     pub block: BlockHash,
-    /// What that gave.
+    /// The hash of the last block's execution result.
     pub result: ResultHash,
 }
 
-/// Where a run is, and behind which block.
+/// The location of an index run in the file, and the height of the block that it follows.
 #[derive(Debug)]
 struct Run {
     offset: u64,
@@ -40,21 +42,22 @@ struct Run {
     height: Height,
 }
 
-/// A history whose headers lead to the last block. Calls block on the disk.
+/// An open block history whose headers are verified to lead to the trusted last block. Calls block on disk
+/// I/O.
 #[derive(Debug)]
 pub struct History {
     file: File,
     last: LastBlock,
-    /// The last block of each stretch, and its result.
+    /// The block hash and result hash at the end of each stretch of `STRETCH` blocks.
     marks: Vec<(BlockHash, ResultHash)>,
     runs: Vec<Run>,
 }
 
 impl History {
-    /// Reads all headers once.
+    /// Opens a history file, and reads all its headers once.
     ///
     /// # Errors
-    /// When they do not lead from the chain's id to `last`.
+    /// Fails if the headers do not form a chain from the chain id to `last`.
     pub fn open(file: File, last: LastBlock) -> Result<Self, HistoryError> {
         let is_short = file.metadata()?.len() < HEAD_BYTES;
         let mut history = Self { file, last, marks: Vec::new(), runs: Vec::new() };
@@ -95,7 +98,7 @@ impl History {
         }
     }
 
-    /// As the file has them.
+    /// Reads the rows of one stretch of blocks, without verifying them.
     fn rows(&self, stretch: u64) -> Result<Vec<Row>, HistoryError> {
         let first = Height(stretch * STRETCH + 1);
         let count = STRETCH.min(self.last.height.0 - stretch * STRETCH);
@@ -106,7 +109,8 @@ impl History {
             .collect()
     }
 
-    /// The rows of a stretch, ascending, each with its result: verified from the mark downward.
+    /// Reads the rows of a stretch, and verifies them downwards from its known last hash. Returns them in
+    /// ascending order, each with its result hash.
     fn proven(&self, stretch: u64) -> Result<Vec<(Row, ResultHash)>, HistoryError> {
         let (mut block, mut result) = self.marks[stretch as usize];
         let mut proven = Vec::new();
@@ -136,10 +140,10 @@ impl History {
             .ok_or(HistoryError::Damaged(height))
     }
 
-    /// The block at a height, verified; `None` at 0 and above the last.
+    /// Returns the verified block at a height, or `None` for height 0 and above the last block.
     ///
     /// # Errors
-    /// When the file fails or is damaged there.
+    /// Fails if the file cannot be read or is damaged at that height.
     pub fn block(&self, height: Height) -> Result<Option<PastBlock>, HistoryError> {
         let Some(at) = height.0.checked_sub(1).filter(|_| height <= self.last.height) else {
             return Ok(None);
@@ -147,10 +151,10 @@ impl History {
         self.record(&self.proven(at / STRETCH)?[(at % STRETCH) as usize]).map(Some)
     }
 
-    /// So many headers from a height downward, verified.
+    /// Returns up to `count` verified headers, from the height `from` downwards.
     ///
     /// # Errors
-    /// As [`Self::block`].
+    /// Fails like [`Self::block`].
     pub fn headers(&self, from: Height, count: usize) -> Result<Vec<Header>, HistoryError> {
         let mut headers = Vec::new();
         for stretch in (0..from.min(self.last.height).0.div_ceil(STRETCH)).rev() {
@@ -163,11 +167,12 @@ impl History {
         Ok(headers)
     }
 
-    /// The block that has this hash, or a transaction with this id, verified. That there is none is not proven: a damaged
-    /// run can hide it, which only [`Self::verify`] finds.
+    /// Returns the verified block that has this hash or contains a transaction with this id. A result of
+    /// `None` is not proven, because a damaged index can hide a block. Only [`Self::verify`] detects such
+    /// damage.
     ///
     /// # Errors
-    /// As [`Self::block`].
+    /// Fails like [`Self::block`].
     pub fn find(&self, id: [u8; 32]) -> Result<Option<PastBlock>, HistoryError> {
         let sought = prefix(id);
         for run in self.runs.iter().rev() {
@@ -194,10 +199,10 @@ impl History {
         Ok(None)
     }
 
-    /// Verifies every block and every run.
+    /// Verifies every block and every index run.
     ///
     /// # Errors
-    /// The first damage.
+    /// Returns the first damage that is found.
     pub fn verify(&self, progress: &mut dyn Progress) -> Result<(), HistoryError> {
         let (mut run, total) = (NextRun::default(), self.file.metadata()?.len());
         for stretch in 0..self.last.height.0.div_ceil(STRETCH) {

@@ -1,4 +1,5 @@
-//! A ledger's blocks, and those above its tip, into a history. Every member gets the same bytes.
+//! Writes a ledger's blocks, and the uncommitted final ones, as a block history. Every member gets identical
+//! bytes.
 
 use super::format::{HistoryError, NextRun, PastBlock, Row, head, row_at};
 use crate::reader::{CommittedBlock, Reader};
@@ -13,7 +14,7 @@ use std::sync::Arc;
 /// Fills an empty file with all blocks of a ledger and those of its [`End`](crate::tools::End).
 ///
 /// # Errors
-/// Those of ledger and file, which is of no use then.
+/// Fails if the ledger cannot be read or the file cannot be written. The file is then unusable.
 pub fn write_history(
     reader: &Reader,
     above: &[PastBlock],

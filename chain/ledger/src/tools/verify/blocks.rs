@@ -1,4 +1,4 @@
-//! The chain of blocks as the journal has it.
+//! Verifies the chain of blocks in the journal.
 
 use super::execute::Execution;
 use super::findings::{Findings, Part};
@@ -18,12 +18,13 @@ use quorate_types::ids::{ChainId, Epoch, Height, StateRoot, TimestampMs};
 use quorate_types::receipt::receipts_root;
 use std::collections::BTreeMap;
 
-/// Follows the commits.
+/// The state of the verification of the journal's commits, which it processes in order.
 pub(super) struct Blocks {
     chain: ChainId,
     journal: journal::Reader,
     link: Link,
-    /// Of the blocks below it the journal may still hold parts.
+    /// The lowest height that is kept. The journal may still hold records of earlier blocks, which are
+    /// ignored.
     first: Height,
     from: Height,
     to: Height,
@@ -32,7 +33,7 @@ pub(super) struct Blocks {
     proven: u64,
     transactions: u64,
     epochs: u64,
-    /// Bodies that no commit made final yet.
+    /// The block bodies whose commit has not been seen yet, by journal position.
     bodies: BTreeMap<Position, Height>,
     execution: Option<Execution>,
 }
@@ -111,14 +112,15 @@ impl Blocks {
         self.execution.as_ref().map(Execution::height)
     }
 
-    /// Records were lost: what follows may belong to later heights.
+    /// Stops re-execution after journal records were lost, because the next records may belong to later
+    /// heights.
     pub(super) fn lose_track(&mut self) {
         if let Some(execution) = &mut self.execution {
             execution.stop();
         }
     }
 
-    /// Takes the next record of the journal.
+    /// Verifies the next record of the journal.
     pub(super) fn record(
         &mut self,
         entry: &Entry,
@@ -140,7 +142,8 @@ impl Blocks {
                     format!("{}: cannot decode the block record", place()),
                 ),
             },
-            // Of the commit behind them, or of one that a crash kept from being written.
+            // These are checked with the commit that follows them, or are left over from an interrupted
+            // commit.
             journal_records::CHANGES => {}
             kind if journal_records::is_commit(kind) => {
                 match journal_records::decode_commit(kind, &entry.payload) {
@@ -169,7 +172,8 @@ impl Blocks {
         Ok(())
     }
 
-    /// What a long commit has in other records.
+    /// Passes the changes that a long commit keeps in other records to the store check, and reports missing
+    /// ones.
     fn others(&self, found: &LongCommit, place: &str, store: &mut StoreCheck, findings: &mut Findings) {
         let height = found.commit.height;
         for changes in found.others(&self.journal) {
@@ -205,7 +209,7 @@ impl Blocks {
                 next,
                 format!("the journal continues with block {height}, so the blocks before that are missing"),
             );
-            // A change of the validators may be among what is missing.
+            // The missing blocks may have changed the validator set.
             let same_epoch = |(epoch, _): &(Epoch, _)| *epoch == commit.certificate.epoch;
             let voters = self.link.voters.take().filter(same_epoch);
             self.link = Link { height: height.previous(), parent: None, voters };
@@ -247,7 +251,7 @@ impl Blocks {
         Ok(())
     }
 
-    /// Everything that must hold of one block.
+    /// Verifies one block's link to its parent, its certificate and its receipts.
     fn check(&self, commit: &CommitRecord, block: &Block) -> Result<(), String> {
         let CommitRecord { result, certificate, path, receipts, .. } = commit;
         let proof = Proof { block, result, path, certificate };
@@ -263,7 +267,7 @@ impl Blocks {
         Ok(())
     }
 
-    /// Past a block whose body is lost; its commit still binds the result.
+    /// Advances past a block whose body is lost, using the block hash and the result from its commit record.
     fn skip(&mut self, commit: &CommitRecord) {
         self.link.height = commit.height;
         self.link.parent = Some((commit.block, commit.result.hash()));

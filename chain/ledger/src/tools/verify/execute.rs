@@ -1,4 +1,4 @@
-//! Every block once more, in a ledger of its own: what a new member would get.
+//! Executes every block again in a separate ledger, as a new member would.
 
 use super::ToolError;
 use crate::error::LedgerError;
@@ -14,7 +14,8 @@ use quorate_types::ids::Height;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-/// A ledger beside the one that is verified. It needs as much room on the disk.
+/// A temporary ledger in which the blocks are executed again. It needs as much disk space as the verified
+/// one.
 pub(super) struct Execution {
     folder: PathBuf,
     genesis: GenesisState,
@@ -25,7 +26,8 @@ pub(super) struct Execution {
 }
 
 impl Execution {
-    /// Of a ledger that is pruned it begins at the oldest base.
+    /// Prepares the temporary ledger. For a pruned ledger, execution starts at the oldest intact state
+    /// snapshot.
     pub(super) fn new(
         folder: &Path,
         genesis: &GenesisState,
@@ -45,17 +47,18 @@ impl Execution {
         Ok(Self { folder, genesis: genesis.clone(), setup, opened: None, height, stopped: shelf.is_bare() })
     }
 
-    /// Up to where execution gave what is certified.
+    /// Returns the height up to which execution has produced the certified results.
     pub(super) const fn height(&self) -> Height {
         self.height
     }
 
-    /// A block is missing: the next one has no state to execute on.
+    /// Stops execution, because a block is missing and its successor has no parent state.
     pub(super) fn stop(&mut self) {
         self.stopped = true;
     }
 
-    /// Executes the next block; says what is wrong if it gives another result.
+    /// Executes and commits the next block. Returns a description of the problem if the result differs from
+    /// the certified one.
     pub(super) fn block(
         &mut self,
         block: &Block,
@@ -88,12 +91,13 @@ impl Execution {
     }
 }
 
-/// Where blocks are executed: a name of its own, because what is there is removed.
+/// Returns the directory of the temporary ledger. It is a dedicated subdirectory, because its content is
+/// deleted.
 pub(super) fn scratch(folder: &Path) -> PathBuf {
     folder.join("verify-scratch")
 }
 
-/// Removes what an execution left.
+/// Removes the temporary ledger's directory, if it exists.
 pub(super) fn remove(folder: &Path) -> Result<(), ToolError> {
     match std::fs::remove_dir_all(folder) {
         Err(source) if source.kind() != std::io::ErrorKind::NotFound => {

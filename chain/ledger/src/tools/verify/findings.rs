@@ -1,31 +1,31 @@
-//! What is damaged, where, and what follows from that.
+//! The damage that verification finds, and the remedy for it.
 
 use quorate_types::ids::Height;
 
-/// Damages that are listed; more are counted only.
+/// Maximum number of findings that are listed. Further ones are only counted.
 pub const DAMAGE_LISTED_MAX: usize = 100;
 
-/// Which part of the ledger.
+/// The part of the ledger in which damage was found.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
-    /// The truth: bodies, certificates, results.
+    /// The journal, which is the source of truth and holds block bodies, certificates and results.
     Journal,
     /// State and indexes, which follow from the journal.
     Store,
 }
 
-/// One thing that is not what it should be.
+/// One instance of damage in a ledger.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Damage {
-    /// Where.
+    /// The damaged part of the ledger.
     pub part: Part,
-    /// From which height on something may be missing or wrong; `None` if it has no height.
+    /// The first height that may be missing or wrong, or `None` if the damage concerns no particular height.
     pub height: Option<Height>,
     /// The file or entry, and what is wrong with it.
     pub what: String,
 }
 
-/// Everything that was found damaged.
+/// All damage that a verification has found.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Findings {
     listed: Vec<Damage>,
@@ -34,12 +34,12 @@ pub struct Findings {
     first: Option<Height>,
 }
 
-/// What an operator should do.
+/// The action that an operator should take after verification.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Remedy {
     /// Nothing is damaged.
     Nothing,
-    /// The journal is whole: the store can be made from it, by `repair-index` or the next start.
+    /// The journal is intact, so `repair-index` or the next start can rebuild the state store from it.
     RepairIndex,
     /// The journal is damaged: blocks must come from another member.
     Import,
@@ -59,19 +59,19 @@ impl Findings {
         }
     }
 
-    /// The first [`DAMAGE_LISTED_MAX`].
+    /// Returns the findings, up to the first [`DAMAGE_LISTED_MAX`].
     #[must_use]
     pub fn listed(&self) -> &[Damage] {
         &self.listed
     }
 
-    /// How many there are.
+    /// Returns the total number of findings, including those that are not listed.
     #[must_use]
     pub const fn count(&self) -> u64 {
         self.journal + self.store
     }
 
-    /// How many of them are in the journal.
+    /// Returns the number of findings in the journal.
     #[must_use]
     pub const fn in_journal(&self) -> u64 {
         self.journal
@@ -83,7 +83,7 @@ impl Findings {
         self.first
     }
 
-    /// What to do.
+    /// Returns the action that the operator should take.
     #[must_use]
     pub const fn remedy(&self) -> Remedy {
         match (self.journal, self.store) {

@@ -1,4 +1,4 @@
-//! Runs against what the journal's blocks enter into them.
+//! Verifies the index runs against the entries that the journal's blocks should have added to them.
 
 use super::findings::{Findings, Part};
 use crate::error::StoreError;
@@ -8,7 +8,7 @@ use crate::store::{Applied, Index, Manifest, Store, guarded};
 use quorate_types::ids::Height;
 use std::collections::BTreeMap;
 
-/// Entries in any order: how many, and the sum of their hashes.
+/// An order-independent digest of entries, made of their number and the sum of their hashes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct Sum {
     entries: u64,
@@ -24,23 +24,23 @@ impl Sum {
     }
 }
 
-/// What blocks enter into a run.
+/// The entries that one run should hold, according to the journal's blocks.
 #[derive(Clone, Copy, Debug, Default)]
 struct Entered {
     sum: Sum,
-    /// Blocks that were seen of the run's heights.
+    /// Number of blocks in the run's height range that were found in the journal.
     heights: u64,
 }
 
 /// Compares the runs of a store with the blocks that went into them.
 pub(super) struct RunCheck {
     manifest: Manifest,
-    /// By index and first height.
+    /// The expected entries of each run, by index and first height.
     entered: BTreeMap<(Index, Height), Entered>,
 }
 
 impl RunCheck {
-    /// Of the runs that a checkpoint noted.
+    /// Starts a check of the runs that the store's last checkpoint lists.
     pub(super) fn new(store: &dyn Store, applied: Applied, findings: &mut Findings) -> Self {
         let manifest = store.manifest();
         if let Err(error) = manifest.check(applied.index, applied.height) {
@@ -49,7 +49,8 @@ impl RunCheck {
         Self { manifest, entered: BTreeMap::new() }
     }
 
-    /// A block up to the applied height, and what it enters.
+    /// Records the index entries that a block should have added. The block must be at or below the
+    /// checkpoint.
     pub(super) fn block(&mut self, height: Height, entries: Vec<(RunKey, RunValue)>) {
         for index in Index::ALL {
             let run = self.manifest.of(index).find(|run| run.first <= height && height <= run.last);
@@ -79,7 +80,7 @@ impl RunCheck {
             let walked = if run.entries > 0 { guarded(|| walk(store, run, &mut visit)) } else { Ok(()) };
             stopped.map_or(Ok(()), Err)?;
             let entered = self.entered.get(&(run.index, run.first)).copied().unwrap_or_default();
-            // Of what the journal has lost nobody knows what it entered.
+            // A run cannot be compared if the journal has lost any of its blocks.
             let is_known = entered.heights == (run.last.0 - run.first.0).saturating_add(1);
             let what = match walked {
                 Err(error) => error.to_string(),

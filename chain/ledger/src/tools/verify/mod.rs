@@ -6,13 +6,13 @@
 //!                                  └──► `store.rs`: index entries of each block; then the state's root
 //! ```
 //!
-//! | file | what |
+//! | file | content |
 //! | --- | --- |
-//! | `findings.rs` | what is damaged, where, from which height on, and what to do |
-//! | `blocks.rs` | the chain of blocks in the journal |
-//! | `execute.rs` | every block once more, in a folder of its own |
-//! | `store.rs` | state and indexes against the journal |
-//! | `index_runs.rs` | the same for the indexes whose entries are set once |
+//! | `findings.rs` | the damage that was found, and its remedy |
+//! | `blocks.rs` | verifies the chain of blocks in the journal |
+//! | `execute.rs` | executes every block again, in a temporary directory |
+//! | `store.rs` | verifies the state and the index tables against the journal |
+//! | `index_runs.rs` | verifies the index runs against the journal |
 
 mod blocks;
 mod execute;
@@ -37,48 +37,50 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use store::StoreCheck;
 
-/// What is to be verified.
+/// The scope of a ledger verification.
 #[derive(Clone, Debug, Default)]
 pub struct VerifyOptions {
-    /// The first height whose block is checked; those below are only read. All records' checksums are always
-    /// checked.
+    /// The first height whose block is verified. Earlier blocks are only read, but the checksums of all
+    /// records are always checked.
     pub from: Option<Height>,
-    /// The last one. Below the tip, the state is not checked: its root is the tip's.
+    /// The last height whose block is checked. If it is below the tip, the state is not checked, because only
+    /// the tip's state is stored.
     pub to: Option<Height>,
-    /// A folder with room for a second ledger, in which all blocks are executed once more and which has nothing new
-    /// in it afterwards. `None`: not executed.
+    /// A directory with room for a second ledger, in which all blocks are executed again. The temporary
+    /// ledger is removed afterwards. With `None`, blocks are not executed.
     pub execute_in: Option<PathBuf>,
 }
 
-/// What verifying found.
+/// The result of verifying a ledger.
 #[derive(Clone, Debug)]
 pub struct Verified {
     /// The last block that the journal has; 0 is genesis.
     pub tip: Height,
-    /// Its time.
+    /// The timestamp of the journal's last block.
     pub tip_time_ms: TimestampMs,
-    /// Blocks whose links, roots and certificate hold.
+    /// Number of blocks whose parent links, roots and certificate were verified.
     pub proven: u64,
-    /// Transactions in them.
+    /// Number of transactions in the verified blocks.
     pub transactions: u64,
-    /// Changes of the validators that were followed.
+    /// Number of validator set changes in the journal.
     pub epochs: u64,
-    /// Bodies above the tip, kept for the votes on them.
+    /// Number of uncommitted block bodies above the tip, which are kept because of the votes on them.
     pub uncommitted: u64,
-    /// Unsynced bytes that a crash left, which the next start discards: no damage.
+    /// The unsynced bytes that a crash left, which the next start discards. They do not count as damage.
     pub torn_tail: Option<TornTail>,
-    /// What is known of state and indexes.
+    /// The result of checking the state and the indexes.
     pub state: StateVerdict,
-    /// Up to which height execution gave the certified results, if asked for.
+    /// The height up to which re-execution gave the certified results, if it was requested.
     pub executed: Option<Height>,
-    /// Everything damaged.
+    /// All damage that was found.
     pub findings: Findings,
 }
 
-/// Verifies the ledger in a node's data folder. Opening sled lets it recover its own log; nothing else is written.
+/// Verifies the ledger in a node's data directory. Opening sled lets it recover its own log, but nothing else
+/// is written.
 ///
 /// # Errors
-/// When it can't be looked at, not when it is damaged: that is in the answer.
+/// Fails if the ledger cannot be read. Damage is reported in the result.
 pub fn verify(
     data: &Path,
     genesis: &GenesisState,
@@ -91,7 +93,7 @@ pub fn verify(
 /// Verifies a ledger on any disk and store.
 ///
 /// # Errors
-/// As [`verify`].
+/// Fails like [`verify`].
 pub fn verify_with(
     disk: Arc<dyn Disk>,
     folder: &Path,

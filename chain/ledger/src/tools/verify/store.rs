@@ -1,4 +1,4 @@
-//! State and indexes against what the journal says they must be.
+//! Verifies the state and the indexes in the store against the journal.
 
 use super::findings::{Findings, Part};
 use super::index_runs::RunCheck;
@@ -19,32 +19,33 @@ use std::collections::BTreeMap;
 /// Entries between two reports of progress.
 const PROGRESS_ENTRIES: u64 = 4_096;
 
-/// What is known of state and indexes.
+/// The result of checking the state and the indexes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StateVerdict {
     /// The state has the certified root.
     Whole {
-        /// Entries of the state.
+        /// Number of entries in the state.
         entries: u64,
-        /// Up to here the store was made durable; later blocks' changes were taken from the journal.
+        /// The height of the store's last checkpoint. The changes of later blocks were taken from the
+        /// journal.
         applied: Height,
     },
-    /// It has not, or can't be read.
+    /// The state or the indexes are wrong, or cannot be read.
     Damaged,
-    /// Nobody looked, and why.
+    /// The state was not checked, for the given reason.
     NotChecked(String),
 }
 
 /// Compares a store with the blocks that went into it.
 pub(super) struct StoreCheck {
-    /// `None` when it can't be read.
+    /// The store and its last checkpoint, or `None` if they cannot be read.
     store: Option<(Box<dyn Store>, Applied)>,
     runs: Option<RunCheck>,
-    /// What blocks above the applied height change: the store may have some of it.
+    /// The state changes of the blocks above the checkpoint. The store may hold any part of them.
     later: BTreeMap<KeyHash, Option<ValueHash>>,
-    /// Entries that the indexes must have up to the applied height.
+    /// The number of entries that each index table must have up to the checkpoint.
     expected: BTreeMap<Table, u64>,
-    /// The places of blocks below it may be left over.
+    /// The lowest height that is kept. The block index may still have entries for earlier, pruned blocks.
     first: Height,
 }
 
@@ -62,7 +63,8 @@ impl StoreCheck {
         });
         let store = store.map_err(|what: String| findings.add(Part::Store, None, what)).ok();
         let runs = store.as_ref().map(|(store, applied)| RunCheck::new(store.as_ref(), *applied, findings));
-        // The epochs up to that of the first block have begun before it.
+        // The epochs up to and including that of the first kept block started earlier, but still have
+        // entries.
         Self {
             store,
             runs,
@@ -72,12 +74,12 @@ impl StoreCheck {
         }
     }
 
-    /// A block whose body is lost.
+    /// Records a commit's state changes. This needs no block body, so it also works if the body is lost.
     pub(super) fn commit(&mut self, commit: &CommitRecord) {
         self.changes(commit.height, &commit.changes);
     }
 
-    /// Some of what a block changed.
+    /// Records all or part of a block's state changes, if the block is above the checkpoint.
     pub(super) fn changes(&mut self, height: Height, changes: &Changes) {
         let Some((_, applied)) = &self.store else { return };
         if height > applied.height {
@@ -88,7 +90,7 @@ impl StoreCheck {
         }
     }
 
-    /// The block that the commit record at `position` makes final.
+    /// Checks the index entries of a block whose commit record is at `position`.
     pub(super) fn block(
         &mut self,
         commit: &CommitRecord,
@@ -117,7 +119,7 @@ impl StoreCheck {
         }
     }
 
-    /// Compares the state with its root, and looks for entries that no block made.
+    /// Compares the state with its root, and looks for index entries that no block created.
     pub(super) fn finish(
         self,
         root: Option<StateRoot>,
@@ -129,7 +131,8 @@ impl StoreCheck {
         let (before, journal_is_whole) = (findings.count(), findings.in_journal() == 0);
         let mut walk = Walk { store: store.as_ref(), findings, progress, done: 0, holdings: 0 };
         let verdict = walk.tree(&later)?;
-        // What the journal or the state has lost, the indexes may still have.
+        // Compare entry counts only with intact sources, because the indexes may still have what those have
+        // lost.
         let holdings = (verdict.is_some() && later.is_empty()).then_some(walk.holdings);
         let expected = journal_is_whole.then_some(&expected);
         walk.extra(expected, (first, applied.height), holdings)?;
@@ -175,7 +178,7 @@ struct Walk<'a> {
 }
 
 impl Walk<'_> {
-    /// One more entry.
+    /// Counts one entry, and reports progress periodically.
     fn step(&mut self) -> Result<(), ToolError> {
         self.done += 1;
         if self.done.is_multiple_of(PROGRESS_ENTRIES) {
@@ -188,7 +191,8 @@ impl Walk<'_> {
         self.findings.add(Part::Store, None, what);
     }
 
-    /// The tree over the state with the later blocks' changes; `None` if entries are damaged.
+    /// Builds the Merkle tree of the stored state with the later blocks' changes applied. Returns `None` if
+    /// entries are damaged.
     fn tree(&mut self, later: &BTreeMap<KeyHash, Option<ValueHash>>) -> Result<Option<Tree>, ToolError> {
         let mut stored = Pages::new(self.store, Table::State).peekable();
         let mut later = later.iter().peekable();
@@ -240,7 +244,7 @@ impl Walk<'_> {
         }
     }
 
-    /// An entry of the state as a pair of the tree.
+    /// Checks a stored state entry, and returns its key hash and value hash.
     fn entry(&mut self, (key, entry): &(Vec<u8>, Vec<u8>)) -> Result<Pair, String> {
         let place = || format!("the stored state entry {}", hex::encode(key));
         let hash = key_hash(key).ok_or_else(|| format!("{} has an invalid key", place()))?;
@@ -260,8 +264,8 @@ impl Walk<'_> {
         Ok((hash, state_value_hash(entry)))
     }
 
-    /// Reads the indexes, and looks for entries that no block made; those of blocks above the applied height may be
-    /// there. `None` is not compared.
+    /// Reads the index tables, and reports any that has more entries than expected. Entries of blocks above
+    /// the checkpoint are not counted, and an expected value of `None` skips that comparison.
     fn extra(
         &mut self,
         expected: Option<&BTreeMap<Table, u64>>,
@@ -289,7 +293,7 @@ impl Walk<'_> {
         Ok(())
     }
 
-    /// Reads the runs, and compares them with what blocks entered.
+    /// Reads the index runs, and compares them with the entries that the blocks should have added.
     fn runs(&mut self, runs: RunCheck) -> Result<(), ToolError> {
         let Self { store, findings, progress, done, .. } = self;
         runs.finish(*store, findings, || {
@@ -303,12 +307,13 @@ impl Walk<'_> {
     }
 }
 
-/// A key of the state's table.
+/// Converts a key of the state table into a key hash, or returns `None` if it has the wrong length.
 fn key_hash(key: &[u8]) -> Option<KeyHash> {
     key.try_into().ok().map(KeyHash)
 }
 
-/// Whether an index entry is of a block up to the applied height. What can't be decoded counts.
+/// Returns whether an index entry belongs to a kept block at or below the checkpoint. An entry that cannot be
+/// decoded counts as such.
 fn is_applied(table: Table, key: &[u8], value: &[u8], (first, applied): (Height, Height)) -> bool {
     let height = match table {
         Table::Blocks => key.try_into().ok().map(|key| Height(u64::from_be_bytes(key))),
