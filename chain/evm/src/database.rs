@@ -32,7 +32,7 @@ pub(crate) struct Reads<'a> {
     state: &'a dyn StateReader,
     code: &'a CodeCache,
     error: Cell<Option<StateError>>,
-    /// Still true after the call if the store panicked.
+    /// Set during a read, so it is still true after the call if the store panicked.
     is_reading: Cell<bool>,
 }
 

@@ -28,7 +28,7 @@ pub enum TraceError {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Trace {
-    /// The receipt. Compare it with the committed one before you rely on the frames.
+    /// The receipt from the new execution. Compare it with the committed one before you rely on the frames.
     pub receipt: Receipt,
     /// The frames of each contract step that reached the EVM. A transaction can fail although all of them succeeded.
     pub steps: Vec<Vec<Frame>>,

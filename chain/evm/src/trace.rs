@@ -15,7 +15,7 @@ use revm::primitives::{self as evm, U256};
 
 /// Maximum size of the traces that one request records, in bytes. A contract can pass the same megabyte to thousands of calls.
 pub const TRACE_BYTES_MAX: usize = 8 << 20;
-/// The size that a frame or a log counts beside its data.
+/// Bytes that each frame or log counts towards the trace's size limit, in addition to its data.
 const ITEM_BYTES: usize = 256;
 
 /// The operation that started a frame.
@@ -58,7 +58,8 @@ pub struct Frame {
     pub kind: FrameKind,
     /// The address that executed the operation.
     pub from: Address,
-    /// The address whose code ran, the new contract, or the heir of a self-destruction. A failed creation has none.
+    /// The address whose code ran, the new contract, or the beneficiary of a self-destruction. A failed
+    /// creation has none.
     pub to: Option<Address>,
     /// The value of `CALLVALUE`, or the balance that a self-destruction moved.
     pub value: Word,

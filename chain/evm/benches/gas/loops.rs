@@ -8,7 +8,8 @@ use revm::bytecode::opcode::*;
 use revm::handler::EthPrecompiles;
 use revm::primitives::hardfork::SpecId;
 
-/// What the loop counter selects. Each run starts at entries that no earlier run has read.
+/// The kind of state entry that the loop counter selects. Each run starts at entries that no earlier run has
+/// read.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Counter {
     /// A storage slot of the contract, or nothing.
@@ -33,7 +34,7 @@ pub(crate) struct Loop {
     pub(crate) loads_code: bool,
 }
 
-/// The number of the largest contracts that a call with the highest gas limit may load (C26).
+/// The number of maximum-size contracts that a call with the highest gas limit may load (C26).
 pub(crate) const LOADED: u128 = 682;
 
 pub(crate) const ASSET: AssetId = AssetId([9; 32]);

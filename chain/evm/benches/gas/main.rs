@@ -34,7 +34,8 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 const CHAIN: ChainId = ChainId([7; 32]);
 const BUDGET_US: f64 = 4.0;
-/// More than the entries that one transaction can read.
+/// The distance between the entries at which two runs start. It exceeds the number that one transaction can
+/// read.
 const STRIDE: u128 = 8_000;
 const ACCOUNTS_FROM: u128 = 1 << 40;
 const LARGE_FROM: u128 = 2 << 40;
@@ -43,7 +44,7 @@ const LOOPS_FROM: u128 = 4 << 40;
 /// The contract that has all slots. It delegates to the loop that its call value selects.
 const OWNER: u128 = 5 << 40;
 const CONTRACTS_FROM: u128 = 6 << 40;
-/// Enough contracts for the five runs of one loop.
+/// The number of contracts, which is enough for the five runs of one loop.
 const CONTRACTS: u128 = 5 * STRIDE;
 
 fn address(number: u128) -> Address {

@@ -17,7 +17,7 @@ fn upgrade(world: &World, parameters: Parameters, rules: u16, ahead_ms: u64) -> 
     world.native(1, vec![Instruction::SetParameters { parameters: Box::new(parameters), rules, approvals }])
 }
 
-/// Returns a transaction for each thing that version 3 adds.
+/// Returns one transaction for each feature that protocol version 3 adds.
 fn novelties(world: &World) -> Vec<Transaction> {
     let value = Bytes::new(vec![1; 16_000]).unwrap();
     let put = Instruction::PutData { namespace: id(1), key: Bytes::default(), value };

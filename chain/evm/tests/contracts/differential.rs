@@ -28,7 +28,8 @@ fn created(by: Address, nonce: u64) -> Address {
     Address(evm::Address::from(by.0).create(nonce).0.0)
 }
 
-/// The contracts, their first children, a wallet, an unknown address and two precompiles.
+/// Generates a call target: one of the contracts or their first children, a wallet, an unknown address or one
+/// of two precompiles.
 fn target() -> impl Strategy<Value = Address> {
     let contracts = (0..CONTRACTS).map(|nonce| created(wallet(1), nonce));
     let children = contracts.clone().map(|contract| created(contract, 1));

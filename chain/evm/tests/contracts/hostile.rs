@@ -117,7 +117,7 @@ impl Generator {
 /// The balances that an indexer computes from the logs and native events alone.
 #[derive(Default)]
 struct Books {
-    /// By token and holder.
+    /// The balances by token address and holder address.
     balances: BTreeMap<(Address, Address), u128>,
     frozen: BTreeSet<(Address, Address)>,
     frozen_accounts: BTreeSet<Address>,
