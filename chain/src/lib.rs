@@ -1,4 +1,4 @@
-//! The door to all that is known of the chain: its parts, under one name.
+//! A facade that exports the chain's crates under one name.
 //!
 //! ```text
 //!  quorate-types      ids, keys, transactions, certificates, state, execution, proofs: no disk, no clock
@@ -7,13 +7,13 @@
 //!           └──► quorate-ledger    journal (the truth) and sled (state, indexes)
 //! ```
 //!
-//! A transaction comes in as bytes ([`transaction`]), waits in the [`mempool`], is ordered into a [`block`],
-//! executed ([`execution`]) on a version of the [`state`], and made durable by the [`ledger`]. A
-//! [`certificate`] proves a block and its result to whoever knows the [`validator`] set, and a [`proof`] whatever
-//! hangs on them.
+//! A transaction arrives as bytes ([`transaction`]), waits in the [`mempool`], is ordered into a [`block`],
+//! is executed ([`execution`]) on a version of the [`state`], and is made durable by the [`ledger`]. A
+//! [`certificate`] proves a block and its result to anyone who knows the [`validator`] set. A [`proof`]
+//! extends that to a transaction, a receipt or a state entry.
 //!
-//! Without the feature `ledger` there is what a verifier needs, and nothing that asks for a disk or for random numbers:
-//! that also compiles for browsers.
+//! Without the feature `ledger`, the crate has only what a verifier needs. It then uses no disk and no
+//! randomness, and also compiles for browsers.
 
 #[cfg(feature = "ledger")]
 pub use quorate_ledger as ledger;

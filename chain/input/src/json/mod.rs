@@ -62,7 +62,7 @@ pub fn parse<T: DeserializeOwned + Serialize>(text: &str, kind: FileKind) -> Res
 /// Parses a JSON list, whose items are read as [`parse`] reads an object.
 ///
 /// # Errors
-/// As [`parse`].
+/// Fails like [`parse`].
 pub fn parse_list<T: DeserializeOwned + Serialize>(text: &str, kind: FileKind) -> Result<Vec<T>, Invalid> {
     compared(text, deserialize(text, kind, Shape::List)?, UnknownFields::Reject)
 }
@@ -70,7 +70,7 @@ pub fn parse_list<T: DeserializeOwned + Serialize>(text: &str, kind: FileKind) -
 /// Parses a JSON object as [`parse`] does, but leaves unknown fields to `T`. Use it for files that a later release may extend.
 ///
 /// # Errors
-/// As [`parse`], except for unknown fields.
+/// Fails like [`parse`], except for unknown fields.
 pub fn parse_extensible<T: DeserializeOwned + Serialize>(text: &str, kind: FileKind) -> Result<T, Invalid> {
     compared(text, deserialize(text, kind, Shape::Object)?, UnknownFields::Ignore)
 }
@@ -79,7 +79,7 @@ pub fn parse_extensible<T: DeserializeOwned + Serialize>(text: &str, kind: FileK
 /// and must deny unknown fields itself.
 ///
 /// # Errors
-/// As [`parse`].
+/// Fails like [`parse`].
 pub fn parse_flat<T: DeserializeOwned>(text: &str, kind: FileKind) -> Result<T, Invalid> {
     deserialize(text, kind, Shape::Object)
 }

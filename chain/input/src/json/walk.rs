@@ -5,7 +5,7 @@ use serde::de::{DeserializeSeed, Deserializer, Error, MapAccess, SeqAccess, Visi
 use std::collections::BTreeSet;
 use std::fmt::{self, Write};
 
-/// The maximum number of fields in one object.
+/// The maximum number of fields in one JSON object.
 pub(super) const FIELDS_MAX: usize = 4096;
 
 /// One step of the path to a value.
