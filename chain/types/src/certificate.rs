@@ -299,7 +299,7 @@ pub fn check_path(
             return Err(CertificateError::Path(child.height));
         }
         (block, height) = (child.hash(), child.height);
-        // The last one's result is the certificate's; the ones between are bound by their children.
+        // The certificate contains the last header's result. Each other result is in the child's header.
         result = path.get(position + 1).map_or(commit.result_hash, |next| next.parent_result);
     }
     if commit.height != height || commit.block_hash != block {

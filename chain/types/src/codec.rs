@@ -24,7 +24,7 @@ pub fn encode<T: BorshSerialize + ?Sized>(value: &T) -> Vec<u8> {
 
 /// Appends the canonical encoding of a value to `bytes`.
 pub fn encode_into<T: BorshSerialize + ?Sized>(value: &T, bytes: &mut Vec<u8>) {
-    // A Vec never refuses a write, and no type of ours has a length above u32::MAX.
+    // Writing to a `Vec` cannot fail, and none of our types has a length above `u32::MAX`.
     let written = value.serialize(bytes);
     assert!(written.is_ok(), "encoding into memory cannot fail");
 }
@@ -112,7 +112,7 @@ impl<const MAX: usize> Text<MAX> {
 }
 
 impl<const MAX: usize> Text<MAX> {
-    /// A text of the program's own, which is known to be sound.
+    /// Creates a text from a string literal that is known to be valid. Only debug builds check it.
     pub(crate) fn literal(text: &'static str) -> Self {
         debug_assert!(
             Self::new(text).is_ok(),
@@ -161,7 +161,7 @@ impl<const MAX: usize> BorshSerialize for Text<MAX> {
     }
 }
 
-/// Elements that room is made for before the first one has been read.
+/// Maximum number of list elements for which the decoder allocates memory before it has read any.
 const PREALLOCATED_MAX: usize = 1024;
 
 fn read_length<R: Read>(reader: &mut R, min: usize, max: usize) -> IoResult<usize> {
@@ -184,7 +184,8 @@ impl<T: BorshDeserialize, const MIN: usize, const MAX: usize> BorshDeserialize f
     }
 }
 
-/// Reads in steps, so that a lie about the length costs no more memory than the bytes that really came.
+/// Reads `length` bytes in chunks, so that a false length prefix cannot allocate much more memory
+/// than the input really contains.
 fn read_bytes<R: Read>(reader: &mut R, length: usize) -> IoResult<Vec<u8>> {
     const STEP: usize = 4096;
     let mut bytes = Vec::with_capacity(length.min(STEP));

@@ -1,4 +1,4 @@
-//! Numbers as people read and write them: amounts with their decimals, times as dates.
+//! Human-readable forms of amounts, with their decimals, and of timestamps.
 
 use crate::ids::{Amount, TimestampMs};
 
@@ -42,8 +42,9 @@ impl TimestampMs {
     }
 }
 
-/// Year, month and day of a count of days since 1970-01-01. Years are counted from March, so that the leap
-/// day is a year's last; an era is the 400 years after which the calendar repeats.
+/// Converts a number of days since 1970-01-01 into year, month and day. The calculation starts each
+/// year in March, so that the leap day comes last. An era is the 400 years after which the calendar
+/// repeats.
 const fn civil(days: u64) -> (u64, u64, u64) {
     const ERA_DAYS: u64 = 146_097;
     let days = days + 719_468;

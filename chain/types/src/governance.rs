@@ -214,7 +214,7 @@ impl Decision<'_> {
         if approvals.len() < needed {
             return Err(DecisionError::TooFew { found: approvals.len(), needed });
         }
-        // What costs nothing comes first.
+        // Do the cheap checks before verifying signatures.
         if let Some(approval) = approvals.iter().find(|approval| !approval.counts(last, at)) {
             return Err(DecisionError::Time { seat: approval.seat });
         }
@@ -254,7 +254,7 @@ mod tests {
         assert_eq!(check(&decision, &twice, 3 * DAY), Err(DecisionError::Seats));
         let stranger = [approvals[1].clone(), approvals[2].clone(), approve(&decision, 4, 2 * DAY)];
         assert_eq!(check(&decision, &stranger, 3 * DAY), Err(DecisionError::Seats));
-        // For other parameters, other rules, another chain, or by a consensus key, it is worth nothing.
+        // An approval is invalid for other parameters, versions or chains, or if a consensus key signed it.
         let other = Parameters { window: 9, ..parameters.clone() };
         let refused = |seat| Err(DecisionError::Signature { seat: ValidatorIndex(seat) });
         assert_eq!(check(&Decision::Parameters(&other, 2), &approvals, 3 * DAY), refused(0));

@@ -138,7 +138,7 @@ impl<'de> Deserialize<'de> for Amount {
 fn parse_hex(text: &str) -> Result<[u8; 32], ParseIdError> {
     let mut bytes = [0; 32];
     let lower = !text.bytes().any(|b| b.is_ascii_uppercase());
-    // The decoder would take 0x before the digits.
+    // The decoder would also accept a `0x` prefix.
     if lower && text.len() == 64 && hex::decode_to_slice(text, &mut bytes).is_ok() {
         Ok(bytes)
     } else {
@@ -146,7 +146,7 @@ fn parse_hex(text: &str) -> Result<[u8; 32], ParseIdError> {
     }
 }
 
-/// What the bech32m form of an account begins with.
+/// The human-readable prefix of an account address in bech32m form.
 const ACCOUNT_PREFIX: bech32::Hrp = bech32::Hrp::parse_unchecked("quorate");
 
 /// Decodes an account from hex, bech32m or the Ethereum address of a wallet account.
@@ -319,7 +319,7 @@ impl AccountId {
     /// four mistyped characters.
     #[must_use]
     pub fn bech32m(self) -> String {
-        // 32 bytes are far below what the form has room for.
+        // 32 bytes are far below the length limit of bech32m.
         bech32::encode::<bech32::Bech32m>(ACCOUNT_PREFIX, &self.0).unwrap_or_default()
     }
 }

@@ -452,9 +452,10 @@ impl Instruction {
         }
     }
 
-    /// Returns the oldest generation of releases that can decode the instruction: 1 for all releases, 2 for
-    /// 0.2.0 and later, 3 for 0.3.0 and later, and 4 for 0.5.0 and later. Older releases treat it as damaged data.
-    /// This number counts releases, so do not compare it with a protocol version.
+    /// Returns the oldest generation of releases that can decode the instruction: 1 for all
+    /// releases, 2 and 3 for 0.4.0 and later, and 4 for 0.5.0 and later. Older releases treat it as
+    /// damaged data. This number counts format generations, so do not compare it with a protocol
+    /// version.
     #[must_use]
     pub const fn readable_since(&self) -> u16 {
         match self {

@@ -35,7 +35,7 @@ const NODE_KEY: Hash = *b"quorate/list/v1/node-of-2-digest";
 const LEAF_WORDS: [u32; 8] = key_words(&LEAF_KEY);
 const NODE_WORDS: [u32; 8] = key_words(&NODE_KEY);
 
-/// How many are hashed side by side.
+/// The number of blocks that are hashed in parallel.
 const LANES: usize = 16;
 
 fn block(left: &Hash, right: &Hash) -> Block {
@@ -45,7 +45,7 @@ fn block(left: &Hash, right: &Hash) -> Block {
     block
 }
 
-/// The keyed hash of each block.
+/// Returns the keyed BLAKE3 hash of each 64-byte block.
 fn hashes(key: &[u32; 8], blocks: impl ExactSizeIterator<Item = Block>) -> Vec<Hash> {
     let mut hashes = Vec::with_capacity(blocks.len());
     let mut lanes = [[0; 64]; LANES];
@@ -72,7 +72,7 @@ fn node(left: &Hash, right: &Hash) -> Hash {
     node
 }
 
-/// Largest power of two below `n` ≥ 2.
+/// Returns the largest power of two below `n`, which must be at least 2.
 const fn split(n: usize) -> usize {
     1 << (usize::BITS - 1 - (n - 1).leading_zeros())
 }
@@ -83,8 +83,8 @@ pub fn root(items: &[Hash]) -> MerkleRoot {
     MerkleRoot(subtree(items))
 }
 
-/// Level by level: neighbours become a node, one that is left over stays for the next level, which comes to the same
-/// as splitting at powers of two.
+/// Computes the root of a subtree level by level. Adjacent nodes are paired, and an odd one moves
+/// up unchanged. This gives the same tree as splitting at powers of two.
 fn subtree(items: &[Hash]) -> Hash {
     let mut level = hashes(&LEAF_WORDS, items.iter().map(|item| block(item, &[0; 32])));
     while level.len() > 1 {
@@ -144,7 +144,7 @@ impl MerkleProof {
         if position >= count {
             return false;
         }
-        // The way down, root first: whether the leaf is in the right half at each level.
+        // For each level from the root down, record whether the leaf is in the right half.
         let mut turns = Vec::with_capacity(DEPTH_MAX);
         while count > 1 {
             let left = split(count);
@@ -197,7 +197,7 @@ mod tests {
         }
     }
 
-    /// As RFC 6962 says it.
+    /// Computes the root by the recursive definition in RFC 6962, as a reference.
     fn recursive(items: &[Hash]) -> Hash {
         if let [item] = items {
             return *blake3::keyed_hash(&LEAF_KEY, &block(item, &[0; 32])).as_bytes();

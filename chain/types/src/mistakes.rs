@@ -1,34 +1,37 @@
-//! Known mistakes in rules that no replica owns, made on purpose in test builds, so that tests show that they would be found.
-//! Without the feature `mistakes`, which only the tests' crate turns on, none can be made. No part of the interface.
+//! Bugs that tests inject outside the consensus core, to show that the test suite detects them.
+//!
+//! A bug can be injected only with the feature `mistakes`, which only the test crate enables. This
+//! module is not part of the public API.
 
-/// A rule broken on purpose.
+/// A bug that a test can inject. Each one breaks a numbered protocol rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mistake {
-    /// R45: the last block of an epoch is as little durable as any other.
+    /// Breaks R45: the last block of an epoch is not synced to disk before the next epoch starts.
     EndNotDurable,
-    /// R46b: a card gets its seat without its key's signature under the change.
+    /// Breaks R46b: a validator is added although its new consensus key has not signed the change.
     NoPresence,
-    /// R49: a seal has no P.
+    /// Breaks R49: a final signed statement omits the highest prepared certificate.
     SealWithoutPrepared,
-    /// R49: n − q seals are enough.
+    /// Breaks R49: disaster recovery accepts n − q final signed statements, which is one too few.
     SealTooFew,
-    /// R49: seals are not counted in the set that the anchor begins.
+    /// Breaks R49: if the anchor ends its epoch, disaster recovery does not require final signed
+    /// statements from the next validator set.
     NextSetNotCounted,
-    /// R52: f + 1 approvals are enough.
+    /// Breaks R52: a governance proposal needs only f + 1 approvals instead of a quorum.
     FewApprovals,
-    /// R53: a removal counts that was approved before the seat was taken.
+    /// Breaks R53: an approval to remove a validator counts even if it predates that validator's admission.
     OldRemovalCounts,
-    /// R53: new keys count that were approved before the seat's last change.
+    /// Breaks R53: an approval of a key rotation counts even if it predates the validator's last key change.
     OlderRenewalCounts,
-    /// R56: a base counts, and blocks go for it, before it is read back.
+    /// Breaks R56: blocks are pruned below a state snapshot before that snapshot has been read back.
     PruneBeforeReadBack,
-    /// R56: segments go whatever bodies they hold.
+    /// Breaks R56: journal segments are pruned even if they hold block bodies that must be kept.
     PruneKeptBodies,
-    /// R57: a range is not compared with its digest.
+    /// Breaks R57: a downloaded range of a state snapshot is not verified against its digest.
     RangeWithoutProof,
-    /// R57: a ledger opens, and so its node votes, though the state does not have the certified root.
+    /// Breaks R57: a ledger opens, and its node votes, although its state does not have the certified root.
     VoteBeforeRootFits,
-    /// R57: a base's header is believed without the way to the trusted validators.
+    /// Breaks R57: a state snapshot's header is accepted without linking it to the trusted checkpoint.
     RootBeforeSet,
 }
 
@@ -37,14 +40,14 @@ thread_local! {
     static MADE: std::cell::Cell<Option<Mistake>> = const { std::cell::Cell::new(None) };
 }
 
-/// From now on this thread makes this mistake, or none.
+/// Injects a bug on the current thread, or removes the injected bug if `mistake` is `None`.
 #[cfg(feature = "mistakes")]
 pub fn make(mistake: Option<Mistake>) {
     MADE.set(mistake);
 }
 
 impl Mistake {
-    /// Whether this thread makes it.
+    /// Returns whether this bug is injected on the current thread.
     #[inline]
     #[must_use]
     pub fn is_made(self) -> bool {

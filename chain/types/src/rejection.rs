@@ -8,7 +8,7 @@ use crate::execution::InvalidTransaction;
 use crate::ids::{AccountId, Height, Nonce};
 use std::time::Duration;
 
-/// When to try again where nothing better is known.
+/// The default delay before a client should resubmit a transaction, if no exact time is known.
 const RETRY_AFTER: Duration = Duration::from_secs(1);
 
 /// The reason why a node did not accept a transaction into its mempool. The submission had no effect.

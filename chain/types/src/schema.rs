@@ -1,4 +1,4 @@
-//! JSON Schemas of the types whose JSON is written by hand; all others derive theirs.
+//! JSON Schemas for the types with a custom JSON form. All other types derive their schemas.
 
 use crate::codec::{Bytes, List, Text};
 use crate::ids::{

@@ -28,7 +28,7 @@ pub fn read(bytes: Vec<u8>) -> Result<String, TextError> {
         [0xff, 0xfe, 0, 0, ..] | [0, 0, 0xfe, 0xff, ..] => Err(TextError::Utf32),
         [0xff, 0xfe, ref units @ ..] => utf16(units, u16::from_le_bytes),
         [0xfe, 0xff, ref units @ ..] => utf16(units, u16::from_be_bytes),
-        // Without a mark: all that is read here begins with an ASCII character.
+        // Without a byte order mark, detect UTF-16 from the first character, which is ASCII in all our files.
         [1..=u8::MAX, 0, 1..=u8::MAX, ..] => utf16(&bytes, u16::from_le_bytes),
         [0, 1..=u8::MAX, 0, ..] => utf16(&bytes, u16::from_be_bytes),
         _ => utf8(bytes),

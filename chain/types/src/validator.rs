@@ -149,7 +149,8 @@ impl ValidatorSet {
         Self::distinct(validators)
     }
 
-    /// Of validators whose keys are known to be sound.
+    /// Creates a validator set from validators whose keys are already known to be well-formed. It
+    /// still rejects repeated keys.
     fn distinct(validators: Vec<Validator>) -> Result<Self, ValidatorError> {
         let mut keys = BTreeSet::new();
         for validator in &validators {

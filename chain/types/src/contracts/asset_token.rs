@@ -22,11 +22,11 @@ const FIELD: &[u8; 12] = b"quorate/ast/";
 pub enum AssetSlot {
     /// A holder's balance. It is the only one of these slots that the code writes.
     Balance(Address),
-    /// The bits that say whether a holder may send and receive.
+    /// The flags that determine whether a holder may send and receive the asset.
     Status(Address),
     /// The asset's supply.
     Supply,
-    /// The asset's symbol from the first byte, and its length in the last byte.
+    /// The asset's symbol, which starts at the slot's first byte. The last byte holds the symbol's length.
     Symbol,
     /// The asset's decimals.
     Decimals,

@@ -38,5 +38,6 @@ pub const INPUT_BYTES_MAX: usize = 60_000;
 pub const REVERT_BYTES_MAX: usize = 1_024;
 /// The gas that one byte of log data costs. No other operation writes a byte for less.
 pub const GAS_PER_BYTE: u64 = 8;
-/// An upper bound on the bytes of a log, and on the logs, contracts and balance changes of a step. Each costs more gas than a byte.
+/// An upper bound on the size of a log in bytes, and on the number of logs, created contracts and
+/// balance changes of one step. It holds because each of them costs at least [`GAS_PER_BYTE`] gas.
 pub const OUTPUT_BOUND: usize = (TRANSACTION_GAS_MAX / GAS_PER_BYTE) as usize;

@@ -1,4 +1,4 @@
-//! Transaction signatures in batches: the verdict of a batch is the verdict of its members.
+//! Batch verification of transaction signatures, with the same results as verifying them individually.
 
 use super::points::point_of;
 use super::transactions::{SignedMessage, verify_zip215};
@@ -21,7 +21,7 @@ pub fn verify_batch(signed: &[SignedMessage<'_>]) -> Vec<bool> {
     if holds(signed) {
         return verdicts;
     }
-    // All but this stretch is known to hold.
+    // All signatures outside `from..to` are known to be valid.
     let (mut from, mut to) = (0, signed.len());
     while to - from > SINGLY_MAX {
         let middle = from + (to - from) / 2;
@@ -39,10 +39,10 @@ pub fn verify_batch(signed: &[SignedMessage<'_>]) -> Vec<bool> {
     verdicts
 }
 
-/// Below this a batch is no faster than its members.
+/// Maximum number of signatures that are verified individually, because a batch would not be faster.
 const SINGLY_MAX: usize = 3;
 
-/// Whether all are valid.
+/// Returns whether all the signatures are valid.
 fn holds(signed: &[SignedMessage<'_>]) -> bool {
     if signed.len() <= SINGLY_MAX {
         return signed.iter().all(|one| verify_zip215(*one));
@@ -50,9 +50,12 @@ fn holds(signed: &[SignedMessage<'_>]) -> bool {
     weighted_sum(signed).is_some_and(|sum| sum.mul_by_cofactor().is_identity())
 }
 
-/// The sum of z·(R + k·A − S·B) over all, each with a secret z of 128 random bits: eight times that is zero if each holds by
-/// ZIP-215, and else once in 2^128 tries. `None` if some key or signature is none. ed25519-zebra, which judges single ones, has
-/// this sum too, but takes no keys that are points already.
+/// Computes the batch equation's sum of z·(R + k·A − S·B) over all signatures, each with its own
+/// secret random 128-bit z. Returns `None` if a key or signature is malformed.
+///
+/// Eight times the sum is zero if every signature is valid under ZIP-215, and otherwise only with a
+/// probability of 2^-128. `ed25519-zebra`, which verifies single signatures, also implements this
+/// sum, but does not accept keys that are already decompressed.
 fn weighted_sum(signed: &[SignedMessage<'_>]) -> Option<EdwardsPoint> {
     let (mut terms, mut of_base) = (Vec::with_capacity(2 * signed.len() + 1), Scalar::ZERO);
     let mut of_keys = HashMap::with_capacity(signed.len());
@@ -94,12 +97,12 @@ mod tests {
             .collect();
         let singly: Vec<_> = signed.iter().map(|one| verify_zip215(*one)).collect();
         assert_eq!(verify_batch(&signed), singly);
-        // A few are verified one by one.
+        // Small batches are verified individually.
         for count in 0..6 {
             assert_eq!(verify_batch(&signed[..count]), singly[..count]);
         }
         assert_eq!(singly.iter().filter(|ok| !**ok).count(), 3);
-        // One bad one at every place, then every stretch of them.
+        // Try one invalid signature at every position, and every range of invalid signatures.
         for (from, to) in (0..20).flat_map(|from| (from..20).map(move |to| (from, to))) {
             let mut some = [signed[0]; 20];
             some[from..=to].fill(signed[3]);
@@ -107,7 +110,8 @@ mod tests {
         }
     }
 
-    /// A batch that wrongly fails is verified one by one, so no verdict would show it.
+    /// Tests the batch equation directly. If it wrongly rejected a batch, the fallback to
+    /// individual verification would hide the bug.
     #[test]
     fn valid_ones_hold_together_and_two_mistakes_do_not_make_up_for_each_other() {
         let (chain, keys) = (ChainId([1; 32]), [1, 2, 3].map(|seed| SecretKey::from_seed(&[seed; 32])));
@@ -126,8 +130,8 @@ mod tests {
         assert_eq!(verify_batch(&signed), [false, false, true, true, true, true]);
     }
 
-    /// A small-order key and R with S = 0: valid by ZIP-215, alone and in a batch; never by the strict
-    /// predicate. (One of the vectors of "Taming the many EdDSAs".)
+    /// A small-order key and R with S = 0 are valid under ZIP-215, both alone and in a batch, but
+    /// never under the strict rules. This is a test vector from "Taming the many EdDSAs".
     #[test]
     fn small_order_points_get_one_verdict() {
         let mut identity = [0; 32];

@@ -1,25 +1,26 @@
-//! BLAKE3 of several pairs of digests at once: inner nodes of the state's tree, and of lists.
+//! Hashes several pairs of digests at once with BLAKE3, for the inner nodes of Merkle trees.
 //!
-//! A pair is one block of BLAKE3, so what the hash of it costs is mostly what surrounds the compression. The
-//! crate can compress up to 16 blocks side by side, but offers that only in a module that it calls unstable;
-//! its version is pinned, and tests hold the result to `blake3::keyed_hash`. A node of 16 children costs a
-//! third of what it costs pair by pair.
+//! A pair fills exactly one BLAKE3 block, so most of the cost of hashing it is the overhead around
+//! the compression function. The `blake3` crate can compress up to 16 blocks in parallel, but only
+//! through an unstable module. Its version is therefore pinned, and tests compare the result with
+//! `blake3::keyed_hash`. Hashing a node with 16 children this way takes a third of the time of
+//! hashing it pair by pair.
 
 use blake3::IncrementCounter;
 use blake3::platform::Platform;
 
-/// 32 bytes of a hash, or of its key.
+/// A 32-byte BLAKE3 hash or key.
 type Digest = [u8; 32];
-/// Two digests in a row: one block.
+/// One 64-byte BLAKE3 input block, which holds two concatenated digests.
 pub(crate) type Block = [u8; 64];
 
-/// BLAKE3's flags (its paper, §2.3, table 3).
+/// The BLAKE3 flag for the first block of a chunk. The BLAKE3 paper lists all flags in §2.3, table 3.
 const CHUNK_START: u8 = 1 << 0;
 const CHUNK_END: u8 = 1 << 1;
 const ROOT: u8 = 1 << 3;
 const KEYED_HASH: u8 = 1 << 4;
 
-/// A key as the words that the compression starts from.
+/// Converts a key into the eight words with which the BLAKE3 compression function starts.
 pub(crate) const fn key_words(key: &Digest) -> [u32; 8] {
     let mut words = [0; 8];
     let mut i = 0;
@@ -30,7 +31,7 @@ pub(crate) const fn key_words(key: &Digest) -> [u32; 8] {
     words
 }
 
-/// The keyed hash of each block: each is a message that is one chunk of one block, and its own root.
+/// Returns the keyed BLAKE3 hash of each block. Each block is hashed as a separate 64-byte message.
 pub(crate) fn keyed_hashes<const N: usize>(key: &[u32; 8], blocks: &[Block; N]) -> [Digest; N] {
     let mut digests = [[0; 32]; N];
     let inputs = blocks.each_ref();

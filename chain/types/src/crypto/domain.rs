@@ -1,4 +1,4 @@
-//! Domain tags: what is signed or hashed for one purpose can never be taken for another.
+//! Domain separation tags, which prevent a hash or signature for one purpose from being used for another.
 
 use crate::codec::encode_into;
 use crate::ids::ChainId;
@@ -201,7 +201,7 @@ impl Domain {
 
 /// Computes the BLAKE3 hash of the domain's tag followed by the canonical encoding of `value`.
 pub fn hash<T: BorshSerialize + ?Sized>(domain: Domain, value: &T) -> [u8; 32] {
-    // One call over bytes in a row costs half of what an incremental hasher does for values this short.
+    // For values this short, hashing one contiguous buffer takes half the time of an incremental hasher.
     let mut bytes = Vec::with_capacity(256);
     bytes.extend_from_slice(domain.tag());
     encode_into(value, &mut bytes);

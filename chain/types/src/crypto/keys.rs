@@ -1,4 +1,4 @@
-//! Secret keys, and which public keys may be registered.
+//! Ed25519 secret keys, and the check that a public key is safe to register.
 
 use super::domain::{Domain, signed_bytes};
 use crate::ids::{ChainId, PublicKey, Signature};
@@ -70,8 +70,9 @@ impl SecretKey {
     ) -> Signature {
         use ed25519_dalek::hazmat::{ExpandedSecretKey, raw_sign};
         let mut expanded = ExpandedSecretKey::from(&self.0.to_bytes());
-        // The secret prefix makes the signature's nonce, by a hash together with the message. What is made of it and of
-        // randomness is as secret, even if the randomness is bad.
+        // The signature's nonce is a hash of the key's secret prefix and the message. A prefix
+        // derived from the secret one and random bytes stays secret even if the random numbers are
+        // weak.
         let random: [u8; 32] = rand::random();
         expanded.hash_prefix = *blake3::keyed_hash(&expanded.hash_prefix, &random).as_bytes();
         let message = signed_bytes(domain, chain, payload);

@@ -1,25 +1,29 @@
-//! The keys that have signed of late, as points of the curve. Getting the point from a key's bytes takes a square root, a quarter of
-//! what a signature costs in a batch, and accounts sign again and again.
+//! A cache of the decompressed curve points of recently used public keys.
+//!
+//! Decompressing a key takes a square root, which is a quarter of the cost of verifying a signature
+//! in a batch, and the same accounts sign repeatedly.
 
 use crate::ids::PublicKey;
 use curve25519_dalek::EdwardsPoint;
 use curve25519_dalek::edwards::CompressedEdwardsY;
 use std::sync::{Mutex, PoisonError};
 
-/// Keys that a process remembers; each takes some 200 bytes.
+/// Maximum number of decompressed keys in the cache. Each takes about 200 bytes.
 const REMEMBERED_MAX: usize = 32_768;
 
 type Slot = Mutex<Option<Box<(PublicKey, EdwardsPoint)>>>;
 
-/// A key's first bytes choose its slot, and it displaces what is there. Who makes keys for one slot has the root taken every time,
-/// as it would be without.
+/// The process-wide cache of decompressed keys. A key's first bytes select its slot, and it
+/// replaces the key in that slot. An attacker who creates keys for one slot only makes verification
+/// as slow as it is without the cache.
 static REMEMBERED: [Slot; REMEMBERED_MAX] = [const { Mutex::new(None) }; REMEMBERED_MAX];
 
 fn slot_of(key: &PublicKey) -> &'static Slot {
     &REMEMBERED[usize::from(u16::from_le_bytes([key.0[0], key.0[1]])) % REMEMBERED_MAX]
 }
 
-/// The point that these bytes stand for, in any encoding; `None` if there is none.
+/// Returns the curve point of a public key, or `None` if the bytes are not a point. Non-canonical
+/// encodings are accepted.
 pub(super) fn point_of(key: &PublicKey) -> Option<EdwardsPoint> {
     let mut slot = slot_of(key).lock().unwrap_or_else(PoisonError::into_inner);
     if let Some((_, point)) = slot.as_deref().filter(|(remembered, _)| remembered == key) {
@@ -34,7 +38,8 @@ pub(super) fn point_of(key: &PublicKey) -> Option<EdwardsPoint> {
 mod tests {
     use super::*;
 
-    /// They differ in their last byte only, which has the sign. Half of them are no points.
+    /// The test keys differ only in their last byte, which holds the sign bit, so they share a
+    /// cache slot. Half of them are not valid points.
     #[test]
     fn keys_of_one_slot_displace_each_other_and_each_gets_its_own_point() {
         let mut points = 0;

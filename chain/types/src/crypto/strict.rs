@@ -1,4 +1,4 @@
-//! Strict verification, for votes, certificates and cards.
+//! Strict Ed25519 verification, which is used for votes, certificates and validator descriptors.
 
 use super::domain::{Domain, signed_bytes};
 use crate::ids::{ChainId, PublicKey, Signature};

@@ -1,4 +1,4 @@
-//! Transaction signatures by ZIP-215 (cofactored), one by one.
+//! Verification of a single transaction signature under the cofactored ZIP-215 rules.
 
 use crate::ids::{PublicKey, Signature};
 use ed25519_zebra::{Signature as ZebraSignature, VerificationKey};

@@ -1,4 +1,4 @@
-//! Instructions on organisations and accounts.
+//! Executes the instructions that manage organisations and accounts.
 
 use super::admins;
 use super::ensure;
@@ -59,7 +59,7 @@ pub(super) fn register<R: StateReader>(
     let (acting, account) = (acting(draft, actor)?, Account::new(organisation, roles));
     let plain = draft.parameters.open && organisation.is_none() && roles == Roles::MEMBER;
     let plain = permitted(Act::RegisterMember, |who| who == Who::Member && plain);
-    // There is nobody yet who could agree or not.
+    // The account does not exist yet, so its consent cannot be required.
     let standing = Standing { agreed: true, frozen_by_chain: false };
     let case = Case { actor: &acting, itself: false, account: &account, standing };
     let issues = !roles.has_restricted() || permitted(Act::SetIssuer, |who| case.is(who));
@@ -76,20 +76,20 @@ pub(super) fn register<R: StateReader>(
     if admin && draft.rules.switches().protect_last_admin { admins::seen(draft, id) } else { Ok(()) }
 }
 
-/// Fails if somebody can't be of this organisation.
+/// Fails if the organisation does not exist or is closed. Succeeds if no organisation is given.
 fn open_organisation<R: StateReader>(draft: &Draft<'_, R>, organisation: Option<OrganisationId>) -> Outcome {
     let Some(organisation) = organisation else { return Ok(()) };
     let entry = draft.organisation_entry(organisation)?.ok_or(ExecutionError::UnknownOrganisation)?;
     ensure(entry.status != AccountStatus::Closed, ExecutionError::OrganisationClosed)
 }
 
-/// The account has agreed to be of its organisation, by a signature that does not count as a transaction of its own.
+/// Records that an account has consented to its organisation by signing another account's transaction.
 pub(super) fn agree<R: StateReader>(draft: &mut Draft<'_, R>, id: AccountId) -> Outcome {
     let standing = draft.standing(id)?;
     if standing.agreed { Ok(()) } else { Ok(draft.put_standing(id, Standing { agreed: true, ..standing })?) }
 }
 
-/// Puts a new account, which `payer` pays for in bytes of state.
+/// Creates an account, and charges its size to the storage quota of `payer`.
 pub(super) fn make<R: StateReader>(
     draft: &mut Draft<'_, R>,
     payer: AccountId,
@@ -98,7 +98,7 @@ pub(super) fn make<R: StateReader>(
 ) -> Outcome {
     check_name(draft.rules.switches(), PublicKey(id.0))?;
     if draft.rules.switches().new_accounts_start_without_quota {
-        // Else whoever makes accounts would have as many full buckets.
+        // Otherwise, anyone could obtain more work quota by creating accounts.
         account.quota = Limits::of_account(draft.parameters).empty(draft.timestamp_ms);
     }
     let (organisation, roles) = (account.organisation, account.roles);
@@ -119,7 +119,8 @@ pub(super) fn set_organisation<R: StateReader>(
     ensure(account.organisation.is_none(), ExecutionError::NotPermitted)?;
     admins::ensure_another(draft, actor, id)?;
     open_organisation(draft, Some(organisation))?;
-    // Who has a transaction of its own is asked; who has none has its say before anybody has power over it.
+    // An account that has sent a transaction must sign. Any other account can consent later, and
+    // until then the organisation has no power over it.
     let agreed = with_effective_keys(draft.rules.switches(), id, account.clone())
         .authorises(id, transaction.signers());
     ensure(agreed || account.nonce.0 == 0, ExecutionError::Unauthorised)?;
@@ -152,7 +153,7 @@ pub(super) fn set_keys<R: StateReader>(
     if !draft.rules.switches().charge_for_account_keys {
         return Ok(());
     }
-    // Whoever made the account has paid for it without keys.
+    // The account's creator paid only for the entry without keys, so the account pays for its keys.
     let bytes = |keys: &[AccountKey]| size_of_val(keys) as u64;
     draft.charge_state(id, bytes(&before), bytes(keys))
 }
@@ -208,7 +209,7 @@ pub(super) fn set_status<R: StateReader>(
     put_managed(draft, id, account, Event::AccountStatusSet { account: id, status })
 }
 
-/// What a quorum of the validators has decided: its approvals were checked before the block was valid.
+/// Makes an account a chain admin. Block validation has already verified the validators' approvals.
 pub(super) fn name_admin<R: StateReader>(
     draft: &mut Draft<'_, R>,
     actor: AccountId,
@@ -233,7 +234,7 @@ fn not_of_organisation(account: &Account) -> Outcome {
     ensure(account.organisation.is_none(), ExecutionError::NotPermitted)
 }
 
-/// Puts an account whose keys, roles or status were set.
+/// Stores an account whose keys, roles or status have changed, and calls `managed`.
 fn put_managed<R: StateReader>(
     draft: &mut Draft<'_, R>,
     id: AccountId,
@@ -244,7 +245,8 @@ fn put_managed<R: StateReader>(
     managed(draft, event)
 }
 
-/// Keys, roles or status were set: transactions behind it in the block are looked at once more.
+/// Emits the event for a change of keys, roles or status. The authorisation of all later
+/// transactions in the block is then checked again.
 fn managed<R: StateReader>(draft: &mut Draft<'_, R>, event: Event) -> Outcome {
     draft.authority_changed = true;
     draft.emit(event);

@@ -1,5 +1,7 @@
-//! The chain always has an admin, as long as one is known to be active. Version 2 of the rules keeps some of them in the state:
-//! all who have done something as such, or became one, until there are [`ADMINS_MAX`].
+//! Prevents the last active chain admin from resigning.
+//!
+//! From protocol version 2, the state lists up to [`ADMINS_MAX`] chain admins. An account is added
+//! when it becomes an admin or acts as one.
 
 use super::ensure;
 use super::pending_state::{Draft, Outcome};
@@ -21,7 +23,8 @@ fn is_active<R: StateReader>(draft: &Draft<'_, R>, id: AccountId) -> Result<bool
     Ok(account.is_some_and(|account| is_chain_admin(&account) && account.status == AccountStatus::Active))
 }
 
-/// This account is an admin of the chain.
+/// Adds an account to the state's list of known chain admins. If the list is full, inactive admins
+/// are removed first, and the account is left out if there is still no room.
 pub(super) fn seen<R: StateReader>(draft: &mut Draft<'_, R>, id: AccountId) -> Outcome {
     let mut admins = known(draft)?;
     if admins.contains(&id) {
@@ -43,13 +46,13 @@ pub(super) fn seen<R: StateReader>(draft: &mut Draft<'_, R>, id: AccountId) -> O
     Ok(())
 }
 
-/// Fails if an admin of the chain would cease to be one by its own hand, and no other is known.
+/// Fails if the actor would end its own position as chain admin while no other active admin is known.
 pub(super) fn ensure_another<R: StateReader>(
     draft: &Draft<'_, R>,
     actor: AccountId,
     ceases: AccountId,
 ) -> Outcome {
-    // Who does it to another one is itself one.
+    // An actor that demotes another admin is itself an admin, so one remains.
     if actor != ceases || !draft.rules.switches().protect_last_admin || !is_active(draft, ceases)? {
         return Ok(());
     }

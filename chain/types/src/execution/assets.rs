@@ -1,4 +1,4 @@
-//! Instructions on assets. What accounts hold of an asset always adds up to its supply.
+//! Executes the instructions for assets. The balances of an asset always add up to its supply.
 
 use super::accounts::make;
 use super::ensure;
@@ -102,7 +102,8 @@ pub(super) fn freeze_holder<R: StateReader>(
     Ok(())
 }
 
-/// Fails unless the actor may freeze or thaw holders of an asset; gives its issuer, who pays for what that stores.
+/// Fails unless the actor may freeze or unfreeze holders of an asset. Returns the issuer, whose
+/// quota pays for the entries that this stores.
 fn may_freeze<R: StateReader>(
     draft: &Draft<'_, R>,
     actor: AccountId,
@@ -132,7 +133,7 @@ pub(super) fn require_balance<R: StateReader>(
     ensure(draft.amount(account, asset)? >= at_least, ExecutionError::ConditionBalance)
 }
 
-/// The asset, if the actor issues it and is still an issuer.
+/// Returns an asset, or fails unless the actor is its issuer and still has the `issuer` role.
 fn issued_by<R: StateReader>(draft: &Draft<'_, R>, actor: AccountId, id: AssetId) -> Outcome<Asset> {
     let asset = draft.asset(id)?.ok_or(ExecutionError::UnknownAsset)?;
     let issues = asset.issuer == Some(actor) && acting(draft, actor)?.roles.has(Roles::ISSUER);
@@ -140,7 +141,7 @@ fn issued_by<R: StateReader>(draft: &Draft<'_, R>, actor: AccountId, id: AssetId
     Ok(asset)
 }
 
-/// Takes an amount from who holds it.
+/// Debits an amount from an account's balance.
 fn take<R: StateReader>(
     draft: &mut Draft<'_, R>,
     from: AccountId,
@@ -152,7 +153,8 @@ fn take<R: StateReader>(
     change(draft, from, from, asset, less)
 }
 
-/// Gives an amount to an account that is there and not closed; `payer` pays for a new entry.
+/// Credits an amount to an account, which must exist and not be closed. If this creates a balance
+/// entry, `payer` is charged for it.
 fn give<R: StateReader>(
     draft: &mut Draft<'_, R>,
     payer: AccountId,
@@ -170,7 +172,8 @@ fn give<R: StateReader>(
     change(draft, payer, to, asset, more)
 }
 
-/// Changes what an account holds, unless its holding is frozen; `payer` pays for a new entry.
+/// Applies the function `to` to an account's balance, and fails if the holder is frozen. If this
+/// creates a balance entry, `payer` is charged for it.
 fn change<R: StateReader>(
     draft: &mut Draft<'_, R>,
     payer: AccountId,
@@ -192,8 +195,8 @@ fn change<R: StateReader>(
     put_holding(draft, payer, id, asset, Holding { amount, ..holding })
 }
 
-/// Puts what an account holds of an asset that is not the native one. An empty holding has no balance; the
-/// holder's account counts the others.
+/// Stores an account's balance of an asset other than the native one, and updates the account's
+/// count of balance entries. An empty holding is stored by deleting its entry.
 pub(super) fn put_holding<R: StateReader>(
     draft: &mut Draft<'_, R>,
     payer: AccountId,
@@ -214,7 +217,8 @@ pub(super) fn put_holding<R: StateReader>(
         }
         return Ok(());
     }
-    // Who made the entry paid for its bytes, and is not known any more when it goes: they are not given back.
+    // The entry's creator paid for its bytes. The state does not record who that was, so deleting
+    // the entry refunds nothing.
     if is {
         draft.put_paid(key, value, payer, None)?;
     } else {

@@ -1,6 +1,7 @@
-//! R6: whether a fresh block may be prepared, against its parent's state.
+//! Validates a newly proposed block against its parent's state, before a validator votes for it (R6).
 //!
-//! Who proposed it and whether its time is not ahead of the own clock is the consensus core's part.
+//! The consensus core separately checks the proposer, and that the block's time is not ahead of the
+//! local clock.
 
 use super::policy::earliest_block_time;
 use super::protocol_versions::Rules;
@@ -95,7 +96,8 @@ pub fn validate_block<R: StateReader>(
     for transaction in block.transactions.iter() {
         let invalid = |error| BlockError::Transaction { id: transaction.id(), error };
         check_form(transaction, chain, block.header.height).map_err(invalid)?;
-        // R51: what follows must be made by other rules.
+        // R51: a governance proposal must be alone in its block, because it can change the rules
+        // for what follows.
         if transaction.is_decision() && block.transactions.len() > 1 {
             return Err(invalid(DecisionError::NotAlone.into()));
         }

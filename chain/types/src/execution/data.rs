@@ -1,4 +1,4 @@
-//! Instructions on data entries and documents.
+//! Executes the instructions for data entries and anchored documents.
 
 use super::ensure;
 use super::pending_state::{Draft, Outcome};
@@ -12,10 +12,12 @@ use crate::state::{AccountStatus, DataEntry, DataHead, Document, StateKey, State
 type Key = Bytes<DATA_KEY_BYTES_MAX>;
 type Value = Bytes<DATA_VALUE_BYTES_MAX>;
 
-/// Version 2 of the rules keeps longer values apart from their heads. Programs of version 1 can read shorter ones.
+/// Maximum size in bytes of a data value that is stored together with its metadata. From protocol
+/// version 2, longer values get a separate entry. Shorter ones stay readable for releases that know
+/// only version 1.
 pub(super) const TOGETHER_BYTES_MAX: usize = 1_024;
 
-/// What there is at a key, without a value that is apart.
+/// A data entry as it is stored under its key: either complete, or without its separately stored value.
 enum Found {
     Whole(DataEntry),
     Head(DataHead),
@@ -45,7 +47,7 @@ fn entry<R: StateReader>(draft: &Draft<'_, R>, namespace: AccountId, key: &Key) 
     }
 }
 
-/// Fails unless the actor may do this to an entry of this owner.
+/// Fails unless the actor may perform this operation on a data entry with the given owner.
 fn may<R: StateReader>(
     draft: &Draft<'_, R>,
     act: Act,
@@ -87,7 +89,7 @@ pub(super) fn put<R: StateReader>(
     Ok(())
 }
 
-/// Puts an entry in the place of another; its payer pays for it, and who paid for that gets it back.
+/// Replaces or deletes a data entry. The new entry's payer is charged, and the old entry's payer is refunded.
 fn store<R: StateReader>(
     draft: &mut Draft<'_, R>,
     namespace: AccountId,
@@ -139,14 +141,15 @@ pub(super) fn transfer<R: StateReader>(
     let found = entry(draft, namespace, key)?.ok_or(ExecutionError::UnknownData)?;
     may(draft, Act::TransferData, actor, namespace, found.owner())?;
     living(draft, to)?;
-    // Whoever paid goes on paying until the new owner writes it: nobody fills another's quota.
+    // The payer stays the same until the new owner writes the entry, so that nobody can fill
+    // another account's quota.
     let place = StateKey::Data(namespace, key.clone());
     match found {
         Found::Head(head) => draft.put(place, Some(StateValue::DataHead(DataHead { owner: to, ..head })))?,
         Found::Whole(entry) => {
             let entry = DataEntry { owner: to, ..entry };
             if draft.rules.switches().store_long_values_separately && entry.value.len() > TOGETHER_BYTES_MAX {
-                // Written by version 1: from now on it costs less to give it away.
+                // Version 1 wrote this entry. Storing its value separately makes later transfers cheaper.
                 store(draft, namespace, key, Some(Found::Whole(entry.clone())), Some(entry))?;
             } else {
                 draft.put(place, Some(StateValue::Data(entry)))?;

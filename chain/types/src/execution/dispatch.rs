@@ -75,7 +75,7 @@ pub(super) fn execute_step<R: StateReader>(
         Instruction::RequireHeightBelow { height } => {
             ensure(draft.height < *height, ExecutionError::ConditionHeight)
         }
-        // Their approvals were checked before the block was valid, as signatures are.
+        // Block validation has already verified the approvals of governance proposals.
         Instruction::SetParameters { parameters, rules, approvals: _ } => {
             draft.put(StateKey::Parameters, Some(StateValue::Parameters((**parameters).clone())))?;
             draft.put_rules(*rules)?;

@@ -27,7 +27,7 @@ pub trait ContractEngine {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Environment {
-    /// Who may create contracts.
+    /// The contract mode, which determines who may create contracts.
     pub mode: ContractMode,
     /// The value of `CHAINID`.
     pub chain_id: u64,
@@ -168,7 +168,7 @@ pub struct AccountChange {
 #[derive(Default)]
 pub(super) struct BlockContext<'a> {
     pub(super) engine: Option<&'a dyn ContractEngine>,
-    /// `None` while contracts are off.
+    /// The environment in which contracts run, or `None` while contracts are off.
     pub(super) environment: Option<Environment>,
     /// The work that the transaction's gas costs beyond the minimum, which was charged in advance.
     pub(super) extra_work: u64,

@@ -5,7 +5,7 @@ use crate::parameters::Parameters;
 use crate::state::{Account, AccountStatus, Asset, Organisation, Quota, StateKey, StateValue};
 use std::collections::BTreeMap;
 
-/// What is held of each asset, and how many entries of it each account has.
+/// The sum of all balances of each asset, and the number of balance entries of each account.
 #[derive(Default)]
 struct Sums {
     held: BTreeMap<AssetId, u128>,

@@ -14,7 +14,7 @@ use crate::transaction::Transaction;
 
 /// The work of a step that uses only the base gas. It covers loading a cold contract of the largest size.
 const STEP_WORK: u64 = 80;
-/// A step pays for at least this fraction of the work that its gas limit reserves.
+/// The divisor for a step's minimum charge, as a fraction of the work that its gas limit reserves.
 const RESERVATION_DIVISOR: u64 = 16;
 
 /// Returns the work units of an EVM step with this much gas.
@@ -65,7 +65,7 @@ pub(super) fn check_intrinsic_gas(instruction: &Instruction) -> Result<(), Contr
 #[derive(Default)]
 pub(super) struct BlockGas {
     reserved: u64,
-    /// Read from the state when the first contract call is checked.
+    /// The chain's contract settings. They are read from the state when the first contract call is checked.
     settings: Option<ContractSettings>,
 }
 

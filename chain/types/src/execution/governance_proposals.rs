@@ -1,4 +1,4 @@
-//! Whether a block may hold what the validators have decided (R51, R52, R53), and what a change of their seats does.
+//! Validates governance proposals (R51, R52, R53), and applies validator set changes.
 
 use super::pending_state::{Draft, Outcome};
 use super::protocol_versions::{Rules, check_parameters};
@@ -13,8 +13,9 @@ use crate::state::{SeatEntry, StateKey, StateReader, StateValue};
 use crate::transaction::Transaction;
 use crate::validator::{KEYS_KEPT_MS, SeatChange, SeatError, ValidatorSet};
 
-/// Fails if a transaction says that the validators have decided something, and they have not. Without a chain, whose name
-/// their signatures bear, nothing of that kind is admitted.
+/// Fails if a transaction contains a governance proposal that is invalid or lacks the validators'
+/// approvals. If `chain` is `None`, every proposal is rejected, because approvals sign the chain
+/// id.
 pub(super) fn check<R: StateReader>(
     state: &R,
     chain: Option<ChainId>,
@@ -53,7 +54,8 @@ pub(super) fn check<R: StateReader>(
     Ok(())
 }
 
-/// Whether the seats can change so, whoever has approved it; gives the time after which it must have been (R53).
+/// Checks that a validator set change is possible, without looking at its approvals. Returns the
+/// time after which the approvals must have been signed (R53).
 fn check_seat<R: StateReader>(
     state: &R,
     change: SeatChange<'_>,
@@ -75,7 +77,7 @@ fn check_seat<R: StateReader>(
     Ok(if change.keeps_seat() { TimestampMs(keys_until) } else { seat.taken_ms })
 }
 
-/// Changes a seat: the block is valid, so it can be changed.
+/// Applies a validator set change. Block validation has already checked that the change is possible.
 pub(super) fn change_seat<R: StateReader>(draft: &mut Draft<'_, R>, change: SeatChange<'_>) -> Outcome {
     let (epoch, present) = draft.validators_entry()?;
     let next = change.apply(&present).map_err(|_| ExecutionError::NotPermitted)?;

@@ -186,7 +186,8 @@ fn count_debits<R: StateReader>(
     Ok(())
 }
 
-/// Returns the account whose quota pays. With `recheck_sponsor`, a sponsor that has lost its authority in this block does not.
+/// Returns the account whose quota pays for a transaction. If `recheck_sponsor` is on, the sender
+/// pays instead of a sponsor that has lost its authority in this block.
 fn payer<R: StateReader>(draft: &Draft<'_, R>, transaction: &Transaction) -> Result<AccountId, StateError> {
     let body = transaction.body();
     let Some(sponsor) = body.sponsor else { return Ok(body.account) };
@@ -195,7 +196,9 @@ fn payer<R: StateReader>(draft: &Draft<'_, R>, transaction: &Transaction) -> Res
     Ok(if pays { sponsor } else { body.account })
 }
 
-/// Which step is to blame if the block has taken from one of those who act, or pay, what they need for it.
+/// Checks whether an earlier transaction in the block has revoked the authority of the sender, an
+/// actor or the sponsor. If so, returns the position of the step that the receipt reports as
+/// failed.
 fn lost_authority<R: StateReader>(
     draft: &Draft<'_, R>,
     transaction: &Transaction,
@@ -215,7 +218,8 @@ fn lost_authority<R: StateReader>(
     Ok(None)
 }
 
-/// All steps; the inner error is the first one that failed.
+/// Executes all steps of a transaction. The inner error is the position and the error of the first
+/// step that failed.
 fn execute_steps<R: StateReader>(
     draft: &mut Draft<'_, R>,
     transaction: &Transaction,

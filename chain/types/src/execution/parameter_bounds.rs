@@ -20,7 +20,7 @@ pub const REFILL_SECONDS_MAX: u64 = 86_400;
 const DEFAULT_RATE: u64 = 1_000_000;
 const _: () = assert!(2 * AHEAD_MS_MAX as u64 <= PRESENCE_MS, "half of the tolerance is left for clock skew");
 
-/// A bound, and the parameters that it reads.
+/// One safety bound on the chain parameters, with the parameters that it depends on.
 struct Bound {
     check: fn(&Parameters, &Parameters) -> Result<(), ParameterError>,
     inputs: fn(&Parameters) -> [u64; 2],
@@ -86,8 +86,11 @@ const QUOTAS: [Bound; 2] = [
     },
 ];
 
-/// Spent work stays spent when a quota shrinks, so `capacity` is the larger of the old and the new one. The default rate is
-/// always accepted, which lets every chain return to the defaults in one step.
+/// Returns whether an exhausted work quota of size `capacity` refills fast enough at `rate`.
+///
+/// Spent work stays spent when a quota shrinks, so `capacity` is the larger of the old and the new
+/// size. The default rate is always accepted, which lets every chain return to the defaults in one
+/// step.
 const fn refills(rate: u64, capacity: u64, default_rate: u64) -> bool {
     rate >= default_rate || rate.saturating_mul(REFILL_SECONDS_MAX) >= capacity
 }

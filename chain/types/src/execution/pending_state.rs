@@ -1,4 +1,5 @@
-//! The entries that a block is changing. What one transaction changes can be undone until it succeeds.
+//! The state changes of the block that is being executed. A transaction's changes can be rolled
+//! back until it succeeds.
 
 use super::protocol_versions::Rules;
 use super::quota::Limits;
@@ -13,11 +14,11 @@ use crate::state::{
 use hashbrown::{DefaultHashBuilder, HashTable};
 use std::hash::BuildHasher;
 
-/// Why an instruction ends early.
+/// The reason why an instruction ends early.
 pub(super) enum Stop {
-    /// It failed: the receipt says so.
+    /// The instruction failed, and the receipt reports this error.
     Failed(ExecutionError),
-    /// The state could not be read: nobody knows what it does.
+    /// The state could not be read, so the instruction's outcome is unknown.
     State(StateError),
 }
 
@@ -33,26 +34,27 @@ impl From<StateError> for Stop {
     }
 }
 
-/// What an instruction gives.
+/// The result of executing an instruction, or a part of one.
 pub(super) type Outcome<T = ()> = Result<T, Stop>;
 
-/// An entry that the block changes or looks at.
+/// A state entry that the block has read or changed.
 struct Slot {
     key: StateKey,
-    /// What is there now.
+    /// The entry's current value, or `None` if it does not exist.
     value: Option<StateValue>,
-    /// Whether it is the parent's: it was only looked at, or what changed it was undone.
+    /// Whether the value is still that of the parent's state, because it was only read or its
+    /// changes were rolled back.
     parents: bool,
 }
 
-/// A change of a slot, and what it was before.
+/// An undo log record, which holds a slot's contents from before a change.
 struct Undo {
     slot: usize,
     value: Option<StateValue>,
     parents: bool,
 }
 
-/// State of an execution: the parent's, and what the block changed so far.
+/// The working state while a block executes: the parent's state plus the block's changes so far.
 pub(super) struct Draft<'a, R> {
     parent: &'a R,
     pub(super) rules: &'static Rules,
@@ -60,13 +62,15 @@ pub(super) struct Draft<'a, R> {
     pub(super) height: Height,
     pub(super) timestamp_ms: TimestampMs,
     slots: Vec<Slot>,
-    /// Places in `slots`, by a hash that nobody outside can foresee.
+    /// An index from state keys to positions in `slots`. Its hash is randomly seeded, so that an
+    /// attacker cannot cause collisions.
     places: HashTable<usize>,
     hasher: DefaultHashBuilder,
     undo: Vec<Undo>,
     events: Vec<Event>,
-    /// Whether a transaction of this block set keys, roles or a status: then those behind it are looked at
-    /// once more, as their authority was checked against the parent's state.
+    /// Whether a transaction in this block has changed keys, roles or a status. If so, the
+    /// authorisation of later transactions is checked again, because it was validated against the
+    /// parent's state.
     pub(super) authority_changed: bool,
     #[cfg(feature = "v0_5")]
     pub(super) contracts: super::engine::BlockContext<'a>,
@@ -116,7 +120,7 @@ impl<'a, R: StateReader> Draft<'a, R> {
         self.places.find(hash, |at| self.slots[*at].key == *key).copied()
     }
 
-    /// From here on changes can be undone; what was changed so far stays whatever becomes of the rest.
+    /// Starts a group of changes that can be rolled back. All earlier changes become permanent.
     pub(super) fn begin(&mut self) {
         self.undo.clear();
         self.events.clear();
@@ -131,10 +135,10 @@ impl<'a, R: StateReader> Draft<'a, R> {
         self.events.clear();
     }
 
-    /// Keeps everything since [`Self::begin`]; gives its events.
+    /// Keeps all changes since [`Self::begin`], and returns their events.
     pub(super) fn finish(&mut self) -> Vec<Event> {
         self.undo.clear();
-        // Without room to spare, as receipts stay in memory for a while.
+        // Allocate no spare capacity, because receipts stay in memory for a while.
         self.events.drain(..).collect()
     }
 
@@ -154,7 +158,7 @@ impl<'a, R: StateReader> Draft<'a, R> {
         Ok(())
     }
 
-    /// The place of an entry's slot, which is filled from the parent if it is new.
+    /// Returns the position of an entry in `slots`. On first access, loads it from the parent's state.
     fn slot(&mut self, key: StateKey) -> Result<usize, StateError> {
         let hash = self.hasher.hash_one(&key);
         if let Some(slot) = self.place(hash, &key) {
@@ -173,7 +177,7 @@ impl<'a, R: StateReader> Draft<'a, R> {
         Ok(self.slots[slot].value.as_ref())
     }
 
-    /// An account where it is; `None` if there is none.
+    /// Returns a reference to an account, or `None` if it does not exist.
     pub(super) fn account(&mut self, id: AccountId) -> Result<Option<&Account>, StateError> {
         let slot = self.slot(StateKey::Account(id))?;
         match &self.slots[slot].value {
@@ -182,7 +186,7 @@ impl<'a, R: StateReader> Draft<'a, R> {
         }
     }
 
-    /// An account to be changed where it is; `None` if there is none.
+    /// Returns a mutable reference to an account, or `None` if it does not exist.
     pub(super) fn account_mut(&mut self, id: AccountId) -> Result<Option<&mut Account>, StateError> {
         let at = self.slot(StateKey::Account(id))?;
         let slot = &mut self.slots[at];
@@ -221,7 +225,7 @@ impl<'a, R: StateReader> Draft<'a, R> {
         self.put(StateKey::Asset(id), Some(StateValue::Asset(asset)))
     }
 
-    /// What an account holds of an asset that is not the native one; nothing where there is no entry.
+    /// Returns an account's balance of an asset other than the native one. It is zero if there is no entry.
     pub(super) fn holding(&self, account: AccountId, asset: AssetId) -> Result<Holding, StateError> {
         if let Some(StateValue::Balance(holding)) = self.get(&StateKey::Balance(account, asset))? {
             return Ok(holding);
@@ -249,25 +253,26 @@ impl<'a, R: StateReader> Draft<'a, R> {
         }
     }
 
-    /// Charged to nobody: there is at most one an account, and who has spent its quota must not escape a freeze.
+    /// Stores an account's `Standing`. No quota is charged, because an account has at most one, and
+    /// an exhausted quota must not prevent a freeze.
     pub(super) fn put_standing(&mut self, id: AccountId, standing: Standing) -> Result<(), StateError> {
         let value = (standing != Standing::default()).then_some(StateValue::Standing(standing));
         self.put(StateKey::Standing(id), value)
     }
 
-    /// The validators have decided something: approvals from before count no more.
+    /// Records the time at which a governance proposal was applied, which invalidates earlier approvals.
     pub(super) fn put_decided(&mut self) -> Result<(), StateError> {
         let version = self.rules_entry()?.version;
         self.put_rules(version)
     }
 
-    /// The next block goes by this version.
+    /// Sets the protocol version of the next block.
     pub(super) fn put_rules(&mut self, version: u16) -> Result<(), StateError> {
         let rules = RulesEntry { version, decided: self.timestamp_ms };
         self.put(StateKey::Rules, Some(StateValue::Rules(rules)))
     }
 
-    /// What an account holds of any asset.
+    /// Returns an account's balance of any asset, including the native one.
     pub(super) fn amount(&self, account: AccountId, asset: AssetId) -> Result<Amount, StateError> {
         if asset == AssetId::NATIVE {
             return Ok(self.account_entry(account)?.map_or(Amount::default(), |account| account.balance));
@@ -275,7 +280,7 @@ impl<'a, R: StateReader> Draft<'a, R> {
         Ok(self.holding(account, asset)?.amount)
     }
 
-    /// Spends work of an account's bucket, and of its organisation's.
+    /// Charges work units to the quotas of an account and of its organisation.
     pub(super) fn charge_work(&mut self, id: AccountId, work: u64) -> Result<(), StateError> {
         let (parameters, at) = (self.parameters, self.timestamp_ms);
         let Some(account) = self.account_mut(id)? else { return Ok(()) };
@@ -289,8 +294,8 @@ impl<'a, R: StateReader> Draft<'a, R> {
         Ok(())
     }
 
-    /// Puts an entry that `payer` pays for in bytes of state, and gives back what the entry before it cost
-    /// whoever paid for that.
+    /// Stores an entry and charges its size to the storage quota of `payer`. The size of the entry
+    /// that it replaces is refunded to `payer_before`.
     pub(super) fn put_paid(
         &mut self,
         key: StateKey,
@@ -316,7 +321,7 @@ impl<'a, R: StateReader> Draft<'a, R> {
         Ok(self.put(key, value)?)
     }
 
-    /// Charges an account for so many bytes of state in the place of others.
+    /// Replaces a charge of `before` bytes with one of `after` bytes in an account's storage quota.
     pub(super) fn charge_state(&mut self, id: AccountId, before: u64, after: u64) -> Outcome {
         let change = |held: u64, limits: Limits| {
             let now = held.saturating_sub(before).checked_add(after)?;
@@ -325,7 +330,7 @@ impl<'a, R: StateReader> Draft<'a, R> {
         if self.change_state_bytes(id, change)? { Ok(()) } else { Err(ExecutionError::StateQuota.into()) }
     }
 
-    /// Charges an organisation for what an account that is new to it has stored before.
+    /// Charges an organisation's storage quota for the bytes that a joining account has already stored.
     pub(super) fn charge_organisation(&mut self, id: OrganisationId, bytes: u64) -> Outcome {
         let Some(mut organisation) = self.organisation_entry(id)? else { return Ok(()) };
         let held = organisation.quota.state_bytes.saturating_add(bytes);
@@ -336,7 +341,8 @@ impl<'a, R: StateReader> Draft<'a, R> {
         Ok(self.put_organisation(id, organisation)?)
     }
 
-    /// Whether account and organisation could change.
+    /// Applies `change` to the storage usage of an account and of its organisation. Returns `false`
+    /// and changes nothing if the account does not exist or `change` rejects either update.
     fn change_state_bytes(
         &mut self,
         id: AccountId,
@@ -360,7 +366,7 @@ impl<'a, R: StateReader> Draft<'a, R> {
     }
 }
 
-/// Bytes that an entry is charged for: its key and value as they are hashed.
+/// Returns the bytes of storage quota that an entry costs, which is the size of its encoded key and value.
 pub(super) fn entry_bytes(key: &StateKey, value: &StateValue) -> u64 {
     (encode(key).len() + encode(value).len()) as u64
 }

@@ -1,8 +1,8 @@
-//! Who may do what.
+//! The permissions that determine which accounts may perform which operations.
 //!
-//! [`RIGHTS`] is the table of version 2 of the rules: it decides, and `quorate genesis rights` and
-//! docs/reference/instructions.md print it. Version 1 had fewer distinctions; `permitted_in_version_1` has
-//! them.
+//! From protocol version 2, execution consults the table [`RIGHTS`], which `quorate genesis rights`
+//! and docs/reference/instructions.md also show. `permitted_in_version_1` implements the coarser
+//! permissions of version 1.
 
 use super::admins;
 use super::ensure;
@@ -156,17 +156,18 @@ impl Who {
     }
 }
 
-/// Whether somebody may do this who `is` some of those whom the table names.
+/// Returns whether the permissions table allows an operation. `is` tests whether the actor belongs
+/// to one of the table's categories of accounts.
 pub(super) fn permitted(act: Act, is: impl Fn(Who) -> bool) -> bool {
     RIGHTS.iter().any(|right| right.act == act && right.who.iter().any(|who| is(*who)))
 }
 
-/// The acting account, which is there: a transaction of an unknown one is not admitted.
+/// Returns the actor's account. It always exists, because validation rejects unknown actors.
 pub(super) fn acting<R: StateReader>(draft: &Draft<'_, R>, actor: AccountId) -> Outcome<Account> {
     draft.account_entry(actor)?.ok_or_else(|| ExecutionError::UnknownAccount.into())
 }
 
-/// An account that is there and not closed.
+/// Returns an account, or fails if it does not exist or is closed.
 pub(super) fn living<R: StateReader>(draft: &Draft<'_, R>, id: AccountId) -> Outcome<Account> {
     let account = draft.account_entry(id)?.ok_or(ExecutionError::UnknownAccount)?;
     not_closed(&account)?;
@@ -178,10 +179,10 @@ pub(super) fn not_closed(account: &Account) -> Outcome {
     ensure(account.status != AccountStatus::Closed, ExecutionError::AccountClosed)
 }
 
-/// Somebody, and the account that he would do something to.
+/// The inputs of a permission check: the actor and the account that its operation affects.
 pub(super) struct Case<'a> {
     pub(super) actor: &'a Account,
-    /// Whether they are one.
+    /// Whether the actor is the affected account itself.
     pub(super) itself: bool,
     pub(super) account: &'a Account,
     pub(super) standing: Standing,
@@ -202,7 +203,7 @@ impl Case<'_> {
     }
 }
 
-/// Fails unless the actor may do this to an account.
+/// Fails unless the actor may perform this operation on the given account.
 pub(super) fn may<R: StateReader>(
     draft: &mut Draft<'_, R>,
     act: Act,
@@ -227,7 +228,8 @@ pub(super) fn may<R: StateReader>(
     if records_admin { admins::seen(draft, actor) } else { Ok(()) }
 }
 
-/// Returns whether the actor may do this to an account when `rights_table` is off.
+/// Returns whether the actor may perform this operation on an account under protocol version 1, in
+/// which `rights_table` is off.
 fn permitted_in_version_1(
     act: Act,
     actor: &Account,
@@ -242,7 +244,7 @@ fn permitted_in_version_1(
     }
 }
 
-/// Fails unless the actor may do this to organisations.
+/// Fails unless the actor may create organisations and change their status.
 pub(super) fn may_organise<R: StateReader>(draft: &mut Draft<'_, R>, actor: AccountId) -> Outcome {
     let acting = acting(draft, actor)?;
     let is = |who| who == Who::ChainAdmin && is_chain_admin(&acting);

@@ -45,7 +45,8 @@ pub(super) fn execute<R: StateReader>(
     }
 }
 
-/// Returns the chain id that signatures cover. Without it, no receipt may be produced.
+/// Returns the chain id that signatures cover. If the state does not provide it, execution must
+/// abort instead of producing a receipt.
 fn chain<R: StateReader>(draft: &Draft<'_, R>) -> Result<ChainId, StateError> {
     let problem = "the block has a step for private data, but its state does not provide the chain id";
     draft.chain_id().ok_or_else(|| StateError::Store(problem.into()))

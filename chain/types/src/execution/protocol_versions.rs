@@ -1,7 +1,8 @@
-//! The versions of the rules: what a block of each may hold, costs, and lets people do.
+//! The protocol versions, which determine a block's allowed contents, costs and permissions.
 //!
-//! What a block does follows from its header's version, its bytes and its parent's state (R51). So a version never changes
-//! once a chain has gone by it, and blocks of old versions are executed for ever.
+//! A block's effect depends only on the version in its header, its bytes and its parent's state
+//! (R51). A version therefore never changes once a chain has used it, and blocks of old versions
+//! stay executable.
 
 use super::switches::Switches;
 use crate::instruction::{INSTRUCTIONS_MAX, Instruction};
@@ -41,7 +42,8 @@ pub struct Costs {
     pub instruction: fn(&Instruction) -> u64,
 }
 
-/// Work of verifying a validator's approval, or an identity or vault signature in a step for private data.
+/// The cost in work units of verifying a validator's approval, or an identity or vault signature in
+/// a step for private data.
 const APPROVAL_WORK: u64 = 60;
 
 static FIRST: Rules = Rules {
@@ -63,7 +65,9 @@ static SECOND: Rules = Rules {
 #[cfg(feature = "v0_5")]
 static THIRD: Rules = Rules { version: 3, costs: Costs { ..SECOND.costs } };
 
-/// By what it takes at its worst: `cargo bench -p quorate-chain --bench ledger -- --only instruction`.
+/// Returns an instruction's cost in work units from protocol version 2 on. The costs reflect the
+/// worst-case times that `cargo bench -p quorate-chain --bench ledger -- --only instruction`
+/// measures.
 pub(super) fn second_instruction_work(instruction: &Instruction) -> u64 {
     match instruction {
         Instruction::RegisterOrganisation { .. } | Instruction::RegisterAccount { .. } => 10,
@@ -105,15 +109,16 @@ pub(super) fn second_instruction_work(instruction: &Instruction) -> u64 {
     }
 }
 
-/// Signatures of whoever gets a seat: of three keys on the card, and one under the change.
+/// The number of signatures from a joining validator: three on its descriptor, and one on the
+/// validator set change.
 pub(super) const CARD_SIGNATURES: usize = 4;
 
-/// Of an instruction that carries so many approvals.
+/// Returns the cost in work units of a governance instruction with this number of approvals.
 pub(super) const fn decision_work(approvals: usize) -> u64 {
     12 + APPROVAL_WORK * approvals as u64
 }
 
-// Of a transaction that is full of the dearest steps, each for another account, with keys in all other bytes.
+// The worst case: the most expensive steps, each for another account, and keys in all remaining bytes.
 const _: () = assert!(
     5 + 15 * WITNESSES_MAX as u64
         + TRANSACTION_BYTES_BEFORE_V3 as u64 / 1024
@@ -125,7 +130,8 @@ const _: () = assert!(
     5 + 15 * WITNESSES_MAX as u64 + 30 + decision_work(crate::validator::VALIDATORS_MAX + CARD_SIGNATURES)
         <= TRANSACTION_WORK_MAX
 );
-// The dearest signatures, the dearest other steps, and as many identity and vault signatures as a transaction may carry.
+// The worst case in version 3: the most expensive signatures and steps, and the maximum number of
+// identity and vault signatures.
 #[cfg(feature = "v0_5")]
 const _: () = assert!(
     5 + 100 * WITNESSES_MAX as u64
@@ -135,7 +141,7 @@ const _: () = assert!(
         <= TRANSACTION_WORK_MAX
 );
 
-/// Units that the slowest validator does in a millisecond: one takes four microseconds at worst.
+/// The work units that the slowest validator executes per millisecond, at four microseconds per unit.
 const WORK_PER_MS: u64 = 250;
 
 /// Checks that the chain parameters are valid under the protocol version `rules`.

@@ -1,8 +1,8 @@
-//! What a transaction costs, and the token buckets that bound what accounts and organisations may spend.
+//! The cost of transactions, and the token buckets that limit the work of accounts and organisations.
 //!
-//! There are no fees, so quotas guard the chain. A unit of work takes at most about four microseconds of one
-//! core. Work comes back with the chain's time, not with its heights: a chain without transactions makes no
-//! blocks.
+//! There are no fees, so quotas protect the chain from overload. A work unit takes at most about
+//! four microseconds of one core. Quotas refill with block time instead of height, because an idle
+//! chain produces no blocks.
 
 pub use crate::limits::TRANSACTION_WORK_MAX;
 
@@ -19,7 +19,7 @@ use crate::transaction::{TRANSACTION_BYTES_BEFORE_V3, Transaction, WITNESSES_MAX
 pub const TRANSACTION_WORK: u64 = 5;
 /// The cost of one transaction signature in protocol version 1, in work units.
 pub const WITNESS_WORK: u64 = 15;
-/// Work of checking that a key may be registered.
+/// The cost in work units of checking that a public key can be registered.
 const KEY_WORK: u64 = 15;
 
 const THOUSANDTHS: u64 = 1_000;
@@ -75,7 +75,7 @@ pub fn instruction_work(instruction: &Instruction) -> u64 {
     }
 }
 
-// Every step the dearest, and all bytes keys beside: more than fits into a transaction.
+// An overestimate of any transaction: every step is the most expensive one, and all bytes are also keys.
 const _: () = assert!(
     TRANSACTION_WORK
         + WITNESS_WORK * WITNESSES_MAX as u64
@@ -85,7 +85,8 @@ const _: () = assert!(
         <= TRANSACTION_WORK_MAX
 );
 
-/// What a bucket holds, and how fast it fills.
+/// The quota limits of an account or organisation: the size and refill rate of its work quota, and
+/// the size of its storage quota.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Limits {
     work_max: u64,
@@ -110,18 +111,20 @@ impl Limits {
         }
     }
 
-    /// A bucket out of which nothing can be spent yet.
+    /// Returns a quota whose work is completely used up at the time `at`.
     pub(super) const fn empty(&self, at: TimestampMs) -> Quota {
         Quota { spent: self.work_max.saturating_mul(THOUSANDTHS), at, state_bytes: 0 }
     }
 
-    /// Thousandths that are spent at `at`, of which so many come back each millisecond as units each second.
+    /// Returns the used part of a work quota at the time `at`, in thousandths of a work unit. In
+    /// that unit, the refill per millisecond equals `per_second`.
     const fn spent(&self, quota: &Quota, at: TimestampMs) -> u64 {
         let elapsed = at.0.saturating_sub(quota.at.0);
         quota.spent.saturating_sub(self.per_second.saturating_mul(elapsed))
     }
 
-    /// Milliseconds after `at` at which so much may be spent; 0 is now, `None` never.
+    /// Returns how many milliseconds after `at` the quota can pay for `work`. The result is 0 if it
+    /// can pay immediately, and `None` if it never can.
     pub(super) const fn wait_ms(&self, quota: &Quota, at: TimestampMs, work: u64) -> Option<u64> {
         let wanted = self.spent(quota, at).saturating_add(work.saturating_mul(THOUSANDTHS));
         let over = wanted.saturating_sub(self.work_max.saturating_mul(THOUSANDTHS));
@@ -131,7 +134,7 @@ impl Limits {
         if work > self.work_max || self.per_second == 0 { None } else { Some(over.div_ceil(self.per_second)) }
     }
 
-    /// Spends.
+    /// Charges `work` units to a quota at the time `at`, without checking the limit.
     pub(super) const fn charge(&self, quota: &mut Quota, at: TimestampMs, work: u64) {
         quota.spent = self.spent(quota, at).saturating_add(work.saturating_mul(THOUSANDTHS));
         if at.0 > quota.at.0 {
@@ -173,7 +176,7 @@ mod tests {
         assert_eq!(LIMITS.wait_ms(&quota, at(1000), 6), Some(100));
         assert_eq!(LIMITS.wait_ms(&quota, at(1099), 6), Some(1));
         assert_eq!(LIMITS.wait_ms(&quota, at(1100), 6), Some(0));
-        // Many small steps of time give back as much as a long one.
+        // Many short intervals refill as much as one long interval.
         for ms in 1001..=1100 {
             LIMITS.charge(&mut quota, at(ms), 0);
         }
@@ -181,7 +184,7 @@ mod tests {
         assert_eq!(LIMITS.wait_ms(&quota, at(1100), 7), Some(100));
         LIMITS.charge(&mut quota, at(1_000_000), 1);
         assert_eq!(quota.spent, 1000, "no credit is saved up");
-        // Time that goes backwards gives nothing back.
+        // A time that goes backwards refills nothing.
         LIMITS.charge(&mut quota, at(5), 1);
         assert_eq!((quota.spent, quota.at), (2000, at(1_000_000)));
         let never = Limits { per_second: 0, ..LIMITS };

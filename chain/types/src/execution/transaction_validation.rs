@@ -1,4 +1,4 @@
-//! Whether transactions may execute: checks without their effects.
+//! Checks whether transactions can be included in a block, without executing them.
 
 use super::pending_state::Draft;
 use super::protocol_versions::Rules;
@@ -146,14 +146,14 @@ pub fn check_form(
 // Protocol rule R6.
 pub struct Admission<'a, R> {
     state: &'a R,
-    /// `None`: looked up when it is needed.
+    /// The protocol version, or `None` if it has not been read from the state yet.
     rules: Option<&'static Rules>,
-    /// Whose validators' decisions are admitted, if any.
+    /// The chain id for verifying approvals. If it is `None`, governance proposals are rejected.
     chain: Option<ChainId>,
     parameters: &'a Parameters,
     at: TimestampMs,
     accounts: Vec<(AccountId, Account)>,
-    /// Places in `accounts`.
+    /// The position of each loaded account in `accounts`.
     places: HashMap<AccountId, usize>,
     organisations: HashMap<OrganisationId, Organisation>,
     work: u64,
@@ -161,7 +161,7 @@ pub struct Admission<'a, R> {
     gas: super::gas::BlockGas,
 }
 
-/// Who is asked about a transaction, as places in `accounts`.
+/// The accounts that must authorise a transaction, as positions in `Admission::accounts`.
 struct Involved {
     account: usize,
     parties: Vec<usize>,
@@ -213,7 +213,7 @@ impl<'a, R: StateReader> Admission<'a, R> {
         self
     }
 
-    /// The rules that the next block goes by.
+    /// Returns the protocol version of the next block.
     fn rules(&mut self) -> Result<&'static Rules, StateError> {
         let rules = self.rules.map_or_else(|| Rules::after(self.state), Ok)?;
         Ok(*self.rules.insert(rules))
@@ -297,7 +297,8 @@ impl<'a, R: StateReader> Admission<'a, R> {
         Ok(Involved { account, parties, sponsor })
     }
 
-    /// Where an account is that may transact.
+    /// Returns an account's position in `accounts`, and loads it on first use. Fails if the account
+    /// cannot send transactions.
     fn place(&mut self, id: AccountId) -> Result<usize, InvalidTransaction> {
         let switches = self.rules()?.switches();
         let vacant = match self.places.entry(id) {
@@ -325,8 +326,8 @@ impl<'a, R: StateReader> Admission<'a, R> {
         Ok(self.accounts[involved.account].1.nonce)
     }
 
-    /// Whether the transaction wants this key's agreement: version 2 lets whoever is registered for an organisation, or gets
-    /// one, sign that.
+    /// Returns whether `key` may sign the transaction to give an account's consent. From protocol
+    /// version 2, an account that is being registered or assigned to an organisation can do so.
     fn is_asked(&self, transaction: &Transaction, key: PublicKey) -> bool {
         let Some(switches) = self.rules.map(Rules::switches) else { return false };
         let asked = |instruction: &Instruction| match instruction {
@@ -354,7 +355,7 @@ impl<'a, R: StateReader> Admission<'a, R> {
     }
 }
 
-/// An account that may transact, and its organisation.
+/// Returns an account and its organisation, or fails if the account cannot send transactions.
 fn active<R: StateReader>(
     state: &R,
     switches: &Switches,
@@ -377,8 +378,8 @@ fn active<R: StateReader>(
     Ok((with_effective_keys(switches, id, account), organisation))
 }
 
-/// Whether the signers may act for all who are involved, the transaction's account first, and each of them for one
-/// of these.
+/// Checks that the signers authorise every involved account, starting with the sender. Each signer
+/// must be a key of one of those accounts, or satisfy `is_asked`.
 fn check_authority<'a, I: Iterator<Item = &'a (AccountId, Account)>>(
     transaction: &Transaction,
     involved: impl Fn() -> I,
@@ -395,8 +396,8 @@ fn check_authority<'a, I: Iterator<Item = &'a (AccountId, Account)>>(
     }
 }
 
-/// Whether an account may still act by these signatures: it was admitted against the parent's state, and this is the state at
-/// its place in the block.
+/// Returns whether the transaction's signatures still authorise an account at this point in the
+/// block. Validation checked them only against the parent's state.
 pub(super) fn may_still_act<R: StateReader>(
     draft: &Draft<'_, R>,
     transaction: &Transaction,
@@ -409,7 +410,7 @@ pub(super) fn may_still_act<R: StateReader>(
     }
 }
 
-/// Whether an account may transact at all.
+/// Returns whether an account's status, roles and organisation permit it to send transactions.
 pub(super) fn is_active<R: StateReader>(draft: &Draft<'_, R>, id: AccountId) -> Result<bool, StateError> {
     match active(draft, draft.rules.switches(), id) {
         Ok(_) => Ok(true),

@@ -1,12 +1,14 @@
-//! How much a transaction makes every node write.
+//! Estimates how many bytes a transaction makes every node write to disk.
 //!
-//! Instructions are short and entries may be long: 70 bytes give away an entry of 16 KiB, which then goes into journal
-//! and store once more. Such a transaction is as good as any other, and what it costs is a matter of the rules. But who
-//! makes a block need not take many of them at once, and who votes need not prepare a fresh block that is full of them.
-//! [`excess`] tells them which these are.
+//! A short instruction can rewrite a long entry. For example, 70 bytes transfer a data entry of 16
+//! KiB, which is then written to the journal and the store again. Such a transaction is valid, and
+//! the protocol version sets its cost. However, a primary can limit how many of them it puts into a
+//! block, and a validator can refuse to prepare a new block that is full of them. [`excess`]
+//! identifies these transactions.
 //!
-//! Counted is what a transaction may change at most, by the state that its block starts from. What was sent in the same
-//! block is paid for by its own bytes, and an entry is written once a block however often it changes.
+//! The estimate is the most that a transaction can change, based on the state at the start of its
+//! block. Data that was sent in the same block is covered by its own transaction's size, and an
+//! entry is written once per block however often it changes.
 
 #[cfg(feature = "v0_5")]
 use crate::codec::encode;
@@ -26,41 +28,45 @@ pub const WRITTEN_PER_BYTE: u64 = 20;
 /// the most expensive transactions, so no transaction is excluded for ever.
 pub const EXCESS_MAX: u64 = 4 * 1024 * 1024;
 
-/// What a step adds to receipts, at most: making an asset has two events.
+/// Maximum bytes that one step adds to a receipt. The largest case is creating an asset, with two events.
 const EVENT: u64 = 146;
-/// Receipt and index entry of a transaction beside its events, and its length in the block.
+/// The bytes written for each transaction: its receipt without events, its index entry and its
+/// length prefix in the block.
 const TRANSACTION: u64 = 85;
-/// An entry in the index of an account's transactions.
+/// The size in bytes of one entry in the index of an account's transactions.
 const HISTORY: u64 = 44;
-/// An account without keys of its own: key and value.
+/// The size in bytes of the state key and value of an account with an empty key list.
 const PLAIN_ACCOUNT: u64 = 33 + 95;
-/// A key of an account, with its weight.
+/// The size in bytes of one account key with its weight.
 const ACCOUNT_KEY: u64 = 34;
-/// An organisation: key and value without its name.
+/// The size in bytes of an organisation's state key and value, excluding its name.
 const NAMELESS: u64 = 33 + 30;
 const ORGANISATION: u64 = entry(NAMELESS + 64);
 const ASSET: u64 = entry(33 + 89);
-/// What an account holds of an asset, who pays for that, and that it does.
+/// The bytes written for a balance: its entry, the note that names its payer, and its entry in the
+/// index of holdings.
 const HOLDING: u64 = entry(65 + 18) + entry(65 + 34) + 72;
-/// What an organisation may do with an account.
+/// The bytes written for an account's `Standing` entry.
 const STANDING: u64 = entry(33 + 3);
-/// A document without its metadata.
+/// The size in bytes of an anchored document's entry, excluding its metadata.
 const DOCUMENT: u64 = 65 + 29;
-/// All seats of the validators, as many as can be, and what is noted of one.
+/// The bytes written for a validator set change: the largest possible set, and the entries for the
+/// changed validator.
 const SEATS: u64 =
     entry(14 + VALIDATORS_MAX as u64 * (4 + NAME_BYTES_MAX as u64 + 129)) + entry(340) + entry(42);
-/// The link of a reserved address.
+/// The bytes written for the entry that links a reserved address to its owner.
 #[cfg(feature = "v0_5")]
 const LINK: u64 = entry(21 + 33);
-/// A collection's head, and a private record's entry.
+/// The bytes written for the entry that marks the end of a collection's list of records.
 #[cfg(feature = "v0_5")]
 const HEAD: u64 = entry(33 + 41);
 #[cfg(feature = "v0_5")]
 const RECORD: u64 = entry(65 + 122);
-/// A data entry without name and value.
+/// The size in bytes of a data entry, excluding its name and value.
 const DATA: u64 = 37 + 77;
 
-/// Bytes by which an entry of so many is written: into the journal, and with a hash and a checksum into the store.
+/// Returns the bytes written for a state entry of the given size. It goes to the journal, and to
+/// the store with a hash and a checksum.
 const fn entry(bytes: u64) -> u64 {
     2 * bytes + 41
 }
@@ -79,7 +85,7 @@ const fn account(keys: usize) -> u64 {
 /// Fails if the state cannot be read.
 pub fn excess<R: StateReader>(state: &R, transaction: &Transaction, enough: u64) -> Result<u64, StateError> {
     let free = WRITTEN_PER_BYTE * transaction.bytes().len() as u64;
-    // Most write little whatever the state holds: it is not read for them.
+    // Most transactions stay within their allowance in any state, so the state is not read for them.
     if written(&mut Largest { own: None }, transaction, free)? <= free {
         return Ok(0);
     }
@@ -87,36 +93,39 @@ pub fn excess<R: StateReader>(state: &R, transaction: &Transaction, enough: u64)
     Ok(written(&mut held, transaction, free.saturating_add(enough))?.saturating_sub(free))
 }
 
-/// The same without a bound, its own bytes included: what a test compares with what is written.
+/// Returns an upper bound on all bytes written for a transaction, including its own. Tests compare
+/// it with the actual writes.
 #[cfg(test)]
 pub(super) fn written_at_most<R: StateReader>(state: &R, transaction: &Transaction) -> u64 {
     written(&mut Held { state, seen: BTreeSet::new() }, transaction, u64::MAX).unwrap()
 }
 
-/// What entries take that a transaction changes without bringing them along, in bytes that are written.
+/// A source of the bytes written for existing state entries that a transaction changes but does not contain.
 trait Entries {
-    /// An account.
+    /// Returns the bytes written when an account changes.
     fn account(&mut self, id: AccountId) -> Result<u64, StateError>;
 
-    /// An account that pays, and its organisation.
+    /// Returns the bytes written when an account's quota is charged, which also changes its organisation.
     fn payer(&mut self, id: AccountId) -> Result<u64, StateError>;
 
-    /// A data entry that is the actor's: it, or who paid for it. What is another's is left alone.
+    /// Returns the bytes written for a data entry or for its payer, as `what` selects. An entry
+    /// that the actor does not own is not counted, because the step cannot change it.
     fn data(&mut self, actor: AccountId, key: StateKey, what: Of) -> Result<u64, StateError>;
 }
 
-/// What of a data entry is written.
+/// The part to count when a data entry changes.
 #[derive(Clone, Copy)]
 enum Of {
-    /// The entry.
+    /// The data entry itself.
     Itself,
-    /// Who paid for it, and gets the bytes back.
+    /// The account that paid for the entry, and whose quota is refunded.
     Payer,
 }
 
-/// As large as entries may be.
+/// An estimator that assumes the maximum size for every entry, and so does not read the state.
 struct Largest {
-    /// The first account that was asked for: the transaction's own, which most steps change again.
+    /// The first account that was counted. It is the sender, which most steps change again, so it
+    /// is counted only once.
     own: Option<AccountId>,
 }
 
@@ -142,7 +151,7 @@ impl Entries for Largest {
     }
 }
 
-/// As they are, each once.
+/// An estimator that reads the actual sizes from the state, and counts each entry once.
 struct Held<'a, R> {
     state: &'a R,
     seen: BTreeSet<StateKey>,
@@ -176,7 +185,8 @@ impl<R: StateReader> Entries for Held<'_, R> {
     }
 }
 
-/// Bytes that a transaction makes a node write, its own included. Not counted further than where there are `enough`.
+/// Returns the bytes that a transaction makes a node write, including its own. Counting stops once
+/// the sum exceeds `enough`.
 fn written<E: Entries>(entries: &mut E, transaction: &Transaction, enough: u64) -> Result<u64, StateError> {
     let body = transaction.body();
     let mut written = transaction.bytes().len() as u64 + TRANSACTION + entries.payer(body.account)?;
@@ -192,7 +202,7 @@ fn written<E: Entries>(entries: &mut E, transaction: &Transaction, enough: u64) 
     Ok(written)
 }
 
-/// The entries that a step changes: what it brings along, and what was there.
+/// Returns the bytes written for the entries that one step changes, including both new and existing data.
 #[allow(clippy::too_many_lines, reason = "one short arm for each instruction")]
 fn by_step<E: Entries>(
     entries: &mut E,

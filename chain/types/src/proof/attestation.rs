@@ -1,4 +1,5 @@
-//! Freshness: what one validator says of itself, now.
+//! Attestations, in which a validator signs its latest block so that a client can check that a
+//! proof is recent.
 
 use crate::certificate::CertificateError;
 use crate::crypto::{Domain, verify_strict};

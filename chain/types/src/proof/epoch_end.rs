@@ -1,4 +1,4 @@
-//! One link of the chain of validator sets.
+//! The proof of one validator set change, with which a light client advances to the next epoch.
 
 use crate::certificate::CertifiedHeader;
 use crate::validator::ValidatorSet;

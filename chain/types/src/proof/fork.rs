@@ -1,4 +1,4 @@
-//! Evidence of a fork: two blocks that the validators of one epoch have certified, and that no one chain can have.
+//! Evidence of a fork, which consists of two conflicting blocks that one epoch's validators have certified.
 
 use super::epoch_end::EpochEnd;
 use crate::certificate::CertifiedHeader;
@@ -47,7 +47,8 @@ pub struct Forked {
 }
 
 impl Forked {
-    /// Of two blocks that `set` has certified in one epoch; `None`: one chain can have both.
+    /// Compares two blocks that `set` certified in the same epoch. Returns the conflict, or `None`
+    /// if both can be on one chain.
     pub(super) fn of(one: &CertifiedHeader, other: &CertifiedHeader, set: &ValidatorSet) -> Option<Self> {
         let conflict = conflict(one, other, set).or_else(|| conflict(other, one, set))?;
         let (one, other) = (&one.commit, &other.commit);
@@ -80,7 +81,8 @@ fn conflict(low: &CertifiedHeader, high: &CertifiedHeader, set: &ValidatorSet) -
         .then(|| format!("block {above}, and a block {below} with a later time"))
 }
 
-/// Every block and result that a certificate vouches for by these headers.
+/// Returns the height, block hash and result hash of every block that a certified header commits
+/// to, from its parent up to the certified block.
 fn bound(block: &CertifiedHeader) -> impl Iterator<Item = (Height, BlockHash, ResultHash)> {
     let headers = std::iter::once(&block.header).chain(block.path.iter());
     let parents = headers.map(|header| (header.height.previous(), header.parent, header.parent_result));

@@ -1,4 +1,4 @@
-//! Canonical bytes as hex in JSON.
+//! A JSON form that represents a value by its canonical encoding in hexadecimal.
 
 use crate::codec::{decode, encode};
 use borsh::{BorshDeserialize, BorshSerialize};

@@ -1,4 +1,5 @@
-//! The chain of validator sets: from the genesis document or a pin to any later epoch, without the blocks between.
+//! A light client that follows the validator set from the genesis document or a trusted checkpoint
+//! to any later epoch, without the blocks in between.
 
 use super::ProofError;
 use super::epoch_end::EpochEnd;
@@ -22,14 +23,15 @@ use serde::{Deserialize, Serialize};
 #[serde(deny_unknown_fields)]
 pub struct LightClient {
     chain: ChainId,
-    /// The epoch of the first set: 0, or one that was pinned.
+    /// The epoch of the first known validator set, which is 0 or that of a trusted checkpoint.
     #[serde(default, skip_serializing_if = "is_genesis")]
     first: Epoch,
-    /// By epoch.
+    /// The known validator sets, one for each epoch from `first` on.
     sets: Vec<ValidatorSet>,
-    /// The last heights of the epochs before the last known one.
+    /// The last height of each known epoch that has ended.
     ends: Vec<Height>,
-    /// The blocks at the last so many of those heights: older programs kept none. Each is one half of evidence.
+    /// The last blocks of the most recent ended epochs, which serve as one half of fork evidence.
+    /// The list can be shorter than `ends`, because older releases did not store these blocks.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     lasts: Vec<CertifiedHeader>,
     #[serde(skip)]
@@ -40,7 +42,7 @@ fn is_genesis(epoch: &Epoch) -> bool {
     *epoch == Epoch::ZERO
 }
 
-/// Of a list by epochs that begins at `first`.
+/// Returns the element for `epoch` from a list that has one element per epoch, starting at `first`.
 fn of_epoch<T>(list: &[T], first: Epoch, epoch: Epoch) -> Option<&T> {
     list.get(usize::try_from(epoch.0.checked_sub(first.0)?).ok()?)
 }
@@ -161,7 +163,7 @@ impl LightClient {
         if let Some(last) = self.last_of(epoch) {
             self.compare(last, block)?;
         }
-        // What lies behind a header up to its certificate is of the same epoch.
+        // The headers between this one and its certificate belong to the same epoch.
         if let Some(height) = self.end_of(epoch).filter(|end| block.commit.height > *end) {
             return Err(ProofError::SetChange {
                 height,
@@ -259,7 +261,8 @@ impl LightClient {
         }
     }
 
-    /// Begins anew with this set, if it is of the epoch to skip to. The pin alone vouches for it.
+    /// Restarts the client from this validator set if `epoch` is the trusted checkpoint's epoch to
+    /// which it must skip. The set is verified only against the checkpoint's hash.
     fn skip(&mut self, epoch: Epoch, set: &ValidatorSet) -> Result<(), ProofError> {
         if self.skips_to() == Some(epoch) {
             self.check_pin(epoch, set)?;
@@ -304,7 +307,8 @@ impl LightClient {
     /// blocks do not conflict.
     pub fn verify_fork(mut self, fork: &Fork) -> Result<Forked, ProofError> {
         let epoch = fork.one.header.epoch;
-        // That earlier keys are not to be believed is the very thing that the evidence says.
+        // Ignore a checkpoint from a later epoch. It would reject the earlier keys whose misuse the
+        // evidence proves.
         self.pin = self.pin.filter(|pin| pin.epoch <= epoch);
         self.skip(fork.first_epoch(), &fork.validators)?;
         if fork.first_epoch() > self.epoch() && self.skips_to().is_none() {

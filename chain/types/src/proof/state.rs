@@ -1,4 +1,4 @@
-//! Proven entries, read like any other state.
+//! Reads the entries of a verified proof through the normal state interface.
 
 use super::{Content, Proof, ProofError};
 use crate::ids::{AccountId, AssetId};
@@ -20,7 +20,7 @@ impl<'a> ProvenState<'a> {
         let Content::State(entries) = &proof.content else {
             return Err(ProofError::Other("something other than state entries".to_owned()));
         };
-        // One by one: collecting would bring a sort into the browsers' verifier.
+        // Insert individually, because `collect` would add sorting code to the browser's verifier.
         let mut found = BTreeMap::new();
         for entry in entries.iter() {
             found.insert(&entry.key.0, entry.value.as_ref().map(|value| &value.0));

@@ -1,4 +1,4 @@
-//! An epoch and its validators, as a member reads them out (R50).
+//! Trusted checkpoints, which name an epoch and the hash of its validator set (R50).
 
 use crate::ids::{Epoch, ValidatorSetHash};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};

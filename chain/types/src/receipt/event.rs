@@ -1,4 +1,4 @@
-//! What instructions did, for whoever follows the chain.
+//! The events in a receipt, which report the effects of instructions to clients and indexers.
 
 use crate::codec::Bytes;
 #[cfg(feature = "v0_5")]
@@ -436,7 +436,7 @@ mod tests {
         }
         for name in Event::NAMES {
             match serde_json::from_value::<Event>(serde_json::json!({ "type": name })) {
-                // All its fields may be left out.
+                // All fields of this event are optional.
                 Ok(event) => assert_eq!(event.name(), name),
                 Err(error) => assert!(error.to_string().contains("missing field"), "{name}: {error}"),
             }

@@ -1,4 +1,4 @@
-//! Accounts and organisations: who may act, by which keys, and what it may spend.
+//! Accounts and organisations, with their roles, keys and quotas.
 
 use crate::codec::{List, Text, invalid};
 use crate::ids::{AccountId, Amount, Nonce, OrganisationId, PublicKey, TimestampMs};
@@ -249,7 +249,8 @@ impl Account {
         }
     }
 
-    /// What this key's signature counts for the account `id`.
+    /// Returns the weight of `key` in the account with the address `id`, or `None` if it is not one
+    /// of the account's keys.
     fn weight(&self, id: AccountId, key: PublicKey) -> Option<u16> {
         if self.keys.is_empty() {
             (key.0 == id.0).then_some(1)

@@ -1,4 +1,4 @@
-//! Assets, and what accounts hold of them.
+//! Asset definitions and account balances.
 
 use crate::codec::{Text, invalid};
 use crate::crypto::{Domain, hash};

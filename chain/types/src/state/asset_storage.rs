@@ -10,7 +10,8 @@ use crate::ids::{AccountId, Address, AssetId, Digest, Word};
 const FROZEN: u128 = 1;
 const CANNOT_SEND: u128 = 2;
 const CANNOT_RECEIVE: u128 = 4;
-/// The address can receive only if the step has made it non-empty, for example by creating a contract there.
+/// The status flag of an unknown address, which can receive only if the step has made it non-empty,
+/// for example by creating a contract there.
 const UNKNOWN: u128 = 8;
 
 pub(super) fn link<R: StateReader + ?Sized>(

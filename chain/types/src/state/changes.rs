@@ -1,4 +1,5 @@
-//! What a block changed, shared by all who keep it: its version, the journal's record, caches, readers of the past.
+//! The state changes of one block. The state version, the journal record, caches and readers of
+//! past states share one copy.
 
 use super::entry::{StateKey, StateValue};
 use super::tree::KeyHash;
@@ -26,7 +27,7 @@ pub struct Entry {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Changes(Vec<Entry>);
 
-/// Entries for which there is room before the first is read.
+/// Maximum number of entries for which the decoder allocates memory before it has read any.
 const DECODED_ROOM: usize = 4_096;
 
 impl Changes {
@@ -79,7 +80,7 @@ impl FromIterator<(StateKey, Option<StateValue>)> for Changes {
         let entries = changes.into_iter().map(|(key, value)| Some(Entry { key, value }));
         let mut entries: Vec<_> = entries.collect();
         let key = |at: &usize| entries[*at].as_ref().map(|entry| &entry.key);
-        // Entries are large: their places are sorted, and each is moved once.
+        // Entries are large, so sort their indices and move each entry only once.
         let mut order: Vec<_> = (0..entries.len()).rev().collect();
         order.sort_by(|one, other| key(one).cmp(&key(other)));
         order.dedup_by(|one, other| key(one) == key(other));
@@ -111,12 +112,13 @@ impl BorshDeserialize for Changes {
     }
 }
 
-/// Changes that are found by key and by key hash.
+/// A block's state changes, indexed for lookup by key and by key hash.
 pub(super) struct Indexed {
     pub(super) changes: Arc<Changes>,
-    /// Hashes, ascending, and places in `changes`.
+    /// The key hashes in ascending order, each with the position of its entry in `changes`.
     pub(super) hashed: Vec<(KeyHash, u32)>,
-    /// Places in `changes`, by a hash that nobody outside can foresee.
+    /// An index from state keys to positions in `changes`. Its hash is randomly seeded, so that an
+    /// attacker cannot cause collisions.
     places: HashTable<u32>,
     hasher: DefaultHashBuilder,
 }
@@ -127,7 +129,7 @@ impl Indexed {
         Self::with_hashes(changes, hashes)
     }
 
-    /// `hashes` has the hash of each entry's key, in the order of the entries.
+    /// Indexes changes whose key hashes are already known. `hashes` must be in the order of the entries.
     pub(super) fn with_hashes(changes: Changes, hashes: impl IntoIterator<Item = KeyHash>) -> Self {
         let hasher = DefaultHashBuilder::default();
         let mut places = HashTable::with_capacity(changes.0.len());

@@ -1,4 +1,5 @@
-//! Kinds of state entries. Their bytes are under the state root and never change meaning.
+//! The keys and values of state entries. The state root covers their encodings, so these never
+//! change meaning.
 
 use super::account::{Account, Organisation};
 use super::asset::{Asset, Holding};

@@ -1,4 +1,4 @@
-//! What an account holds.
+//! Lists all asset balances of an account.
 
 use super::{Account, Holding, StateError, StateKey, StateReader, StateValue};
 use crate::ids::{AccountId, AssetId};

@@ -1,4 +1,4 @@
-//! The state at one block, as what it changed over its parent.
+//! The state after a block, represented as that block's changes on top of its parent's state.
 
 use super::account::{Account, Organisation};
 use super::changes::{Changes, Entry, Indexed};
@@ -160,7 +160,7 @@ pub struct Version(Arc<Inner>);
 
 #[derive(Clone)]
 struct Inner {
-    /// `None` for the version that the store holds.
+    /// The parent block's version, or `None` if this is the version that the store holds.
     parent: Option<Version>,
     changed: Arc<Indexed>,
     tree: Tree,
@@ -266,7 +266,8 @@ impl Version {
         Self(Arc::new(Inner { parent: None, changed, tree }))
     }
 
-    /// The tree without the leaves that `flushed` changed and that are still the same.
+    /// Returns this version's tree, and releases from memory the leaves that `flushed` changed and
+    /// that have not changed since.
     fn without_leaves_of(&self, flushed: &Self) -> Tree {
         self.0.tree.evict(&flushed.0.tree, flushed.places().iter().map(|(hash, _)| *hash))
     }

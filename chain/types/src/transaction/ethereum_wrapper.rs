@@ -26,7 +26,7 @@ impl Transaction {
     /// without recovering the sender again. Returns `None` if the signature is invalid, or lacks a required chain id.
     ///
     /// # Errors
-    /// As [`Self::wrap_ethereum`].
+    /// Returns the same errors as [`Self::wrap_ethereum`].
     pub fn recover_ethereum(chain: ChainId, raw: &[u8]) -> Result<Option<Self>, DecodeError> {
         let Some(sender) = valid_sender(&EthereumTransaction::decode(raw)?) else { return Ok(None) };
         let mut wrapper = Self::wrap_ethereum(chain, sender, raw)?;

@@ -17,11 +17,12 @@ pub const AUTHENTICATOR_DATA_BYTES_MAX: usize = 512;
 /// Maximum size of a passkey's client data, in bytes.
 pub const CLIENT_DATA_BYTES_MAX: usize = 1_024;
 
-/// The hash of the relying party, the flags and the signature counter.
+/// Minimum size of a passkey's authenticator data, in bytes. It covers the hash of the relying
+/// party, the flags and the signature counter.
 const AUTHENTICATOR_DATA_BYTES_MIN: usize = 37;
 /// The position of the flags in the authenticator data.
 const FLAGS_AT: usize = 32;
-/// The flags "user present" and "user verified".
+/// The WebAuthn flags "user present" and "user verified", which every passkey signature must have.
 const REQUIRED_FLAGS: u8 = 0x01 | 0x04;
 
 /// A signature on a transaction body by a key of any kind, with that key.

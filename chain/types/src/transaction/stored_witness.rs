@@ -15,12 +15,12 @@ const ETHEREUM_KIND: u8 = 5;
 
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum StoredWitness {
-    /// Kind 0 omits the key, and kind 1 has it.
+    /// An Ed25519 signature. Its encoding omits the key in kind 0, and includes it in kind 1.
     Ed25519(Witness),
-    /// Kinds 2 to 4, with the key's name.
+    /// A secp256k1, P-256 or passkey signature (kinds 2 to 4), with the key's name.
     #[cfg(feature = "v0_5")]
     Ecdsa(PublicKey, Box<KeyWitness>),
-    /// Kind 5, whose signature is inside the `ethereum` step.
+    /// The marker of a wrapped Ethereum transaction (kind 5), whose signature is inside the `ethereum` step.
     #[cfg(feature = "v0_5")]
     Ethereum,
 }

@@ -1,4 +1,4 @@
-//! The change of one seat, by which one epoch's validators become the next one's (R45, R46b).
+//! Validator set changes, each of which affects one validator and starts a new epoch (R45, R46b).
 
 use super::{Card, Validator, ValidatorError, ValidatorSet};
 use crate::crypto::{Domain, SecretKey, verify_strict};
@@ -107,7 +107,7 @@ impl SeatChange<'_> {
         Presence { time_ms, signature }
     }
 
-    /// What is signed, by whoever approves and by the new consensus key.
+    /// Returns the payload that the approving validators and the new consensus key sign.
     pub(crate) const fn payload(
         &self,
         time_ms: TimestampMs,

@@ -1,4 +1,4 @@
-//! Organisations, accounts, keys, roles.
+//! Tests of the instructions for organisations, accounts, keys and roles.
 
 use super::*;
 use crate::codec::Text;

@@ -1,4 +1,4 @@
-//! R6: what may be in a block at all.
+//! Tests of the conditions that a block and its transactions must meet to be valid (R6).
 
 use super::*;
 use crate::transaction::ChainTag;

@@ -1,4 +1,4 @@
-//! Transfers and assets.
+//! Tests of transfers and of the instructions for assets.
 
 use super::*;
 use crate::codec::Text;

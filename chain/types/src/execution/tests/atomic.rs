@@ -1,4 +1,4 @@
-//! Conditions, and the steps of several parties as one unit.
+//! Tests of conditions, and of atomic transactions with steps for several parties.
 
 use super::*;
 use ExecutionError as E;

@@ -1,4 +1,4 @@
-//! Data entries and documents.
+//! Tests of the instructions for data entries and anchored documents.
 
 use super::*;
 use ExecutionError as E;

@@ -1,4 +1,4 @@
-//! Validity and effects of blocks over a small state in memory.
+//! Tests of block validation and execution on a small in-memory state.
 
 mod accounts;
 mod admission;
@@ -27,15 +27,15 @@ use crate::validator::fixture::validator_set;
 use std::collections::BTreeMap;
 
 const CHAIN: ChainId = ChainId([1; 32]);
-/// Admin of the chain.
+/// The key seed of the chain admin.
 const ADMIN: u8 = 10;
-/// Issuer without organisation.
+/// The key seed of an issuer without an organisation.
 const ISSUER: u8 = 11;
-/// Admin of the organisation of seed 20.
+/// The key seed of the admin of the test organisation, whose own seed is 20.
 const BANK_ADMIN: u8 = 21;
-/// Member of it.
+/// The key seed of a member of the test organisation.
 const TELLER: u8 = 22;
-/// Auditor of it.
+/// The key seed of an auditor of the test organisation.
 const AUDITOR: u8 = 23;
 
 #[derive(Clone)]
@@ -59,7 +59,8 @@ fn organisation(i: u8) -> OrganisationId {
     OrganisationId(key(i).public().0)
 }
 
-/// Accounts 1 and 2 with 100 each; an admin, an issuer; an organisation with an admin, a member, an auditor.
+/// Returns the initial test state. It has accounts 1 and 2 with 100 units each, a chain admin, an
+/// issuer, and an organisation with an admin, a member and an auditor.
 fn state() -> Memory {
     let mut entries = BTreeMap::new();
     let mut put = |i: u8, account: Account| {
@@ -129,7 +130,7 @@ fn block_at(timestamp_ms: u64, transactions: Vec<Transaction>) -> Block {
     Block { header, transactions: List::new(transactions).unwrap() }
 }
 
-/// The state of a chain that goes by a version of the rules.
+/// Returns `state` with the given protocol version and a set of four validators.
 fn by_rules(version: u16, mut state: Memory) -> Memory {
     let rules = RulesEntry { version, decided: TimestampMs(1) };
     state.0.insert(StateKey::Rules, Some(StateValue::Rules(rules)));
@@ -138,7 +139,7 @@ fn by_rules(version: u16, mut state: Memory) -> Memory {
     state
 }
 
-/// The block with the version that the state lays down.
+/// Returns `block` with the protocol version that `state` requires.
 fn versioned(state: &Memory, mut block: Block) -> Block {
     block.header.version = state.rules_entry().unwrap().version;
     block
@@ -163,7 +164,7 @@ fn execute_with(state: &mut Memory, parameters: &Parameters, block: &Block) -> V
     executed.receipts
 }
 
-/// Executes a transaction of one step after the other, each in a block of its own; gives what became of it.
+/// Executes each step in its own transaction and block, and returns the outcomes.
 fn each(state: &mut Memory, steps: Vec<(u8, Instruction)>) -> Vec<Result<(), ExecutionError>> {
     let steps = steps.into_iter();
     steps

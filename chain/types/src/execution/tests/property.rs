@@ -1,5 +1,6 @@
-//! Whatever transactions say: supply is conserved, no permission is passed, no quota is exceeded, no panic, and
-//! one block does what its transactions do in blocks of their own.
+//! Property tests with arbitrary transactions. Supply is conserved, permissions and quotas are
+//! enforced, and nothing panics. One block has the same effect as its transactions in separate
+//! blocks.
 
 use super::fixture::check_state;
 use super::write_accounting::written_at_most;
@@ -10,9 +11,9 @@ use crate::state::Entry;
 use proptest::prelude::*;
 use std::collections::BTreeMap;
 
-/// Those of the fixture, two that are not there, one that will be made.
+/// The key seeds of the accounts that transactions name. Accounts 60 and 61 do not exist initially.
 const PEOPLE: [u8; 9] = [1, 2, ADMIN, ISSUER, BANK_ADMIN, TELLER, AUDITOR, 60, 61];
-/// As tight as a chain may be, so that quotas are reached.
+/// The storage quota in bytes. It is very low, so that transactions reach it.
 const STATE_BYTES: u64 = 900;
 
 fn parameters() -> Parameters {
@@ -64,7 +65,7 @@ fn name() -> impl Strategy<Value = Bytes<128>> {
     (0..3u8).prop_map(|i| Bytes::new(vec![i]).unwrap())
 }
 
-/// Version 1 knows no organisation that is given later.
+/// Generates an arbitrary instruction. Version 1 excludes `SetAccountOrganisation`.
 fn instruction(version: u16) -> impl Strategy<Value = Instruction> {
     let later = (person(), Just(organisation(20)))
         .prop_map(|(i, organisation)| Instruction::SetAccountOrganisation { account: id(i), organisation });
@@ -124,7 +125,8 @@ fn instruction(version: u16) -> impl Strategy<Value = Instruction> {
     prop_oneof![10 => on_accounts, 20 => on_assets, 10 => on_data, weight => later]
 }
 
-/// Who sends, who pays, the steps with their actors, whether all that must sign do.
+/// A transaction to generate: the sender, the sponsor, the steps with their actors, and whether it
+/// has all required signatures.
 type Plan = (u8, Option<u8>, Vec<(Option<u8>, Instruction)>, bool);
 
 fn plan(version: u16) -> impl Strategy<Value = Plan> {
@@ -133,7 +135,7 @@ fn plan(version: u16) -> impl Strategy<Value = Plan> {
     (person(), sponsor, prop::collection::vec(step, 1..5), prop::bool::weighted(0.95))
 }
 
-/// The transaction, signed by the keys that the accounts have now.
+/// Builds a planned transaction, and signs it with the accounts' current keys.
 fn transaction(state: &Memory, (from, sponsor, steps, complete): &Plan) -> Transaction {
     let steps = steps
         .iter()
@@ -168,13 +170,13 @@ fn accounts(state: &Memory) -> impl Iterator<Item = (AccountId, &Account)> {
     })
 }
 
-/// What must hold in every state.
+/// Asserts the invariants that must hold in every state.
 fn check(state: &Memory) {
     let entries = state.0.iter().filter_map(|(key, value)| Some((key, value.as_ref()?)));
     check_state(entries, &parameters(), Amount(200));
 }
 
-/// Roles, organisation, status and keys change only at the hand of who may change them.
+/// Asserts that only a permitted actor changed an account's roles, organisation, status or keys.
 fn check_permissions(before: &Memory, after: &Memory, transaction: &Transaction) {
     let body = transaction.body();
     let acting: Vec<_> = [body.account].into_iter().chain(body.parties()).collect();
@@ -205,8 +207,9 @@ fn check_permissions(before: &Memory, after: &Memory, transaction: &Transaction)
     }
 }
 
-/// A node writes no more than is foreseen: transaction, receipt and changes into the journal; changes, who holds what,
-/// and where an account's transactions are into the store.
+/// Asserts that `written_at_most` bounds the bytes that a node writes for a transaction. The
+/// journal gets the transaction, its receipt and its changes. The store gets the changes and the
+/// indexes of holdings and account history.
 fn check_writes(before: &Memory, transaction: &Transaction, executed: &Executed) {
     let entry = |Entry { key, value }: &Entry| {
         let (key_bytes, value_bytes) =
@@ -223,8 +226,8 @@ fn check_writes(before: &Memory, transaction: &Transaction, executed: &Executed)
     assert!(written as u64 <= foreseen, "{written} bytes, foreseen {foreseen}: {transaction:?}");
 }
 
-/// Version 2 charges for what is stored, and for nothing else: each entry by its bytes; of the accounts that were there
-/// from the start, their keys.
+/// Asserts that version 2 charges storage quotas for exactly the bytes of the stored entries.
+/// Accounts from the initial state are charged only for their keys.
 fn check_charges(first: &Memory, state: &Memory) {
     let stored = |(key, value): (&StateKey, &Option<StateValue>)| {
         let value = value.as_ref()?;
@@ -290,7 +293,8 @@ proptest! {
         let mut together = Vec::new();
         for plan in &plans {
             let transaction = transaction(&one_by_one, plan);
-            // Only what is valid in one block with those before it: by the state at the block's start.
+            // Include only transactions that are valid together in one block, based on the state at
+            // its start.
             let all = [together.clone(), vec![transaction.clone()]].concat();
             let valid = validate_with(&first, &parameters(), &versioned(&first, block(all.clone()))).is_ok();
             let alone = versioned(&first, block(vec![transaction.clone()]));

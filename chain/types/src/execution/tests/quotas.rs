@@ -1,9 +1,9 @@
-//! What may be spent, and what a block may cost.
+//! Tests of quotas, transaction costs and the work limit of a block.
 
 use super::*;
 use ExecutionError as E;
 
-/// A transfer costs 25.
+/// The cost of a transaction with one transfer, in work units.
 const TRANSFER: u64 = 25;
 
 fn tight() -> Parameters {
@@ -27,7 +27,8 @@ fn a_transaction_costs_what_the_table_says() {
     assert_eq!(work(&signed(1, 0, vec![put])), TRANSFER + 16);
 }
 
-/// The numbers in a cell of a table in docs/reference/instructions.md: the second is what each key or KiB adds.
+/// Reads an instruction's costs from the table in docs/reference/instructions.md. The second
+/// number, if any, is the additional cost per key or KiB.
 fn documented(name: &str, version: u16) -> Vec<u64> {
     let table = include_str!("../../../../../docs/reference/instructions.md");
     let table = table.split("## Quotas").nth(1).unwrap().split("## Parameters").next().unwrap();
@@ -84,7 +85,7 @@ fn the_documented_costs_are_the_real_ones() {
     }
 }
 
-/// The table of rights, line by line.
+/// Compares each row of the manual's permissions table with `RIGHTS`.
 #[test]
 fn the_documented_rights_are_those_that_decide() {
     let page = include_str!("../../../../../docs/reference/instructions.md");
@@ -124,7 +125,7 @@ fn what_an_account_spends_comes_back_with_time() {
     assert_eq!(error(again(1001)), InvalidTransaction::Quota { payer: id(1), retry_ms: Some(25) });
     assert_eq!(error(again(1025)), InvalidTransaction::Quota { payer: id(1), retry_ms: Some(1) });
     assert_eq!(again(1026), Ok(()));
-    // A transaction that fails has cost its work all the same.
+    // A failed transaction is still charged its work.
     let failed = vec![signed(2, 0, vec![pay(1, 1_000)])];
     assert!(outcome(&execute_with(&mut state, &tight(), &block(failed))[0]).is_err());
     assert_eq!(account(&state, 2).quota.spent, TRANSFER * 1000);

@@ -1,4 +1,4 @@
-//! A property test: whatever accepted parameters a quorum votes for, it can vote the defaults back in.
+//! A property test that a quorum can always restore the default parameters after any accepted change.
 
 use super::*;
 use crate::decision::Decision;
@@ -12,7 +12,8 @@ use proptest::test_runner::{Config, RngSeed};
 const WAIT_SECONDS: u64 = 1_000_000;
 const _: () = assert!(WAIT_SECONDS >= REFILL_SECONDS_MAX);
 
-/// Parameters in their ranges. Each keeps its default, takes an end of its range, or has a random order of magnitude.
+/// Generates parameters within their allowed ranges. Each keeps its default, takes an end of its
+/// range, or has a random order of magnitude.
 fn parameters() -> impl Strategy<Value = Parameters> {
     prop::collection::vec((0..6_u8, any::<u64>(), 0..64_u32), LIMITS.len()).prop_map(|choices| {
         let mut fields = serde_json::to_value(Parameters::default()).unwrap();

@@ -1,4 +1,4 @@
-//! Changes of the validators' seats (R46b, R52, R53), by every version of the rules.
+//! Tests of validator set changes under every protocol version (R46b, R52, R53).
 
 use super::*;
 use crate::decision::{APPROVAL_MS, Decision, DecisionError};
@@ -6,7 +6,7 @@ use crate::instruction::fixture::change_seat;
 use crate::validator::fixture::{card, consensus_key, identity_key};
 use crate::validator::{KEYS_KEPT_MS, PRESENCE_MS, SeatChange, SeatError, ValidatorSet};
 
-/// A chain of four validators, and its time.
+/// A test chain with four validators and its current time.
 struct Chain {
     state: Memory,
     now: u64,
@@ -23,12 +23,13 @@ impl Chain {
         self.state.validators_entry().unwrap().1
     }
 
-    /// Signed now by all who must.
+    /// Creates a validator set change with all required signatures, dated at the chain's current time.
     fn agreed(&self, leaves: Option<u16>, joins: Option<(u16, u16)>) -> Instruction {
         change_seat(CHAIN, &self.set(), leaves, joins, TimestampMs(self.now))
     }
 
-    /// The same, but approved by the members in these seats of genesis, at that time.
+    /// Creates a validator set change that the genesis validators with the indices `by` approved at
+    /// the time `at`.
     fn approved(&self, leaves: Option<u16>, joins: Option<(u16, u16)>, by: &[u16], at: u64) -> Instruction {
         let mut step = self.agreed(leaves, joins);
         let Instruction::ChangeSeat { leaves, card, approvals, .. } = &mut step else { unreachable!() };
@@ -40,7 +41,8 @@ impl Chain {
         step
     }
 
-    /// The events of a block's first transaction, or why the block is invalid.
+    /// Commits a block and returns the events of its first transaction, or the reason why the block
+    /// is invalid.
     fn commit(&mut self, transactions: Vec<Transaction>) -> Result<Vec<Event>, DecisionError> {
         let block = versioned(&self.state, block_at(self.now, transactions));
         if let Err(BlockError::Transaction { error: InvalidTransaction::Undecided(why), .. }) =
@@ -57,7 +59,7 @@ impl Chain {
         self.commit(vec![signed(1, nonce(&self.state, 1), vec![step])])
     }
 
-    /// Long enough after the last one.
+    /// Advances the time by the minimum interval between key rotations, and commits a validator set change.
     fn change(
         &mut self,
         leaves: Option<u16>,
@@ -67,7 +69,7 @@ impl Chain {
         self.send(self.agreed(leaves, joins))
     }
 
-    /// When a member took its seat, and when that changed last.
+    /// Returns the times at which a validator was added and at which its keys last changed.
     fn times(&self, member: u16) -> Option<(u64, u64)> {
         let entry = self.state.seat_entry(identity_key(member).public()).unwrap();
         entry.map(|entry| (entry.taken_ms.0, entry.changed_ms.0))
@@ -172,7 +174,7 @@ fn r53_a_removal_counts_for_thirty_days_if_approved_after_the_seat_was_taken() {
         for joins in [None, Some((4, 4))] {
             assert_eq!(chain.send(chain.approved(Some(3), joins, &[0, 1, 2], back)), too_old(0));
         }
-        // New keys are no way out of a removal.
+        // A validator cannot invalidate the approvals of its removal by rotating its keys.
         let removal = chain.approved(Some(3), None, &[0, 1, 2], back + 1);
         chain.change(Some(3), Some((3, 23))).unwrap();
         chain.now = back + 1 + APPROVAL_MS;

@@ -1,4 +1,4 @@
-//! A full build from all pairs in ascending order, in one pass, keeping digests only.
+//! Builds a Merkle tree in one pass over all pairs in ascending order, and keeps only the digests.
 
 use super::hashes::Pair;
 use super::node::Node;
@@ -6,7 +6,8 @@ use super::prefix::Prefix;
 use super::{Error, LEAF_KEYS_MAX};
 use std::collections::VecDeque;
 
-/// Pairs looked at ahead: one more than a leaf holds tells whether the next subtree is a leaf.
+/// The number of pairs to read ahead. One more than fits into a leaf shows whether the next subtree
+/// is a leaf.
 const LOOKAHEAD: usize = LEAF_KEYS_MAX + 1;
 
 pub(super) struct Builder<I> {
@@ -33,7 +34,7 @@ impl<I: Iterator<Item = Result<Pair, Error>>> Builder<I> {
         Ok(())
     }
 
-    /// Takes all pairs below `prefix`, which are next.
+    /// Consumes all pairs under `prefix`, which must come next in the input, and returns their subtree.
     pub(super) fn subtree(&mut self, prefix: &Prefix) -> Result<Node, Error> {
         self.fill()?;
         let below = self.ahead.partition_point(|pair| prefix.contains(&pair.0));

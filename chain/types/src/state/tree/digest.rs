@@ -1,21 +1,22 @@
-//! What is hashed, and why a proof cannot be read in two ways.
+//! The digests of the Merkle tree's nodes, and why a proof is unambiguous.
 //!
 //! | subtree | digest |
 //! | --- | --- |
-//! | empty | `EMPTY`, 32 bytes of text that nobody knows a preimage of |
-//! | leaf | BLAKE3 keyed with `LEAF_KEY` over its pairs, 64 bytes each; the length binds how many |
+//! | empty | `EMPTY`, 32 bytes of text with no known preimage |
+//! | leaf | BLAKE3 keyed with `LEAF_KEY` over its 64-byte pairs, so the length commits to their number |
 //! | inner | binary tree over 16 digests: BLAKE3 keyed with `PAIR_KEY` over two digests, 15 times |
 //!
-//! A leaf, an empty subtree and a pair of digests are told apart by their keys. Neither depth nor prefix is
-//! hashed, for the place follows from the way: a verifier goes down from the root by the nibbles of the
-//! asked key, four pairs a level, so each place has one digest, and a leaf carries its keys in full. A leaf
-//! put at another place fails there, as its keys don't begin with that place's prefix.
+//! The different BLAKE3 keys keep leaves, empty subtrees and pairs of digests distinct. The depth
+//! and the prefix are not hashed, because the path determines a node's position. A verifier
+//! descends from the root along the nibbles of the requested key, with four pairs per level, so
+//! each position has one digest. A leaf contains its complete key hashes, so it fails verification
+//! at any position whose prefix they do not share.
 
 use super::LEAF_KEYS_MAX;
 use super::hashes::{Digest, Pair};
 use crate::crypto::compress::{key_words, keyed_hashes};
 
-/// Bytes of one (key hash, value hash) pair.
+/// The size in bytes of one pair of a key hash and a value hash.
 pub(super) const PAIR_BYTES: usize = 64;
 
 /// The digest of an empty subtree, which is also the root of an empty state.
@@ -23,7 +24,8 @@ pub const EMPTY: Digest = *b"quorate/state-tree/v1/empty-node";
 const LEAF_KEY: Digest = *b"quorate/state-tree/v1/leaf-pairs";
 const PAIR_KEY: Digest = *b"quorate/state-tree/v1/inner-pair";
 
-/// Siblings on the way through one inner node: levels of a binary tree over 16.
+/// The number of sibling digests in a proof for each inner node, which is the depth of a binary
+/// tree with 16 leaves.
 pub(super) const SIBLINGS: usize = 4;
 
 const PAIR_WORDS: [u32; 8] = key_words(&PAIR_KEY);
@@ -33,7 +35,7 @@ fn pair(left: &Digest, right: &Digest) -> Digest {
     digest
 }
 
-/// One level up in the binary tree: twice as many digests below as above.
+/// Hashes adjacent digests in pairs, which gives the next higher level of a binary tree.
 fn pairs<const BELOW: usize, const ABOVE: usize>(digests: &[Digest; BELOW]) -> [Digest; ABOVE] {
     const { assert!(BELOW == 2 * ABOVE) };
     let mut blocks = [[0; 64]; ABOVE];
@@ -41,7 +43,8 @@ fn pairs<const BELOW: usize, const ABOVE: usize>(digests: &[Digest; BELOW]) -> [
     keyed_hashes(&PAIR_WORDS, &blocks)
 }
 
-/// The levels of the binary tree over 16 digests, the widest first; its root is the pair of the last.
+/// Computes the levels of the binary tree over 16 digests, widest first. The root is the hash of
+/// the last level's two digests.
 fn levels(children: &[Digest; 16]) -> ([Digest; 8], [Digest; 4], [Digest; 2]) {
     let eight = pairs(children);
     let four = pairs(&eight);
@@ -74,13 +77,14 @@ pub fn leaf_digest(pairs: &[Pair]) -> Option<Digest> {
     Some(*blake3::keyed_hash(&LEAF_KEY, &message[..pairs.len() * PAIR_BYTES]).as_bytes())
 }
 
-/// The siblings of child `nibble`, the highest in the binary tree first.
+/// Returns the sibling digests that prove the child `nibble` of an inner node, from the top of its
+/// binary tree down.
 pub(super) fn siblings(children: &[Digest; 16], nibble: usize) -> [Digest; SIBLINGS] {
     let (eight, four, two) = levels(children);
     [two[(nibble >> 3) ^ 1], four[(nibble >> 2) ^ 1], eight[(nibble >> 1) ^ 1], children[nibble ^ 1]]
 }
 
-/// Digest of the inner node whose child `nibble` has this digest and these siblings.
+/// Computes an inner node's digest from the digest and the siblings of its child `nibble`.
 pub(super) fn climb(child: Digest, siblings: &[Digest; SIBLINGS], nibble: usize) -> Digest {
     siblings.iter().rev().enumerate().fold(child, |digest, (level, sibling)| {
         if (nibble >> level) & 1 == 1 { pair(sibling, &digest) } else { pair(&digest, sibling) }

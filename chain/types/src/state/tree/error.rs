@@ -1,4 +1,4 @@
-//! What can go wrong between the tree, its store and a peer's proof.
+//! Errors from the state's Merkle tree, its store and its proofs.
 
 use super::hashes::KeyHash;
 use super::prefix::Prefix;

@@ -1,10 +1,10 @@
-//! Leaves given back to the store once it holds what they hold.
+//! Releases Merkle tree leaves from memory once the store holds their contents.
 
 use super::hashes::KeyHash;
 use super::node::{Inner, Node};
 use std::sync::Arc;
 
-/// All loaded leaves become stored.
+/// Returns a copy of a subtree with all its leaves released from memory.
 pub(super) fn evict_all(node: &Node) -> Node {
     match node {
         Node::Inner(inner) => with_children(node, inner.children.each_ref().map(evict_all)),
@@ -12,10 +12,10 @@ pub(super) fn evict_all(node: &Node) -> Node {
     }
 }
 
-/// Leaves on and beside the ways to `keys` (ascending, all below) become stored where `flushed` has the
-/// same leaf.
+/// Returns a copy of a subtree that releases the leaves on and next to the paths of `keys`, if
+/// `flushed` shares them. The keys must be in ascending order and under this node.
 ///
-/// Beside them, because a split leaves one key's way and fifteen siblings, all of them loaded.
+/// Neighbouring leaves are included because splitting a leaf also loads the fifteen siblings of a key's path.
 pub(super) fn evict(node: &Node, flushed: &Node, depth: usize, keys: &[KeyHash]) -> Node {
     let (Node::Inner(inner), Node::Inner(base)) = (node, flushed) else {
         return evict_leaf(node, flushed);
@@ -31,7 +31,8 @@ pub(super) fn evict(node: &Node, flushed: &Node, depth: usize, keys: &[KeyHash])
     with_children(node, children)
 }
 
-/// As [`evict`] where `flushed` is the node itself. Only what another version shares is copied.
+/// Releases leaves in place, as [`evict`] does if `flushed` is the node itself. It copies only the
+/// nodes that another version shares.
 pub(super) fn evict_own(node: &mut Node, depth: usize, keys: &[KeyHash]) {
     let Node::Inner(inner) = node else {
         *node = node.stored();
@@ -46,8 +47,9 @@ pub(super) fn evict_own(node: &mut Node, depth: usize, keys: &[KeyHash]) {
     }
 }
 
-/// The very leaf of `flushed`, so unchanged since then. Equal content would not do: a leaf that was changed
-/// and changed back differs from the store while the change between is flushed.
+/// Releases a leaf if it is the same allocation as `flushed`, and so has not changed since. Equal
+/// content is not sufficient, because a leaf that was changed and changed back differs from the
+/// store while the intermediate change is flushed.
 fn evict_leaf(node: &Node, flushed: &Node) -> Node {
     match (node, flushed) {
         (Node::Loaded(leaf), Node::Loaded(base)) if Arc::ptr_eq(leaf, base) => node.stored(),
@@ -55,7 +57,8 @@ fn evict_leaf(node: &Node, flushed: &Node) -> Node {
     }
 }
 
-/// An inner node with children of the same content; no new node when none became another.
+/// Returns an inner node with its children replaced by ones of equal content. It reuses the node if
+/// no child differs.
 fn with_children(node: &Node, children: [Node; 16]) -> Node {
     let Node::Inner(inner) = node else { return node.clone() };
     if children.iter().zip(&inner.children).all(|(new, old)| same(new, old)) {
@@ -64,7 +67,7 @@ fn with_children(node: &Node, children: [Node; 16]) -> Node {
     Node::Inner(Arc::new(Inner { digest: inner.digest, count: inner.count, children }))
 }
 
-/// Whether nodes of equal content also take the same memory.
+/// Returns whether two nodes of equal content also have the same representation in memory.
 fn same(new: &Node, old: &Node) -> bool {
     match (new, old) {
         (Node::Inner(new), Node::Inner(old)) => Arc::ptr_eq(new, old),

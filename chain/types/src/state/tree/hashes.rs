@@ -1,4 +1,4 @@
-//! The two hashes that the tree is made of.
+//! The key hashes and value hashes that the Merkle tree stores.
 
 use borsh::{BorshDeserialize, BorshSerialize};
 use std::fmt;
@@ -41,7 +41,8 @@ impl KeyHash {
         None
     }
 
-    /// Nibble `depth` (0..64), most significant first, so that byte order is path order.
+    /// Returns the nibble at `depth`, from 0 to 63. The most significant nibble comes first, so key
+    /// hashes sort in the order of their paths.
     pub(super) const fn nibble(&self, depth: usize) -> usize {
         let byte = self.0[depth / 2];
         (if depth.is_multiple_of(2) { byte >> 4 } else { byte & 15 }) as usize

@@ -158,7 +158,7 @@ impl Tree {
         self.update_all(source, changes.iter().map(|(key, value)| (*key, *value)).collect())
     }
 
-    /// [`Tree::update`] with changes in any order, of a key the last one.
+    /// Applies changes in any order, as [`Tree::update`] does. If a key is repeated, its last change wins.
     pub(super) fn update_all(
         &self,
         source: &dyn LeafSource,
@@ -210,7 +210,8 @@ impl Tree {
         Self { root: evict::evict(&self.root, &flushed.root, 0, &keys) }
     }
 
-    /// As [`Self::evict`] with this version as `flushed`, in place; `keys` ascend.
+    /// Releases leaves in place, as [`Self::evict`] does with this version as `flushed`. `keys`
+    /// must be in ascending order.
     pub(super) fn evict_own(&mut self, keys: &[KeyHash]) {
         if !keys.is_empty() {
             evict::evict_own(&mut self.root, 0, keys);
@@ -248,7 +249,7 @@ impl Tree {
         }
         let prefix = Prefix::of(key, levels.len());
         let pairs = node.pairs(source, &prefix)?.map(|pairs| pairs.to_vec()).unwrap_or_default();
-        // Leaves hold at most LEAF_KEYS_MAX pairs, and different keys part above DEPTH_MAX.
+        // A leaf holds at most LEAF_KEYS_MAX pairs, and the paths of different keys diverge before DEPTH_MAX.
         Proof::new(levels, pairs).ok_or(Error::Corrupt { prefix })
     }
 
@@ -337,7 +338,8 @@ impl Tree {
         walk::leaf_from(&self.root, &Prefix::ROOT, from)
     }
 
-    /// The node on the key's way at `depth`, or the leaf where the way ends before, and its depth.
+    /// Follows a key's path down to `depth`, or to a leaf above it, and returns the depth and the
+    /// node reached.
     fn descend(&self, key: &KeyHash, depth: usize) -> (usize, &Node) {
         let (mut node, mut level) = (&self.root, 0);
         while let Node::Inner(inner) = node

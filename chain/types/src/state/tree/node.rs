@@ -1,4 +1,5 @@
-//! A node: a leaf whose pairs are in memory or in the store, or 16 children.
+//! The nodes of the state's Merkle tree. A leaf's pairs are in memory or in the store, and an inner
+//! node has 16 children.
 
 use super::digest::{EMPTY, inner_digest, leaf_digest};
 use super::error::Error;
@@ -8,7 +9,8 @@ use super::{LEAF_KEYS_MAX, LeafSource};
 use std::ops::Deref;
 use std::sync::Arc;
 
-/// 40 bytes, so that a stored leaf costs no more than that (a test holds it to it).
+/// A node of the Merkle tree. It takes 40 bytes, which is all the memory that a leaf in the store
+/// needs. A test checks this size.
 #[derive(Clone, Debug)]
 pub(super) enum Node {
     Empty,
@@ -17,14 +19,14 @@ pub(super) enum Node {
     Inner(Arc<Inner>),
 }
 
-/// 1 to [`LEAF_KEYS_MAX`] pairs, ascending.
+/// A leaf in memory, with 1 to [`LEAF_KEYS_MAX`] pairs in ascending order.
 #[derive(Debug)]
 pub(super) struct Leaf {
     digest: Digest,
     pairs: Arc<[Pair]>,
 }
 
-/// The pairs of a leaf, wherever they are held.
+/// The pairs of a leaf, either borrowed from the tree or read from the store.
 pub(super) enum Pairs<'a> {
     Held(&'a Arc<[Pair]>),
     Read(Arc<[Pair]>),
@@ -43,12 +45,13 @@ impl Deref for Pairs<'_> {
     }
 }
 
-/// More than [`LEAF_KEYS_MAX`] keys. In this order all that a parent needs lies in one cache line, with the counts of the `Arc`.
+/// An inner node, which has more than [`LEAF_KEYS_MAX`] keys under it. The field order puts
+/// everything that its parent reads into one cache line with the reference counts of the `Arc`.
 #[derive(Clone, Debug)]
 #[repr(C)]
 pub(super) struct Inner {
     pub(super) digest: Digest,
-    /// Keys below.
+    /// The number of keys under this node.
     pub(super) count: u64,
     pub(super) children: [Node; 16],
 }
@@ -60,7 +63,8 @@ impl Drop for Inner {
 }
 
 impl Inner {
-    /// Has the processor fetch them all at once. Counting a reference up or down waits for memory, one child after the other.
+    /// Prefetches all children into the CPU cache at once. Otherwise, updating their reference
+    /// counts would wait for memory once per child.
     pub(super) fn fetch_children(&self) {
         std::hint::black_box(self.children.iter().map(Node::count).sum::<u64>());
     }
@@ -89,7 +93,8 @@ impl Node {
         }
     }
 
-    /// A leaf in memory, or nothing; the pairs back when they are too many for a leaf.
+    /// Creates an in-memory leaf, or an empty node if there are no pairs. Returns the pairs as the
+    /// error if they do not fit into a leaf.
     pub(super) fn leaf(pairs: Vec<Pair>) -> Result<Self, Vec<Pair>> {
         if pairs.is_empty() {
             return Ok(Self::Empty);
@@ -100,7 +105,7 @@ impl Node {
         }
     }
 
-    /// The subtree at `depth` with these ascending pairs, its leaves in memory.
+    /// Builds the subtree at `depth` from pairs in ascending order, with all its leaves in memory.
     pub(super) fn of(pairs: Vec<Pair>, depth: usize) -> Self {
         let pairs = match Self::leaf(pairs) {
             Ok(leaf) => return leaf,
@@ -113,7 +118,7 @@ impl Node {
         Self::inner(children)
     }
 
-    /// An inner node; the children hold more than [`LEAF_KEYS_MAX`] keys.
+    /// Creates an inner node. The children must hold more than [`LEAF_KEYS_MAX`] keys in total.
     pub(super) fn inner(children: [Self; 16]) -> Self {
         let count = children.iter().map(Self::count).sum();
         assert!(count > LEAF_KEYS_MAX as u64, "an inner node must have more keys than a leaf can hold");
@@ -121,8 +126,8 @@ impl Node {
         Self::Inner(Arc::new(Inner { digest, count, children }))
     }
 
-    /// The pairs of a node that isn't inner; `None` if it is. A stored leaf is read and checked, unless its
-    /// content is at hand by its digest.
+    /// Returns the pairs of a leaf or empty node, or `None` for an inner node. A leaf in the store
+    /// is read and verified, unless the source has cached it under its digest.
     pub(super) fn pairs(&self, source: &dyn LeafSource, prefix: &Prefix) -> Result<Option<Pairs<'_>>, Error> {
         match self {
             Self::Empty => Ok(Some(Pairs::None)),
@@ -132,7 +137,8 @@ impl Node {
                     return Ok(Some(Pairs::Read(pairs)));
                 }
                 let pairs = source.leaf(prefix)?;
-                // The digest covers order and content; the count spares hashing what is too long.
+                // The digest covers order and content. Checking the count first avoids hashing an
+                // oversized list.
                 if pairs.len() == usize::from(*count) && leaf_digest(&pairs) == Some(*digest) {
                     let pairs: Arc<[Pair]> = pairs.into();
                     source.learn(digest, &pairs);
@@ -145,7 +151,7 @@ impl Node {
         }
     }
 
-    /// A leaf in memory, with its digest.
+    /// Returns the digest and the pairs of a leaf that is in memory, or `None` for any other node.
     pub(super) fn loaded(&self) -> Option<(&Digest, &Arc<[Pair]>)> {
         match self {
             Self::Loaded(leaf) => Some((&leaf.digest, &leaf.pairs)),
@@ -153,7 +159,7 @@ impl Node {
         }
     }
 
-    /// Appends all pairs below, ascending. For small subtrees.
+    /// Appends all pairs under this node in ascending order. Use it only for small subtrees.
     pub(super) fn collect(
         &self,
         source: &dyn LeafSource,
@@ -169,7 +175,8 @@ impl Node {
         Ok(())
     }
 
-    /// The same leaf with its pairs left to the store; other nodes as they are.
+    /// Returns a copy of a leaf without its pairs, which must then be read from the store. Other
+    /// nodes are returned unchanged.
     pub(super) fn stored(&self) -> Self {
         match self {
             // A leaf has at most LEAF_KEYS_MAX pairs.
@@ -179,7 +186,7 @@ impl Node {
     }
 }
 
-/// Appends all pairs below the children of the node at `prefix`, ascending.
+/// Appends all pairs under the children of the node at `prefix`, in ascending order.
 pub(super) fn collect_children(
     children: &[Node; 16],
     source: &dyn LeafSource,

@@ -1,4 +1,4 @@
-//! A place in the tree: the first nibbles of the key hashes below it.
+//! Positions in the Merkle tree, each given by the leading nibbles of the key hashes under it.
 
 use super::DEPTH_MAX;
 use super::hashes::KeyHash;
@@ -69,7 +69,7 @@ impl Prefix {
         (KeyHash(self.bytes), KeyHash(last))
     }
 
-    /// The lowest key hash below: its nibbles spell the path.
+    /// Returns the lowest key hash with this prefix. Its leading nibbles are the path from the root.
     pub(super) const fn path(&self) -> KeyHash {
         KeyHash(self.bytes)
     }

@@ -1,8 +1,10 @@
-//! Proof of a key's value hash, or of its absence: the whole leaf where the key falls, and the way to it.
+//! Merkle proofs of a key's value hash or absence, which consist of the key's whole leaf and the path to it.
 //!
-//! Encoding: a list of levels, root first, each four sibling digests; a list of the leaf's pairs, ascending,
-//! empty for an empty subtree. So 8 + 128 bytes a level + 64 bytes a pair: at most 2,824 bytes with 6 levels
-//! (a state of 10 million keys), and [`PROOF_BYTES_MAX`] for keys ground to share all their nibbles.
+//! A proof is encoded as two lists. The first has four sibling digests for each level, starting at
+//! the root. The second has the leaf's pairs in ascending order, and is empty for an empty subtree.
+//! The size is 8 bytes, plus 128 per level and 64 per pair. That is at most 2,824 bytes with 6
+//! levels (a state of 10 million keys), and [`PROOF_BYTES_MAX`] for keys that were crafted to share
+//! all their nibbles.
 
 use super::digest::{PAIR_BYTES, SIBLINGS, climb, leaf_digest};
 use super::error::Error;
@@ -20,14 +22,15 @@ pub const PROOF_BYTES_MAX: usize = 8 + DEPTH_MAX * SIBLINGS * 32 + LEAF_KEYS_MAX
 /// root to that leaf.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
 pub struct Proof {
-    /// The siblings in each inner node on the way, root first; in a node the highest pair first.
+    /// The sibling digests for each inner node on the path, starting at the root. Within a node,
+    /// they are ordered from the top of its binary tree down.
     levels: List<[Digest; SIBLINGS], 0, DEPTH_MAX>,
     /// All pairs of the leaf, strictly ascending.
     leaf: List<Pair, 0, LEAF_KEYS_MAX>,
 }
 
 impl Proof {
-    /// `None` when a list is too long, which no tree's is.
+    /// Creates a proof. Returns `None` if a list is too long, which cannot happen with a valid tree.
     pub(super) fn new(levels: Vec<[Digest; SIBLINGS]>, leaf: Vec<Pair>) -> Option<Self> {
         Some(Self { levels: List::new(levels).ok()?, leaf: List::new(leaf).ok()? })
     }

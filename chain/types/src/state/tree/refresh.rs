@@ -1,4 +1,4 @@
-//! A tree of an older version brought to what the store holds now.
+//! Updates an older version of the Merkle tree to match the current contents of the store.
 
 use super::evict::evict_all;
 use super::hashes::KeyHash;
@@ -6,7 +6,8 @@ use super::node::{Node, collect_children};
 use super::prefix::Prefix;
 use super::{Error, LEAF_KEYS_MAX, RangeSource};
 
-/// The node at `depth` with the leaves of `keys` (ascending, not empty, all below it) read again.
+/// Returns the node at `depth` with the leaves of `keys` read again from the store. `keys` must be
+/// non-empty, in ascending order and under this node.
 pub(super) fn refresh(
     node: &Node,
     source: &dyn RangeSource,

@@ -1,7 +1,8 @@
-//! Shape and leaf digests as bytes: a node after the other, depth first.
+//! Serialises the Merkle tree's shape and leaf digests, node by node in depth-first order.
 //!
-//! An empty subtree is a 0, a leaf its count (1 to 32) and its digest, an inner node 255 and its 16 children.
-//! Inner digests are computed again when it is read, so nothing in it is believed but the leaves' digests.
+//! An empty subtree is the byte 0. A leaf is its key count (1 to 32) and its digest. An inner node
+//! is the byte 255 followed by its 16 children. Loading recomputes the inner digests, so only the
+//! leaf digests are taken from the input.
 
 use super::hashes::Digest;
 use super::node::Node;

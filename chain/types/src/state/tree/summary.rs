@@ -1,4 +1,4 @@
-//! A node as other replicas see it.
+//! Summaries of Merkle tree nodes, with which peers compare their trees.
 
 use super::LEAF_KEYS_MAX;
 use super::digest::{EMPTY, inner_digest};

@@ -1,4 +1,4 @@
-//! A new version of the tree from changes: one way down, each touched node hashed once.
+//! Creates a new version of the Merkle tree from changes, in one descent that hashes each changed node once.
 
 use super::hashes::{Change, Pair};
 use super::node::{Node, collect_children};
@@ -7,7 +7,8 @@ use super::{Error, LEAF_KEYS_MAX, LeafSource};
 use crate::parallel::Parallel;
 use std::cmp::Ordering;
 
-/// The node at `depth` after `changes`, which are ascending, not empty, and all below it.
+/// Returns the node at `depth` with `changes` applied. They must be non-empty, in ascending order
+/// and under this node.
 pub(super) fn apply(
     node: &Node,
     source: &dyn LeafSource,
@@ -18,7 +19,7 @@ pub(super) fn apply(
     let Node::Inner(inner) = node else {
         let Some(old) = node.pairs(source, &prefix)? else { return Err(Error::Corrupt { prefix }) };
         let new = merged(&old, changes);
-        // Unchanged content stays as it is: a stored leaf needs no memory.
+        // Keep an unchanged node, so that a leaf in the store is not held in memory.
         return Ok(if *new == *old { node.clone() } else { Node::of(new, depth) });
     };
     inner.fetch_children();
@@ -54,7 +55,7 @@ fn joined(children: [Node; 16], source: &dyn LeafSource, prefix: &Prefix) -> Res
     if count > LEAF_KEYS_MAX as u64 {
         return Ok(Node::inner(children));
     }
-    // The shape follows from the content alone: so few keys are a leaf.
+    // The shape depends only on the content, so this few keys must form a leaf.
     let mut pairs = Vec::with_capacity(LEAF_KEYS_MAX);
     collect_children(&children, source, prefix, &mut pairs)?;
     Ok(Node::of(pairs, prefix.depth()))
@@ -62,7 +63,7 @@ fn joined(children: [Node; 16], source: &dyn LeafSource, prefix: &Prefix) -> Res
 
 /// Merges ascending changes into ascending pairs.
 fn merged(old: &[Pair], changes: &[Change]) -> Vec<Pair> {
-    // Most changes are of keys that are there.
+    // Most changes update existing keys.
     let mut new = Vec::with_capacity(old.len().max(changes.len()));
     let (mut old, mut changes) = (old.iter().peekable(), changes.iter().peekable());
     loop {

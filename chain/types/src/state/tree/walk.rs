@@ -1,10 +1,10 @@
-//! Leaf after leaf, in the order of their keys.
+//! Iterates over the Merkle tree's leaves in key order.
 
 use super::hashes::KeyHash;
 use super::node::Node;
 use super::prefix::Prefix;
 
-/// The prefix of the first leaf below `prefix` that does not end below `from`.
+/// Returns the prefix of the first leaf under `prefix` whose key range contains `from` or lies above it.
 pub(super) fn leaf_from(node: &Node, prefix: &Prefix, from: &KeyHash) -> Option<Prefix> {
     if prefix.range().1 < *from {
         return None;

@@ -12,7 +12,7 @@ fn an_organisation_has_no_power_over_somebody_else_s_key() {
         (taken, frozen)
     });
     assert_eq!(stolen, [(Ok(()), Ok(())), (Err(E::NotPermitted), Err(E::NotPermitted))]);
-    // What was registered by version 1 is as safe, until its key has acted.
+    // An account that was registered under version 1 has the same protection until its key has signed.
     let mut chain = Chain::new(1);
     chain.act(BANK_ADMIN, member(BOB)).unwrap();
     chain.act(1, pay(BOB, 10)).unwrap();
@@ -32,7 +32,7 @@ fn who_signs_its_registration_or_acts_in_another_s_transaction_has_agreed() {
     let party = chain.made(1, vec![pay(1, 1).by(id(51))], &[1, 51]);
     assert_eq!(outcome(&chain.commit(vec![party])[0]), Ok(()));
     assert_eq!(chain.act(BANK_ADMIN, take_over(51, BANK_ADMIN)), Ok(()));
-    // A stranger's signature is as little good as ever.
+    // A signature by an unrelated key is still rejected.
     let odd = chain.made(BANK_ADMIN, vec![member(52).into()], &[BANK_ADMIN, 53]);
     assert_eq!(chain.refused(odd), InvalidTransaction::Unauthorised(id(BANK_ADMIN)));
 }
@@ -49,7 +49,7 @@ fn an_account_that_is_there_already_can_be_given_an_organisation() {
     assert_eq!(account(&old.state, BOB).organisation, Some(organisation(20)));
     assert_eq!(old.act(BANK_ADMIN, take_over(BOB, BANK_ADMIN)), Err(E::NotPermitted), "it has not agreed");
     assert_eq!(old.act(ADMIN, join(BOB)), Err(E::NotPermitted), "it has one");
-    // Who has transacted is asked.
+    // An account that has sent a transaction must consent.
     old.act(1, pay(2, 1)).unwrap();
     assert_eq!(old.act(ADMIN, join(1)), Err(E::Unauthorised));
     assert_eq!(old.signed_by(ADMIN, join(1), &[ADMIN, 1]), Ok(()));
@@ -83,14 +83,14 @@ fn the_chain_s_last_admin_stays() {
     for way in &ways {
         let mut chain = Chain::new(2);
         assert_eq!(chain.act(ADMIN, way.clone()), Err(E::LastAdmin));
-        // With another one it may go; one that is frozen is none.
+        // The admin can resign if there is another one, but a frozen admin does not count.
         chain.act(ADMIN, register(60, None, Roles::ADMIN)).unwrap();
         chain.act(ADMIN, status(60, AccountStatus::Frozen)).unwrap();
         assert_eq!(chain.act(ADMIN, way.clone()), Err(E::LastAdmin));
         chain.act(ADMIN, status(60, AccountStatus::Active)).unwrap();
         assert_eq!(chain.signed_by(ADMIN, way.clone(), &[ADMIN]), Ok(()), "{way:?}");
     }
-    // Another admin of before the upgrade is known once it has done something.
+    // An admin from before the upgrade becomes known once it acts as an admin.
     let mut chain = Chain::new(1);
     chain.act(ADMIN, register(60, None, Roles::ADMIN)).unwrap();
     chain.upgrade();
@@ -134,7 +134,7 @@ fn who_froze_an_account_or_stands_above_thaws_it() {
         chain.act(1, pay(TELLER, 1)).unwrap();
         chain.act(TELLER, pay(1, 1)).unwrap();
         chain.act(ADMIN, status(TELLER, frozen)).unwrap();
-        // To freeze it once more changes nothing of that.
+        // The organisation's admin gains no right to unfreeze the account by freezing it again.
         chain.act(BANK_ADMIN, status(TELLER, frozen)).unwrap();
         let undone = chain.act(BANK_ADMIN, status(TELLER, active));
         chain.act(ADMIN, status(TELLER, active)).unwrap();

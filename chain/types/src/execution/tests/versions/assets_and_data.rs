@@ -5,7 +5,7 @@ use super::*;
 #[test]
 fn what_a_closed_account_owned_can_be_removed_and_its_name_is_free_again() {
     let outcomes = both(|chain| {
-        // In the teller's own namespace, and in that of 1.
+        // The teller owns one entry in its own namespace, and one in that of account 1.
         chain.act(TELLER, put(TELLER, 9)).unwrap();
         chain.act(1, put(1, 9)).unwrap();
         chain.act(1, give(1, TELLER)).unwrap();
@@ -28,7 +28,7 @@ fn who_holds_nothing_can_be_closed_though_an_issuer_has_frozen_it() {
     };
     let frozen = Err(E::HolderFrozen);
     assert_eq!(both(story), [(frozen, Err(E::HoldsAssets)), (frozen, Ok(()))]);
-    // Where version 1 left such a holding, the issuer or an admin of the chain mends it.
+    // If version 1 left such a holding, the issuer or a chain admin can remove it by unfreezing it.
     let mut chain = Chain::new(1);
     assert_eq!(story(&mut chain).1, Err(E::HoldsAssets));
     chain.upgrade();
@@ -67,14 +67,14 @@ fn long_values_are_given_away_without_being_written_again() {
         let digest = Some(Digest(*blake3::hash(&value).as_bytes()));
         let has = Instruction::RequireData { namespace: id(1), key: name(), digest };
         assert_eq!(chain.act(2, has), Ok(()));
-        // Its bytes come back to who wrote it, once the new owner removes it.
+        // When the new owner deletes the entry, the account that wrote it is refunded.
         let charged = chain.bytes(1);
         assert_eq!(chain.act(2, delete(1)), Ok(()));
         assert_eq!((charged > 16_000, chain.bytes(1)), (true, 0));
         bytes
     });
     assert!(written[0] > 16_000 && written[1] < 500, "{written:?}");
-    // What version 1 has stored is parted when it is given away, and read as before.
+    // Transferring an entry that version 1 stored splits off its value, and reads still return it.
     let mut chain = Chain::new(1);
     chain.act(1, put(1, 16_000)).unwrap();
     chain.upgrade();

@@ -38,7 +38,7 @@ fn who_has_closed_itself_does_nothing_more() {
     });
     let failed = ReceiptStatus::Failed { instruction: 1, error: E::Unauthorised };
     assert_eq!(outcomes, [ReceiptStatus::Success, failed]);
-    // Other keys are no reason: whoever sets them may go on.
+    // A change of keys does not fail the remaining steps of the transaction that made it.
     let mut chain = Chain::new(2);
     let rotated = chain.made(1, vec![take_over(1, 60).into(), pay(2, 1).into()], &[1]);
     assert_eq!(outcome(&chain.commit(vec![rotated])[0]), Ok(()));

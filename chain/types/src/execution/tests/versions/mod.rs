@@ -13,7 +13,7 @@ use crate::state::{ADMINS_MAX, Asset, DataEntry, Holding};
 use crate::validator::fixture::identity_key;
 use ExecutionError as E;
 
-/// A chain of a version, block by block.
+/// A test chain that starts with a given protocol version and executes one block at a time.
 struct Chain {
     state: Memory,
     parameters: Parameters,
@@ -25,7 +25,7 @@ impl Chain {
         Self { state: by_rules(version, state()), parameters: Parameters::default(), time: 1_000 }
     }
 
-    /// A chain that began by version 1 and goes on by version 2.
+    /// Switches a chain that started with protocol version 1 to version 2.
     fn upgrade(&mut self) {
         self.state = by_rules(2, self.state.clone());
     }
@@ -48,7 +48,7 @@ impl Chain {
         }
     }
 
-    /// One transaction of `from`, which these sign.
+    /// Creates a transaction from the account `from`, signed with the keys of `signers`.
     fn made(&self, from: u8, steps: Vec<Step>, signers: &[u8]) -> Transaction {
         let plain = vec![pay(1, 1)];
         let body = TransactionBody {
@@ -72,7 +72,7 @@ impl Chain {
     }
 }
 
-/// What a story gives on chains of version 1 and 2.
+/// Runs a scenario on a version 1 chain and on a version 2 chain, and returns both outcomes.
 fn both<T>(story: impl Fn(&mut Chain) -> T) -> [T; 2] {
     [1, 2].map(|version| story(&mut Chain::new(version)))
 }
@@ -85,7 +85,7 @@ fn member(i: u8) -> Instruction {
     register(i, Some(20), Roles::MEMBER)
 }
 
-/// Lets the key of `by` act for `i`.
+/// Creates an instruction that lets the key of account `by` sign for account `i`.
 fn take_over(i: u8, by: u8) -> Instruction {
     let keys = List::new(vec![AccountKey { key: key(by).public(), weight: 1 }]).unwrap();
     Instruction::SetAccountKeys { account: id(i), keys, threshold: 1 }

@@ -24,7 +24,7 @@ fn state_is_charged_as_long_as_it_is_stored() {
         let to_itself = chain.made(ISSUER, steps, &[ISSUER]);
         assert_eq!(outcome(&chain.commit(vec![to_itself])[0]), Ok(()));
         let around = chain.bytes(ISSUER) - before;
-        // What others were given costs its giver no longer than they hold it.
+        // The sender pays for a recipient's balance entry only while that entry exists.
         chain.act(ISSUER, pay_in(coin(), 2, 4)).unwrap();
         let given = chain.bytes(ISSUER) - before - around;
         chain.act(2, pay_in(coin(), ISSUER, 4)).unwrap();
@@ -54,7 +54,7 @@ fn a_new_account_brings_no_full_bucket() {
         work_left(&chain.parameters, &account(&chain.state, BOB), None, TimestampMs(chain.time))
     });
     assert_eq!(left, [Parameters::default().account_work_max, 0]);
-    // It fills as fast as any other.
+    // A new account's quota refills at the normal rate.
     let mut chain = Chain::new(2);
     chain.act(1, pay(BOB, 1)).unwrap();
     assert_eq!(chain.act(BOB, pay(1, 1)), Ok(()));

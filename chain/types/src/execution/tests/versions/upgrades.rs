@@ -16,7 +16,8 @@ fn r51_a_quorum_of_the_validators_moves_a_chain_to_the_next_rules() {
     let few = by(&chain, 0..2);
     let missing = DecisionError::TooFew { found: 2, needed: 3 };
     assert_eq!(chain.refused(few), InvalidTransaction::Undecided(missing));
-    // It is alone in its transaction, and that in its block: what follows is made by other rules.
+    // The proposal must be alone in its transaction and its block, because it changes the rules for
+    // what follows.
     let step = set(approvals(&decision, 0..3, 500));
     let beside = chain.made(1, vec![step.clone().into(), pay(2, 1).into()], &[1]);
     assert_eq!(chain.refused(beside), InvalidTransaction::Undecided(DecisionError::NotAlone));
@@ -26,12 +27,12 @@ fn r51_a_quorum_of_the_validators_moves_a_chain_to_the_next_rules() {
     assert_eq!(outcome(&chain.commit(vec![decided])[0]), Ok(()));
     assert_eq!(chain.state.rules_entry().unwrap().version, 2);
     assert_eq!(chain.state.parameters().unwrap(), parameters);
-    // The next block has the next version, or is none.
+    // The next block is valid only with the new version.
     let mut next = chain.block(vec![]);
     assert_eq!((next.header.version, validate_with(&chain.state, &parameters, &next)), (2, Ok(())));
     next.header.version = 1;
     assert_eq!(validate_with(&chain.state, &parameters, &next), Err(BlockError::Header("version")));
-    // The same approvals do it no second time, and nothing leads back.
+    // The same approvals cannot be applied twice, and the version cannot be lowered.
     let again = by(&chain, 1..4);
     let spent = DecisionError::Time { seat: ValidatorIndex(1) };
     assert_eq!(chain.refused(again), InvalidTransaction::Undecided(spent));
@@ -64,7 +65,7 @@ fn r51_what_this_program_does_not_know_it_does_not_execute() {
 fn r52_the_validators_can_always_name_an_admin() {
     for version in [1, 2] {
         let mut chain = Chain::new(version);
-        // A new account, a frozen one, and one that they must not touch.
+        // Appoint a new account, a frozen one, and one that is ineligible because it has an organisation.
         for (named, expected) in [(70, Ok(())), (2, Ok(())), (TELLER, Err(E::NotPermitted))] {
             if named == 2 {
                 chain.act(ADMIN, status(2, AccountStatus::Frozen)).unwrap();

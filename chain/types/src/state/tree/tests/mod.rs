@@ -1,5 +1,5 @@
-//! The tree against a plain recomputation, and what the tests share: the specification, a store in memory,
-//! and keys ground together.
+//! Helpers for the Merkle tree tests: a reference implementation of the root, an in-memory store,
+//! and keys with a common prefix.
 
 mod proofs;
 mod shape;
@@ -11,7 +11,7 @@ use proptest::prelude::*;
 
 type Content = BTreeMap<KeyHash, ValueHash>;
 
-/// The flushed state.
+/// An in-memory store that holds the flushed state.
 #[derive(Clone, Default)]
 struct Store(Content);
 
@@ -22,7 +22,7 @@ impl LeafSource for Store {
     }
 }
 
-/// A source for trees that have every leaf loaded.
+/// A leaf source for trees that have all their leaves in memory.
 struct NoStore;
 
 impl LeafSource for NoStore {
@@ -43,7 +43,7 @@ fn pairs(content: &Content) -> impl Iterator<Item = Pair> {
     content.iter().map(|(key, value)| (*key, *value))
 }
 
-/// The tree after changes; of several to one key the last counts.
+/// Returns a tree with changes applied. If a key is repeated, its last change wins.
 fn updated(
     tree: &Tree,
     source: &dyn LeafSource,
@@ -56,7 +56,7 @@ fn loaded(content: &Content) -> Tree {
     updated(&Tree::EMPTY, &NoStore, pairs(content).map(|(key, value)| (key, Some(value)))).unwrap()
 }
 
-/// A key whose first `shared` nibbles are 3, told apart behind them by `i` < 256.
+/// Returns a key hash whose first `shared` nibbles are all 3. After those, `i` makes it unique.
 fn ground(shared: usize, i: u8) -> KeyHash {
     let text: String = (0..64)
         .map(|n| match n {
@@ -71,7 +71,7 @@ fn ground(shared: usize, i: u8) -> KeyHash {
     KeyHash(key)
 }
 
-/// Root by the book, from hexadecimal strings, with nothing of the tree's own code.
+/// Computes the root directly from the specification, on hexadecimal strings and without the tree's code.
 fn specified_root(content: &Content) -> Digest {
     let listed: Vec<(String, &KeyHash, &ValueHash)> =
         content.iter().map(|(key, value)| (hex::encode(key.0), key, value)).collect();
@@ -104,7 +104,7 @@ fn specified(all: &[(String, &KeyHash, &ValueHash)], prefix: &str) -> Digest {
     row[0]
 }
 
-/// Keys spread over the tree, and keys ground together at several depths.
+/// Generates key hashes that are either spread over the tree or share prefixes of various lengths.
 fn any_key() -> impl Strategy<Value = KeyHash> {
     prop_oneof![
         2 => (0..2_000u64).prop_map(|i| KeyHash::of(&i.to_le_bytes())),
@@ -114,7 +114,7 @@ fn any_key() -> impl Strategy<Value = KeyHash> {
     ]
 }
 
-/// A batch of changes, one in three a deletion.
+/// Generates a batch of changes, a third of which are deletions.
 fn any_batch(most: usize) -> impl Strategy<Value = Vec<Change>> {
     let value = prop_oneof![1 => Just(None), 2 => any::<u8>().prop_map(|v| Some(ValueHash([v; 32])))];
     proptest::collection::vec((any_key(), value), 0..most)

@@ -1,4 +1,4 @@
-//! Proofs: presence, absence, size, and bytes from strangers.
+//! Tests of Merkle proofs: presence, absence, size and malformed input.
 
 use super::*;
 use crate::codec::{decode, encode};
@@ -50,7 +50,7 @@ fn a_proof_is_about_its_place_and_its_root() {
 
 #[test]
 fn the_leaf_of_another_place_proves_no_absence() {
-    // Two subtrees of one shape: the way to one with the leaf of the other must not pass.
+    // With two subtrees of the same shape, the path to one must not verify with the leaf of the other.
     let tree = loaded(&content(600));
     let keys: Vec<KeyHash> = (0..60).map(|i| pair(i).0).collect();
     for a in &keys {
@@ -103,8 +103,9 @@ fn lengths_and_order_of_strangers_are_bounded() {
     assert!(matches!(deep.verify(&EMPTY, &KeyHash([2; 32])), Err(Error::ForeignLeaf)));
 }
 
-/// 100,000 keys are the shape with almost the fullest leaves (24 keys on average at level 3). Ten million
-/// keys differ by two levels, 256 bytes more, and at most one more for the rare fuller subtree.
+/// Checks the proof size with 100,000 keys, where leaves are nearly at their fullest (24 keys on
+/// average at level 3). Ten million keys add two levels (256 bytes), and one more in the rare
+/// fuller subtree.
 #[test]
 fn proofs_stay_short() {
     let content = content(100_000);

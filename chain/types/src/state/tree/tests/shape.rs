@@ -1,4 +1,5 @@
-//! Roots: the specification, golden values, and that history leaves no trace.
+//! Tests that the root matches the specification and golden values, and does not depend on the
+//! order of changes.
 
 use super::*;
 
@@ -156,7 +157,8 @@ proptest! {
     ) {
         let mut plain = Content::new();
         apply(&mut plain, &batch);
-        // Noise first, taken away again, then the content backwards in batches of any size.
+        // Insert unrelated keys and delete them again, then insert the content backwards in batches
+        // of any size.
         let mut tree = updated(&Tree::EMPTY, &NoStore, noise.iter().copied()).unwrap();
         tree = updated(&tree, &NoStore, noise.iter().map(|change| (change.0, None))).unwrap();
         prop_assert!(tree.is_empty());

@@ -1,4 +1,5 @@
-//! Leaves in the store: the same tree, found damage, and giving leaves back.
+//! Tests of leaves that are kept in the store: equivalence with leaves in memory, damage detection
+//! and eviction.
 
 use super::*;
 
@@ -59,7 +60,7 @@ fn damage_is_found_and_named() {
         assert!(named(tree.prove(damaged, &key).err()));
         assert!(named(tree.leaf(damaged, &place).err()));
         assert!(named(updated(&tree, damaged, [(key, None)]).err()));
-        // Elsewhere nothing is amiss.
+        // Keys in other leaves are unaffected.
         let (other, value) = (0..).map(pair).find(|(other, _)| !place.contains(other)).unwrap();
         assert_eq!(tree.get(damaged, &other).unwrap(), Some(value));
     }
@@ -75,7 +76,7 @@ fn the_tip_keeps_what_is_newer_than_the_flush() {
     let second: Vec<Change> = (20..60).map(|i| (pair(i).0, Some(ValueHash([2; 32])))).collect();
     let flushed = updated(&base, &store, first.iter().copied()).unwrap();
     let tip = updated(&flushed, &store, second.iter().copied()).unwrap();
-    // Half-written: what the flush overwrites is loaded in both.
+    // During a flush, both versions hold in memory the leaves that it overwrites.
     let mut torn = store.clone();
     apply(&mut torn.0, &first[..17]);
     for i in 0..3_000 {
@@ -90,7 +91,7 @@ fn the_tip_keeps_what_is_newer_than_the_flush() {
         let value = if (20..60).contains(&i) { ValueHash([2; 32]) } else { store.0[&pair(i).0] };
         assert_eq!(evicted.get(&store, &pair(i).0).unwrap(), Some(value));
     }
-    // A version from before the flush is not served wrongly.
+    // A version from before the flush returns an error instead of wrong data.
     assert!(matches!(base.get(&store, &pair(0).0), Err(Error::Corrupt { .. })));
 }
 
@@ -126,7 +127,8 @@ fn a_version_evicted_against_itself_shares_what_did_not_change() {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(60))]
 
-    /// A ledger's life: versions run ahead of the store by up to two, each flush followed by an eviction.
+    /// Simulates a ledger whose tree is up to two versions ahead of the store, with an eviction
+    /// after each flush.
     #[test]
     fn stored_and_loaded_leaves_are_one_tree(
         batches in proptest::collection::vec(any_batch(120), 1..7),
@@ -169,7 +171,7 @@ fn evicting_in_place_copies_only_what_another_version_shares() {
         node::Node::Inner(inner) => std::sync::Arc::as_ptr(inner),
         _ => panic!("inner"),
     };
-    // Leaves of the root are split, which loads those beside the ways to the keys.
+    // Splitting the root's leaves also loads the leaves next to the keys' paths.
     let store = Store(content(300));
     let more: Vec<Change> = (300..500).map(|i| (pair(i).0, Some(pair(i).1))).collect();
     let mut changed: Vec<_> = keys(&more).collect();
