@@ -40,7 +40,8 @@ enum Inode {
     Directory(BTreeMap<String, Handle>),
 }
 
-/// Handles are counted, so that all replicas give out the same, and none twice.
+/// The replicated file system. File handles come from a counter, so all replicas assign the same
+/// ones and never reuse one.
 #[derive(Clone, BorshSerialize)]
 struct Files {
     inodes: BTreeMap<Handle, Inode>,
@@ -113,7 +114,7 @@ impl Service for Files {
     }
 }
 
-/// What the client asks, and what a single sound server would say.
+/// Returns the client's operations, each with the reply that a single correct server would give.
 fn script() -> [(Operation, Reply); 8] {
     let (docs, note) = (|| "docs".to_owned(), || "note".to_owned());
     [

@@ -18,7 +18,7 @@ enum Operation {
     Delete(String),
 }
 
-/// Every operation replies with the value that the key had before.
+/// The replicated key-value store. Every operation replies with the key's previous value.
 #[derive(Clone, Default)]
 struct KeyValue(BTreeMap<String, String>);
 

@@ -1,5 +1,6 @@
-//! What the core costs without network and signatures: one backup commits block after block; every vote of the
-//! other validators goes through [`Replica::step`]. Prints votes a second and the memory in between.
+//! A benchmark of the consensus core without networking or signatures. One backup commits a series
+//! of blocks, and every vote of the other validators passes through [`Replica::step`]. It regularly
+//! prints votes per second and memory use.
 //!
 //! `cargo run --release -p quorate-consensus --example votes -- [VALIDATORS] [HEIGHTS]`
 
@@ -25,9 +26,9 @@ use std::time::{Duration, Instant};
 const CHAIN: ChainId = ChainId([7; 32]);
 const ME: ValidatorIndex = ValidatorIndex(1);
 const RESULT: ResultHash = ResultHash([2; 32]);
-/// Heights in flight.
+/// The maximum number of uncommitted blocks in flight.
 const WINDOW: u64 = 8;
-/// Parts of a run after which a line is printed.
+/// The number of progress lines that a run prints.
 const PARTS: u64 = 10;
 
 fn signed<T>(payload: T, signer: u16) -> Signed<T> {
@@ -45,7 +46,7 @@ fn context(n: u16) -> EpochContext {
     }
 }
 
-/// A replica, the inputs that its own effects lead to, and the time spent inside of it.
+/// A replica under measurement, with its queued inputs and the time spent in its steps.
 struct Bench {
     replica: Replica,
     now: Now,
@@ -91,7 +92,7 @@ impl Bench {
         bench
     }
 
-    /// Whatever the replica wants is done at once.
+    /// Responds to each of the replica's effects immediately.
     fn follow(&mut self, effects: Vec<Effect>) {
         for effect in effects {
             let input = match effect {
@@ -130,7 +131,7 @@ impl Bench {
         }
     }
 
-    /// One block after the other, all votes of all others for each.
+    /// Commits the next block by delivering its proposal and the votes of all other validators.
     fn commit(&mut self, n: u16, parent: (Height, BlockHash)) -> Option<(Height, BlockHash)> {
         self.now.time = self.now.time + 1;
         self.now.clock = self.now.clock.next();
@@ -160,7 +161,7 @@ impl Bench {
     }
 }
 
-/// Resident memory of this process, KiB.
+/// Returns the resident memory of this process, in KiB.
 fn resident_kib() -> u64 {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:")).unwrap_or_default();

@@ -61,7 +61,7 @@ pub enum Record {
 }
 
 impl Record {
-    /// The epoch in which something is signed by it; `None` if it is of none in particular.
+    /// Returns the epoch of the message or lease that this record covers, or `None` for other records.
     fn epoch(&self) -> Option<Epoch> {
         match self {
             Self::Entered(new_view) => Some(new_view.contents.epoch),
@@ -118,7 +118,8 @@ impl DurableState {
     }
 }
 
-/// Reading the epoch before: one level, so that no bytes can make the decoder go deeper.
+/// Decodes the nested state of the previous epoch. It reads only one level, so that no input can
+/// cause unbounded recursion.
 mod previous {
     use super::{BTreeMap, CommitVote, DurableState, NewView, PrepareVote, ViewChangeRecord};
     use borsh::BorshDeserialize;
@@ -127,7 +128,7 @@ mod previous {
     use quorate_types::{Epoch, Height, PreparedCertificate, View};
     use std::sync::Arc;
 
-    /// [`DurableState`] without its last field.
+    /// A [`DurableState`] without its `previous` field.
     #[derive(BorshDeserialize)]
     struct Flat {
         epoch: Epoch,
@@ -171,15 +172,15 @@ mod previous {
     }
 }
 
-/// Heights below the committed tip, and below the highest Prepare, whose votes a snapshot keeps: the anchor of the
-/// view may be there (R17).
+/// The number of heights below the committed tip, and below the highest Prepare, whose votes a
+/// snapshot keeps. The view's anchor block may be at such a height (R17).
 const VOTES_KEPT: u64 = 128;
 
 impl DurableState {
     /// Updates the state with one record. Records must be applied in the order in which the replica emitted them.
     pub fn apply(&mut self, record: Record) {
         if record.epoch().is_some_and(|epoch| epoch != self.epoch) {
-            // Signed again in the epoch before; what is of none of the two was never signed by this replica.
+            // The vote was signed while passing through the previous epoch again. No other epoch can occur.
             if let Some(previous) = self.previous.as_mut().filter(|p| record.epoch() == Some(p.epoch)) {
                 previous.apply(record);
             }
@@ -253,7 +254,8 @@ impl DurableState {
         self.commits.retain(|height, _| *height > floor || Some(*height) == highest_commit);
     }
 
-    /// Up to here votes of this view may have been forgotten: no height has its first vote there (R8).
+    /// Returns the height up to which this view's votes may have been discarded. The replica casts
+    /// no new vote at or below it (R8).
     pub(crate) fn forgotten_up_to(&self) -> Height {
         let highest = self.prepares.last_key_value().map_or(0, |(height, _)| height.0);
         Height(highest.saturating_sub(VOTES_KEPT))

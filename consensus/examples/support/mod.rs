@@ -1,5 +1,5 @@
-//! A network of hosts in virtual time: delays, loss and order come from a seed, and so does everything that
-//! follows.
+//! A deterministic simulated network of hosts in virtual time. A seed determines the delay, loss
+//! and order of messages.
 
 use quorate_chain::validator::fixture::consensus_key;
 use quorate_chain::{TimestampMs, ValidatorIndex};
@@ -7,14 +7,14 @@ use quorate_consensus::service::{Error, Host, Memory, Output, Reply, Service, Se
 use quorate_consensus::{Now, Time};
 use std::collections::BTreeMap;
 
-/// Longest delay of a message, milliseconds.
+/// Maximum delay of a message, in milliseconds.
 const DELAY_MAX_MS: u64 = 20;
-/// Messages lost, of a hundred.
+/// The percentage of messages that are lost.
 const LOST_PERCENT: u64 = 5;
-/// Virtual time after which a network that does nothing is given up, milliseconds.
+/// The virtual time after which the simulation stops waiting for progress, in milliseconds.
 const PATIENCE_MS: u64 = 600_000;
 
-/// A message on its way.
+/// A message in transit between two hosts.
 struct Letter {
     from: ValidatorIndex,
     to: ValidatorIndex,
@@ -29,7 +29,7 @@ enum Machine<S> {
 pub(crate) struct Network<S> {
     settings: Settings,
     machines: BTreeMap<ValidatorIndex, Machine<S>>,
-    /// By the time of arrival, then in the order of sending.
+    /// The messages in transit, ordered by arrival time and then by the order of sending.
     letters: BTreeMap<(u64, u64), Letter>,
     replies: BTreeMap<(ValidatorIndex, Ticket), Reply>,
     sent: u64,
@@ -38,7 +38,7 @@ pub(crate) struct Network<S> {
 }
 
 impl<S: Service> Network<S> {
-    /// Starts a host on every seat, each with a new disk.
+    /// Starts one host for each validator, each with an empty disk.
     pub(crate) fn start(settings: &Settings, service: &S, seed: u64) -> Result<Self, Error> {
         let mut network = Self {
             settings: settings.clone(),
@@ -58,7 +58,7 @@ impl<S: Service> Network<S> {
         Ok(network)
     }
 
-    /// The hosts that are up.
+    /// Returns the running hosts with their validator indices.
     pub(crate) fn hosts(&self) -> impl Iterator<Item = (ValidatorIndex, &Host<S, Memory>)> {
         self.machines.iter().filter_map(|(seat, machine)| match machine {
             Machine::Up(host) => Some((*seat, host.as_ref())),
@@ -66,24 +66,24 @@ impl<S: Service> Network<S> {
         })
     }
 
-    /// Who leads the highest view.
+    /// Returns the primary of the highest view that any host has entered.
     pub(crate) fn primary(&self) -> Option<ValidatorIndex> {
         self.hosts().max_by_key(|(_, host)| host.view()).map(|(_, host)| host.primary())
     }
 
-    /// Virtual time, milliseconds.
+    /// Returns the virtual time, in milliseconds.
     pub(crate) const fn now_ms(&self) -> u64 {
         self.now_ms
     }
 
-    /// Stops a host; its disk stays.
+    /// Stops a host and keeps its disk.
     pub(crate) fn kill(&mut self, seat: ValidatorIndex) {
         if let Some(Machine::Up(host)) = self.machines.remove(&seat) {
             self.machines.insert(seat, Machine::Down(host.into_storage()));
         }
     }
 
-    /// Starts a host that is down from its disk. `service` is as it was before the first operation.
+    /// Restarts a stopped host from its disk. `service` must be in its initial state.
     pub(crate) fn restart(&mut self, seat: ValidatorIndex, service: &S) -> Result<(), Error> {
         if let Some(Machine::Down(disk)) = self.machines.remove(&seat) {
             let (settings, key) = (self.settings.clone(), consensus_key(seat.0));
@@ -94,7 +94,7 @@ impl<S: Service> Network<S> {
         Ok(())
     }
 
-    /// Submits an operation to a host that is up, and lets time pass until its reply is there.
+    /// Submits an operation to a running host, and advances the time until the reply arrives.
     pub(crate) fn execute(&mut self, at: ValidatorIndex, operation: &[u8]) -> Result<Option<Reply>, Error> {
         let now = self.now();
         let Some(Machine::Up(host)) = self.machines.get_mut(&at) else { return Ok(None) };
@@ -104,7 +104,7 @@ impl<S: Service> Network<S> {
         Ok(self.replies.remove(&(at, ticket)))
     }
 
-    /// Lets time pass until the condition holds; false if it never does.
+    /// Advances the time until the condition holds. Returns `false` if it never does.
     pub(crate) fn run_until(&mut self, holds: impl Fn(&Self) -> bool) -> Result<bool, Error> {
         let end_ms = self.now_ms + PATIENCE_MS;
         while !holds(self) {
@@ -148,7 +148,7 @@ impl<S: Service> Network<S> {
         Ok(())
     }
 
-    /// Puts what a host gives out on its way.
+    /// Takes a host's outputs, and puts its messages in transit.
     fn collect(&mut self, from: ValidatorIndex) {
         let Some(Machine::Up(host)) = self.machines.get_mut(&from) else { return };
         for output in host.outputs() {
@@ -174,7 +174,7 @@ impl<S: Service> Network<S> {
         self.letters.insert((at_ms, self.sent), Letter { from, to, bytes });
     }
 
-    /// A number below `end` (splitmix64).
+    /// Returns a pseudorandom number below `end`, using splitmix64.
     fn below(&mut self, end: u64) -> u64 {
         self.random = self.random.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut z = self.random;

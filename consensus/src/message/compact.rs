@@ -61,7 +61,7 @@ impl CompactProposal {
     }
 }
 
-/// What the signature of a proposal must cover.
+/// Checks that a proposal's header is from the right epoch, and that the view's primary has signed it.
 pub(super) fn check_proposal(
     claim: &ProposalClaim,
     header: &Header,
@@ -97,7 +97,7 @@ impl Verified<CompactProposal> {
             return None;
         }
         let proposal = Proposal { epoch: *epoch, view: *view, block, signature: *signature };
-        // Its signature is over the header, and has been checked.
+        // The signature covers the header, and has already been verified.
         Some(Verified::vouched(Message::Proposal(Arc::new(proposal))))
     }
 }

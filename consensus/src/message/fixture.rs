@@ -1,4 +1,4 @@
-//! Small values with known bytes, for the tests that pin formats.
+//! Small values with known encodings, for the golden tests of the message formats.
 
 use super::*;
 use quorate_types::PreparedCertificate;
@@ -11,18 +11,18 @@ pub(crate) const EPOCH: &str = "0100000000000000";
 pub(crate) const VIEW: &str = "0300000000000000";
 pub(crate) const HEIGHT: &str = "0400000000000000";
 pub(crate) const BLOCK: &str = "b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1";
-/// Epoch 1, view 3, height 4, block b1….
+/// The hex encoding of a Prepare vote for epoch 1, view 3, height 4 and block b1….
 pub(crate) const PREPARE_VOTE: &str = "010000000000000003000000000000000400000000000000\
     b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1";
-/// The same, and result c2….
+/// The hex encoding of a Commit vote for epoch 1, view 3, height 4, block b1… and result c2….
 pub(crate) const COMMIT_VOTE: &str = "010000000000000003000000000000000400000000000000\
     b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1\
     c2c2c2c2c2c2c2c2c2c2c2c2c2c2c2c2c2c2c2c2c2c2c2c2c2c2c2c2c2c2c2c2";
-/// One, of validator 2.
+/// The hex encoding of a signature list with one signature, from validator 2.
 pub(crate) const SIGNATURES: &str = "010000000200\
     dddddddddddddddddddddddddddddddddddddddddddddddddddddddddddddddd\
     dddddddddddddddddddddddddddddddddddddddddddddddddddddddddddddddd";
-/// A C and a P.
+/// The hex encoding of the commit certificate and the prepared certificate in a ViewChange.
 pub(crate) const VIEW_CHANGE_PROOFS: &str = "01\
     010000000000000003000000000000000400000000000000\
     b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1b1\
@@ -83,7 +83,7 @@ fn claims() -> ViewChangeClaims {
     }
 }
 
-/// Target 6, C and P of view 3.
+/// Returns the hex encoding of ViewChange claims for target view 6, with both certificates from view 3.
 pub(crate) fn claims_bytes() -> String {
     let result = "c2".repeat(32);
     let committed = ["01", VIEW, HEIGHT, BLOCK, &result].concat();

@@ -52,7 +52,7 @@ pub struct Newest {
     pub seen: NewestSigned,
 }
 
-/// Puts `new` in the place of `known` if its key is higher.
+/// Replaces `known` with `new` if `known` is empty or `new` has a higher sort key.
 fn raise<T: Clone, K: Ord>(known: &mut Option<T>, new: &T, key: impl Fn(&T) -> K) {
     if known.as_ref().is_none_or(|known| key(known) < key(new)) {
         *known = Some(new.clone());

@@ -7,7 +7,8 @@ use quorate_types::crypto::{Domain, SecretKey, signed_bytes};
 use quorate_types::proof::Attestation;
 use quorate_types::{ChainId, Signature};
 
-/// All that a running validator signs. Cards and changes of seats are not among it.
+/// The signature domains that a running validator's consensus key may sign. They exclude validator
+/// descriptors and validator set changes.
 const DOMAINS: [Domain; 11] = [
     Domain::Proposal,
     Domain::Prepare,
@@ -57,7 +58,7 @@ impl From<&Attestation> for Signable {
     }
 }
 
-/// Bytes that are an encoding already.
+/// Bytes that are already encoded, and are serialised unchanged.
 struct Encoded<'a>(&'a [u8]);
 
 impl BorshSerialize for Encoded<'_> {

@@ -1,4 +1,4 @@
-//! Golden bytes and domains of every message, and decoding of anything.
+//! Tests of each message's golden bytes and signature domain, and of decoding arbitrary bytes.
 
 use super::fixture::*;
 use super::*;
@@ -126,7 +126,7 @@ fn golden_message_bytes() {
     }
 }
 
-/// Header and ids; the transactions stay where they are.
+/// A compact proposal encodes the header and the short ids, but not the transactions.
 #[test]
 fn golden_compact_proposal_bytes() {
     let compact = CompactProposal {
@@ -154,7 +154,7 @@ fn golden_key_certificates() {
     }
 }
 
-/// Whether `message`'s signature is validator 2's over exactly this domain and payload.
+/// Each kind of message must be signed over exactly its own domain tag and payload.
 #[test]
 fn every_payload_is_signed_under_its_own_domain() {
     let (chain, key) = (ChainId([9; 32]), consensus_key(2));
@@ -209,7 +209,7 @@ fn every_payload_is_signed_under_its_own_domain() {
     assert_eq!(seen, 10);
 }
 
-/// Strict verification of raw bytes: domain tag and chain id are the first of them.
+/// Verifies a strict Ed25519 signature on raw bytes, which start with the domain tag and the chain id.
 fn ed25519(key: &quorate_types::PublicKey, bytes: &[u8], signature: &Signature) -> bool {
     let domain = Domain::ALL.into_iter().find(|domain| bytes.starts_with(domain.tag())).unwrap();
     let rest = &bytes[domain.tag().len()..];
@@ -225,7 +225,7 @@ impl BorshSerialize for Raw<'_> {
     }
 }
 
-/// A small generator of numbers (xorshift), so that a failure repeats.
+/// Returns the next number of a xorshift generator, which makes failures reproducible.
 fn next(state: &mut u64) -> u64 {
     *state ^= *state << 13;
     *state ^= *state >> 7;
@@ -246,7 +246,7 @@ fn random_bytes_never_panic_and_what_decodes_is_canonical() {
             valid[round / 2 % valid.len()].clone()
         };
         if let Some(first) = bytes.first_mut().filter(|_| round % 2 == 0) {
-            // A known discriminant, or most would end there.
+            // Start with a valid discriminant, or most inputs would fail at the first byte.
             *first = *first % 11 + 1;
         }
         for _ in 0..next(&mut state) % 4 {

@@ -88,7 +88,7 @@ impl<T> Verified<T> {
     }
 }
 
-/// An epoch, and how signatures are checked.
+/// An epoch's context, together with the function that verifies signatures.
 pub(crate) struct Judge<'a> {
     context: &'a EpochContext,
     holds: SignatureCheck,
@@ -136,7 +136,7 @@ impl Judge<'_> {
 }
 
 impl EpochContext {
-    /// Checks signatures as a node does.
+    /// Returns a verifier for this epoch that uses a node's strict signature check.
     pub(crate) const fn judge(&self) -> Judge<'_> {
         Judge { context: self, holds: strict }
     }
@@ -188,7 +188,7 @@ pub fn verify_by(
     Ok(Verified(message))
 }
 
-/// R47: whatever an answer shows was signed by the asker.
+/// Verifies a response to a Recall, including that the requester signed every message in it (R47).
 fn verify_newest(newest: &Signed<Newest>, context: &Judge<'_>) -> Result<(), Invalid> {
     let Newest { asker, recall, seen } = &newest.payload;
     context.one(Domain::Newest, recall.epoch, newest)?;
@@ -224,7 +224,8 @@ fn verify_newest(newest: &Signed<Newest>, context: &Judge<'_>) -> Result<(), Inv
     Ok(())
 }
 
-/// R18: the claims of a ViewChange are of views below its target, and the start of the epoch is ours.
+/// Checks that a ViewChange claims only certificates from views below its target, and is consistent
+/// with the block from which this epoch starts (R18).
 fn check_claims(claims: &ViewChangeClaims, context: &EpochContext) -> Result<(), Invalid> {
     context.in_epoch(claims.epoch)?;
     let committed = &claims.committed;
@@ -259,7 +260,7 @@ fn committed_matches(certificate: &CommitCertificate, claims: &ViewChangeClaims)
         && certificate.result_hash == claim.result
 }
 
-/// R24: whoever makes a NewView refuses a ViewChange whose certificates do not prove its claims.
+/// Verifies a ViewChange, including that its attached certificates prove its claims (R24).
 fn verify_view_change(view_change: &ViewChange, context: &Judge<'_>) -> Result<(), Invalid> {
     let claims = &view_change.claims.payload;
     check_claims(claims, context)?;
@@ -295,8 +296,8 @@ fn verify_view_change(view_change: &ViewChange, context: &Judge<'_>) -> Result<(
     Ok(())
 }
 
-/// R24, R25: q distinct ViewChanges for the view, with valid certificates for their maximum key and their
-/// highest C.
+/// Verifies a NewView. It needs ViewChange claims for its view from a quorum, and valid
+/// certificates for their highest claim by view and height and for their highest commit (R24, R25).
 fn verify_new_view(new_view: &NewView, context: &Judge<'_>) -> Result<(), Invalid> {
     let contents = &new_view.contents;
     context.in_epoch(contents.epoch)?;

@@ -171,17 +171,18 @@ impl From<CommitClaim> for Anchor {
     }
 }
 
-/// The maximum key and the highest C of a set of claims (R19).
+/// The two highest certificates among a set of ViewChange claims, from which a view's anchor block
+/// is selected (R19).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Highest {
-    /// The claim with the highest (view, height), C winning ties.
+    /// The claimed certificate with the highest view and then height. A commit certificate wins a tie.
     pub(crate) key: Anchor,
-    /// The highest C by height; of the highest view among equals.
+    /// The claimed commit certificate with the greatest height. The higher view wins a tie.
     pub(crate) committed: CommitClaim,
 }
 
 impl Highest {
-    /// Of at least one claim.
+    /// Finds the highest certificates among the claims. Returns `None` if there are no claims.
     pub(crate) fn of<'a>(claims: impl IntoIterator<Item = &'a ViewChangeClaims>) -> Option<Self> {
         let mut highest: Option<Self> = None;
         for claim in claims {
@@ -207,7 +208,8 @@ impl Highest {
         highest
     }
 
-    /// The highest P by key, and none of a C unless there is no P: a mistake that only test builds make (R19).
+    /// Selects the highest prepared certificate as the anchor, and a commit certificate only if
+    /// there is none. This is an injected bug for tests, which violates R19.
     #[cfg(feature = "mistakes")]
     pub(crate) fn prepared_only<'a>(
         claims: impl IntoIterator<Item = &'a ViewChangeClaims> + Clone,
@@ -222,7 +224,8 @@ impl Highest {
         }
     }
 
-    /// The highest P or C by height alone: a mistake that only test builds make (R19).
+    /// Selects the anchor by height alone, ignoring views. This is an injected bug for tests, which
+    /// violates R19.
     #[cfg(feature = "mistakes")]
     pub(crate) fn by_height<'a>(claims: impl IntoIterator<Item = &'a ViewChangeClaims>) -> Option<Anchor> {
         let prepared = |claim: &PrepareClaim| Anchor {
@@ -237,7 +240,8 @@ impl Highest {
         anchors.flatten().max_by_key(|a| (a.height, u8::from(a.kind == AnchorKind::Committed), a.block))
     }
 
-    /// R19: the maximum key, unless it lies below the highest C by height.
+    /// Returns the block of the highest certificate by view and height, unless a commit certificate
+    /// has a greater height, in which case it returns that block (R19).
     pub(crate) fn anchor(&self) -> Anchor {
         if self.key.height < self.committed.height { self.committed.into() } else { self.key }
     }

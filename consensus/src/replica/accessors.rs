@@ -86,7 +86,7 @@ impl Replica {
     pub fn in_flight(&self) -> Vec<InFlight> {
         let one = |view: View, height: Height, block: BlockHash| {
             let (mut prepared, committed) = self.epoch.votes.cast(view, height, block);
-            // They are for the block that has a quorum.
+            // Count the unverified late Prepares too, because they are for the block that has a quorum.
             if prepared.len() >= self.q() {
                 prepared.extend(self.epoch.late.prepares(view, height));
                 prepared.sort_unstable();

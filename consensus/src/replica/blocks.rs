@@ -1,4 +1,4 @@
-//! Blocks above the tip: what of each is known, stored, valid and executed.
+//! The table of uncommitted blocks, which tracks whether each is stored, validated and executed.
 
 use crate::message::SealedBlock;
 use crate::time::Time;
@@ -15,7 +15,7 @@ pub(super) const ABANDONED_MAX: usize = 128;
 const _: () =
     assert!(ABANDONED_MAX + 4 * WINDOW_MAX as usize <= BLOCKS_MAX, "failed views leave room for new blocks");
 
-/// A question to the driver and its answer.
+/// The state of a request to the driver: not made yet, waiting for the response, or answered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Asked<T> {
     No,
@@ -23,11 +23,11 @@ pub(super) enum Asked<T> {
     Answer(T),
 }
 
-/// What executing a block gave.
+/// The outcome of executing a block.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Execution {
     pub(super) result: ResultHash,
-    /// R45: it changed the validator set.
+    /// Whether the block changed the validator set, which ends the epoch (R45).
     pub(super) ends_epoch: bool,
 }
 
@@ -37,16 +37,17 @@ pub(super) struct Entry {
     pub(super) stored: Asked<()>,
     pub(super) valid: Asked<bool>,
     pub(super) executed: Asked<Execution>,
-    /// R43: prepared by this replica in some view, so it stays on disk until a commit at or above its height.
+    /// Whether this replica has prepared the block in any view. If so, the block stays on disk
+    /// until a commit at or above its height (R43).
     pub(super) prepared: bool,
-    /// The position in the order of insertion.
+    /// The block's position in the order of insertion, which determines the order of eviction.
     sequence: u64,
 }
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Blocks {
     entries: BTreeMap<BlockHash, Entry>,
-    /// Bodies asked for, and when.
+    /// The blocks that have been requested by hash, each with the time of the last request.
     fetching: BTreeMap<BlockHash, Time>,
     insertions: u64,
     /// An injected bug: abandoned bodies stay in memory until the table is full.
@@ -63,7 +64,7 @@ impl Blocks {
         self.entries.get_mut(&hash)
     }
 
-    /// Takes in a block; false when there is no room.
+    /// Adds a block to the table. Returns `false` if the table is full.
     pub(super) fn insert(&mut self, block: &SealedBlock) -> bool {
         if self.entries.len() >= BLOCKS_MAX && !self.entries.contains_key(&block.hash()) {
             return false;
@@ -88,7 +89,7 @@ impl Blocks {
     }
 
     pub(super) fn executed(&mut self, hash: BlockHash, execution: Execution) {
-        // An answer to a question that was withdrawn (R23) is of an execution that is gone.
+        // Ignore the response to a withdrawn request, because that execution was discarded (R23).
         if let Some(entry) = self.entries.get_mut(&hash).filter(|e| e.executed == Asked::Waiting) {
             entry.executed = Asked::Answer(execution);
         }
@@ -101,7 +102,7 @@ impl Blocks {
         }
     }
 
-    /// Whether a block above the tip and all its ancestors down to the tip are durable.
+    /// Returns whether an uncommitted block and all its ancestors down to the committed tip are durable.
     pub(super) fn is_stored(&self, tip: (Height, BlockHash), mut hash: BlockHash) -> bool {
         while let Some(entry) = self.entries.get(&hash).filter(|e| e.stored == Asked::Answer(())) {
             hash = entry.block.header().parent;
@@ -112,10 +113,10 @@ impl Blocks {
         false
     }
 
-    /// The blocks from `tip + 1` up to `hash`, ascending.
+    /// Returns the blocks from the child of the committed tip up to `hash`, in ascending order of height.
     ///
     /// # Errors
-    /// The hash of the first one missing on the way down, or of the one that should have been the tip.
+    /// Returns the highest missing block, or the block at which the path ends if that is not the tip.
     pub(super) fn path_from(
         &self,
         tip: (Height, BlockHash),
@@ -138,7 +139,8 @@ impl Blocks {
         }
     }
 
-    /// Whether a body should be asked for now; at most once every `again_ms`.
+    /// Returns whether a missing block should be requested now, and if so records the request. Each
+    /// block is requested at most once every `again_ms`.
     pub(super) fn fetch(&mut self, hash: BlockHash, now: Time, again_ms: u64) -> bool {
         let due = match self.fetching.get(&hash) {
             Some(asked) => *asked + again_ms <= now,
@@ -154,13 +156,14 @@ impl Blocks {
         self.fetching.contains_key(&hash)
     }
 
-    /// R43: everything at or below the tip goes.
+    /// Removes all blocks at or below the committed height `tip` (R43).
     pub(super) fn forget(&mut self, tip: Height) {
         self.entries.retain(|_, entry| entry.block.height() > tip);
     }
 
-    /// R23: what is not in `keep` is dropped, but for bodies that were prepared (R43), and no body is waited for
-    /// any more; gives the blocks whose executions go.
+    /// Drops the blocks outside `keep` and cancels all block requests (R23). Prepared blocks lose
+    /// only their execution results (R43). Returns the blocks whose results the driver must
+    /// discard.
     pub(super) fn drop_others(&mut self, keep: &BTreeSet<BlockHash>) -> Vec<BlockHash> {
         self.fetching.clear();
         let mut discarded = Vec::new();
@@ -198,16 +201,16 @@ impl Blocks {
     }
 }
 
-/// Why there is no path from the tip up to a block.
+/// The reason why there is no chain of blocks from the committed tip up to a given block.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Broken {
-    /// This block is not here.
+    /// The block with this hash is on the path, but is not in memory.
     Missing(BlockHash),
-    /// The way down ends at another block than the tip.
+    /// The block's ancestors lead to a block other than the committed tip.
     Fork {
-        /// Height of the other block.
+        /// The height of the conflicting ancestor.
         height: Height,
-        /// The other block.
+        /// The hash of the conflicting ancestor.
         other: BlockHash,
     },
 }

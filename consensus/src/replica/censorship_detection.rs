@@ -1,4 +1,4 @@
-//! A primary that passes a transaction over (R38, R40): blocks with room come and go, and it is in none.
+//! Detects a primary that censors a transaction by leaving it out of blocks that have room for it (R38, R40).
 
 use super::effect::Effect;
 use super::{Pending, Replica};
@@ -6,40 +6,43 @@ use crate::time::Time;
 use quorate_types::{Height, TransactionId, ValidatorIndex};
 use std::collections::{BTreeSet, VecDeque};
 
-/// R38: N, in windows. What is in flight when a transaction is sent can't hold it; as many blocks may come between.
+/// The number of non-full blocks that must omit a transaction before it counts as censored, in
+/// windows (N in R38). One window may already be in flight when the transaction is sent, and
+/// another may be proposed before it arrives.
 const BLOCKS_WINDOWS: u64 = 2;
-/// Transactions that are watched: who makes the oldest another one all the time restarts no count.
+/// Maximum number of transactions that are watched for censorship at once. With several, an
+/// attacker cannot reset the count by repeatedly changing which transaction is the oldest.
 const WATCHED_MAX: usize = 8;
-/// Transactions for which some primary was suspected and that are not excused yet.
+/// Maximum number of remembered transactions that have caused a Suspect message and are not excused yet.
 const SUSPECTED_MAX: usize = 64;
 
-/// Where a view has come to.
+/// A point in a view, measured both in time and in committed non-full blocks.
 #[derive(Clone, Copy, Debug)]
 struct Moment {
-    /// Committed blocks of this view that had room.
+    /// The number of blocks committed in this view that had room for more transactions.
     roomy: u64,
     time: Time,
 }
 
-/// A transaction that was the one that has waited longest.
+/// A transaction that is watched for censorship, because it has been the oldest in the mempool.
 #[derive(Clone, Copy, Debug)]
 struct Watched {
     transaction: TransactionId,
     since: Moment,
-    /// When it was sent to the primary directly.
+    /// When the transaction was sent directly to the primary, or `None` if it has not been sent yet.
     sent: Option<Moment>,
 }
 
-/// R38: the transactions that wait in vain in a view.
+/// The transactions that a view's primary may be censoring (R38).
 #[derive(Clone, Debug, Default)]
 pub(super) struct Watching {
-    /// Committed blocks of the view that had room.
+    /// The number of blocks committed in this view that had room for more transactions.
     roomy: u64,
     watched: VecDeque<Watched>,
 }
 
 impl Watching {
-    /// What is known of this one, which from now on is watched.
+    /// Returns the entry of a watched transaction, and starts watching it if it is new.
     fn watch(&mut self, transaction: TransactionId, now: Moment) -> &mut Watched {
         let place = self.watched.iter().position(|watched| watched.transaction == transaction);
         let place = place.unwrap_or_else(|| {
@@ -53,12 +56,12 @@ impl Watching {
     }
 }
 
-/// R40: which transactions were passed over, and the primaries that were suspected for it.
+/// The transactions that primaries have left out, each with the primaries that were suspected for it (R40).
 #[derive(Clone, Debug, Default)]
 pub(super) struct PassedOver(VecDeque<(TransactionId, BTreeSet<ValidatorIndex>)>);
 
 impl PassedOver {
-    /// Under how many primaries it was passed over, with this one.
+    /// Records that a primary left out a transaction. Returns how many different primaries have done so.
     fn by(&mut self, primary: ValidatorIndex, transaction: TransactionId) -> usize {
         let place = self.0.iter().position(|(other, _)| *other == transaction);
         let (_, mut primaries) = place.and_then(|place| self.0.remove(place)).unwrap_or_default();
@@ -77,25 +80,26 @@ impl PassedOver {
 }
 
 impl Replica {
-    /// What waits has changed, or a block was committed.
+    /// Processes a new summary of the mempool, which the driver sends after a change or a commit.
     pub(super) fn on_pending(&mut self, pending: Pending) {
         (self.pending, self.nothing_on) = (pending, None);
         self.view.rate.waits(pending.is_full());
         self.watch();
     }
 
-    /// R38: a committed block of this view could have held more.
+    /// Counts a block committed in this view that had room for more transactions (R38).
     pub(super) fn on_room(&mut self, height: Height) {
         self.view.watching.roomy += u64::from(height > self.view.anchor.height);
     }
 
-    /// R38: what is passed over for long is sent to all, and if that does not help the primary is suspected.
+    /// Checks the oldest pending transaction for censorship. If it has been left out for too long,
+    /// relays it to all validators, and if that does not help, suspects the primary (R38).
     fn watch(&mut self) {
         let watches = self.votes_now() && !self.is_primary() && !mistaken!(self, PassedOverUnnoticed);
         let Some(transaction) = self.pending.oldest().filter(|_| watches) else { return };
         let now = Moment { roomy: self.view.watching.roomy, time: self.now.time };
         let blocks = BLOCKS_WINDOWS * self.settings.window;
-        // A block takes no time when nothing else waits, so time counts as well.
+        // Require elapsed time too, because nearly empty blocks can be committed very quickly.
         let passed =
             |since: Moment, ms: u64| now.roomy >= since.roomy + blocks && now.time >= since.time + ms;
         let timeout_ms = self.epoch.timeout.ms();
@@ -110,7 +114,8 @@ impl Replica {
         }
     }
 
-    /// R40: under f+1 primaries one of them was honest.
+    /// Suspects the primary of censoring a transaction. Excuses the transaction once f + 1
+    /// primaries have left it out, because one of them is honest (R40).
     fn suspect_for(&mut self, transaction: TransactionId) {
         if !self.suspect() {
             return;

@@ -1,21 +1,23 @@
-//! R33 on hints of the transport: a wire that comes or goes may have swallowed something, and whoever lacks
-//! it should not have to wait for half the time-out.
+//! Reacts to new and lost connections, so that a replica which missed messages need not wait for
+//! half the view timeout (R33).
 //!
-//! A primary that dies in the middle of a broadcast leaves its last proposals with some validators only. All
-//! lose the wire to it at about the same time: each says where it is, and who holds more relays it (R34).
-//! Nothing depends on the hints. They cost what any Status costs, once every `status_ms` for each validator.
+//! If a primary crashes during a broadcast, only some validators have its last proposals. All
+//! validators lose their connection to it at about the same time. Each then sends a Status, and
+//! those that hold more proposals relay them (R34). Correctness does not depend on these events.
+//! They cost at most one Status per validator every `status_ms`.
 
 use super::retransmission::Help;
 use super::{Phase, Replica};
 use crate::time::Time;
 use quorate_types::ValidatorIndex;
 
-/// Within what time all validators notice that one is gone, milliseconds. A Status that came so shortly
-/// before the own notice is taken as one that was sent because of it.
+/// The time within which all validators are assumed to notice a lost peer, in milliseconds. A
+/// Status that arrived this shortly before the local disconnection is treated as a reaction to it.
 const NOTICED_WITHIN_MS: u64 = 50;
 
 impl Replica {
-    /// Both ends of a new wire say where they are.
+    /// Handles a new connection by sending the peer a Status, and retransmitting messages that it
+    /// may have missed.
     pub(super) fn on_connected(&mut self, peer: ValidatorIndex) {
         let mute = self.view.phase != Phase::Normal && mistaken!(self, MuteRelaysNothing);
         if self.epoch.me.is_some() && !mute && self.may_help(peer, Help::NewWire) {
@@ -26,7 +28,8 @@ impl Replica {
         self.repeat_answer(peer);
     }
 
-    /// Without the primary: all say where they are.
+    /// Handles a lost connection. If the peer is the primary, broadcasts a Status and relays
+    /// proposals to the validators that lack them.
     pub(super) fn on_disconnected(&mut self, peer: ValidatorIndex) {
         let matters = peer == self.primary() && self.view.phase == Phase::Normal && self.epoch.me.is_some();
         if !matters || !self.may_help(peer, Help::LostWire) {
@@ -41,8 +44,8 @@ impl Replica {
         }
     }
 
-    /// Whether the wire to this validator has just come, or that to the primary gone: then a first Status
-    /// shows what is lacking.
+    /// Returns whether `peer` has just connected, or the primary has just disconnected. In both
+    /// cases, a single Status from `peer` is enough to relay the proposals that it lacks.
     pub(super) fn has_new_wire(&self, peer: ValidatorIndex) -> bool {
         let recent = |at: &Time| *at + self.settings.status_ms > self.now.time;
         let changed = [(peer, Help::NewWire), (self.primary(), Help::LostWire)];

@@ -33,7 +33,7 @@ pub enum Pending {
 }
 
 impl Pending {
-    /// The one for which a primary may be suspected.
+    /// Returns the oldest pending transaction that is not excused, for which the primary may be suspected.
     pub(super) const fn oldest(self) -> Option<TransactionId> {
         match self {
             Self::Nothing => None,
@@ -41,7 +41,7 @@ impl Pending {
         }
     }
 
-    /// Whether what waits fills a block.
+    /// Returns whether the pending transactions would fill a block.
     pub(super) const fn is_full(self) -> bool {
         matches!(self, Self::Some { full: true, .. })
     }

@@ -1,4 +1,4 @@
-//! What lives as long as an epoch: the next one replaces it as a whole (R45).
+//! The part of a replica's state that lasts for one epoch, and is replaced as a whole by the next (R45).
 
 use super::blocks::{Blocks, Broken};
 use super::censorship_detection::PassedOver;
@@ -20,74 +20,77 @@ use quorate_types::{BlockHash, CommitCertificate, Height, PreparedCertificate, V
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// An epoch from its start until the next one starts.
+/// A replica's state for one epoch.
 #[derive(Debug)]
 pub(super) struct EpochState {
-    /// Its number, validators and first block.
+    /// The epoch's number, its validator set and the block from which it starts.
     pub(super) context: EpochContext,
-    /// The own seat; `None` for whoever follows without voting.
+    /// This replica's index in the validator set, or `None` if it follows the chain without voting.
     pub(super) me: Option<ValidatorIndex>,
 
-    /// The committed tip; at first the block that ended the epoch before.
+    /// The highest committed block. Initially, it is the last block of the previous epoch.
     pub(super) tip: CommittedTip,
     /// When the tip was committed.
     pub(super) tip_at: Time,
-    /// R45: the height whose execution ended the epoch, once committed.
+    /// The height of the epoch's last block, once that block is committed (R45).
     pub(super) ended_at: Option<Height>,
-    /// Whether the own key came with this epoch.
+    /// Whether this replica's consensus key is new in this epoch.
     #[cfg(feature = "mistakes")]
     pub(super) has_new_key: bool,
 
-    /// R47: the question to the others, until q have answered; nothing that counts is signed before.
+    /// The pending startup check of the vote log. The replica does not vote until a quorum has
+    /// responded (R47).
     pub(super) recalling: Option<Recalling>,
-    /// R47: the record as it was found at start.
+    /// The vote log as it was at startup, with which the peers' responses are compared (R47).
     pub(super) recorded: Recorded,
-    /// R42: what each validator signed last.
+    /// The newest messages that each validator is known to have signed (R42).
     pub(super) seen: Seen,
-    /// R37: what has been reported, once for each validator and kind.
+    /// The equivocations that have been reported, so that each validator is reported once per kind (R37).
     pub(super) accused: BTreeSet<(ValidatorIndex, EvidenceKind)>,
 
-    /// R19: the highest P by key, never lowered.
+    /// The highest prepared certificate by view and then height. It is never lowered (R19).
     pub(super) highest_prepared: Option<PreparedCertificate>,
-    /// The highest C by height that this replica holds, executed or not.
+    /// The commit certificate with the greatest height that this replica holds, even if its block
+    /// is not executed.
     pub(super) highest_commit: Option<CommitCertificate>,
-    /// The highest view of any C held (R7).
+    /// The highest view of any commit certificate that this replica holds (R7).
     pub(super) commit_view: Option<View>,
-    /// Certificates above the tip.
+    /// The commit certificates for blocks above the committed tip, by height.
     pub(super) decided: BTreeMap<Height, CommitCertificate>,
 
-    /// Blocks above the tip.
+    /// The uncommitted blocks that are in memory.
     pub(super) blocks: Blocks,
-    /// R44: one proposal of a higher view a primary, so that none takes another's place: of its highest
-    /// view, the lowest height, which is the one that R7 allows first.
+    /// Proposals for views that have not been entered yet. Each primary has one slot, so none can
+    /// displace another's proposal (R44). The slot holds the lowest height of that primary's
+    /// highest view, which R7 allows first.
     pub(super) early: BTreeMap<ValidatorIndex, Arc<Proposal>>,
-    /// Prepares and Commits.
+    /// The verified Prepare and Commit votes that this replica has received.
     pub(super) votes: Votes,
-    /// R59: those that nobody has verified yet.
+    /// The surplus votes whose signatures have not been verified yet (R59).
     pub(super) late: LateVotes,
-    /// Who wants which view.
+    /// Each validator's latest view change request, Suspect and Status.
     pub(super) asks: Asks,
 
-    /// R40: transactions for which primaries were suspected.
+    /// The transactions for whose censorship primaries were suspected (R40).
     pub(super) passed_over: PassedOver,
-    /// R41: what the views have committed.
+    /// The throughput of recent views, with which the current primary is compared (R41).
     pub(super) rates: Rates,
-    /// R60: how often primaries were suspected for their turnaround.
+    /// How often this replica has suspected a primary of proposing late (R60).
     pub(super) suspicions: Suspicions,
-    /// R31: how long a view may take.
+    /// The adaptive view timeout (R31).
     pub(super) timeout: Timeout,
-    /// The timers that go on from view to view.
+    /// The timers that keep running across view changes.
     pub(super) timers: Timers,
-    /// When the last block was proposed, for batching.
+    /// The time of this replica's last proposal, from which the wait for the next batch is measured.
     pub(super) proposed_at: Time,
-    /// Whether blocks in flight together pay.
+    /// The measurements that decide whether pipelining blocks is worthwhile.
     pub(super) overlap: Overlap,
-    /// R30: what was sent lately, and is not sent again so soon.
+    /// The times of recent messages, which rate-limit retransmissions and responses (R30).
     pub(super) sent: Sent,
 }
 
 impl EpochState {
-    /// An epoch that starts now, or is gone on with after a restart, at this committed tip.
+    /// Creates the state of an epoch that starts, or resumes after a restart, at the given committed tip.
     pub(super) fn new(
         now: Time,
         settings: &Settings,
@@ -130,7 +133,7 @@ impl EpochState {
         }
     }
 
-    /// The block on which view 0 starts.
+    /// Returns the block from which view 0 starts, which is the last block before the epoch.
     pub(super) const fn first_anchor(&self) -> Anchor {
         Anchor {
             kind: AnchorKind::Committed,
@@ -140,36 +143,37 @@ impl EpochState {
         }
     }
 
-    /// n, f and q.
+    /// Returns the size, fault tolerance and quorum size of the epoch's validator set.
     pub(super) fn quorum(&self) -> Quorum {
         self.context.set.quorum()
     }
 
-    /// Who leads a view.
+    /// Returns the primary (leader) of a view.
     pub(super) fn primary(&self, view: View) -> ValidatorIndex {
         self.context.set.primary(self.context.epoch, view)
     }
 
-    /// R45: the tip ended the epoch; nothing is built on it before the next one starts.
+    /// Returns whether the epoch's last block is committed. No block can follow it until the next
+    /// epoch starts (R45).
     pub(super) fn has_ended(&self) -> bool {
         self.ended_at == Some(self.tip.height)
     }
 
-    /// The blocks above the tip up to this one, ascending.
+    /// Returns the uncommitted blocks from the child of the tip up to `block`, in ascending order of height.
     ///
     /// # Errors
-    /// Where the way down breaks.
+    /// Fails if a block is missing, or if `block` does not descend from the tip.
     pub(super) fn path_to(&self, block: BlockHash) -> Result<Vec<SealedBlock>, Broken> {
         self.blocks.path_from((self.tip.height, self.tip.block), block)
     }
 
-    /// The highest view of which this replica holds a certificate (R18).
+    /// Returns the highest view of which this replica holds a prepared or commit certificate (R18).
     pub(super) fn certificate_view(&self) -> Option<View> {
         self.highest_prepared.as_ref().map(|p| p.vote.view).max(self.commit_view)
     }
 
-    /// R44: what a view settles when it is entered goes, but never the highest P. Gives the view's first
-    /// proposal, if that came early.
+    /// Discards the messages that entering `view` makes obsolete, but never the highest prepared
+    /// certificate (R44). Returns the view's first proposal if it arrived early.
     pub(super) fn enter(&mut self, view: View) -> Option<Arc<Proposal>> {
         self.votes.enter(view);
         self.asks.enter(view);
@@ -178,7 +182,8 @@ impl EpochState {
         first
     }
 
-    /// R42, R43: what a commit has settled goes, but for votes at the anchor's height (R17).
+    /// Discards the votes, certificates and blocks that a commit at `tip` makes obsolete (R42,
+    /// R43). Votes at the height of the view's anchor block are kept (R17).
     pub(super) fn forget(&mut self, tip: Height, anchor: Height) {
         self.decided.retain(|height, _| *height > tip);
         self.early.retain(|_, proposal| proposal.block.height() > tip);

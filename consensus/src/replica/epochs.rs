@@ -1,4 +1,4 @@
-//! From one validator set to the next (R45, R46).
+//! Epoch changes, in which a replica moves from one validator set to the next (R45, R46).
 
 use super::Replica;
 use super::effect::{Effect, OldEpoch, Peer};
@@ -8,12 +8,15 @@ use crate::message::{EpochContext, SealedBlock};
 use crate::record::{DurableState, Record};
 use quorate_types::{Epoch, Height, PublicKey, ValidatorIndex, View};
 
-/// Peers whose messages of another epoch are remembered as answered (R30).
+/// Maximum number of peers in other epochs that the replica tracks to rate-limit its responses (R30).
 pub(super) const PEERS_MAX: usize = 1024;
 
 impl Replica {
-    /// R45: the C of the last block of the epoch is durable; view, asks, P and timers start anew. With another key the replica
-    /// goes on by that one's record, and a loss that the last one had is none of it (R47).
+    /// Starts the next epoch, once the commit certificate of the previous epoch's last block is
+    /// durable. The view, view change requests, prepared certificate and timers are reset (R45).
+    ///
+    /// After a key rotation, the replica continues from the new key's vote log, `of_new_key`. A
+    /// lost vote log of the old key no longer prevents it from voting (R47).
     pub(super) fn on_epoch_started(
         &mut self,
         context: EpochContext,
@@ -41,18 +44,20 @@ impl Replica {
             None => self.resume_later_epoch(),
         }
         self.go_on_mistaken(before, has_new_key);
-        // R47: an answer in one epoch says nothing of what was signed in the next, perhaps before a restart.
+        // R47: responses from the previous epoch do not cover what this key signed in the new one
+        // before a restart.
         self.begin_recall();
         self.send_status();
     }
 
-    /// R14, R46: the record is ahead of the ledger, whose chain was lost. In the epoch before its own it goes on
-    /// by what it kept of that; in any other nothing is signed.
+    /// Starts from a vote log that is in a later epoch than the ledger, because the ledger was lost
+    /// (R14, R46). In the epoch just before the log's, the replica continues from the votes that
+    /// the log retains. In any earlier epoch, it signs nothing.
     pub(super) fn start_before_record(&mut self, mut durable: DurableState, bodies: Vec<SealedBlock>) {
         self.starts = self.starts.max(durable.starts.saturating_add(1));
         let epoch = self.epoch.context.epoch;
         match durable.previous.take().filter(|previous| previous.epoch == epoch) {
-            // R47: a loss is one of the key, whichever epoch it was found in.
+            // R47: a lost vote log disables the key, regardless of the epoch in which it was detected.
             Some(mut previous) => {
                 previous.lost |= durable.lost;
                 self.restore(*previous, bodies);
@@ -62,7 +67,7 @@ impl Replica {
         self.later = Some(Box::new(durable));
     }
 
-    /// What was signed in this epoch before its chain was lost.
+    /// Restores the votes that the replica signed in this epoch before it lost its ledger, if there are any.
     fn resume_later_epoch(&mut self) {
         let Some(durable) = self.later.take() else { return };
         let epoch = self.epoch.context.epoch;
@@ -74,8 +79,9 @@ impl Replica {
         }
     }
 
-    /// R46: whoever is behind is shown the C that ended its epoch; whoever is ahead is asked for blocks. One
-    /// answer a peer every `status_ms` (R30).
+    /// Handles a message from another epoch. A peer that is behind gets the commit certificate that
+    /// ended its epoch, and a peer that is ahead is asked for blocks (R46). Each peer gets at most
+    /// one response per `status_ms` (R30).
     pub(super) fn on_other_epoch(&mut self, peer: Peer, epoch: Epoch) {
         let (now, again_ms) = (self.now.time, self.settings.status_ms);
         self.epoch.sent.peers_helped.retain(|_, at| *at + again_ms > now);
@@ -115,17 +121,18 @@ impl Replica {
         had_seat && !is_needed && !mistaken!(self, KeepsOldKeys)
     }
 
-    /// R46: whoever signed the first C of this epoch holds the end of the one before durably (R45). Nobody needs a vote there
-    /// any more, so the keys that have no seat now may go, and what was signed there with those that have one.
+    /// Releases the previous epoch's votes and retired consensus keys, once the first block of this
+    /// epoch is committed (R46). Its signers all hold the previous epoch's end durably (R45), so
+    /// nobody needs another vote in that epoch.
     pub(super) fn release_old_epoch(&mut self) {
-        // While the record is of a later epoch, what it keeps of this one is still voted by.
+        // A vote log of a later epoch must keep its votes for this one, because the replica still uses them.
         if self.later.is_none() {
             self.persist(Record::Released);
         }
         self.out.push(Effect::ReleaseOldEpoch(OldEpoch::Key));
     }
 
-    /// R45: the block at the tip changed the set.
+    /// Ends the epoch after committing a block that changed the validator set, and stops voting in it (R45).
     pub(super) fn end_epoch(&mut self, height: Height) {
         self.epoch.ended_at = Some(height);
         self.view.timer.stop();

@@ -1,5 +1,5 @@
-//! Certificates and what follows from them: execution in order, the committed tip, forgetting (R8, R22, R36,
-//! R42, R43).
+//! Processes commit certificates: executes their blocks in order, advances the committed tip and
+//! discards obsolete data (R8, R22, R36, R42, R43).
 
 use super::blocks::{Broken, Execution};
 use super::effect::{Effect, Halt};
@@ -9,7 +9,7 @@ use quorate_types::certificate::PATH_HEADERS_MAX;
 use quorate_types::{BlockHash, CommitCertificate, Height};
 
 impl Replica {
-    /// A commit certificate, made here or verified (R34, R35).
+    /// Processes a commit certificate that this replica has assembled or verified (R34, R35).
     pub(super) fn on_certificate(&mut self, certificate: CommitCertificate) {
         let height = certificate.height;
         if certificate.epoch != self.epoch.context.epoch {
@@ -22,18 +22,19 @@ impl Replica {
         }
         if height <= self.epoch.tip.height {
             self.compare_with_own(&certificate);
-            // R26: for the anchor it may be the first of the view.
+            // R26: a certificate for the anchor block may be the first one of this view.
             self.withdraw_ask();
         } else {
             self.epoch.decided.entry(height).or_insert(certificate);
-            // The lowest are needed first; sync brings the others again.
+            // Keep the lowest, which are needed first. Catching up will deliver the others again.
             if self.epoch.decided.len() > DECIDED_MAX {
                 self.epoch.decided.pop_last();
             }
         }
     }
 
-    /// R36: a certificate at or below the own tip says what the own chain says.
+    /// Halts the replica if a certificate for an already committed height names a different block
+    /// or result (R36).
     fn compare_with_own(&mut self, certificate: &CommitCertificate) {
         let (height, other) = (certificate.height, certificate.block_hash);
         let Some((block, own)) = self.recent.get(&height).copied() else { return };
@@ -44,14 +45,15 @@ impl Replica {
         }
     }
 
-    /// A body that was asked for by its hash; nobody can slip in another.
+    /// Accepts a block that was requested by its hash. Blocks that were not requested are ignored.
     pub(super) fn on_block(&mut self, block: SealedBlock) {
         if block.height() > self.epoch.tip.height && self.epoch.blocks.is_fetching(block.hash()) {
             self.epoch.blocks.insert(&block);
         }
     }
 
-    /// A block from sync. Its certificate is for it, or for a descendant that came with it.
+    /// Accepts a committed block that was downloaded from a peer. Its certificate is for the block
+    /// itself or for a descendant.
     pub(super) fn on_certified(&mut self, block: SealedBlock, certificate: CommitCertificate) {
         let reach = self.epoch.tip.height.0 + self.settings.window + AHEAD_MAX;
         let in_reach = block.height() > self.epoch.tip.height && block.height().0 <= reach;
@@ -65,7 +67,7 @@ impl Replica {
         }
     }
 
-    /// Executes and commits whatever is certified, in ascending height.
+    /// Executes and commits all blocks that have a commit certificate, in ascending order of height.
     pub(super) fn decide(&mut self) {
         while self.halted.is_none() {
             let Some(certificate) = self.epoch.decided.values().next().cloned() else { return };
@@ -75,10 +77,11 @@ impl Replica {
         }
     }
 
-    /// Commits the block above the tip on the way to the lowest certificate; false if something is missing.
+    /// Commits the next block on the path to the lowest certificate. Returns `false` if the block
+    /// or its execution result is not available yet, or if the replica has halted.
     fn decide_first(&mut self, certificate: &CommitCertificate) -> bool {
         let path = match self.epoch.path_to(certificate.block_hash) {
-            // The blocks between have certificates of their own, nearer than this.
+            // The path is too long for a proof. The blocks on it have closer certificates, so fetch those.
             Ok(path) if path.len() > 1 + PATH_HEADERS_MAX => {
                 self.fetch_decided(certificate.block_hash, certificate);
                 return false;
@@ -166,7 +169,8 @@ impl Replica {
         }
     }
 
-    /// R8: the certificate overrides the accepted chain, if that does not go on from the new tip.
+    /// Drops the accepted blocks of this view if they do not extend the new tip, because a commit
+    /// certificate overrides them (R8).
     fn drop_overridden(&mut self) {
         let (height, hash) = (self.epoch.tip.height, self.epoch.tip.block);
         let Some((last, block)) = self.view.chain.last_key_value().map(|(h, b)| (*h, *b)) else { return };
@@ -181,11 +185,11 @@ impl Replica {
         }
     }
 
-    /// R42, R43: what a commit has settled goes.
+    /// Discards the votes and blocks that a commit at height `tip` makes obsolete (R42, R43).
     fn forget(&mut self, tip: Height) {
         self.view.forget(tip);
         self.epoch.forget(tip, self.view.anchor.height);
-        // Votes of a disk that has stopped answering do not pile up.
+        // Prevent withheld votes from accumulating if the disk has stopped responding.
         let oldest = self.recent.first_key_value().map(|(height, _)| *height);
         self.view.withheld.retain(|(_, m)| m.vote().is_none_or(|(_, height, _)| Some(height) >= oldest));
     }

@@ -1,11 +1,13 @@
-//! A primary that is about to stop, or that may not propose after a crash, gives its view up, so that nobody waits for a time-out (R58).
+//! Lets a primary give up its view, so that the others need not wait for a timeout (R58). It does
+//! so before a planned shutdown, or if it may not propose after a crash.
 
 use super::{Effect, Input, Phase, Replica};
 use crate::message::{Signed, Suspect, Unsigned};
 use crate::time::Now;
 use quorate_types::TransactionId;
 
-/// What a primary's Suspect names to give up its view. Programs that do not know of this count it as any other.
+/// The transaction id in the Suspect message with which a primary gives up its view. Older releases
+/// count this message as an ordinary Suspect.
 const NO_TRANSACTION: TransactionId = TransactionId([0; 32]);
 
 impl Replica {
@@ -45,7 +47,8 @@ impl Replica {
             (suspect.signer, view, transaction) == (self.primary(), self.view.number, NO_TRANSACTION);
     }
 
-    /// As if the timer had expired, which the primary could bring about anyway.
+    /// Requests the next view if the primary has given up this one. This is safe, because the
+    /// primary could cause the same request by letting the timer expire.
     pub(super) fn follow_hand_over(&mut self) {
         if self.view.is_given_up && self.view.phase == Phase::Normal {
             self.on_timeout();

@@ -1,14 +1,15 @@
-//! Votes that come when they decide nothing any more stay unverified until somebody needs them (R59).
+//! Defers the signature verification of votes that can no longer affect the outcome (R59).
 //!
-//! Of the n − 1 votes that a replica gets in each phase, n − q come after its certificate. They are good for two things only: as the
-//! newest thing that their signer signed (R42), and as half of a proof that it voted twice (R37).
+//! Of the n − 1 votes that a replica receives in each phase, n − q arrive after it has formed the
+//! certificate. They matter only as the newest message that their signer has signed (R42), or as
+//! half of the evidence of double signing (R37).
 
 use super::Replica;
 use crate::message::Message;
 use quorate_types::{Height, ValidatorIndex, View};
 use std::collections::BTreeMap;
 
-/// Which vote of a validator: an honest one casts one for each.
+/// The kind, view and height of a vote. An honest validator casts at most one vote for each slot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Slot {
     is_commit: bool,
@@ -17,7 +18,7 @@ struct Slot {
 }
 
 impl Slot {
-    /// With the signer; `None` for what is no vote.
+    /// Returns the signer and the slot of a vote, or `None` if the message is not a vote.
     const fn of(message: &Message) -> Option<(ValidatorIndex, Self)> {
         let (signer, is_commit, view, height) = match message {
             Message::Prepare(vote) => (vote.signer, false, vote.payload.view, vote.payload.height),
@@ -28,12 +29,13 @@ impl Slot {
     }
 }
 
-/// Bounded by validators × 2 × (heights of the window + 1).
+/// The unverified surplus votes, by signer. There are at most validators × 2 × (window + 1) of them.
 #[derive(Debug, Default)]
 pub(super) struct LateVotes(BTreeMap<ValidatorIndex, BTreeMap<Slot, Message>>);
 
 impl LateVotes {
-    /// Of a signer's votes those stay that are of this view and above the tip, and the newest of each kind.
+    /// Stores an unverified vote. Of its signer's votes, keeps only those of the current view above
+    /// the tip, and the newest of each kind.
     fn keep(&mut self, signer: ValidatorIndex, (slot, vote): (Slot, Message), (view, tip): (View, Height)) {
         let kept = self.0.entry(signer).or_default();
         kept.insert(slot, vote);
@@ -41,7 +43,7 @@ impl LateVotes {
         kept.retain(|slot, _| slot.view == view && slot.height > tip || newest.contains(&Some(*slot)));
     }
 
-    /// Whose Prepares were set aside for a height of a view.
+    /// Returns the validators whose Prepare votes for this view and height are stored unverified.
     pub(super) fn prepares(&self, view: View, height: Height) -> impl Iterator<Item = ValidatorIndex> {
         let slot = Slot { is_commit: false, view, height };
         self.0.iter().filter(move |(_, kept)| kept.contains_key(&slot)).map(|(signer, _)| *signer)
@@ -68,7 +70,7 @@ impl Replica {
         let is_usual = signer == sender
             && self.epoch.context.set.get(signer).is_some()
             && (vote.epoch(), slot.view) == (self.epoch(), view)
-            // R17: there a vote counts even below the tip.
+            // R17: at the anchor's height, a vote counts even if that height is committed.
             && slot.height != self.view.anchor.height
             && slot.height.0 <= tip.0 + self.settings.window;
         let quorum = self.q() - usize::from(mistaken!(self, SetsNeededVoteAside));

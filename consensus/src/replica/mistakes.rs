@@ -109,7 +109,8 @@ pub enum Mistake {
     SetsNeededVoteAside,
 }
 
-/// Whether a test build makes this mistake; `false` in every other build.
+/// Evaluates to whether a test has injected the given bug. It is always `false` without the
+/// `mistakes` feature.
 macro_rules! mistaken {
     ($replica:expr, $mistake:ident) => {{
         #[cfg(feature = "mistakes")]
@@ -122,23 +123,25 @@ macro_rules! mistaken {
 
 #[cfg(not(feature = "mistakes"))]
 impl super::Replica {
-    /// A ViewChange leaves out no P.
+    /// Returns `false`, because without injected bugs a ViewChange never omits its prepared certificate.
     pub(super) fn forgets(&self, _: &quorate_types::PreparedCertificate) -> bool {
         false
     }
 
-    /// R9: every Prepare waits for its ancestors.
+    /// Returns `false`, because without injected bugs every Prepare waits until its block's
+    /// ancestors are durable (R9).
     pub(super) fn leaves_without_parent(&self, _: &Withheld) -> bool {
         false
     }
 
-    /// R5: nothing is accepted without its parent.
+    /// Does nothing, because without injected bugs no block is accepted before its parent (R5).
     pub(super) fn accept_without_parent(&mut self) {}
 
-    /// Nothing goes on into an epoch.
+    /// Does nothing, because there are no injected bugs to carry into the next epoch.
     pub(super) fn go_on_mistaken(&mut self, _: super::EpochState, _: bool) {}
 
-    /// R46: a new key votes from its epoch's first block on.
+    /// Returns `false`, because without injected bugs a new key votes from the first block of its
+    /// epoch (R46).
     pub(super) fn waits_with_new_key(&self) -> bool {
         false
     }
@@ -169,7 +172,7 @@ impl super::Replica {
         }
     }
 
-    /// Goes on making its mistakes in an epoch that has begun after `last`, perhaps with a new key.
+    /// Carries the injected bugs from the epoch `last` into the one that has just started.
     pub(super) fn go_on_mistaken(&mut self, last: super::EpochState, has_new_key: bool) {
         self.mistakes.iter().for_each(|mistake| self.epoch.make(*mistake));
         if mistaken!(self, OldEpochViewCounts) {
@@ -181,12 +184,13 @@ impl super::Replica {
         self.epoch.has_new_key = has_new_key;
     }
 
-    /// Whether a new key leaves the first C of its epoch to the others.
+    /// Returns whether an injected bug stops a new key from voting for the first block of its epoch.
     pub(super) fn waits_with_new_key(&self) -> bool {
         self.epoch.has_new_key && self.is_opening() && self.mistakes.contains(&Mistake::NewKeyWaits)
     }
 
-    /// Whether a ViewChange leaves out this P: any, or one whose own Commit still waits for the disk.
+    /// Returns whether an injected bug omits this prepared certificate from a ViewChange, either
+    /// always or because its Commit vote is not durable yet.
     pub(super) fn forgets(&self, prepared: &PreparedCertificate) -> bool {
         let key = (prepared.vote.view, prepared.vote.height, prepared.vote.block);
         let withheld = |(_, message): &(_, Withheld)| {
@@ -196,15 +200,16 @@ impl super::Replica {
             || self.mistakes.contains(&Mistake::KeepsWithheldVotes) && self.view.withheld.iter().any(withheld)
     }
 
-    /// Whether it is a Prepare that waits for no more than its own body.
+    /// Returns whether an injected bug lets this Prepare be sent once its own block is durable,
+    /// without its ancestors.
     pub(super) fn leaves_without_parent(&self, message: &Withheld) -> bool {
         let Withheld::Prepare(vote) = message else { return false };
         let stored = self.epoch.blocks.get(vote.block).is_some_and(|entry| entry.stored == Asked::Answer(()));
         stored && self.mistakes.contains(&Mistake::PrepareWithoutParent)
     }
 
-    /// Accepts what this view's primary proposes above a hole, or on another block than the accepted one, and
-    /// executes it once its parent is.
+    /// Implements the injected bug that accepts a proposal whose parent is missing or is not the
+    /// accepted block. The proposal is executed once its parent has been.
     pub(super) fn accept_without_parent(&mut self) {
         if !self.mistakes.contains(&Mistake::PrepareWithoutParent) {
             return;
@@ -215,7 +220,7 @@ impl super::Replica {
         let open = proposed.filter(|(height, p)| {
             let voted =
                 self.view.own_prepares.contains_key(height) || self.view.own_commits.contains_key(height);
-            // What is proposed on the accepted block is validated first.
+            // A proposal that extends the accepted block is still validated first.
             let in_order = parent == Some(p.block.header().parent);
             p.view == self.view.number && !voted && !in_order && self.within_window(*height)
         });
@@ -237,7 +242,7 @@ impl super::Replica {
         ready.into_iter().for_each(|block| self.store_and_execute(block));
     }
 
-    /// The anchor as the mistakes have it, if there is one that concerns it.
+    /// Returns the wrong anchor block that an injected bug selects, or `None` if no such bug is injected.
     pub(super) fn mistaken_anchor(&self, contents: &NewViewContents) -> Option<Anchor> {
         let claims = contents.view_changes.iter().map(|signed| &signed.payload);
         if self.mistakes.contains(&Mistake::AnchorNotRecomputed) {
@@ -256,7 +261,7 @@ impl super::Replica {
 
 #[cfg(feature = "mistakes")]
 impl super::EpochState {
-    /// Mistakes that are made in one of its tables.
+    /// Injects a bug into the epoch's tables, if it concerns one of them.
     fn make(&mut self, mistake: Mistake) {
         match mistake {
             Mistake::AskBeatsViewChange => self.asks.ask_beats_view_change = true,
@@ -269,7 +274,8 @@ impl super::EpochState {
 }
 
 #[cfg(feature = "mistakes")]
-/// What a NewView's certificate says, whatever its claims are.
+/// Returns the anchor block that a NewView's certificate names, without checking it against the
+/// ViewChange claims.
 fn believed_anchor(contents: &NewViewContents) -> Option<Anchor> {
     match &contents.key {
         KeyCertificate::EpochStart => contents.anchor(),

@@ -91,9 +91,10 @@ use view_state::ViewState;
 
 /// The number of heights beyond the window for which a replica buffers proposals, votes and downloaded blocks.
 pub const AHEAD_MAX: u64 = 16;
-/// Committed heights whose hash and result are remembered, for anchors below the tip (R17, R36).
+/// Maximum number of recently committed blocks whose hash and result are kept, for views that start
+/// below the tip (R17, R36).
 const RECENT_MAX: usize = 128;
-/// Certificates above the tip that wait for their blocks.
+/// Maximum number of commit certificates above the tip that wait for their blocks.
 const DECIDED_MAX: usize = 256;
 
 /// The configuration with which a [`Replica`] starts.
@@ -141,10 +142,10 @@ impl Config {
     }
 }
 
-/// What no epoch changes of a [`Config`]; each field is explained there. The validators may (R52).
+/// The fields of a [`Config`] that do not depend on the epoch. A governance proposal can change them (R52).
 #[derive(Clone, Debug)]
 struct Settings {
-    /// The version of the rules by which the tip's children are made.
+    /// The protocol version of the block that follows the tip.
     rules: u16,
     window: u64,
     timeout_base_ms: u64,
@@ -207,53 +208,54 @@ pub enum Phase {
 /// effects. The [crate documentation](crate) has an example.
 #[derive(Debug)]
 pub struct Replica {
-    /// What it was told at start, or the validators have decided since.
+    /// The current settings, as given at startup or changed since by a governance proposal.
     settings: Settings,
-    /// What they decide in blocks above the tip.
+    /// The settings that uncommitted blocks will put into effect, by block hash.
     decisions: BTreeMap<BlockHash, Settings>,
-    /// What lives as long as an epoch.
+    /// The state that is replaced when the next epoch starts.
     epoch: EpochState,
-    /// What lives as long as a view.
+    /// The state that is replaced when another view is entered.
     view: ViewState,
 
-    /// The time of the present step.
+    /// The time that the driver passed to the current step.
     now: Now,
-    /// What is to be done after the present step.
+    /// The effects that the current step will return to the driver.
     out: Vec<Effect>,
 
-    /// Hash and result of the last committed heights.
+    /// The hash and the execution result of recently committed blocks, by height.
     recent: BTreeMap<Height, (BlockHash, ResultHash)>,
-    /// Which transactions wait (R32).
+    /// The latest summary of the transactions that are waiting in the mempool (R32).
     pending: Pending,
-    /// The block for whose child nothing was left in the pool; what waits may be in the blocks in flight.
+    /// The block for whose child the mempool has no transactions left. Those that are still pending
+    /// may be in uncommitted blocks.
     nothing_on: Option<BlockHash>,
 
     /// The network's round trip to a quorum in milliseconds, as far as the driver has measured it.
     round_trip_ms: u64,
-    /// The primary from which the driver's transport receives nothing.
+    /// The primary that the driver has reported as unreachable, if any.
     unreachable: Option<ValidatorIndex>,
 
-    /// R36: why nothing is signed any more.
+    /// The reason why the replica has halted and no longer votes, if it has (R36).
     halted: Option<Halt>,
-    /// R47: whether others have shown that the vote record is not whole.
+    /// Whether a peer has shown that this key's vote log is incomplete (R47).
     has_lost_record: bool,
-    /// R14: the durable record of an epoch that the ledger has not reached yet.
+    /// The state of the vote log, if it belongs to an epoch that the ledger has not reached yet (R14).
     later: Option<Box<DurableState>>,
-    /// How often the replica has started.
+    /// The number of times that the replica has started.
     starts: u64,
-    /// The record of this start, before which no ask leaves (R26).
+    /// The vote log record of this start. No Ask message is sent until it is durable (R26).
     start_record: PersistId,
-    /// Counts the own asks of this start (R26).
+    /// The sequence number of this replica's next Ask message, counted from the latest start (R26).
     next_ask_sequence: u64,
 
-    /// The last record given to the disk.
+    /// The id of the last vote log record that the driver was asked to write.
     last_persist: PersistId,
-    /// Up to here all records are durable.
+    /// The id up to which the driver has confirmed all vote log records as durable.
     persisted: PersistId,
-    /// Rules that are broken on purpose.
+    /// The bugs that a test has injected.
     #[cfg(feature = "mistakes")]
     mistakes: BTreeSet<Mistake>,
-    /// A wrong threshold for R60.
+    /// An injected wrong number of slow probes after which the primary is suspected (R60).
     #[cfg(feature = "mistakes")]
     slow_probes_needed: Option<u32>,
 }
@@ -313,13 +315,13 @@ impl Replica {
 
     fn on_message(&mut self, message: Verified<Message>) {
         let message = message.into_inner();
-        // Verified against the epoch that has just ended, or one that has not begun here.
+        // The message was verified against an epoch that has just ended, or has not started here yet.
         if message.epoch() != self.epoch.context.epoch {
             return;
         }
         self.see(&message);
         self.notice_loss();
-        // What others may pass on says nothing of the primary's health.
+        // A message that others may relay does not show that the primary is alive.
         if message.is_first_hand() && message.signer(&self.epoch.context) == Some(self.primary()) {
             self.view.primary_heard_at = self.now.time;
         }
@@ -338,7 +340,7 @@ impl Replica {
         }
     }
 
-    /// Everything that has become possible, in the order in which one thing enables the next.
+    /// Takes every protocol action that has become possible, in an order in which each can enable the next.
     fn advance(&mut self) {
         self.decide();
         self.measure();
@@ -364,19 +366,20 @@ impl Replica {
         }
     }
 
-    /// Whether this replica signs anything that counts: it has a seat, has not halted, and its record is
-    /// known to be whole (R36, R47).
+    /// Returns whether this replica may sign proposals, votes and view changes. It must be a
+    /// validator that has not halted, and its vote log must be confirmed as complete (R36, R47).
     fn may_sign(&self) -> bool {
         self.epoch.me.is_some() && self.halted.is_none() && self.epoch.recalling.is_none()
     }
 
-    /// Whether it votes: it may sign, is Normal in its view, and its epoch goes on (R45).
+    /// Returns whether this replica currently votes. It must be allowed to sign, must not be
+    /// changing views, and its epoch must not have ended (R45).
     fn votes_now(&self) -> bool {
         let normal = self.view.phase == Phase::Normal || mistaken!(self, VotesAfterViewChange);
         self.may_sign() && normal && !self.epoch.has_ended() && !self.waits_with_new_key()
     }
 
-    /// q of the epoch's set.
+    /// Returns the quorum size of the current validator set.
     fn q(&self) -> usize {
         if mistaken!(self, QuorumOf2f) {
             return 2 * self.epoch.quorum().f();
@@ -387,7 +390,7 @@ impl Replica {
         self.epoch.quorum().q()
     }
 
-    /// R37: once for each validator and kind.
+    /// Reports evidence of equivocation to the driver, once for each validator and kind of message (R37).
     fn accuse(&mut self, evidence: Evidence) {
         if self.epoch.accused.insert((evidence.accused(), evidence.kind())) {
             self.out.push(Effect::Evidence(evidence));

@@ -1,4 +1,4 @@
-//! NewView: made by the new primary, entered by all, and the anchor on which the view starts (R12, R16, R17,
+//! Creates and processes NewView messages, and starts a view from its anchor block (R12, R16, R17,
 //! R19–R25, R29; PBFT §4.4).
 
 use super::blocks::{Asked, Broken};
@@ -19,7 +19,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 impl Replica {
-    /// With q ViewChanges for the own target, its primary signs a NewView, once.
+    /// Signs a NewView once, if this replica is the primary of its target view and holds a quorum
+    /// of ViewChange messages for it.
     pub(super) fn make_new_view(&mut self) {
         let Phase::Changing { target } = self.view.phase else { return };
         let mine = Some(self.epoch.primary(target)) == self.epoch.me;
@@ -36,7 +37,8 @@ impl Replica {
         self.out.push(Effect::Sign(Unsigned::NewView(contents)));
     }
 
-    /// R29: a valid NewView above the own view and not below the own target is entered, asked for or not.
+    /// Enters the view of a valid NewView, even if this replica did not request it. The view must
+    /// be above the current one, and not below the replica's target view (R29).
     pub(super) fn on_new_view(&mut self, new_view: Arc<NewView>) {
         let view = new_view.contents.view;
         if view == self.view.number {
@@ -50,7 +52,8 @@ impl Replica {
         if view < self.view.number || below_target || self.halted.is_some() || self.epoch.has_ended() {
             return;
         }
-        // R47: a view entered meanwhile would become the record that the next start measures answers by.
+        // R47: entering a view now would write it to the vote log, and hide a loss from the next
+        // start's check.
         if self.epoch.recalling.is_some() {
             return;
         }
@@ -60,10 +63,10 @@ impl Replica {
     fn enter(&mut self, new_view: Arc<NewView>) {
         let Some(anchor) = self.anchor_of(&new_view) else { return };
         let (number, now) = (new_view.contents.view, self.now.time);
-        // R12: durable before the first vote in the view, as every vote's record comes after this one.
+        // R12: this is durable before the first vote in the view, because every vote's record follows it.
         let record = self.persist(Record::Entered(Arc::clone(&new_view)));
         self.epoch.rates.add(&self.view.rate);
-        // R13: nothing of the old view leaves any more, but for an ask that is still above the view (R26).
+        // R13: no withheld message of the old view is sent, except an Ask for a still higher view (R26).
         self.view = ViewState {
             new_view: Some((Arc::clone(&new_view), record)),
             own_ask: self.view.own_ask.and_then(|ask| ask.brought_into(number, anchor)),
@@ -78,11 +81,12 @@ impl Replica {
         self.adopt_certificates(&new_view);
         self.drop_off_anchor();
         self.meet_anchor();
-        // R26, R35: its commits may have come before it.
+        // R26, R35: the view's commits may have arrived before its NewView.
         self.withdraw_ask();
     }
 
-    /// R19, R25: the block on which a view starts, recomputed, not believed.
+    /// Computes the block from which a view starts from the ViewChange claims, without trusting the
+    /// primary (R19, R25).
     pub(super) fn anchor_of(&self, new_view: &NewView) -> Option<Anchor> {
         #[cfg(feature = "mistakes")]
         if let Some(anchor) = self.mistaken_anchor(&new_view.contents) {
@@ -91,7 +95,7 @@ impl Replica {
         new_view.contents.anchor()
     }
 
-    /// R21: first adopt its highest C.
+    /// Processes the commit certificates in a NewView, which must happen before voting in its view (R21).
     pub(super) fn adopt_certificates(&mut self, new_view: &NewView) {
         let above =
             |c: &CommitCertificate| c.height > self.view.anchor.height && mistaken!(self, NoHeightFloor);
@@ -103,20 +107,24 @@ impl Replica {
         }
     }
 
-    /// Whether the own committed chain has another block at the anchor's height.
+    /// Returns whether this replica has committed a different block at the height of the view's anchor block.
     pub(super) fn is_off_anchor(&self) -> bool {
         self.recent.get(&self.view.anchor.height).is_some_and(|(own, _)| *own != self.view.anchor.block)
     }
 
-    /// Whether that is a fault (R36). A view's anchor extends whatever was committed in lower views. But a
-    /// certificate of this view or a higher one may rest on a later anchor, which need not extend a prepared
-    /// one of this view: whoever enters a view late, or lingers in one, may see that without any fault.
+    /// Returns whether a conflict between the view's anchor block and the committed chain is a fault (R36).
+    ///
+    /// An anchor extends everything that was committed in lower views. But a certificate of this
+    /// view or a higher one may rest on a later anchor, which need not extend a prepared anchor of
+    /// this view. A replica that enters a view late or stays in it too long can therefore see a
+    /// conflict without any fault.
     fn must_extend_own_chain(&self) -> bool {
         self.view.anchor.kind == AnchorKind::Committed || self.epoch.commit_view < Some(self.view.number)
     }
 
-    /// R23: what is not on the way to the anchor is given up, but for bodies that were prepared (R43). Their
-    /// executions are keyed by block hash; the ledger drops them with the next commit.
+    /// Drops the uncommitted blocks that lead neither to the view's anchor nor to a commit
+    /// certificate (R23). Prepared blocks keep their bodies (R43). Execution results are keyed by
+    /// block hash, and the ledger drops them at the next commit.
     fn drop_off_anchor(&mut self) {
         let mut keep = BTreeSet::new();
         for hash in self.epoch.decided.values().map(|c| c.block_hash).chain([self.view.anchor.block]) {
@@ -131,7 +139,8 @@ impl Replica {
         }
     }
 
-    /// R17, R36: the own tip at or above the anchor.
+    /// Handles a view whose anchor block is at or below the committed tip. Halts if the chains
+    /// conflict (R36), and otherwise broadcasts the highest commit certificate (R17).
     fn meet_anchor(&mut self) {
         let height = self.view.anchor.height;
         if height > self.epoch.tip.height {
@@ -148,15 +157,16 @@ impl Replica {
         }
     }
 
-    /// R9, R20: a prepared anchor is an implicit proposal; it is prepared again once its ancestors are here
-    /// and executed.
+    /// Treats an anchor block that is only prepared as an implicit proposal, and prepares it again
+    /// once its ancestors are available and executed (R9, R20).
     pub(super) fn adopt_anchor(&mut self) {
         let anchor = self.view.anchor;
         if anchor.kind == AnchorKind::Committed || self.view.chain.contains_key(&anchor.height) {
             return;
         }
         if anchor.height <= self.epoch.tip.height {
-            // R17: the own result is known, so it is voted on again; else the own C was offered.
+            // R17: vote for it again if its result is known. Otherwise, the certificate has already
+            // been offered.
             if self.recent.get(&anchor.height).is_some_and(|(own, _)| *own == anchor.block) {
                 self.view.chain.insert(anchor.height, anchor.block);
                 self.cast_prepare(anchor.height, anchor.block);
@@ -166,8 +176,9 @@ impl Replica {
         match self.epoch.path_to(anchor.block) {
             Ok(path) => self.adopt_path(&path),
             Err(Broken::Missing(hash)) => {
-                // R21: its highest C first; the anchor is no further above that than a window (R7). Blocks with
-                // certificates come many at a time, bodies one by one from above.
+                // R21: reach the highest commit certificate first. The anchor is at most one window
+                // above it (R7). Certified blocks are downloaded many at a time, but bodies only
+                // one by one from the top.
                 let far = anchor.height.0 > self.epoch.tip.height.0 + self.settings.window;
                 if far && !self.epoch.decided.is_empty() {
                     return;
@@ -177,7 +188,7 @@ impl Replica {
                 }
             }
             Err(Broken::Fork { height, other }) => {
-                // R36, unless a certificate that is still to be executed says the same.
+                // R36: halt, unless a pending certificate will reveal the same conflict when it is executed.
                 if self.epoch.decided.is_empty() && self.must_extend_own_chain() {
                     self.halt(Halt::Chain {
                         height,
@@ -190,7 +201,9 @@ impl Replica {
         }
     }
 
-    /// R20: checks hash and result chain only; an honest part of a quorum has checked the rest.
+    /// Executes the ancestors of a prepared anchor block, and then accepts the anchor. Only the
+    /// hash chain and the results are checked, because the honest members of a quorum have
+    /// validated the rest (R20).
     fn adopt_path(&mut self, path: &[SealedBlock]) {
         let mut parent = (self.epoch.tip.height, self.epoch.tip.block, self.epoch.tip.result);
         for block in path {
@@ -205,7 +218,7 @@ impl Replica {
                     entry.valid = Asked::Answer(true);
                 }
                 self.accept_block(block);
-                // R14: after a restart, on along the votes that were cast above it.
+                // R14: after a restart, continue along the votes that were cast above the anchor.
                 self.resume_chain((block.height(), block.hash()));
                 return;
             }
@@ -216,7 +229,8 @@ impl Replica {
     }
 }
 
-/// R24: the claims of q, and only the certificates for the maximum key and the highest C.
+/// Builds a NewView from a quorum of ViewChange messages. It includes all their claims, but only
+/// the highest certificate by view and height and the highest commit certificate (R24).
 pub(super) fn new_view_contents(view: View, view_changes: &[Arc<ViewChange>]) -> Option<NewViewContents> {
     let highest = Highest::of(view_changes.iter().map(|v| &v.claims.payload))?;
     let key = highest.key;

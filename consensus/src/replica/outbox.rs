@@ -1,4 +1,4 @@
-//! What waits for the disk before it leaves: persist, then send (R9–R13).
+//! Withholds outgoing messages until their vote log records are durable (R9–R13).
 
 use super::Replica;
 use super::effect::{Effect, Halt};
@@ -8,7 +8,7 @@ use quorate_types::certificate::{CommitVote, PrepareVote};
 use quorate_types::{BlockHash, Height, View};
 use std::sync::Arc;
 
-/// A message that waits until the records that it rests on are durable.
+/// An outgoing message that waits until the vote log records that it depends on are durable.
 #[derive(Clone, Debug)]
 pub(super) enum Withheld {
     Prepare(PrepareVote),
@@ -19,7 +19,7 @@ pub(super) enum Withheld {
 }
 
 impl Withheld {
-    /// What it votes for, if it is a vote.
+    /// Returns the view, height and block of a Prepare or Commit vote, or `None` for any other message.
     pub(super) const fn vote(&self) -> Option<(View, Height, BlockHash)> {
         match self {
             Self::Prepare(vote) => Some((vote.view, vote.height, vote.block)),
@@ -29,7 +29,7 @@ impl Withheld {
     }
 }
 
-/// An own vote of the current view, and whether it has left.
+/// A vote of this replica in the current view, and whether it has been sent.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Cast<T> {
     pub(super) vote: T,
@@ -59,7 +59,7 @@ impl Replica {
         }
     }
 
-    /// Sends what has become durable (R10–R13).
+    /// Sends the withheld messages whose records and blocks have become durable (R10–R13).
     pub(super) fn release(&mut self) {
         if self.view.withheld.is_empty() {
             return;
@@ -92,8 +92,8 @@ impl Replica {
         }
     }
 
-    /// R9, R13, R47b: a vote waits for the bodies from the tip up to its block, and leaves only in the view
-    /// that it is for; everything else waits only for its record.
+    /// Returns whether a message whose record is durable may be sent. A vote also needs all blocks
+    /// from the tip up to its own to be durable, and is sent only in its own view (R9, R13, R47b).
     fn may_leave(&self, message: &Withheld) -> bool {
         let Some((view, height, block)) = message.vote() else { return true };
         let in_view = self.votes_now() && view == self.view.number;
@@ -101,7 +101,7 @@ impl Replica {
         (in_view || mistaken!(self, KeepsWithheldVotes)) && stored
     }
 
-    /// Whether a block is committed, or durable with all its ancestors down to the own tip.
+    /// Returns whether a block is committed, or is durable with all its ancestors down to the committed tip.
     pub(super) fn is_stored(&self, height: Height, block: BlockHash) -> bool {
         if height <= self.epoch.tip.height {
             return self.recent.get(&height).is_some_and(|(own, _)| *own == block);

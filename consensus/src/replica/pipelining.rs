@@ -1,10 +1,11 @@
-//! Whether blocks that are not full should be in flight together.
+//! Decides whether the primary should propose a non-full block while an earlier one is still uncommitted.
 //!
-//! Where a commit waits for the wire, a second block costs the first nothing, and its transactions wait less. Where it waits for the
-//! processor, both take twice as long. Between distant validators, the measured round trip tells the two apart. Otherwise the
-//! primary tries it, and looks at what its commits take.
+//! If the network limits a commit, a second block does not delay the first, and its transactions
+//! wait less. If the CPU limits it, both blocks take twice as long. For distant validators, the
+//! measured round trip distinguishes the two cases. Otherwise, the primary tries pipelining and
+//! measures its commit latency.
 
-/// From this round trip on, validators count as distant, in milliseconds.
+/// The round trip time from which validators count as distant, in milliseconds.
 const DISTANT_MS: u64 = 4;
 
 /// Returns the time between two proposals if the validators are distant.
@@ -17,22 +18,23 @@ pub(super) fn distant_wait_ms(latency_ms: u64, round_trip_ms: u64, window: u64) 
     (round_trip_ms >= DISTANT_MS).then(|| spread_ms.max(latency_ms.saturating_sub(wire_ms) / 2))
 }
 
-/// Commits for which blocks go one by one, once overlapping has cost more than it saves; then it is tried again.
+/// The number of commits for which pipelining is suspended after it has increased latency.
 const ONE_BY_ONE_FOR: u32 = 64;
 
-/// What the last commits have shown.
+/// The recent commit latencies from which the primary decides whether to pipeline blocks.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Overlap {
-    /// What the last block took that was in flight alone.
+    /// The commit latency of the last block that was in flight alone, in milliseconds.
     alone_ms: Option<u64>,
     /// Whether the next block to be committed was in flight with its parent.
     has_followed: bool,
-    /// Commits until it is tried again.
+    /// The number of commits until pipelining is tried again, or 0 if it is active.
     held_for: u32,
 }
 
 impl Overlap {
-    /// A block was committed so long after it was accepted; `is_followed`: its child is in flight.
+    /// Records the latency from a block's acceptance to its commit. `is_followed` is whether its
+    /// child is already in flight.
     pub(super) fn committed(&mut self, latency_ms: u64, is_followed: bool) {
         self.held_for = self.held_for.saturating_sub(1);
         let was_alone = !self.has_followed && !is_followed;
@@ -40,13 +42,15 @@ impl Overlap {
         if was_alone {
             self.alone_ms = Some(latency_ms);
         } else if self.alone_ms.is_none_or(|alone_ms| latency_ms > alone_ms + alone_ms / 5) {
-            // With two in flight a transaction waits for a quarter of a commit instead of a half: a fifth more undoes that.
+            // With two blocks in flight, a transaction waits for a quarter of a commit instead of
+            // half. A commit that takes a fifth longer cancels that gain.
             self.held_for = ONE_BY_ONE_FOR;
         }
     }
 
-    /// How long a batch waits behind a block in flight, if the last commit took so long: half of that, so that two or three are in
-    /// flight; or until the commit, unless that is long overdue.
+    /// Returns how long a non-full batch waits behind an uncommitted block, given the last commit
+    /// latency. With pipelining, it is half that latency, which keeps two or three blocks in
+    /// flight. Otherwise, the batch waits for the commit, for at most four times the latency.
     pub(super) const fn wait_ms(self, latency_ms: u64) -> u64 {
         if self.held_for == 0 { latency_ms / 2 } else { latency_ms.saturating_mul(4) }
     }

@@ -1,4 +1,5 @@
-//! The normal case: accept, prepare, commit (R4–R11, R15–R17; PBFT §4.2).
+//! PBFT's normal case, in which a replica accepts a proposal and sends its Prepare and Commit votes
+//! (R4–R11, R15–R17; PBFT §4.2).
 
 use super::blocks::{Asked, Execution};
 use super::effect::Effect;
@@ -12,7 +13,7 @@ use quorate_types::certificate::{CommitVote, PrepareVote};
 use quorate_types::{BlockHash, Height, PreparedCertificate, ResultHash, TimestampMs};
 use std::sync::Arc;
 
-/// A block that another may be built on: height, hash, time and the own result.
+/// A block that the next proposal can extend, with the execution result that this replica obtained for it.
 pub(super) struct Parent {
     pub(super) height: Height,
     pub(super) block: BlockHash,
@@ -21,7 +22,8 @@ pub(super) struct Parent {
 }
 
 impl Replica {
-    /// Whether something for this height is kept: above the tip and not too far.
+    /// Returns whether the replica buffers messages for this height, which must be above the tip
+    /// and not too far ahead.
     fn in_reach(&self, height: Height) -> bool {
         height > self.epoch.tip.height
             && height.0 <= self.epoch.tip.height.0 + self.settings.window + AHEAD_MAX
@@ -75,7 +77,7 @@ impl Replica {
         }
     }
 
-    /// R35: Commits count in every phase, and of lower views too.
+    /// Processes a Commit vote. It counts even during a view change, or if it is from an earlier view (R35).
     pub(super) fn on_commit(&mut self, vote: &Signed<CommitVote>) {
         let CommitVote { view, height, .. } = vote.payload;
         if view > self.view.number || height.0 > self.epoch.tip.height.0 + self.settings.window {
@@ -99,8 +101,9 @@ impl Replica {
         }
     }
 
-    /// R5: what the next block of this view is built on: the last accepted block, else the own tip once it
-    /// has reached the anchor. `None` while the anchor is still to be adopted or the parent executes.
+    /// Returns the block that the next proposal of this view must extend (R5). It is the last
+    /// accepted block, or else the committed tip once that has reached the view's anchor. Returns
+    /// `None` while the anchor is not adopted yet or the parent is still executing.
     pub(super) fn parent(&self) -> Option<Parent> {
         let accepted =
             self.view.chain.last_key_value().filter(|(height, _)| **height > self.epoch.tip.height);
@@ -108,7 +111,7 @@ impl Replica {
             Some((_, hash)) => {
                 let entry = self.epoch.blocks.get(*hash)?;
                 let Asked::Answer(Execution { result, ends_epoch }) = entry.executed else { return None };
-                // R45: no child is accepted in this epoch.
+                // R45: the last block of an epoch has no child in that epoch.
                 if ends_epoch && !mistaken!(self, ChildOfLastBlock) {
                     return None;
                 }
@@ -126,13 +129,15 @@ impl Replica {
         }
     }
 
-    /// R5, R21: whether the own tip has reached the anchor.
+    /// Returns whether the committed chain includes the view's anchor block (R5, R21).
     fn is_past_anchor(&self) -> bool {
         self.epoch.tip.height >= self.view.anchor.height && !self.is_off_anchor()
             || mistaken!(self, PrepareBelowAnchor)
     }
 
-    /// R7: within W of the own tip; until there is a C of this view or above, only one block above the anchor.
+    /// Returns whether a block at this height is within the window above the committed tip. Until
+    /// the replica holds a commit certificate of this view or a later one, it allows only one block
+    /// above the anchor (R7).
     pub(super) fn within_window(&self, height: Height) -> bool {
         height.0 <= self.epoch.tip.height.0 + self.settings.window
             && (self.epoch.commit_view >= Some(self.view.number)
@@ -140,7 +145,8 @@ impl Replica {
                 || mistaken!(self, NoWindowBound))
     }
 
-    /// R4–R7: accepts the proposals that follow on the chain of this view.
+    /// Accepts the buffered proposals that are valid and extend this view's chain, in order of
+    /// height (R4–R7).
     pub(super) fn accept(&mut self) {
         while let Some(parent) = self.parent() {
             let height = parent.height.next();
@@ -168,7 +174,8 @@ impl Replica {
         }
     }
 
-    /// R9, R10: takes a block into the chain of this view; its Prepare leaves once body and vote are durable.
+    /// Adds a block to this view's chain, and starts storing and executing it. Its Prepare vote is
+    /// sent once the block and the vote are durable (R9, R10).
     pub(super) fn accept_block(&mut self, block: &SealedBlock) {
         let (height, hash) = (block.height(), block.hash());
         self.view.chain.insert(height, hash);
@@ -207,7 +214,7 @@ impl Replica {
         self.withhold(id, Withheld::Prepare(vote));
     }
 
-    /// R2: q Prepares for an accepted block make its P.
+    /// Forms a prepared certificate for each accepted block that has a quorum of Prepare votes (R2).
     pub(super) fn prepare(&mut self) {
         let (epoch, view, q) = (self.epoch.context.epoch, self.view.number, self.q());
         for (height, block) in &self.view.chain {
@@ -216,7 +223,7 @@ impl Replica {
             }
             let vote = PrepareVote { epoch, view, height: *height, block: *block };
             if let Some(certificate) = self.epoch.votes.prepared(&vote, q) {
-                // R19: never lowered.
+                // R19: the highest prepared certificate is never lowered.
                 let key = |p: &PreparedCertificate| (p.vote.view, p.vote.height);
                 if self.epoch.highest_prepared.as_ref().is_none_or(|highest| key(highest) < key(&certificate))
                 {
@@ -227,8 +234,8 @@ impl Replica {
         }
     }
 
-    /// R15, R16: Commits for what is accepted, prepared and executed, in ascending height; for an anchor,
-    /// first for its ancestors.
+    /// Casts Commit votes for the blocks that are accepted, prepared and executed, in ascending
+    /// order of height. The ancestors of a prepared anchor block get their votes first (R15, R16).
     pub(super) fn commit(&mut self) {
         let mut from = Height::ZERO;
         while let Some((height, block)) = self.view.chain.range(from..).next().map(|(h, b)| (*h, *b)) {
@@ -250,7 +257,8 @@ impl Replica {
         }
     }
 
-    /// R16: the anchor's P justifies a Commit for every ancestor above the own tip.
+    /// Casts a Commit vote for each uncommitted ancestor of the view's anchor block, justified by
+    /// the anchor's prepared certificate (R16).
     fn commit_ancestors(&mut self, anchor: BlockHash, certificate: &PreparedCertificate) {
         let Ok(path) = self.epoch.path_to(anchor) else { return };
         for ancestor in path.iter().filter(|block| block.hash() != anchor) {
@@ -260,8 +268,9 @@ impl Replica {
         }
     }
 
-    /// R8: Prepare and Commit are for one block, as whatever is in the chain of this view was prepared by this
-    /// replica, and nothing below a prepared anchor is.
+    /// Writes a Commit vote to the vote log, and withholds it until it is durable. It cannot
+    /// contradict a Prepare of this view, because the replica has prepared every block in the
+    /// view's chain, and none below a prepared anchor (R8).
     fn cast_commit(
         &mut self,
         height: Height,
@@ -279,7 +288,8 @@ impl Replica {
         self.withhold(id, Withheld::Commit(vote));
     }
 
-    /// The own result of a block at this height, committed lately or executed tentatively.
+    /// Returns the execution result that this replica obtained for a recently committed or
+    /// tentatively executed block.
     pub(super) fn result_of(&self, height: Height, block: BlockHash) -> Option<ResultHash> {
         match self.recent.get(&height) {
             Some((hash, result)) => (*hash == block).then_some(*result),

@@ -1,4 +1,5 @@
-//! The primary's part: lease, batch, proposal, heartbeat (R6, R10).
+//! The primary's duties: reserving heights with leases, requesting batches, and proposing blocks,
+//! including empty ones (R6, R10).
 
 use super::blocks::Asked;
 use super::effect::Effect;
@@ -12,26 +13,28 @@ use quorate_types::block::transactions_root;
 use quorate_types::codec::List;
 use quorate_types::{Block, BlockHash, Header, Height, Transaction, View};
 
-/// Heights that one lease covers; it costs one record in so many.
+/// The number of heights that one lease reserves, so that the primary need not write a vote log
+/// record for each proposal.
 const LEASE_HEIGHTS: u64 = 64;
 
-/// What the primary of a view has proposed, and may propose.
+/// The primary's state in one view: which heights it has proposed, and which it may propose.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Proposing {
-    /// Highest height that may be proposed by a durable lease (R10).
+    /// The highest height that a durable lease permits the primary to propose (R10).
     pub(super) lease: Height,
-    /// A lease on its way to the disk.
+    /// The height and the record id of a lease that is not durable yet.
     pub(super) lease_asked: Option<(Height, PersistId)>,
-    /// Nothing up to here is proposed again: it was, or after a restart may have been (R10).
+    /// The highest height that was proposed, or may have been before a restart. No height up to it
+    /// is proposed again (R10).
     pub(super) proposed_up_to: Height,
-    /// The lease that the last start has left.
+    /// The highest height of the lease that was in the vote log at startup.
     pub(super) inherited: Height,
-    /// The block for whose child transactions were asked for.
+    /// The parent block for which a batch of transactions has been requested from the driver.
     pub(super) batch_requested: Option<BlockHash>,
 }
 
 impl Replica {
-    /// The parent of the block to be proposed next, if there is anything to propose and it may be.
+    /// Returns the parent of the next proposal, or `None` if this replica may not propose now.
     fn next_parent(&self) -> Option<Parent> {
         if !self.is_primary() || !self.votes_now() || self.view.is_given_up {
             return None;
@@ -43,7 +46,8 @@ impl Replica {
         (self.within_window(height) && free).then_some(parent)
     }
 
-    /// R58: whether somebody waits for a block that an earlier start may have proposed.
+    /// Returns whether a block is needed at a height that this primary may have proposed before it
+    /// restarted, and so cannot propose again (R58).
     fn is_barred(&self) -> bool {
         let (inherited, is_wanted) = (self.view.proposing.inherited, self.pending != Pending::Nothing);
         inherited > self.epoch.tip.height
@@ -51,8 +55,9 @@ impl Replica {
             && self.parent().is_some_and(|parent| parent.height < inherited)
     }
 
-    /// Proposes the next block when it may and is due: with nothing in flight whatever waits, at once; else
-    /// when a batch is full or has waited.
+    /// Proposes the next block if it is allowed and due. With no block in flight, pending
+    /// transactions are proposed immediately. Otherwise, the batch must be full or have waited long
+    /// enough.
     pub(super) fn propose(&mut self) {
         self.epoch.timers.next_block = None;
         if self.is_barred() {
@@ -88,15 +93,16 @@ impl Replica {
         }
     }
 
-    /// R43: in a long outage every failed view leaves a body on each disk, so a view begins with an empty block.
+    /// Returns whether the view must begin with an empty block. This applies in a long outage, in
+    /// which every failed view leaves its block on each validator's disk (R43).
     fn is_probing(&self, parent: &Parent) -> bool {
         parent.height == self.epoch.tip.height
             && self.epoch.commit_view < Some(self.view.number)
             && self.epoch.blocks.is_crowded()
     }
 
-    /// How long a batch that is not full waits behind a block in flight: never more than a quarter of the time-out, which a
-    /// timer of the others runs for.
+    /// Returns how long a non-full batch waits behind an uncommitted block. Pacing never exceeds a
+    /// quarter of the base timeout, because the other replicas' timers are running.
     fn batch_wait_ms(&self) -> u64 {
         let latency_ms = self.commit_ms();
         let paced = distant_wait_ms(latency_ms, self.round_trip_ms, self.settings.window)
@@ -104,8 +110,12 @@ impl Replica {
         self.settings.batch_wait_ms.max(paced.min(self.settings.timeout_base_ms / 4))
     }
 
-    /// When an empty block is due: at once where an epoch has none (R46), if the chain asks for heartbeats, and once for a view
-    /// that has no certificate yet, so that asks for other views are withdrawn (R26) and the window opens (R7).
+    /// Returns the time at which an empty block is due, if any. There are three cases:
+    ///
+    /// - An epoch without a block gets one immediately (R46).
+    /// - An idle chain gets one every `max_idle_ms`, if that is set.
+    /// - A view without a certificate gets one, which withdraws view change requests (R26) and
+    ///   opens the window (R7).
     fn heartbeat_at(&self) -> Option<Time> {
         let untried = self.view.number > View::ZERO && self.epoch.commit_view < Some(self.view.number);
         let tail = untried.then(|| self.view.entered_at + IDLE_STATUS_FACTOR * self.settings.status_ms);
@@ -115,7 +125,8 @@ impl Replica {
         [opening, tail, idle].into_iter().flatten().min()
     }
 
-    /// R10: before the first proposal in a view, and again ahead of need, a durable lease.
+    /// Returns whether a durable lease covers this height. Writes a lease to the vote log before
+    /// the view's first proposal, and renews it before it runs out (R10).
     fn leased(&mut self, height: Height) -> bool {
         if let Some((max, _)) = self.view.proposing.lease_asked.take_if(|(_, id)| *id <= self.persisted) {
             self.view.proposing.lease = max;
@@ -138,7 +149,7 @@ impl Replica {
     pub fn give_lease_back(&mut self) -> Vec<Effect> {
         let Proposing { lease, lease_asked, proposed_up_to, inherited, .. } = self.view.proposing;
         if lease > proposed_up_to || lease_asked.is_some() {
-            // A batch that is on its way was asked for under that lease.
+            // Also forget any requested batch, because it depended on that lease.
             self.view.proposing = Proposing { proposed_up_to, inherited, ..Proposing::default() };
             let used = if mistaken!(self, GivesBackTooMuch) { self.epoch.tip.height } else { proposed_up_to };
             self.persist(Record::Lease(self.epoch.context.epoch, self.view.number, used));
@@ -168,13 +179,13 @@ impl Replica {
                 // The driver has chosen the batch by the rules of R6, for this parent and this time.
                 entry.valid = Asked::Answer(true);
             }
-            // What was said to wait is in it now; whatever comes next is told.
+            // The block holds all pending transactions. The driver will report any new ones.
             self.nothing_on = (!self.pending.is_full()).then(|| block.hash());
             self.broadcast(Unsigned::Proposal(self.epoch.context.epoch, self.view.number, block));
         }
     }
 
-    /// R51: the rules that the state after a block lays down for its children.
+    /// Returns the protocol version that the state after `parent` requires for its child (R51).
     fn rules_after(&self, parent: &Parent) -> u16 {
         if let Some(decided) = self.decisions.get(&parent.block) {
             return decided.rules;

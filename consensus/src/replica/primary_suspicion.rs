@@ -1,16 +1,16 @@
-//! A primary that keeps transactions waiting (R39, R41), and one that is not heard of any more.
+//! Suspects a primary that delays transactions (R39, R41), and replaces one that has become silent.
 
 use super::retransmission::IDLE_STATUS_FACTOR;
 use super::{Phase, Replica};
 use crate::message::{Signed, Suspect, Unsigned};
 use quorate_types::TransactionId;
 
-/// Statuses that a primary may miss before an idle network replaces it.
+/// The number of Status messages that a primary may miss before an idle network replaces it.
 const STATUSES_MISSED: u64 = 3;
 
 impl Replica {
-    /// R39: the timer ran for nothing but pending transactions: the primary is suspected, and the replica
-    /// goes on voting. R41: once a view; whether it was now.
+    /// Sends a Suspect message because pending transactions have waited too long, and continues to
+    /// vote (R39). Returns whether it was sent, which happens at most once per view (R41).
     pub(super) fn suspect(&mut self) -> bool {
         self.pending.oldest().is_some_and(|transaction| self.suspect_naming(transaction))
     }
@@ -32,8 +32,8 @@ impl Replica {
         self.view.asks_changed = true;
     }
 
-    /// R39: q validators suspect the primary of this view or ask for a view above it: as if the own timer
-    /// had expired.
+    /// Requests the next view, as if the timer had expired, once a quorum has suspected the primary
+    /// or asked for a later view (R39).
     pub(super) fn follow_suspects(&mut self) {
         let asks_count = !mistaken!(self, SuspectsLiterally);
         if self.view.phase == Phase::Normal
@@ -43,8 +43,9 @@ impl Replica {
         }
     }
 
-    /// When a primary of which nothing is heard is given up although nothing waits for it, so that the next
-    /// transaction need not wait. Every validator sends a Status now and then.
+    /// Returns the time at which a silent primary is replaced even on an idle chain, so that the
+    /// next transaction need not wait. A working primary is never silent, because every validator
+    /// sends a Status regularly.
     pub(super) fn silence_ends_at(&self) -> Option<crate::time::Time> {
         let asked = self.view.asked_for() > Some(self.view.number);
         if asked || !self.votes_now() || self.is_primary() {

@@ -6,15 +6,17 @@ use super::prepare_and_commit::Parent;
 use crate::message::SealedBlock;
 use quorate_types::{BlockHash, Height};
 
-/// R6: an honest validator's clock may be wrong by an hour, so two may be two hours apart, milliseconds. A fresh block's time is
-/// no more than that, and the longest time-out, behind the own clock.
+/// Maximum assumed difference between the clocks of two honest validators, in milliseconds. Each
+/// may be wrong by an hour. A new block's time may lag the local clock by this much plus the
+/// maximum view timeout (R6).
 const BEHIND_MS: u64 = 2 * 3_600_000;
-/// The first version of the rules that says so.
+/// The first protocol version that rejects a proposal whose timestamp is too old.
 const BOUNDED_BELOW_SINCE: u16 = 2;
 
 impl Replica {
-    /// R8: a second vote for a (v, h) already voted is never signed. A record forgets what is far below its last
-    /// Commit, and a replica comes by that again if its chain is lost; so what may be forgotten counts as voted.
+    /// Returns whether voting for this block could contradict an earlier vote at the same view and
+    /// height (R8). The vote log discards votes far below its last Commit, and a replica that lost
+    /// its ledger passes those heights again, so they count as already voted.
     pub(super) fn has_voted_otherwise(&self, height: Height, block: BlockHash) -> bool {
         match self.view.own_prepares.get(&height) {
             Some(cast) => cast.vote.block != block,
@@ -22,7 +24,8 @@ impl Replica {
         }
     }
 
-    /// R6, as far as it concerns the order of blocks; the driver checks the rest (`Effect::Validate`).
+    /// Checks a proposal's parent, proposer and timestamp (R6). The driver checks everything else
+    /// in `Effect::Validate`.
     pub(super) fn follows(&mut self, parent: &Parent, block: &SealedBlock) -> bool {
         let header = block.header();
         let on_parent = (header.parent, header.parent_result) == (parent.block, parent.result);
@@ -30,7 +33,7 @@ impl Replica {
             return false;
         }
         if header.version >= BOUNDED_BELOW_SINCE && !mistaken!(self, NoOldestTime) {
-            // A proposal that is so old is nobody's who leads now.
+            // An honest current primary cannot have sent a proposal this old.
             let apart =
                 if mistaken!(self, OldestTimeTooLate) { self.settings.max_ahead_ms } else { BEHIND_MS };
             let oldest = self.now.clock.0.saturating_sub(apart + self.settings.timeout_max_ms);
@@ -43,8 +46,8 @@ impl Replica {
         let latest = by_clock.max(if follows_parent { parent.timestamp_ms.next().0 } else { 0 });
         let early_ms = header.timestamp_ms.0.saturating_sub(latest);
         if early_ms > 0 {
-            // A proposal ahead of its time waits. The two clocks may drift, so this looks again at least
-            // as often as things are sent again.
+            // A proposal dated in the future waits. The two clocks may drift, so check again at
+            // least every `status_ms`.
             self.epoch.timers.early_proposal = Some(self.now.time + early_ms.min(self.settings.status_ms));
         }
         early_ms == 0

@@ -1,4 +1,4 @@
-//! A replica from its durable record, its ledger's tip and its uncommitted bodies, and nothing else (R14).
+//! Starts a replica from only its vote log, its ledger's tip and its stored uncommitted blocks (R14).
 
 use super::blocks::{ABANDONED_MAX, Asked};
 use super::epoch_state::EpochState;
@@ -88,13 +88,14 @@ impl Replica {
         };
         replica.take_up(durable, bodies);
         replica.begin_recall();
-        // R33: also at start.
+        // R33: a replica also sends its Status at startup.
         replica.send_status();
         let effects = replica.step(now, super::Input::Tick);
         (replica, effects)
     }
 
-    /// Goes on from the record of the key that it votes with now.
+    /// Resumes from the vote log of the current consensus key, which may be in a different epoch
+    /// from the ledger.
     pub(super) fn take_up(&mut self, durable: DurableState, bodies: Vec<SealedBlock>) {
         let epoch = self.epoch();
         if durable.epoch > epoch {
@@ -110,7 +111,7 @@ impl Replica {
         self.start_record = self.persist(Record::Start(self.starts));
     }
 
-    /// Goes on from a record of this epoch.
+    /// Restores the view, the votes and the uncommitted blocks from a vote log of the current epoch.
     pub(super) fn restore(&mut self, durable: DurableState, bodies: Vec<SealedBlock>) {
         if durable.lost {
             (self.has_lost_record, self.epoch.me) = (true, None);
@@ -153,7 +154,7 @@ impl Replica {
         self.starts = self.starts.max(durable.starts.saturating_add(1));
         let earlier_ask = OwnAsk { ask: None, goal: self.withdrawal_goal() };
         self.view.own_ask = Some(earlier_ask).filter(|_| durable.starts > 0);
-        // The tip's certificate may be a descendant's (R22), and the view's C may still be to be reached.
+        // The tip's certificate may be a descendant's (R22), and the NewView's may be above the tip.
         if let Some(certificate) = self.epoch.tip.certificate.clone() {
             self.on_certificate(certificate);
         }
@@ -162,12 +163,12 @@ impl Replica {
         }
     }
 
-    /// The view that the record was left in, but for the own votes.
+    /// Rebuilds the view state from the vote log, except for this replica's votes.
     fn recorded_view(&self, durable: &DurableState) -> ViewState {
         let (on_disk, lease) = (PersistId(0), durable.lease.unwrap_or(Height::ZERO));
         let anchor = durable.new_view.as_ref().and_then(|new_view| self.anchor_of(new_view));
         let anchor = anchor.unwrap_or(self.view.anchor);
-        // R14: the view asked for is kept.
+        // R14: a view change that was in progress continues.
         let asked = durable.view_change.clone().filter(|record| record.claims.target > durable.view);
         let target = asked.as_ref().map(|record| record.claims.target);
         ViewState {
@@ -181,7 +182,8 @@ impl Replica {
         }
     }
 
-    /// R42, R47: the votes of the record, and what its certificates show of others.
+    /// Saves the vote log's contents for the startup check (R47), and notes the other validators'
+    /// signatures in its certificates (R42).
     fn recall_record(&mut self, durable: &DurableState) {
         self.epoch.recorded = Recorded::of(durable);
         if let Some(certificate) = &durable.highest_prepared {
@@ -195,8 +197,9 @@ impl Replica {
         }
     }
 
-    /// Whether a recorded vote may have left. Body and vote became durable apart: without its body, or that
-    /// of an ancestor, it never left, and it waits for them again.
+    /// Returns whether a vote in the vote log may have been sent before the restart. Blocks and
+    /// votes become durable separately, so a vote whose block or an ancestor is missing was never
+    /// sent, and is withheld again.
     fn restored(&mut self, height: Height, block: BlockHash, vote: Withheld) -> bool {
         let released = self.is_stored(height, block);
         if !released && self.view.phase == Phase::Normal {
@@ -205,7 +208,8 @@ impl Replica {
         released
     }
 
-    /// R14: in its view the replica goes on along the votes it had cast, upward from the tip or the anchor.
+    /// Rebuilds the view's chain of accepted blocks from the logged Prepare votes, upward from the
+    /// tip or the anchor block (R14).
     pub(super) fn resume_chain(&mut self, mut parent: (Height, BlockHash)) {
         let cast = self.view.own_prepares.values().map(|cast| cast.vote);
         let votes: Vec<_> = cast.filter(|vote| vote.height > parent.0).collect();

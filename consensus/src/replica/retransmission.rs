@@ -1,4 +1,5 @@
-//! Keeping up and helping others to keep up: timers, status, resending (R28–R34, R48).
+//! Status messages, retransmission and timer handling, with which a replica catches up and helps
+//! lagging peers (R28–R34, R48).
 
 use super::effect::Effect;
 use super::effect::Peer;
@@ -10,58 +11,58 @@ use quorate_types::{Height, ValidatorIndex};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// A replica in no hurry says where it is every so many `status_ms`.
+/// The interval between the Status messages of an idle replica, as a multiple of `status_ms`.
 pub(super) const IDLE_STATUS_FACTOR: u64 = 4;
-/// Most bytes of proposals that one validator is sent at once to help it (R30).
+/// Maximum bytes of transactions in the proposals that are relayed to a lagging validator at once (R30).
 pub(super) const HELP_BYTES_MAX: usize = 4 * 1024 * 1024;
 
-/// Kinds of helping answers; each goes to one validator at most once every `status_ms` (R30).
+/// The kinds of rate-limited responses. A validator is sent each kind at most once every `status_ms` (R30).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Help {
     NewView,
     Status,
     Proposals,
-    /// A Status, because the wire to it is new.
+    /// A Status that is sent because the validator has just connected.
     NewWire,
-    /// A Status to all, because the wire to this one is gone.
+    /// A Status that is broadcast because the connection to this validator, the primary, was lost.
     LostWire,
     Newest,
-    /// The same, for a question that is not the latest heard.
+    /// A response to a Recall that is older than the validator's latest one.
     EarlierNewest,
-    /// The latest answer again, because the wire is new.
+    /// The response to the validator's latest Recall, repeated because it has just connected.
     NewestOnNewWire,
-    /// The own question, for one whose question shows that it has come into the epoch.
+    /// This replica's Recall, repeated for a validator whose own Recall shows that it has entered the epoch.
     Recall,
-    /// The own question, because the wire is new.
+    /// This replica's Recall, repeated because the validator has just connected.
     RecallOnNewWire,
 }
 
-/// When something was last sent that is not to be repeated at once.
+/// The times at which rate-limited messages were last sent.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Sent {
-    /// Help to validators, by kind.
+    /// The time of the last response of each kind to each validator.
     pub(super) helped: BTreeMap<(ValidatorIndex, Help), Time>,
-    /// Answers to peers of another epoch.
+    /// The time of the last response to each peer that is in another epoch.
     pub(super) peers_helped: BTreeMap<Peer, Time>,
-    /// The last Status to all.
+    /// The time at which this replica last broadcast its Status.
     pub(super) status: Option<Time>,
-    /// R34: questions for blocks, and up to which height.
+    /// The recent requests for committed blocks: the validator asked, the target height and the time (R34).
     pub(super) syncs: BTreeMap<ValidatorIndex, (Height, Time)>,
 }
 
-/// What the timer of a view runs for (R28, R32).
+/// The reason why the view timer is running (R28, R32).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Wait {
     /// An accepted block, the anchor, or the epoch's first block is not committed.
     Block,
-    /// Transactions wait that the next block could hold.
+    /// The mempool has transactions that the next block could include.
     Transactions,
-    /// The view asked for has not started.
+    /// A view change is in progress, and the new view has not started.
     View,
 }
 
 impl Replica {
-    /// Timers that are due (the table is in `timers.rs`).
+    /// Handles all timers that have expired. `timers.rs` defines them.
     pub(super) fn on_tick(&mut self) {
         let now = self.now.time;
         take_due(&mut self.epoch.timers.early_proposal, now);
@@ -70,7 +71,8 @@ impl Replica {
             self.on_half_time();
         }
         if take_due(&mut self.view.timer.progress, now) {
-            // R39: what ran for transactions only suspects a primary that can be reached, everything else asks.
+            // R39: if only transactions were waiting and the primary is reachable, suspect it.
+            // Otherwise, send an Ask.
             let is_unreachable = self.unreachable == Some(self.primary());
             if self.view.phase == Phase::Normal && !self.view.timer.waited_for_block && !is_unreachable {
                 let _ = self.suspect();
@@ -86,7 +88,7 @@ impl Replica {
         }
     }
 
-    /// R28, R32: what the timer runs for, if it runs.
+    /// Returns the reason why the view timer must run, or `None` if it must not (R28, R32).
     fn waits_for(&self) -> Option<Wait> {
         if self.epoch.me.is_none() || self.halted.is_some() || self.epoch.has_ended() {
             return None;
@@ -132,12 +134,13 @@ impl Replica {
         }
         self.view.timer.waited_for_block |= waits_for == Some(Wait::Block);
         if self.view.phase != Phase::Normal && self.epoch.me.is_some() {
-            // R33: while changing every half time-out, whether the timer runs or not.
+            // R33: during a view change, this fires every half timeout even if the view timer is stopped.
             self.view.timer.half.get_or_insert(now + timeout_ms / 2);
         }
     }
 
-    /// R33: half of the time has passed without progress. A primary sends its proposals again.
+    /// Broadcasts a Status and relays the oldest transactions after half the view timeout has
+    /// passed without progress. A primary also resends its proposals (R33).
     fn on_half_time(&mut self) {
         if self.view.phase != Phase::Normal && mistaken!(self, MuteRelaysNothing) {
             return;
@@ -151,7 +154,8 @@ impl Replica {
         }
     }
 
-    /// R29, R48: own votes or a wish for a view may have reached nobody; they do not wait for their time.
+    /// Schedules an immediate retransmission, because this replica's votes or view change request
+    /// may have been lost (R29, R48).
     pub(super) fn resend_now(&mut self) {
         let wants_view = self.view.phase != Phase::Normal || self.view.is_given_up;
         if self.may_sign() && (wants_view || self.view.accepted_up_to() > self.epoch.tip.height) {
@@ -159,7 +163,7 @@ impl Replica {
         }
     }
 
-    /// R29, R48: what has not been answered is sent again.
+    /// Retransmits this replica's unanswered messages and votes, and sends a Status if one is due (R29, R48).
     fn resend(&mut self) {
         let waiting = self.waits_for().is_some();
         let idle_ms = IDLE_STATUS_FACTOR * self.settings.status_ms;
@@ -179,7 +183,7 @@ impl Replica {
             return;
         }
         if let Phase::Changing { .. } = self.view.phase {
-            // R12: it leaves only once its record is durable.
+            // R12: a ViewChange is sent only once its record is durable.
             if let Some((record, _)) = self.view.view_change.clone().filter(|(_, id)| *id <= self.persisted) {
                 self.broadcast_view_change(&record);
             }
@@ -195,13 +199,14 @@ impl Replica {
         }
     }
 
-    /// R10: the NewView of the own view, once it is durable.
+    /// Returns the NewView of the current view, once its vote log record is durable (R10).
     fn durable_new_view(&self) -> Option<Arc<NewView>> {
         let (new_view, record) = self.view.new_view.as_ref()?;
         (*record <= self.persisted).then(|| Arc::clone(new_view))
     }
 
-    /// R48: until a C covers them; a C of a lower view does not cover the votes for an anchor (R17).
+    /// Resends this replica's votes that no commit certificate covers yet (R48). A certificate of
+    /// an earlier view does not cover the votes for the view's anchor block (R17).
     fn resend_votes(&mut self) {
         let open = |height: Height| {
             height > self.epoch.tip.height || self.epoch.commit_view < Some(self.view.number)
@@ -256,7 +261,8 @@ impl Replica {
         }
     }
 
-    /// R34: somebody has more; fetch it, from f+1 at a time, so that no f of them can stand in the way.
+    /// Requests committed blocks from a peer that is ahead. Up to f + 1 peers are asked at once, so
+    /// that the faulty ones cannot block the download (R34).
     pub(super) fn sync_with(&mut self, peer: ValidatorIndex, to: Height) {
         let (now, again_ms) = (self.now.time, self.settings.status_ms);
         self.epoch.sent.syncs.retain(|_, (_, at)| *at + again_ms > now);
@@ -279,7 +285,7 @@ impl Replica {
         allowed
     }
 
-    /// R30: the NewView of the own view, for whoever is below it.
+    /// Sends the current view's NewView to a peer that is in an earlier view (R30).
     pub(super) fn help_to_view(&mut self, peer: ValidatorIndex) {
         let Some(new_view) = self.durable_new_view() else { return };
         if self.may_help(peer, Help::NewView) {
@@ -287,8 +293,9 @@ impl Replica {
         }
     }
 
-    /// R34: the proposals of this view above what a validator has prepared, if that has not changed from one
-    /// Status to the next: any holder may relay them.
+    /// Relays this view's proposals above the height that a validator has prepared. It is called
+    /// when that validator's Status shows no progress. Any replica that holds a proposal may relay
+    /// it (R34).
     pub(super) fn help_with_proposals(&mut self, peer: ValidatorIndex, prepared: Height) {
         if prepared >= self.view.accepted_up_to() || !self.may_help(peer, Help::Proposals) {
             return;
@@ -306,7 +313,8 @@ impl Replica {
         }
     }
 
-    /// R33: tells a validator that is elsewhere where this replica is, so that each can help the other.
+    /// Sends this replica's Status to a validator in a different view or at a different height, so
+    /// that whichever is behind can catch up (R33).
     pub(super) fn look_up_to(&mut self, peer: ValidatorIndex) {
         if self.epoch.me.is_some() && self.may_help(peer, Help::Status) {
             let status = self.status();

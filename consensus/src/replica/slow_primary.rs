@@ -1,4 +1,5 @@
-//! A primary that is much slower than those before (R41; Aardvark: Clement et al., NSDI'09, §4.2).
+//! Detects a primary whose throughput is much lower than that of its predecessors (R41; Aardvark:
+//! Clement et al., NSDI'09, §4.2).
 
 use super::Replica;
 use crate::message::SealedBlock;
@@ -6,11 +7,13 @@ use crate::time::Time;
 use quorate_types::Transaction;
 use std::collections::VecDeque;
 
-/// Commits are counted for so many base time-outs until they are compared: the ten seconds of R41 with that of one.
+/// The length of one throughput measurement period, in base timeouts. With a base timeout of one
+/// second, it gives the ten seconds of R41.
 const RATE_TIMEOUTS: u64 = 10;
 
-/// What a block counts: its bytes, and for each transaction about what its signatures and changes cost beside these, so
-/// that a load of few long transactions is none of a slow primary.
+/// Returns a block's contribution to throughput: its bytes, plus a fixed amount per transaction for
+/// signatures and state changes. With this measure, a load of few large transactions does not make
+/// the primary look slow.
 fn weight(block: &SealedBlock) -> u64 {
     const TRANSACTION: u64 = 200;
     let transactions = &block.block().transactions;
@@ -18,31 +21,33 @@ fn weight(block: &SealedBlock) -> u64 {
     transactions.iter().map(|transaction| TRANSACTION + bytes(transaction)).sum()
 }
 
-/// How much a view commits while more than a block waits, in stretches of one length.
+/// The throughput of one view, measured in periods of equal length while at least a full block of
+/// transactions is pending.
 #[derive(Clone, Debug)]
 pub(super) struct Rate {
-    /// When the present stretch began.
+    /// The start of the current measurement period.
     began: Time,
-    /// Whether a full block has waited throughout it.
+    /// Whether a full block of transactions has been pending throughout the current period.
     pressed: bool,
-    /// What it has committed.
+    /// The total weight of the blocks that were committed in the current period.
     weight: u64,
-    /// Stretches in which a full block waited throughout, and what they committed.
+    /// The number of finished periods in which a full block was always pending, and their total
+    /// committed weight.
     stretches: (u64, u64),
 }
 
-/// What the views of an epoch commit.
+/// The throughput of the recent views of an epoch.
 #[derive(Clone, Debug)]
 pub(super) struct Rates {
     stretch_ms: u64,
-    /// Views that are compared with: n.
+    /// Maximum number of past views to compare with, which is the number of validators.
     views_max: usize,
-    /// What a stretch of the last views committed, each view's mean.
+    /// The mean committed weight per period of each recent view.
     before: VecDeque<u64>,
 }
 
 impl Rate {
-    /// Of a view that begins now.
+    /// Starts measuring a new view. `full` is whether a full block of transactions is pending.
     pub(super) const fn new(now: Time, full: bool) -> Self {
         Self { began: now, pressed: full, weight: 0, stretches: (0, 0) }
     }
@@ -55,13 +60,14 @@ impl Rate {
         self.weight += weight;
     }
 
-    /// The mean of its stretches so far.
+    /// Returns the view's mean committed weight per period, or `None` if no period has been measured.
     const fn mean(&self) -> Option<u64> {
         let (count, weight) = self.stretches;
         weight.checked_div(count)
     }
 
-    /// Ends a stretch that is over; whether it was slow.
+    /// Finishes the current measurement period if its time is up. Returns whether its throughput
+    /// was below half of the expected value.
     fn end(&mut self, rates: &Rates, now: Time, full: bool) -> bool {
         let ms = now.0.saturating_sub(self.began.0);
         if ms < rates.stretch_ms {
@@ -83,7 +89,7 @@ impl Rates {
         Self { stretch_ms: RATE_TIMEOUTS * timeout_base_ms, views_max, before: VecDeque::new() }
     }
 
-    /// A view is over.
+    /// Adds the mean throughput of a view that has ended to the history.
     pub(super) fn add(&mut self, view: &Rate) {
         if let Some(mean) = view.mean() {
             self.before.push_back(mean);
@@ -93,7 +99,7 @@ impl Rates {
         }
     }
 
-    /// The median of the last views', the present one among them.
+    /// Returns the median throughput of the recent views, including the current one.
     fn expected(&self, present: &Rate) -> Option<u64> {
         let mut views: Vec<u64> = self.before.iter().copied().chain(present.mean()).collect();
         views.sort_unstable();
@@ -102,8 +108,8 @@ impl Rates {
 }
 
 impl Replica {
-    /// A block is committed. One that was not accepted before comes from others after its time: this replica is behind,
-    /// and measures nothing.
+    /// Adds a committed block to the current throughput period. If the replica had not accepted the
+    /// block as a proposal, it is catching up, so the period is not measured.
     pub(super) fn weigh(&mut self, block: &SealedBlock, accepted: bool) {
         self.view.rate.waits(accepted);
         if self.view.rate.pressed {
@@ -111,7 +117,7 @@ impl Replica {
         }
     }
 
-    /// R41: suspects a primary whose view commits less than half of what is usual.
+    /// Suspects the primary if its view commits less than half of the usual throughput (R41).
     pub(super) fn measure(&mut self) {
         let slow = self.view.rate.end(&self.epoch.rates, self.now.time, self.pending.is_full());
         if slow && self.votes_now() && !self.is_primary() && !mistaken!(self, SlownessUnnoticed) {
@@ -124,7 +130,7 @@ impl Replica {
 mod tests {
     use super::*;
 
-    /// One view after the other, compared with the four before, in stretches of a second.
+    /// A test sequence of views, each compared with the previous four in periods of one second.
     struct Views {
         rates: Rates,
         rate: Rate,
@@ -141,7 +147,7 @@ mod tests {
             self.rate = Rate::new(Time(self.second * 1_000), true);
         }
 
-        /// What is committed in a stretch; whether that was slow.
+        /// Commits `weight` during one period, and returns whether that period counted as slow.
         fn stretch(&mut self, weight: u64) -> bool {
             self.rate.committed(weight);
             self.second += 1;

@@ -1,5 +1,5 @@
-//! The double-sign guard: before the first vote after a start, others are asked for the newest thing that they
-//! saw this replica sign (R42, R47).
+//! The startup check against double signing. Before its first vote, a replica asks its peers for
+//! the newest messages that they have seen it sign (R42, R47).
 
 use super::Replica;
 use super::effect::{Effect, Lost};
@@ -12,17 +12,17 @@ use quorate_types::certificate::{CommitVote, PrepareVote, Signatures};
 use quorate_types::{CommitCertificate, Height, PreparedCertificate, TimestampMs, ValidatorIndex, View};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The question whether the own vote record is whole.
+/// A startup check in progress, which determines whether this replica's vote log is complete.
 #[derive(Clone, Debug)]
 pub(super) struct Recalling {
-    /// As it is sent.
+    /// The Recall message that this replica sends to its peers.
     pub(super) question: Recall,
-    /// Who has answered, and knew of nothing newer.
+    /// The validators that have responded without showing a message that the vote log lacks.
     pub(super) answered: BTreeSet<ValidatorIndex>,
 }
 
-/// The durable record as the replica found it, whatever it takes in meanwhile; only needed until others have
-/// answered.
+/// A copy of the vote log as it was at startup, unaffected by later records. It is kept until a
+/// quorum has responded to the Recall.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Recorded {
     pub(super) view: View,
@@ -43,7 +43,8 @@ impl Recorded {
         }
     }
 
-    /// Anything signed that the record does not know of.
+    /// Returns a description of a signed message in `seen` that is missing from the vote log, if
+    /// there is one.
     fn misses(&self, seen: &NewestSigned) -> Option<Lost> {
         let asked = self.changing.as_ref().map_or(self.view, |claims| claims.target.max(self.view));
         let proposal =
@@ -73,7 +74,8 @@ impl Recorded {
             .or_else(|| new_view.map(|n| Lost { view: n.contents.view, what: "NewView" }))
     }
 
-    /// A vote of a later view, above all recorded ones of this view, or other than the one recorded.
+    /// Returns whether a vote is missing from the vote log, because it is from a later view, is
+    /// above all logged votes of its view, or differs from the logged one.
     fn is_unknown<T: PartialEq>(
         &self,
         (view, height): (View, Height),
@@ -87,11 +89,11 @@ impl Recorded {
     }
 }
 
-/// What each validator of the epoch was seen to have signed last (R42).
+/// The newest messages that each validator of the epoch is known to have signed (R42).
 #[derive(Clone, Debug, Default)]
 pub(super) struct Seen {
     newest: BTreeMap<ValidatorIndex, NewestSigned>,
-    /// The latest question of each, by clock and start.
+    /// The clock time and the start number of each validator's latest Recall.
     recalls: BTreeMap<ValidatorIndex, (TimestampMs, u64)>,
 }
 
@@ -100,7 +102,7 @@ impl Seen {
         self.newest.entry(signer).or_default()
     }
 
-    /// Whether no later question of this validator was heard.
+    /// Records a Recall, and returns whether it is the latest one received from that validator.
     fn is_latest(&mut self, asker: ValidatorIndex, recall: &Recall) -> bool {
         let asked = (recall.clock, recall.start);
         let latest = self.recalls.entry(asker).or_insert(asked);
@@ -131,8 +133,9 @@ impl Seen {
 }
 
 impl Replica {
-    /// R47: the question goes out with the start, again every `status_ms`, and until q have answered nothing
-    /// that counts is signed. The own answer is the record.
+    /// Starts the startup check by broadcasting a Recall, which is resent every `status_ms`. The
+    /// replica does not vote until a quorum has responded, counting its own vote log as one
+    /// response (R47).
     pub(super) fn begin_recall(&mut self) {
         if self.epoch.me.is_none() || mistaken!(self, VotesUnasked) {
             return;
@@ -149,8 +152,9 @@ impl Replica {
         }
     }
 
-    /// The next block may wait for the answers, and a question is lost on whoever is not connected yet, is still in the epoch
-    /// before, or is changing its network key. So it goes again as soon as that one shows up.
+    /// Resends the Recall to a validator that has just become reachable and has not responded. A
+    /// validator misses the Recall while it is disconnected, in the previous epoch or changing its
+    /// network key, and the next block may be waiting for its response.
     pub(super) fn repeat_recall(&mut self, peer: ValidatorIndex, why: Help) {
         let open = self.epoch.recalling.as_ref().filter(|recalling| !recalling.answered.contains(&peer));
         if let Some(question) = open.map(|recalling| recalling.question)
@@ -168,7 +172,8 @@ impl Replica {
         }
     }
 
-    /// R42: whatever a message proves of its signers is remembered for their own sake.
+    /// Remembers the signatures in a message, so that their signers can check their vote logs after
+    /// a restart (R42).
     pub(super) fn see(&mut self, message: &Message) {
         match message {
             Message::Proposal(proposal) => {
@@ -205,7 +210,8 @@ impl Replica {
         }
     }
 
-    /// R47: an own signature that arrives by itself, in a NewView or a certificate, shows a loss as an answer does.
+    /// Detects an incomplete vote log from this replica's own signatures in ordinary messages, such
+    /// as a NewView or a certificate (R47).
     pub(super) fn notice_loss(&mut self) {
         let Some(me) = self.epoch.me.filter(|_| self.epoch.recalling.is_some()) else { return };
         if let Some(lost) = self.epoch.recorded.misses(self.epoch.seen.of(me)) {
@@ -213,10 +219,11 @@ impl Replica {
         }
     }
 
-    /// R47: tells a restarted validator what it signed, as far as is known here.
+    /// Responds to a restarted validator's Recall with the newest messages that it is known to have
+    /// signed (R47).
     pub(super) fn on_recall(&mut self, recall: &Signed<Recall>) {
         let asker = recall.signer;
-        // A question that somebody repeats takes no place from a later one.
+        // An old Recall has its own rate limit, so that replaying it cannot block a later one.
         let latest = self.epoch.seen.is_latest(asker, &recall.payload);
         let help = if latest { Help::Newest } else { Help::EarlierNewest };
         self.answer_recall(asker, recall.payload, help);
@@ -231,8 +238,9 @@ impl Replica {
         }
     }
 
-    /// A new wire carries one way before the other, so the answer to a question that came over it may be lost. The next
-    /// block would wait two `status_ms` for that.
+    /// Repeats the response to a validator's latest Recall on a new connection. A connection can
+    /// work in one direction first, so the response may have been lost, which would delay the next
+    /// block by two `status_ms`.
     pub(super) fn repeat_answer(&mut self, asker: ValidatorIndex) {
         let Some(&(clock, start)) = self.epoch.seen.recalls.get(&asker) else { return };
         self.answer_recall(asker, Recall { epoch: self.epoch(), start, clock }, Help::NewestOnNewWire);
@@ -254,7 +262,8 @@ impl Replica {
         }
     }
 
-    /// R47: never votes again with this key; from now on it only follows.
+    /// Records that the vote log is incomplete. The replica never votes with this key again, and
+    /// only follows the chain (R47).
     fn lose_record(&mut self, lost: Lost) {
         self.persist(Record::Lost);
         self.has_lost_record = true;

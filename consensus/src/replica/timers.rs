@@ -1,47 +1,53 @@
-//! Every timer of a replica, in one table (R28–R33).
+//! A replica's timers and its adaptive view timeout (R28–R33).
 
 use crate::time::Time;
 use std::collections::VecDeque;
 
-/// The time-out is never below so many times the largest of the last commit latencies, less one round trip (R31).
+/// The view timeout is at least this multiple of the largest recent commit latency, minus one round
+/// trip (R31).
 const LATENCY_FACTOR: u64 = 4;
-/// Commits whose latencies count. The time-out halves with each commit (R31 with K = 1): a primary that dies
-/// after one block then costs its successor no doubled time-out, and a slow network is kept by the latencies.
+/// The number of recent commit latencies that set the lower bound of the view timeout.
+///
+/// The timeout halves with each commit (R31 with K = 1), so a primary that fails after one block
+/// does not leave a doubled timeout to its successor. The lower bound keeps the timeout long enough
+/// for a slow network.
 const LATENCIES_MAX: usize = 8;
 
-/// The timer of a view; `None` is stopped.
+/// The deadlines of the current view. A value of `None` means that the timer is stopped.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ViewTimer {
-    /// The view has not made progress (R26, R28).
+    /// The time at which the view times out unless it makes progress (R26, R28).
     pub(super) progress: Option<Time>,
-    /// Half of that: send Status, relay transactions (R33).
+    /// The time at which half of the view timeout has passed, and the replica sends a Status and
+    /// relays transactions (R33).
     pub(super) half: Option<Time>,
-    /// R39: it has waited for a block at some time, not only for transactions.
+    /// Whether the timer has at any point run for an uncommitted block, and not only for pending
+    /// transactions (R39).
     pub(super) waited_for_block: bool,
 }
 
 impl ViewTimer {
-    /// R32: it starts anew as soon as there is something to wait for.
+    /// Stops the view timer. It restarts as soon as the replica has something to wait for (R32).
     pub(super) fn stop(&mut self) {
         *self = Self::default();
     }
 }
 
-/// The timers that go on from view to view; `None` is stopped.
+/// The deadlines that persist across view changes. A value of `None` means that the timer is stopped.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Timers {
-    /// Send unanswered things again (R29).
+    /// The time of the next retransmission of unanswered messages (R29).
     pub(super) resend: Option<Time>,
-    /// A proposal from ahead of the own clock may have become acceptable (R6).
+    /// The time at which a proposal with a future timestamp is checked again (R6).
     pub(super) early_proposal: Option<Time>,
-    /// The primary has waited long enough for more transactions, or for any.
+    /// The time at which the primary stops waiting for transactions and proposes its next block.
     pub(super) next_block: Option<Time>,
-    /// The primary has not been heard of for too long.
+    /// The time at which the replica requests a view change because the primary has been silent.
     pub(super) silence: Option<Time>,
 }
 
 impl Timers {
-    /// The first of these and of the view's.
+    /// Returns the earliest deadline among these timers and the view's timers.
     pub(super) fn earliest(&self, view: &ViewTimer) -> Option<Time> {
         let Self { resend, early_proposal, next_block, silence } = self;
         let all = [&view.progress, &view.half, resend, early_proposal, next_block, silence];
@@ -49,20 +55,21 @@ impl Timers {
     }
 }
 
-/// Takes a timer that is due.
+/// Clears a timer if it has expired, and returns whether it had.
 pub(super) fn take_due(timer: &mut Option<Time>, now: Time) -> bool {
     timer.take_if(|at| *at <= now).is_some()
 }
 
-/// How long a view may take (R31; `docs/adr/0007`: up to f failures in a row do not double it).
+/// The adaptive view timeout (R31). Up to f consecutive failed views do not double it, as
+/// `docs/adr/0007` explains.
 #[derive(Clone, Debug)]
 pub(super) struct Timeout {
     base_ms: u64,
     max_ms: u64,
-    /// So many views may fail in a row by their primaries alone: f.
+    /// The number of consecutive failed views that faulty primaries alone can explain, which is f.
     unfit_max: usize,
     current_ms: u64,
-    /// Views that have failed since the last commit.
+    /// The number of views that have failed since the last commit.
     failures: usize,
     latencies_ms: VecDeque<u64>,
     #[cfg(feature = "mistakes")]
@@ -83,7 +90,7 @@ impl Timeout {
         }
     }
 
-    /// The validators have decided on other bounds.
+    /// Applies a new minimum and maximum timeout that a governance proposal has set.
     pub(super) fn bound(&mut self, base_ms: u64, max_ms: u64) {
         (self.base_ms, self.max_ms) = (base_ms, max_ms);
         self.current_ms = self.current_ms.clamp(base_ms, max_ms);
@@ -93,7 +100,8 @@ impl Timeout {
         self.current_ms
     }
 
-    /// How long the last commit of this view took from its acceptance; 0 before the first.
+    /// Returns the latency of the last commit from its block's acceptance, in milliseconds, or 0
+    /// before the first.
     pub(super) fn latency_ms(&self) -> u64 {
         self.latencies_ms.back().copied().unwrap_or(0)
     }
@@ -103,7 +111,7 @@ impl Timeout {
         self.latencies_ms.iter().max().copied().unwrap_or(0)
     }
 
-    /// A view has failed: twice the time, up to the cap, unless so far the primaries alone may be to blame.
+    /// Records a failed view. After more than f consecutive failures, doubles the timeout up to its maximum.
     pub(super) fn failed(&mut self) {
         #[cfg(feature = "mistakes")]
         if self.never_doubles {
@@ -115,8 +123,8 @@ impl Timeout {
         }
     }
 
-    /// A height was committed, and if it was accepted in this view, so long after that: half the time, down to what
-    /// the latencies ask.
+    /// Records a commit. If the block was accepted in this view, `latency_ms` is its commit
+    /// latency, and the timeout halves, down to the bound that recent latencies set.
     pub(super) fn committed(&mut self, latency_ms: Option<u64>, round_trip_ms: u64) {
         self.failures = 0;
         let Some(latency_ms) = latency_ms else { return };
@@ -124,7 +132,7 @@ impl Timeout {
             self.latencies_ms.pop_front();
         }
         self.latencies_ms.push_back(latency_ms);
-        // The time on the wire varies less than the time for processing, so it needs less margin.
+        // Network delay varies less than processing time, so it needs less margin.
         let slowest_ms = self.slowest_ms();
         let needed_ms = slowest_ms.saturating_mul(LATENCY_FACTOR) - round_trip_ms.min(slowest_ms);
         let floor = self.base_ms.max(needed_ms).min(self.max_ms);

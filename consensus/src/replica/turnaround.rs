@@ -9,24 +9,27 @@ use crate::time::{Now, Time};
 use quorate_types::TransactionId;
 use std::collections::VecDeque;
 
-/// The number of probes that may wait at once. The oldest gives way.
+/// Maximum number of probes that are timed at once. Beyond it, the oldest is dropped.
 pub(super) const PROBES_MAX: usize = 128;
 /// The number of probes that may start within one base timeout.
 const PROBES_PER_TIMEOUT: u64 = 10;
-/// The primary is suspected if more than half of this many latest probes were slow.
+/// The number of latest probes that are evaluated. The primary is suspected if more than half of
+/// them were slow.
 pub(super) const SAMPLES: u32 = 40;
 /// A probe is slow if it takes more than this many times as long as voting does.
 const VOTING_FACTOR: u64 = 3;
 /// A replica forgets its suspicions after this many base timeouts without one.
 const FORGOTTEN_AFTER_TIMEOUTS: u64 = 600;
 
-/// The probes of one view.
+/// The probes of one view, which are transactions that a backup times to measure how fast the
+/// primary proposes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Probes {
     /// The probes that no accepted block contains, with their start times.
     pub(super) waiting: VecDeque<(TransactionId, Time)>,
     next_at: Time,
-    /// One bit for each finished probe, which is set if it was slow. The latest is the lowest.
+    /// One bit for each finished probe, which is set if the probe was slow. The lowest bit is the
+    /// latest probe.
     slow: u64,
 }
 
@@ -65,7 +68,8 @@ impl Replica {
         self.view.probes.waiting.retain(|(probe, _)| *probe != transaction);
     }
 
-    /// R60: finishes the probes that an accepted block contains, and suspects the primary if most probes were slow.
+    /// Finishes the probes that an accepted block contains, and suspects the primary if most recent
+    /// probes were slow (R60).
     pub(super) fn time_probes(&mut self, block: &SealedBlock) {
         if self.pending.is_full() {
             return self.view.probes.waiting.clear();
@@ -102,8 +106,11 @@ impl Replica {
         }
     }
 
-    /// The Prepare and Commit phases take one round trip within a quorum, plus the time to execute and to sync. The allowance
-    /// doubles after every f + 1 suspicions, because one of those primaries was correct.
+    /// Returns the longest time that the primary may take to propose a probe without counting as slow.
+    ///
+    /// It is based on the Prepare and Commit phases, which take one round trip within a quorum,
+    /// plus the time to execute and to sync. It doubles after every f + 1 suspicions, because one
+    /// of those primaries was correct.
     fn allowed_turnaround_ms(&self) -> u64 {
         let usual_ms =
             (VOTING_FACTOR * self.epoch.timeout.slowest_ms()).max(3 * self.settings.timeout_base_ms / 8);

@@ -1,4 +1,5 @@
-//! Asking for a view, and falling silent for it (R13, R18, R26–R28; PBFT §4.4).
+//! Requests a view change with an Ask, and stops voting with a ViewChange once enough validators
+//! agree (R13, R18, R26–R28; PBFT §4.4).
 
 use super::outbox::Withheld;
 use super::{Phase, Replica};
@@ -8,30 +9,33 @@ use crate::record::{Record, ViewChangeRecord};
 use quorate_types::{Height, View};
 use std::sync::Arc;
 
-/// An own ask that others may count, and when it is withdrawn (R26).
+/// This replica's outstanding view change request, with the condition for withdrawing it (R26).
 #[derive(Clone, Copy, Debug)]
 pub(super) struct OwnAsk {
-    /// `None` after a restart: it may be one of an earlier start.
+    /// The Ask that was sent. It is `None` after a restart, when peers may still hold an unknown
+    /// Ask from before.
     pub(super) ask: Option<Ask>,
-    /// The height that must be committed before it is withdrawn.
+    /// The height that must be committed before the request is withdrawn.
     pub(super) goal: Height,
 }
 
 impl OwnAsk {
-    /// Whether it is for a higher view than this one, or may be.
+    /// Returns whether the request is, or may be, for a view above `view`.
     fn is_above(&self, view: View) -> bool {
         self.ask.is_none_or(|ask| ask.target > view)
     }
 
-    /// What is left of it in a view entered since: blocks that this view drops are not waited for.
+    /// Returns the request as it carries over into a newly entered view, or `None` if that view
+    /// satisfies it. Its withdrawal then waits only for the anchor block, not for blocks that the
+    /// view drops.
     pub(super) fn brought_into(self, view: View, anchor: Anchor) -> Option<Self> {
         self.is_above(view).then_some(Self { goal: anchor.height, ..self })
     }
 }
 
 impl Replica {
-    /// R26, R28: the timer has expired. Normal: ask for the next view and keep voting. Changing: ask for the
-    /// view after the target.
+    /// Requests the next view because the timer has expired, and keeps voting. During a view
+    /// change, it requests the view after the target instead (R26, R28).
     pub(super) fn on_timeout(&mut self) {
         if self.epoch.me.is_none() || self.epoch.has_ended() {
             return;
@@ -40,7 +44,7 @@ impl Replica {
             Phase::Normal => self.view.number,
             Phase::Changing { target } => target,
         };
-        // R18: never for a view of which a certificate is at hand.
+        // R18: never request a view for which this replica already holds a certificate.
         let target = Some(from).max(self.epoch.certificate_view()).unwrap_or(from).next();
         if self.view.asked_for() >= Some(target) {
             return;
@@ -51,7 +55,8 @@ impl Replica {
         self.ask(target, self.withdrawal_goal());
     }
 
-    /// R26: what must be committed in the own view before an ask made now is withdrawn.
+    /// Returns the height that must be committed in the current view before an Ask that is sent now
+    /// can be withdrawn (R26).
     pub(super) fn withdrawal_goal(&self) -> Height {
         self.view.accepted_up_to().max(self.view.anchor.height).max(self.epoch.tip.height.next())
     }
@@ -64,7 +69,8 @@ impl Replica {
         self.withhold(self.start_record, Withheld::Ask(ask));
     }
 
-    /// R26: a Normal replica whose view has made up for the delay takes its ask back.
+    /// Withdraws this replica's view change request once the current view has committed the delayed
+    /// blocks (R26).
     pub(super) fn withdraw_ask(&mut self) {
         let Some(own) = self.view.own_ask.filter(|own| own.is_above(self.view.number)) else { return };
         let own_view = self.epoch.commit_view == Some(self.view.number);
@@ -92,14 +98,15 @@ impl Replica {
             self.accuse(Evidence::ViewChanges(pair));
         }
         if target <= self.view.number {
-            // R30: it has missed the NewView.
+            // R30: the sender has missed the NewView.
             self.help_to_view(view_change.claims.signer);
             return;
         }
         self.view.asks_changed = true;
     }
 
-    /// What follows from the table of asks, whenever it has changed (R26, R27, R39).
+    /// Acts on the validators' view change requests and Suspect messages after they have changed
+    /// (R26, R27, R39).
     pub(super) fn follow_asks(&mut self) {
         if !self.view.asks_changed || !self.may_sign() || self.epoch.has_ended() {
             return;
@@ -111,7 +118,8 @@ impl Replica {
         self.make_new_view();
     }
 
-    /// R26, R27: at f+1 asks above the own view, fall silent and change to the view that f+1 ask for.
+    /// Stops voting and starts a view change once f + 1 validators have requested a higher view.
+    /// The target is the highest view that f + 1 of them request (R26, R27).
     fn follow_targets(&mut self) {
         let Some(target) = self.epoch.asks.nth_highest(self.epoch.quorum().one_honest()) else { return };
         let own_target = match self.view.phase {
@@ -121,7 +129,7 @@ impl Replica {
         if target <= self.view.number || target <= own_target {
             return;
         }
-        // R18 goes first: of this view there is a certificate, so there is a NewView to be fetched.
+        // R18 takes precedence: a certificate of that view exists, so fetch its NewView instead.
         if self.epoch.certificate_view() >= Some(target) {
             if self.epoch.sent.status.is_none_or(|sent| sent + self.settings.status_ms <= self.now.time) {
                 self.send_status();
@@ -146,7 +154,8 @@ impl Replica {
         self.withhold(id, Withheld::ViewChange(Box::new(record)));
     }
 
-    /// R18: the highest C by height and the highest P by key.
+    /// Builds a ViewChange from this replica's highest commit certificate by height, and its
+    /// highest prepared certificate by view and height (R18).
     fn make_view_change(&self, target: View) -> ViewChangeRecord {
         let highest = self.epoch.highest_prepared.as_ref().filter(|p| !self.forgets(p));
         let committed = self.epoch.highest_commit.as_ref();
@@ -157,7 +166,7 @@ impl Replica {
         }
     }
 
-    /// R12: byte for byte as it was recorded.
+    /// Broadcasts a ViewChange exactly as it is stored in the vote log (R12).
     pub(super) fn broadcast_view_change(&mut self, record: &ViewChangeRecord) {
         let ViewChangeRecord { claims, committed, prepared } = record.clone();
         self.broadcast(Unsigned::ViewChange(claims, committed, prepared));

@@ -1,4 +1,5 @@
-//! Who wants which view: the latest ask of each validator, and the views that follow from them (R26–R28).
+//! Tracks each validator's latest view change request, from which a replica determines its target
+//! view (R26–R28).
 
 use crate::message::{Ask, AskCounter, SignedViewChange, Status, ViewChange};
 use crate::time::Time;
@@ -8,20 +9,21 @@ use std::sync::Arc;
 
 #[derive(Clone, Debug, Default)]
 struct Latest {
-    /// The Ask with the highest counter.
+    /// The counter and the target view of the validator's Ask with the highest counter.
     ask: Option<(AskCounter, View)>,
-    /// The ViewChange with the highest target.
+    /// The validator's ViewChange with the highest target view.
     view_change: Option<Arc<ViewChange>>,
-    /// The highest view in its Statuses.
+    /// The highest view that the validator has reported in a Status.
     status: Option<View>,
-    /// Its last Status, and when it came.
+    /// The validator's last Status, and the time at which it arrived.
     last: Option<(Status, Time)>,
-    /// The highest view whose primary it suspects.
+    /// The highest view whose primary the validator suspects.
     suspects: Option<View>,
 }
 
 impl Latest {
-    /// R27: the higher of its highest ViewChange's target and the target of its highest-counter Ask.
+    /// Returns the view that the validator requests, which is the higher target of its ViewChange
+    /// and its latest Ask (R27).
     fn target(&self) -> Option<View> {
         self.changing().max(self.asked())
     }
@@ -35,7 +37,7 @@ impl Latest {
     }
 }
 
-/// One entry a validator.
+/// The latest view change request, Suspect and Status of each validator.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Asks {
     latest: BTreeMap<ValidatorIndex, Latest>,
@@ -51,7 +53,8 @@ impl Asks {
         }
     }
 
-    /// Keeps a ViewChange for a higher target; gives the kept one if another was signed for the same target.
+    /// Stores a ViewChange if its target is higher than the signer's previous one. Returns the
+    /// stored one if the signer has signed a different ViewChange for the same target.
     pub(super) fn view_change(&mut self, view_change: &Arc<ViewChange>) -> Option<SignedViewChange> {
         let latest = self.latest.entry(view_change.claims.signer).or_default();
         if let Some(known) = &latest.view_change {
@@ -67,26 +70,26 @@ impl Asks {
         None
     }
 
-    /// Takes in a Status; gives the one before.
+    /// Stores a validator's Status, and returns its previous one.
     pub(super) fn status(&mut self, signer: ValidatorIndex, status: &Status, now: Time) -> Option<Status> {
         let latest = self.latest.entry(signer).or_default();
         latest.status = Some(status.view).max(latest.status);
         latest.last.replace((*status, now)).map(|(before, _)| before)
     }
 
-    /// The last Statuses that came no earlier than `since`.
+    /// Returns each validator's last Status, if it arrived at or after `since`.
     pub(super) fn statuses(&self, since: Time) -> Vec<(ValidatorIndex, Status)> {
         let last = self.latest.iter().filter_map(|(signer, latest)| Some((*signer, latest.last?)));
         last.filter(|(_, (_, at))| *at >= since).map(|(signer, (status, _))| (signer, status)).collect()
     }
 
-    /// R41: a validator suspects each primary once.
+    /// Records that a validator suspects the primary of `view`. Each validator counts once per view (R41).
     pub(super) fn suspect(&mut self, signer: ValidatorIndex, view: View) {
         let suspects = &mut self.latest.entry(signer).or_default().suspects;
         *suspects = Some(view).max(*suspects);
     }
 
-    /// R39: how many validators suspect the primary of `view`, or ask for a view above it.
+    /// Returns how many validators suspect the primary of `view` or request a later view (R39).
     pub(super) fn against(&self, view: View, asks_count: bool) -> usize {
         let against = |l: &&Latest| l.suspects == Some(view) || asks_count && l.target() > Some(view);
         self.latest.values().filter(against).count()
@@ -100,25 +103,25 @@ impl Asks {
         latest.target()
     }
 
-    /// The `count`-th highest of the validators' latest asks (R27).
+    /// Returns the `count`-th highest of the views that the validators currently request (R27).
     pub(super) fn nth_highest(&self, count: usize) -> Option<View> {
         let mut targets: Vec<_> = self.latest.values().filter_map(|l| self.target(l)).collect();
         targets.sort_unstable_by(|a, b| b.cmp(a));
         targets.get(count.checked_sub(1)?).copied()
     }
 
-    /// How many validators ask for `view` or above, or are there already (R28).
+    /// Returns how many validators have requested or entered `view` or a later one (R28).
     pub(super) fn at_least(&self, view: View) -> usize {
         self.latest.values().filter(|l| self.target(l).max(l.status) >= Some(view)).count()
     }
 
-    /// The ViewChanges for exactly this view, ascending by validator.
+    /// Returns the ViewChange messages for exactly this view, in ascending order of validator index.
     pub(super) fn view_changes(&self, target: View) -> Vec<Arc<ViewChange>> {
         let kept = self.latest.values().filter_map(|l| l.view_change.as_ref());
         kept.filter(|v| v.claims.payload.target == target).cloned().collect()
     }
 
-    /// R44: certificates and claims of ViewChanges that the entered view has settled go.
+    /// Discards the ViewChange messages that entering `view` has made obsolete (R44).
     pub(super) fn enter(&mut self, view: View) {
         for latest in self.latest.values_mut() {
             if latest.view_change.as_ref().is_some_and(|v| v.claims.payload.target <= view) {

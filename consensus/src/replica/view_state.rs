@@ -1,4 +1,4 @@
-//! What lives as long as a view: entering another replaces it as a whole (R13, R44).
+//! The part of a replica's state that lasts for one view, and is replaced as a whole by the next (R13, R44).
 
 use super::Phase;
 use super::censorship_detection::Watching;
@@ -16,66 +16,72 @@ use quorate_types::{BlockHash, Height, PreparedCertificate, View};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-/// A view from the moment it is entered until the next one is.
+/// A replica's state for one view.
 #[derive(Debug)]
 pub(super) struct ViewState {
-    /// v.
+    /// The number of the view.
     pub(super) number: View,
-    /// Whether the replica votes in it, or has asked for another one.
+    /// Whether the replica votes in this view, or is changing to a later one.
     pub(super) phase: Phase,
-    /// The block on which it started (R19).
+    /// The block from which the view started (R19).
     pub(super) anchor: Anchor,
-    /// Its NewView (R30), and the record of that, before which it is shown to nobody (R10); `None` in view 0.
+    /// The NewView that started this view (R30), or `None` in view 0. It is sent to no peer until
+    /// the vote log record with the given id is durable (R10).
     pub(super) new_view: Option<(Arc<NewView>, PersistId)>,
-    /// When it was entered.
+    /// The time at which the replica entered the view.
     pub(super) entered_at: Time,
-    /// When its primary was last heard of.
+    /// The time of the last message from the view's primary.
     pub(super) primary_heard_at: Time,
 
-    /// The first proposal for each height above the tip.
+    /// The first proposal received for each height above the committed tip.
     pub(super) proposals: BTreeMap<Height, Arc<Proposal>>,
-    /// R3: the one chain of accepted blocks, upward from the anchor.
+    /// The single chain of blocks that the replica has accepted in this view, upward from the
+    /// anchor block (R3).
     pub(super) chain: BTreeMap<Height, BlockHash>,
-    /// When the blocks above the tip were accepted.
+    /// The time at which each uncommitted block was accepted.
     pub(super) accepted_at: BTreeMap<Height, Time>,
-    /// P by height.
+    /// The prepared certificates of this view, by height.
     pub(super) prepared: BTreeMap<Height, PreparedCertificate>,
-    /// The own Prepares.
+    /// This replica's Prepare votes in the view, by height.
     pub(super) own_prepares: BTreeMap<Height, Cast<PrepareVote>>,
-    /// The own Commits.
+    /// This replica's Commit votes in the view, by height.
     pub(super) own_commits: BTreeMap<Height, Cast<CommitVote>>,
-    /// R8: up to here the record may have forgotten own votes.
+    /// The height up to which the vote log may have discarded this replica's votes (R8).
     pub(super) forgotten_up_to: Height,
-    /// R9–R13: what waits for the disk, and for which record.
+    /// The outgoing messages that are withheld, each with the vote log record that must become
+    /// durable first (R9–R13).
     pub(super) withheld: VecDeque<(PersistId, Withheld)>,
-    /// The primary's part.
+    /// The lease and proposal state, which is used if this replica is the primary.
     pub(super) proposing: Proposing,
 
-    /// The table of asks has changed since it was last followed (R26, R27, R39).
+    /// Whether the validators' view change requests have changed since they were last evaluated
+    /// (R26, R27, R39).
     pub(super) asks_changed: bool,
-    /// The own latest ask, while others may count it (R26).
+    /// This replica's latest view change request, for as long as peers may count it (R26).
     pub(super) own_ask: Option<OwnAsk>,
-    /// The own Suspect (R39, R41).
+    /// The Suspect message that this replica has sent against the view's primary, if any (R39, R41).
     pub(super) own_suspect: Option<Suspect>,
-    /// R58: whether its primary has said that it leads no more.
+    /// Whether the primary has announced that it gives up this view (R58).
     pub(super) is_given_up: bool,
-    /// The own ViewChange for the view asked for, and its record, before which it does not leave (R12).
+    /// This replica's ViewChange for its target view, with the vote log record that must be durable
+    /// before it is sent (R12).
     pub(super) view_change: Option<(ViewChangeRecord, PersistId)>,
-    /// The last view for which a NewView was signed.
+    /// The last view for which this replica has signed a NewView.
     pub(super) new_view_signed: Option<View>,
 
-    /// R38: transactions that the primary may be passing over.
+    /// The transactions that the primary may be censoring (R38).
     pub(super) watching: Watching,
-    /// R41: how much is committed.
+    /// The measurement of the view's throughput (R41).
     pub(super) rate: Rate,
-    /// R60: how long the primary takes to propose transactions.
+    /// The measurement of how long the primary takes to propose transactions (R60).
     pub(super) probes: Probes,
-    /// R28, R32: how long there may be no progress.
+    /// The timer that expires if the view makes no progress (R28, R32).
     pub(super) timer: ViewTimer,
 }
 
 impl ViewState {
-    /// View `number`, entered now; `full` is whether a full block of transactions waits.
+    /// Creates the state of a view that is entered at `now`. `full` is whether a full block of
+    /// transactions is pending.
     pub(super) fn new(number: View, anchor: Anchor, now: Time, full: bool) -> Self {
         Self {
             number,
@@ -106,22 +112,23 @@ impl ViewState {
         }
     }
 
-    /// The highest accepted height; 0 if there is none.
+    /// Returns the highest height accepted in this view, or 0 if there is none.
     pub(super) fn accepted_up_to(&self) -> Height {
         self.chain.last_key_value().map_or(Height::ZERO, |(height, _)| *height)
     }
 
-    /// The view of the own latest ask.
+    /// Returns the view that this replica's latest Ask requests.
     pub(super) fn asked_for(&self) -> Option<View> {
         self.own_ask?.ask.map(|ask| ask.target)
     }
 
-    /// R13: votes that have not left never will.
+    /// Cancels all withheld messages except Asks, so that no further vote of this view is sent (R13).
     pub(super) fn keep_only_asks(&mut self) {
         self.withheld.retain(|(_, message)| matches!(message, Withheld::Ask(_)));
     }
 
-    /// R42: what a commit has settled goes; the anchor's height stays open while it is voted on (R17).
+    /// Discards the proposals and votes that a commit at `tip` makes obsolete (R42). Those at the
+    /// anchor's height are kept while it is being voted on (R17).
     pub(super) fn forget(&mut self, tip: Height) {
         let anchor = self.anchor.height;
         let open = |height: &Height| *height > tip || *height == anchor;

@@ -1,4 +1,5 @@
-//! Votes by height and validator: the latest view's only, so that nobody can fill more than its place.
+//! The table of Prepare and Commit votes by height and validator. It keeps only each validator's
+//! latest view, which bounds the memory that a peer can fill.
 
 use crate::evidence::Evidence;
 use crate::message::{Message, Signed};
@@ -16,10 +17,11 @@ struct Slot {
     commit: Option<Signed<CommitVote>>,
 }
 
-/// Bounded by heights (the caller's window) × validators × 2.
+/// The received Prepare and Commit votes. It holds at most two per validator for each height in the
+/// caller's window.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Votes {
-    /// By height, then by the validator's index.
+    /// The votes, indexed by height and then by validator index.
     slots: BTreeMap<Height, Vec<Slot>>,
     #[cfg(feature = "mistakes")]
     pub(super) mixes_views: bool,
@@ -27,14 +29,14 @@ pub(super) struct Votes {
     pub(super) counts_signer_twice: bool,
 }
 
-/// What became of a vote that came in.
+/// The outcome of adding a received vote to the table.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Counted {
-    /// It is new.
+    /// The vote is new and has been stored.
     New,
-    /// It was there, or a later view's is.
+    /// The vote is a duplicate, or the table has the validator's vote from a later view.
     Old,
-    /// The same validator has voted otherwise in the same view.
+    /// The validator has signed a different vote for the same view and height.
     Conflict(Box<Evidence>),
 }
 
@@ -89,7 +91,7 @@ impl Votes {
         false
     }
 
-    /// P for exactly this vote, once q validators have cast it (R2).
+    /// Returns a prepared certificate for exactly this vote, if a quorum has cast it (R2).
     pub(super) fn prepared(&self, vote: &PrepareVote, quorum: usize) -> Option<PreparedCertificate> {
         let votes = self.slots.get(&vote.height)?.iter().filter_map(|slot| slot.prepare.as_ref());
         let counts = |v: &&Signed<PrepareVote>| {
@@ -99,7 +101,7 @@ impl Votes {
         Some(PreparedCertificate { vote: *vote, signatures })
     }
 
-    /// C for exactly this vote, once q validators have cast it (R2).
+    /// Returns a commit certificate for exactly this vote, if a quorum has cast it (R2).
     pub(super) fn committed(&self, vote: &CommitVote, quorum: usize) -> Option<CommitCertificate> {
         let votes = self.slots.get(&vote.height)?.iter().filter_map(|slot| slot.commit.as_ref());
         let counts = |v: &&Signed<CommitVote>| {
@@ -109,7 +111,8 @@ impl Votes {
         Some(CommitCertificate::new(*vote, signatures))
     }
 
-    /// R59: whether so many validators have cast just this vote, and its signer none of its kind at its height.
+    /// Returns whether a vote is surplus: `quorum` identical votes are stored, and none of its kind
+    /// and height is from its signer (R59).
     pub(super) fn has_enough_of(&self, vote: &Message, quorum: usize) -> bool {
         match vote {
             Message::Prepare(vote) => {
@@ -133,7 +136,8 @@ impl Votes {
             && cast.all(|one| one.signer != vote.signer)
     }
 
-    /// R37: the Commits of one view for one block, if no result among them can reach a quorum any more.
+    /// Returns the Commit votes for one block and view, if their execution results differ so much
+    /// that none can reach a quorum (R37).
     pub(super) fn results_differ(
         &self,
         vote: &CommitVote,
@@ -150,7 +154,8 @@ impl Votes {
         (most + (quorum.n() - votes.len()) < quorum.q()).then_some(votes)
     }
 
-    /// Who has cast a Prepare and who a Commit for a block in a view.
+    /// Returns the validators that have sent a Prepare, and those that have sent a Commit, for a
+    /// block in a view.
     pub(super) fn cast(
         &self,
         view: View,
@@ -172,7 +177,7 @@ impl Votes {
         )
     }
 
-    /// The signatures of these votes, once there are enough of them.
+    /// Collects the signatures of the given votes for a certificate. Returns `None` if there are too few.
     fn signatures<'a, T: 'a>(
         &self,
         votes: impl Iterator<Item = &'a Signed<T>> + Clone,
@@ -196,13 +201,14 @@ impl Votes {
         None
     }
 
-    /// Heights of which votes are kept.
+    /// Returns the number of heights for which votes are stored.
     #[cfg(test)]
     pub(super) fn heights(&self) -> usize {
         self.slots.len()
     }
 
-    /// R44: Prepares of views below `view` go when it is entered. Late Commits may still make a C (R35).
+    /// Discards the Prepare votes of earlier views when `view` is entered (R44). Commit votes are
+    /// kept, because late ones may still form a certificate (R35).
     pub(super) fn enter(&mut self, view: View) {
         for slot in self.slots.values_mut().flatten() {
             if slot.prepare.as_ref().is_some_and(|vote| vote.payload.view < view) {
@@ -211,7 +217,8 @@ impl Votes {
         }
     }
 
-    /// R42: heights up to `tip` are settled, but for the one at which the view's anchor is voted on again.
+    /// Discards the votes at heights up to `tip`, except at the height where the view's anchor
+    /// block is voted on again (R42).
     pub(super) fn forget(&mut self, tip: Height, anchor: Height) {
         self.slots.retain(|height, _| *height > tip || *height == anchor);
     }

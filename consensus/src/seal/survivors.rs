@@ -51,7 +51,7 @@ pub struct Survivors {
     context: EpochContext,
     tip: (Height, BlockHash),
     tip_result: ResultHash,
-    /// Of the ledger's epoch; the first are the ledger's own.
+    /// The ViewChange claims from the ledger's epoch. The first entry describes the ledger's own tip.
     claims: Vec<ViewChangeClaims>,
     keys: BTreeSet<PublicKey>,
     bodies: BTreeMap<BlockHash, SealedBlock>,
@@ -103,7 +103,8 @@ impl Survivors {
         Ok(())
     }
 
-    /// Gives its claims if they are those of a seat of the ledger's epoch.
+    /// Verifies a key's last message. Returns its claims if the key is in the validator set of the
+    /// ledger's epoch.
     fn verify(&self, word: &LastWord, holds: SignatureCheck) -> Result<Option<ViewChangeClaims>, SealError> {
         let (signed, context) = (&word.view_change.claims, &self.context);
         let claims = signed.payload;
@@ -117,7 +118,7 @@ impl Survivors {
         if claims.epoch < context.epoch {
             return Ok(None);
         }
-        // The signature does not cover the seat: nobody must be able to keep a key's count and drop its claims.
+        // The signature does not cover the index. Changing it must not let a key count without its claims.
         let seat = context.set.index_of(word.key);
         if signed.signer != seat.unwrap_or(NO_SEAT) {
             return Err(SealError::Signature(word.key));
@@ -184,7 +185,7 @@ impl Survivors {
     pub fn salvage(&self) -> Result<Ending, SealError> {
         let committed = self.highest().committed;
         let certain = match self.up_to(committed.height, committed.block) {
-            // The tip is proven by a descendant (R22) whose body is gone, and no seal tells of a longer ledger.
+            // A missing descendant proves the tip (R22), and no statement reports a longer ledger.
             Err(SealError::Missing { .. }) if committed.height == self.claims[0].committed.height => {
                 let (certified, given_up) = ((self.tip.0, self.tip_result), Some(committed.height));
                 return Ok(Ending { blocks: Vec::new(), certified, given_up });
@@ -199,12 +200,13 @@ impl Survivors {
             Err(SealError::Missing { height, .. }) if height > committed.height => {
                 Ending { given_up: Some(highest.height), ..certain }
             }
-            // A later view has dropped it.
+            // A later view has dropped the prepared block.
             Err(_) => certain,
         })
     }
 
-    /// From the tip to this block, through every C above the tip.
+    /// Returns the blocks from the ledger's tip up to the given block, and checks that they agree
+    /// with every commit certificate above the tip.
     fn up_to(&self, mut height: Height, mut block: BlockHash) -> Result<Ending, SealError> {
         let mut blocks = Vec::new();
         loop {

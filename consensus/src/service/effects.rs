@@ -1,5 +1,5 @@
-//! Carrying out what the replica asks for. Whatever a call wants durable becomes so by one sync; only then the
-//! replica hears of it, and lets go what it withheld (R10–R12).
+//! Performs the replica's effects. All writes of one call become durable in a single sync. Only
+//! then is the replica notified, so that it releases its withheld messages (R10–R12).
 
 use super::host::{Alarm, Host, Output};
 use super::operation;
@@ -17,25 +17,25 @@ use quorate_types::codec::{List, encode};
 use quorate_types::transaction::TRANSACTION_BYTES_BEFORE_V3;
 use quorate_types::{BlockHash, CertifiedHeader, CommitCertificate, Header, Nonce, merkle};
 
-/// Records after which the journal is written anew as one.
+/// The number of vote log records after which the log is compacted into one snapshot record.
 pub(super) const SNAPSHOT_RECORDS: u64 = 4096;
-/// Committed blocks that can be asked for by their hash.
+/// The number of recently committed blocks that peers can request by hash.
 pub(super) const RECENT_MAX: usize = 128;
 
 const BLOCK: Limits = Limits { operations_max: BLOCK_OPERATIONS_MAX, bytes_max: BLOCK_BYTES_MAX };
 const RELAY: Limits = Limits { operations_max: RELAY_OPERATIONS_MAX, bytes_max: RELAY_BYTES_MAX };
 
 impl<S: Service, D: Storage> Host<S, D> {
-    /// Works until nothing is left to do but to wait.
+    /// Processes inputs and effects until the host has nothing left to do.
     ///
     /// # Errors
-    /// When the storage fails; then for ever.
+    /// Fails if the storage fails, after which the host stays stopped.
     pub(super) fn run(&mut self) -> Result<(), Error> {
         let done = self.work();
         self.stop_if_fatal(done)
     }
 
-    /// What cannot be made good ends the host.
+    /// Stops the host permanently if `done` is a fatal error, and returns `done` unchanged.
     pub(super) fn stop_if_fatal<T>(&mut self, done: Result<T, Error>) -> Result<T, Error> {
         self.stopped |= done.as_ref().is_err_and(Error::is_fatal);
         done
@@ -120,7 +120,7 @@ impl<S: Service, D: Storage> Host<S, D> {
                 self.lost = true;
                 self.alarm(Alarm::RecordLost(lost));
             }
-            // One set, one epoch.
+            // The validator set is fixed, so there is only one epoch.
             Effect::ShowEpochEnd { .. } | Effect::SyncWithPeer { .. } | Effect::ReleaseOldEpoch(_) => {}
         }
         Ok(())
@@ -130,7 +130,7 @@ impl<S: Service, D: Storage> Host<S, D> {
         self.outputs.push(Output::Alarm(alarm));
     }
 
-    /// Signs with the own key; a copy comes back as an input.
+    /// Signs a message with this host's key, and queues a copy as an input for the replica.
     fn sign(&mut self, unsigned: Unsigned) -> Message {
         let message = unsigned.sign(self.settings.chain, self.me, &self.key);
         self.inputs.push_back(Input::Message(Verified::vouched(message.clone())));
@@ -161,7 +161,7 @@ impl<S: Service, D: Storage> Host<S, D> {
         self.bodies.insert(block.hash(), block);
     }
 
-    /// Makes durable what was written since the last time, with one sync.
+    /// Makes all pending writes durable with a single sync.
     fn sync(&mut self) -> Result<(), Error> {
         if self.writes.is_empty() {
             return Ok(());
@@ -213,7 +213,8 @@ impl<S: Service, D: Storage> Host<S, D> {
         Ok(())
     }
 
-    /// R42, R43: bodies at or below the tip go.
+    /// Indexes a committed block by its hash, and removes the uncommitted blocks at or below its
+    /// height (R42, R43).
     fn remember(&mut self, block: &SealedBlock) {
         let tip = block.height();
         self.recent.insert(block.hash(), tip);
@@ -226,7 +227,7 @@ impl<S: Service, D: Storage> Host<S, D> {
         }
     }
 
-    /// Replies to those of a block's operations that were submitted here.
+    /// Emits the replies to those operations in a block that were submitted to this host.
     fn reply(&mut self, block: &SealedBlock, proof: &CertifiedHeader, replies: Vec<Vec<u8>>) {
         let transactions = &block.block().transactions;
         let all = transactions.iter().zip(&replies);
@@ -243,8 +244,8 @@ impl<S: Service, D: Storage> Host<S, D> {
         }
     }
 
-    /// An operation of an earlier run, still on its way then, has taken the nonce of one of this run: what that
-    /// was signed for can never execute, so it is signed anew.
+    /// Signs operations again with new nonces if a pending operation from before a restart has
+    /// taken their nonce. Their original transactions can never execute.
     fn renumber(&mut self) {
         let next = self.execution.next().get(usize::from(self.me.0)).copied().unwrap_or(Nonce::ZERO);
         while let Some(first) = self.own.first_entry().filter(|first| *first.key() < next) {
@@ -261,8 +262,9 @@ impl<S: Service, D: Storage> Host<S, D> {
         }
     }
 
-    /// Tells the replica what waits: again after each commit, each arrival and each dropped block, as an empty
-    /// batch makes it forget.
+    /// Sends the replica a summary of the mempool. This is repeated after each commit, new
+    /// operation and dropped block, because an empty batch makes the replica assume that nothing is
+    /// pending.
     fn tell_pending(&mut self) {
         let view = self.replica.view();
         if !self.pool_changed && view == self.told_view {

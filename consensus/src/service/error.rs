@@ -142,7 +142,7 @@ impl Error {
         matches!(self, Self::Full)
     }
 
-    /// Whether the host is at its end.
+    /// Returns whether the error stops the host permanently.
     pub(super) const fn is_fatal(&self) -> bool {
         matches!(
             self,

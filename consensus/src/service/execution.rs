@@ -1,4 +1,5 @@
-//! States by block: executing on the parent's state before anything is final, results, validity (R6, R23).
+//! Validates blocks and executes them tentatively, keeping one service state for each uncommitted
+//! block (R6, R23).
 
 use super::operation;
 use super::pool::Pool;
@@ -15,14 +16,14 @@ use quorate_types::{
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// The service, and the next nonce of each host by seat.
+/// The replicated state: the service, and the next nonce of each host by validator index.
 #[derive(Clone, Debug)]
 struct State<S> {
     service: S,
     next: Vec<Nonce>,
 }
 
-/// What executing a block gave; final once the block is committed.
+/// The state and the results after executing a block. They are tentative until the block is committed.
 #[derive(Clone, Debug)]
 struct BlockOutcome<S> {
     height: Height,
@@ -31,7 +32,7 @@ struct BlockOutcome<S> {
     result: BlockResult,
 }
 
-/// The committed state, and those of blocks in flight.
+/// The committed state, and the tentative states after the uncommitted blocks.
 #[derive(Debug)]
 pub(super) struct Execution<S> {
     chain: ChainId,
@@ -42,24 +43,24 @@ pub(super) struct Execution<S> {
 }
 
 impl<S: Service> Execution<S> {
-    /// At height 0.
+    /// Creates the execution state at height 0 from the service's initial state.
     pub(super) fn new(chain: ChainId, set: Arc<ValidatorSet>, service: S) -> Self {
         let next = vec![Nonce::ZERO; set.validators().len()];
         let committed = State { service, next };
         Self { chain, set, tip: chain.genesis_block(), committed, in_flight: BTreeMap::new() }
     }
 
-    /// The committed state's service.
+    /// Returns the service in the committed state.
     pub(super) const fn service(&self) -> &S {
         &self.committed.service
     }
 
-    /// The hosts' next nonces at the committed state.
+    /// Returns each host's next nonce in the committed state.
     pub(super) fn next(&self) -> &[Nonce] {
         &self.committed.next
     }
 
-    /// The committed state's result, with no replies: the one of height 0.
+    /// Returns the execution result for height 0, which covers the committed state and no replies.
     pub(super) fn start_result(&self) -> BlockResult {
         self.result(&self.committed, &[])
     }
@@ -72,7 +73,8 @@ impl<S: Service> Execution<S> {
         }
     }
 
-    /// The hosts' next nonces after a block, which is the tip or was executed.
+    /// Returns each host's next nonce after a block, or `None` unless the block is the tip or has
+    /// been executed.
     pub(super) fn next_after(&self, block: BlockHash) -> Option<&[Nonce]> {
         self.state(block).map(|state| &state.next[..])
     }
@@ -84,14 +86,15 @@ impl<S: Service> Execution<S> {
         self.in_flight.get(&block).map(|outcome| &outcome.state)
     }
 
-    /// Makes sure that a block's state is at hand, if it stands on the tip.
+    /// Executes a block if its state is not available yet and it descends from the committed tip.
     pub(super) fn reach(&mut self, block: BlockHash, bodies: &BTreeMap<BlockHash, SealedBlock>) {
         if let Some(body) = bodies.get(&block).filter(|_| self.state(block).is_none()) {
             self.execute(body, bodies);
         }
     }
 
-    /// R6, as far as the replica has not checked it: limits, form, authenticity and nonces of operations.
+    /// Checks the parts of block validity that the replica leaves to its driver: the size limits,
+    /// and the format, signatures and nonces of the operations (R6).
     pub(super) fn is_valid(&self, block: &SealedBlock, pool: &Pool) -> bool {
         let transactions = &block.block().transactions;
         let bytes: usize = transactions.iter().map(|t| t.bytes().len()).sum();
@@ -110,10 +113,10 @@ impl<S: Service> Execution<S> {
         })
     }
 
-    /// Checks an operation by itself, whatever the state; gives its host.
+    /// Performs the stateless checks of an operation, and returns the host that signed it.
     ///
     /// # Errors
-    /// [`Error::ForgedOperation`].
+    /// Returns [`Error::ForgedOperation`] if a check fails.
     pub(super) fn check(&self, transaction: &Transaction) -> Result<ValidatorIndex, Error> {
         operation::read(transaction, &self.set, self.chain)
             .filter(|operation| self.committed.service.validate(operation.bytes))
@@ -122,8 +125,9 @@ impl<S: Service> Execution<S> {
             .ok_or(Error::ForgedOperation)
     }
 
-    /// Executes a block, and before it those of its ancestors above the tip whose states were dropped. `None`
-    /// if one of those is not among `bodies`, so that it does not stand on the tip.
+    /// Executes a block, after executing any uncommitted ancestors whose states were dropped.
+    /// Returns `None` if an ancestor is not in `bodies`, so that the block cannot be linked to the
+    /// tip.
     pub(super) fn execute(
         &mut self,
         block: &SealedBlock,
@@ -158,8 +162,9 @@ impl<S: Service> Execution<S> {
         BlockOutcome { height: block.height(), state, replies, result }
     }
 
-    /// `None`, and nothing done, for what [`Self::is_valid`] forbids: of a certified block an honest part of a
-    /// quorum has checked all that, and here is the second guard that nothing executes twice.
+    /// Executes one operation and returns its reply. Returns `None` and changes nothing if its
+    /// format or nonce is wrong. A quorum has already checked this with [`Self::is_valid`], so it
+    /// is only a second guard against executing an operation twice.
     fn execute_one(&self, state: &mut State<S>, transaction: &Transaction) -> Option<Vec<u8>> {
         let operation = operation::read(transaction, &self.set, self.chain)?;
         let next = state.next.get_mut(usize::from(operation.host.0)).filter(|n| **n == operation.nonce)?;
@@ -167,7 +172,8 @@ impl<S: Service> Execution<S> {
         Some(state.service.execute(operation.bytes))
     }
 
-    /// Makes a block the tip; gives its result and replies. `None` if it does not stand on the tip.
+    /// Commits a block, and returns its execution result and replies. Returns `None` if it does not
+    /// extend the tip.
     pub(super) fn commit(&mut self, block: &SealedBlock) -> Option<(BlockResult, Vec<Vec<u8>>)> {
         if block.header().parent != self.tip {
             return None;
@@ -179,7 +185,7 @@ impl<S: Service> Execution<S> {
         Some((outcome.result, outcome.replies))
     }
 
-    /// Drops a tentative execution (R23).
+    /// Discards the tentative state after an abandoned block (R23).
     pub(super) fn discard(&mut self, block: BlockHash) {
         self.in_flight.remove(&block);
     }

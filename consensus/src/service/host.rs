@@ -61,30 +61,31 @@ pub struct Host<S, D> {
     pub(super) now: Now,
     pub(super) replica: Replica,
     pub(super) execution: Execution<S>,
-    /// R43: of blocks above the tip; all of them are stored.
+    /// The uncommitted blocks, all of which are also in the storage (R43).
     pub(super) bodies: BTreeMap<BlockHash, SealedBlock>,
-    /// Where the last committed blocks are stored, for whoever lacks one.
+    /// The heights of recently committed blocks by hash, for answering peers' requests.
     pub(super) recent: BTreeMap<BlockHash, Height>,
 
     pub(super) pool: Pool,
-    /// Own operations in the pool, in this run.
+    /// The pending operations that were submitted to this host since it started, by nonce.
     pub(super) own: BTreeMap<Nonce, (Ticket, Transaction)>,
-    /// Own operations whose nonce went to one of an earlier run; they get new ones.
+    /// The submitted operations that need a new nonce, because an operation from before a restart
+    /// took theirs.
     pub(super) displaced: VecDeque<(Ticket, Vec<u8>)>,
     pub(super) next_ticket: u64,
-    /// Whether the replica is to be told anew what waits.
+    /// Whether the replica needs a new summary of the mempool.
     pub(super) pool_changed: bool,
     pub(super) told_pending: bool,
     pub(super) told_view: View,
 
     pub(super) storage: D,
     pub(super) durable: DurableState,
-    /// Numbers of the first record stored and of the next one.
+    /// The sequence numbers of the first stored vote log record, and of the next one to write.
     pub(super) records: (u64, u64),
-    /// To be put with the next sync, and what the replica is told then.
+    /// The entries to write in the next sync.
     pub(super) writes: Vec<(Key, Vec<u8>)>,
     pub(super) written: (Option<PersistId>, Vec<BlockHash>),
-    /// To be removed after it.
+    /// The entries to delete after the next sync.
     pub(super) removals: Vec<Key>,
 
     pub(super) neighbours: BTreeMap<ValidatorIndex, Neighbour>,
@@ -187,7 +188,7 @@ impl<S: Service, D: Storage> Host<S, D> {
         self.storage
     }
 
-    /// Signs an operation, puts it into the pool and shows it to all.
+    /// Signs an operation, adds it to the mempool and broadcasts it to the other hosts.
     pub(super) fn enqueue(&mut self, ticket: Ticket, operation: &[u8]) -> Result<(), Error> {
         let next = self.execution.next().get(usize::from(self.me.0)).copied().unwrap_or_default();
         let nonce = self.pool.free_nonce(self.me, next);

@@ -1,4 +1,5 @@
-//! An operation as a transaction: one data entry with the operation as its value, signed by its host.
+//! Wraps an operation in a transaction that its host signs. The transaction writes one data entry,
+//! whose value is the operation.
 
 use quorate_types::codec::{Bytes, DecodeError};
 use quorate_types::crypto::SecretKey;
@@ -11,21 +12,21 @@ use quorate_types::{
 /// The maximum size of an operation, in bytes.
 pub const OPERATION_BYTES_MAX: usize = DATA_VALUE_BYTES_MAX;
 
-/// An operation and where it comes from.
+/// An operation, with the host and the nonce from its transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Operation<'a> {
-    /// The host that signed it.
+    /// The validator index of the host that signed the operation.
     pub(super) host: ValidatorIndex,
-    /// Its place among that host's operations.
+    /// The operation's sequence number among those of its host.
     pub(super) nonce: Nonce,
-    /// What the service is given.
+    /// The bytes that are passed to the service.
     pub(super) bytes: &'a [u8],
 }
 
-/// Signs an operation.
+/// Wraps an operation in a signed transaction.
 ///
 /// # Errors
-/// When it is too long.
+/// Fails if the operation exceeds the size limit.
 pub(super) fn sign(
     operation: &[u8],
     nonce: Nonce,
@@ -39,8 +40,8 @@ pub(super) fn sign(
     Transaction::sign(body, chain, &[key])
 }
 
-/// The operation that a transaction carries; `None` if it is not of the form that [`sign`] gives. The
-/// signature itself is not checked.
+/// Extracts the operation from a transaction, without verifying the signature. Returns `None` if
+/// the transaction does not have the form that [`sign`] creates.
 pub(super) fn read<'a>(
     transaction: &'a Transaction,
     set: &ValidatorSet,

@@ -1,4 +1,5 @@
-//! What comes from other hosts: verification, operations, and helping each other to catch up (R30, R33, R34).
+//! Handles messages from other hosts: consensus messages, relayed operations, and requests and
+//! responses for catching up (R30, R33, R34).
 
 use super::host::Host;
 use super::operation;
@@ -11,30 +12,30 @@ use crate::time::Time;
 use quorate_types::codec::{List, decode, encode};
 use quorate_types::{BlockHash, Epoch, Height, Transaction, ValidatorIndex};
 
-/// Most bytes of blocks that one host is answered with in `status_ms` (R30).
+/// Maximum bytes of blocks that are sent to one host per `status_ms` in response to its requests (R30).
 pub(super) const ANSWER_BYTES_MAX: usize = 8 * MESSAGE_BYTES_MAX;
 
-/// What is kept of another host.
+/// The state of block requests to and from another host.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Neighbour {
-    /// It was asked for blocks up to this height, and has not answered.
+    /// The target height of the outstanding block request to this host, if any.
     asked: Option<Height>,
-    /// Since when its answers count, and their bytes.
+    /// The start of the current rate limit period, and the bytes sent to this host since then.
     answered: (Time, usize),
 }
 
 impl<S: Service, D: Storage> Host<S, D> {
-    /// Takes in one message.
+    /// Decodes and processes one message from another host.
     ///
     /// # Errors
-    /// Says why it is refused, or that the storage failed.
+    /// Returns the reason why the message was rejected, or an error from the storage.
     pub(super) fn on_message(&mut self, from: ValidatorIndex, bytes: &[u8]) -> Result<(), Error> {
         if from == self.me || self.settings.set.get(from).is_none() {
             return Err(Error::Stranger(from));
         }
         match Wire::from_bytes(bytes)? {
             Wire::Consensus(message) => {
-                // R30: an old one, sent again by another, would use up what its signer is owed.
+                // R30: replaying an old message would use up its signer's rate limit for responses.
                 if message.is_first_hand() && message.signer(&self.context) != Some(from) {
                     return Err(Error::SecondHand(from));
                 }
@@ -49,7 +50,7 @@ impl<S: Service, D: Storage> Host<S, D> {
         Ok(())
     }
 
-    /// Operations that others pass on: what there is room for is checked and waits here too.
+    /// Verifies operations that another host has relayed, and adds them to the mempool if there is room.
     fn on_operations(&mut self, operations: &[Transaction]) -> Result<(), Error> {
         for transaction in operations {
             let read = operation::read(transaction, &self.settings.set, self.settings.chain);
@@ -64,13 +65,13 @@ impl<S: Service, D: Storage> Host<S, D> {
         Ok(())
     }
 
-    /// Asks a host for the blocks above the own tip.
+    /// Requests the committed blocks above this host's tip from a peer.
     pub(super) fn ask_for_blocks(&mut self, peer: ValidatorIndex, to: Height) {
         self.neighbours.entry(peer).or_default().asked = Some(to);
         self.send(peer, &Wire::WantBlocks(self.replica.tip().height));
     }
 
-    /// Blocks that were asked for: proven one by one, then handed to the replica; and on to the next ones.
+    /// Verifies requested blocks one by one, passes them to the replica, and requests the next ones.
     fn on_blocks(&mut self, from: ValidatorIndex, blocks: Vec<CertifiedBlock>) -> Result<(), Error> {
         let Some(to) = self.neighbours.entry(from).or_default().asked.take() else { return Ok(()) };
         let tip = self.replica.tip().height;
@@ -136,7 +137,8 @@ impl<S: Service, D: Storage> Host<S, D> {
         Ok(())
     }
 
-    /// R30: within a budget of bytes for each host and `status_ms`.
+    /// Returns whether sending this block stays within the peer's byte budget for the current
+    /// `status_ms` (R30).
     fn may_answer(&mut self, to: ValidatorIndex, block: &SealedBlock) -> bool {
         let length: usize = block.block().transactions.iter().map(|t| t.bytes().len() + 4).sum();
         let (since, bytes) = &mut self.neighbours.entry(to).or_default().answered;
@@ -152,10 +154,10 @@ impl<S: Service, D: Storage> Host<S, D> {
     }
 }
 
-/// A committed block as it is stored.
+/// Reads the committed block at a height from the storage, with its proof.
 ///
 /// # Errors
-/// When the storage fails or the entry is not a block.
+/// Fails if the storage fails or the entry is not a valid block.
 pub(super) fn read_block<D: Storage>(storage: &D, height: Height) -> Result<Option<CertifiedBlock>, Error> {
     let Some(bytes) = storage.get(Key::Block(height))? else { return Ok(None) };
     let damaged = |why: String| Error::Damaged { what: format!("block {height}"), why };

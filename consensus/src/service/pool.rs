@@ -1,5 +1,5 @@
-//! Operations that wait for a block: one lane a host, in the order of nonces, so that none takes another's
-//! place.
+//! The mempool of pending operations. Each host has its own queue, ordered by nonce, so that no
+//! host can displace another's operations.
 
 use super::error::Error;
 use quorate_types::{Nonce, Transaction, TransactionId, ValidatorIndex};
@@ -8,15 +8,15 @@ use std::collections::BTreeMap;
 /// The maximum number of uncommitted operations from one host. Beyond it, [`Host::submit`](super::Host::submit)
 /// returns [`Error::Full`].
 pub const WAITING_MAX: usize = 512;
-/// Most bytes of one host's waiting operations.
+/// Maximum total size of one host's pending operations, in bytes.
 const LANE_BYTES_MAX: usize = 1024 * 1024;
 
 #[derive(Clone, Debug)]
 struct Waiting {
     transaction: Transaction,
-    /// Which arrival at this pool it was.
+    /// The operation's position in the order of arrival at this mempool.
     arrival: u64,
-    /// No primary is suspected for it any more (R40).
+    /// Whether the operation is excused, so that leaving it out no longer makes a primary suspect (R40).
     excused: bool,
 }
 
@@ -26,7 +26,7 @@ struct Lane {
     bytes: usize,
 }
 
-/// How much is taken from the pool at once.
+/// The maximum number and total size of the operations to take from the mempool at once.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Limits {
     pub(super) operations_max: usize,
@@ -35,25 +35,25 @@ pub(super) struct Limits {
 
 #[derive(Debug)]
 pub(super) struct Pool {
-    /// By seat.
+    /// The queue of each host, by validator index.
     lanes: Vec<Lane>,
     arrivals: u64,
 }
 
 impl Pool {
-    /// For `n` hosts.
+    /// Creates an empty mempool for `n` hosts.
     pub(super) fn new(n: usize) -> Self {
         Self { lanes: vec![Lane::default(); n], arrivals: 0 }
     }
 
-    /// Whether exactly this one waits.
+    /// Returns whether exactly this transaction is pending in the host's queue.
     pub(super) fn contains(&self, host: ValidatorIndex, transaction: &Transaction) -> bool {
         let lane = self.lanes.get(usize::from(host.0));
         let known = lane.and_then(|lane| lane.waiting.get(&transaction.body().nonce));
         known.is_some_and(|waiting| waiting.transaction == *transaction)
     }
 
-    /// The lowest nonce from `next` on that nothing waits for.
+    /// Returns the host's lowest nonce at or above `next` that no pending operation uses.
     pub(super) fn free_nonce(&self, host: ValidatorIndex, next: Nonce) -> Nonce {
         let lane = self.lanes.get(usize::from(host.0));
         let taken = |nonce: &Nonce| lane.is_some_and(|lane| lane.waiting.contains_key(nonce));
@@ -64,8 +64,8 @@ impl Pool {
         nonce
     }
 
-    /// Whether there is a place for this one, given the host's next nonce: not settled, not too far ahead, not
-    /// taken by another, and the lane is not full.
+    /// Returns whether a transaction can be added, given its host's next nonce. Its nonce must be
+    /// unused, free and not too far ahead, and the host's queue must not be full.
     pub(super) fn has_room(&self, host: ValidatorIndex, next: Nonce, transaction: &Transaction) -> bool {
         let nonce = transaction.body().nonce;
         let Some(lane) = self.lanes.get(usize::from(host.0)) else { return false };
@@ -75,10 +75,10 @@ impl Pool {
             && lane.bytes + transaction.bytes().len() <= LANE_BYTES_MAX
     }
 
-    /// Takes an operation in.
+    /// Adds an operation to its host's queue.
     ///
     /// # Errors
-    /// [`Error::Full`] when there is no place for it.
+    /// Returns [`Error::Full`] if there is no room for it.
     pub(super) fn insert(
         &mut self,
         host: ValidatorIndex,
@@ -96,7 +96,7 @@ impl Pool {
         Ok(())
     }
 
-    /// Drops what is settled, given the hosts' next nonces.
+    /// Removes the operations whose nonces are used up, given each host's next nonce.
     pub(super) fn settle(&mut self, next: &[Nonce]) {
         for (lane, next) in self.lanes.iter_mut().zip(next) {
             while let Some(first) = lane.waiting.first_entry().filter(|first| first.key() < next) {
@@ -109,18 +109,18 @@ impl Pool {
         self.lanes.iter().zip(next).filter_map(|(lane, next)| lane.waiting.get(next))
     }
 
-    /// Whether there is one that comes next for its host.
+    /// Returns whether any host has a pending operation with its next nonce.
     pub(super) fn has_ready(&self, next: &[Nonce]) -> bool {
         self.ready(next).next().is_some()
     }
 
-    /// The operation that has waited longest of those that come next for their host and are not excused.
+    /// Returns the oldest operation that has its host's next nonce and is not excused.
     pub(super) fn oldest(&self, next: &[Nonce]) -> Option<TransactionId> {
         let counted = self.ready(next).filter(|waiting| !waiting.excused);
         counted.min_by_key(|waiting| waiting.arrival).map(|waiting| waiting.transaction.id())
     }
 
-    /// R40: no primary is suspected for this one any more.
+    /// Excuses an operation, so that leaving it out no longer makes a primary suspect (R40).
     pub(super) fn excuse(&mut self, id: TransactionId) {
         let mut waiting = self.lanes.iter_mut().flat_map(|lane| lane.waiting.values_mut());
         if let Some(waiting) = waiting.find(|waiting| waiting.transaction.id() == id) {
@@ -128,7 +128,7 @@ impl Pool {
         }
     }
 
-    /// Whether what nothing is missing for comes to these limits.
+    /// Returns whether the executable operations, which have no gaps in their nonces, reach either limit.
     pub(super) fn fills(&self, next: &[Nonce], limits: Limits) -> bool {
         let (mut operations, mut bytes) = (0, 0);
         for (lane, next) in self.lanes.iter().zip(next) {
@@ -144,14 +144,14 @@ impl Pool {
         false
     }
 
-    /// One that waits.
+    /// Returns the pending transaction with this id, if any.
     pub(super) fn get(&self, id: TransactionId) -> Option<&Transaction> {
         let mut waiting = self.lanes.iter().flat_map(|lane| lane.waiting.values());
         waiting.find(|waiting| waiting.transaction.id() == id).map(|waiting| &waiting.transaction)
     }
 
-    /// What a block on top of these nonces may hold: of each host in turn its next operation, beginning with
-    /// seat `first`, until a limit is reached or nothing more follows.
+    /// Selects the operations for a block, given each host's next nonce. It takes one from each
+    /// host in turn, starting at the index `first`, until a limit is reached or none is executable.
     pub(super) fn take(&self, next: &[Nonce], first: usize, limits: Limits) -> Vec<Transaction> {
         let mut next = next.to_vec();
         let (mut taken, mut bytes) = (Vec::new(), 0);

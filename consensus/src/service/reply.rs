@@ -12,12 +12,12 @@ use quorate_types::{CertifiedHeader, ChainId, Epoch, Transaction, TransactionId,
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Ticket(pub u64);
 
-/// What the receipts root binds of an executed operation.
+/// Returns the hash of an operation's transaction id and reply, which is its leaf under the receipts root.
 pub(super) fn receipt_hash(id: TransactionId, reply: &[u8]) -> [u8; 32] {
     hash(Domain::Receipt, &(id, reply))
 }
 
-/// The operation that a transaction carries.
+/// Returns the bytes of the operation that a transaction carries.
 fn operation(transaction: &Transaction) -> &[u8] {
     match transaction.body().instructions.first().map(|step| &step.instruction) {
         Some(Instruction::PutData { value, .. }) => value,

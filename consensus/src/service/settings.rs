@@ -4,7 +4,8 @@ use quorate_types::parameters::Parameters;
 use quorate_types::{ChainId, ValidatorSet};
 use std::sync::Arc;
 
-/// Largest W: heights in flight; a proof's path of headers is never longer than the chain allows.
+/// Maximum number of uncommitted blocks in flight. It keeps a proof's path of headers within the
+/// chain's limit.
 pub(super) const WINDOW_MAX: u64 = 64;
 
 /// The settings of a network of hosts. They must be the same on every host.

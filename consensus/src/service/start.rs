@@ -1,5 +1,5 @@
-//! A host from what is stored and nothing else (R14): the record of votes, the committed blocks, which execute
-//! again, and the bodies above them.
+//! Starts a host from its storage alone: the vote log, the committed blocks, which are executed
+//! again, and the uncommitted blocks (R14).
 
 use super::effects::RECENT_MAX;
 use super::execution::Execution;
@@ -108,14 +108,14 @@ fn config(settings: &Settings, context: &EpochContext, me: ValidatorIndex) -> Co
     }
 }
 
-/// Where the committed chain ends.
+/// The end of the committed chain, as found by executing the stored blocks again.
 struct Replayed {
     tip: CommittedTip,
-    /// The last committed blocks, the tip included.
+    /// The height, hash and result of the most recently committed blocks, including the tip.
     ancestors: VecDeque<(Height, BlockHash, ResultHash)>,
 }
 
-/// Executes all committed blocks again.
+/// Rebuilds the service's state by executing all committed blocks in the storage.
 fn replay<S: Service, D: Storage>(
     storage: &D,
     context: &EpochContext,
@@ -151,7 +151,7 @@ fn replay<S: Service, D: Storage>(
     Ok(Replayed { tip, ancestors })
 }
 
-/// What is stored beside the committed blocks.
+/// The vote log and the uncommitted blocks, as read from the storage at startup.
 struct Stored {
     durable: DurableState,
     records: (u64, u64),

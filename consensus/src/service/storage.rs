@@ -70,7 +70,7 @@ pub fn initialise<D: Storage>(storage: &mut D, chain: ChainId, key: &SecretKey) 
     Ok(storage.put(&[(Key::Owner, owner(chain, key))])?)
 }
 
-/// The value under [`Key::Owner`].
+/// Returns the value that is stored under [`Key::Owner`], which identifies the chain and the key.
 pub(super) fn owner(chain: ChainId, key: &SecretKey) -> Vec<u8> {
     encode(&(chain, key.public()))
 }

@@ -1,4 +1,4 @@
-//! What hosts say to each other, and how long that may be.
+//! The messages that hosts exchange, and their size limits.
 
 use super::error::Error;
 use crate::message::{Message, SealedBlock};
@@ -11,39 +11,39 @@ use quorate_types::{BlockHash, CommitCertificate, Header, Height, ResultHash, Tr
 
 /// The maximum size of a message between hosts, in bytes.
 pub const MESSAGE_BYTES_MAX: usize = 1024 * 1024;
-/// Most operations of a block.
+/// Maximum number of operations in a block.
 pub(super) const BLOCK_OPERATIONS_MAX: usize = 1024;
-/// Most bytes of a block's operations.
+/// Maximum total size of a block's operations, in bytes.
 pub(super) const BLOCK_BYTES_MAX: usize = 512 * 1024;
-/// Most operations of one relay.
+/// Maximum number of operations in one relay message.
 pub(super) const RELAY_OPERATIONS_MAX: usize = 256;
-/// Most bytes of one relay.
+/// Maximum total size of the operations in one relay message, in bytes.
 pub(super) const RELAY_BYTES_MAX: usize = 128 * 1024;
-/// Most blocks of one answer; the replica takes in so many above its tip.
+/// Maximum number of blocks in one response. The replica buffers this many above its tip.
 pub(super) const SYNC_BLOCKS_MAX: usize = 16;
 
-/// The longest proof of a block: headers and signatures, generously.
+/// A generous upper bound on the size of a block's proof, with its headers and signatures, in bytes.
 const PROOF_BYTES_MAX: usize =
     PATH_HEADERS_MAX * 256 + VALIDATORS_MAX * size_of::<ValidatorSignature>() + 1024;
 const _: () = assert!(BLOCK_BYTES_MAX + 4 * BLOCK_OPERATIONS_MAX + PROOF_BYTES_MAX < MESSAGE_BYTES_MAX);
 const _: () = assert!(TRANSACTION_BYTES_BEFORE_V3 <= RELAY_BYTES_MAX && RELAY_BYTES_MAX <= BLOCK_BYTES_MAX);
 
-/// A committed block with what proves it; also how it is stored.
+/// A committed block with its proof, as it is both sent and stored.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(super) struct CertifiedBlock {
     pub(super) block: SealedBlock,
-    /// Headers from its child to the certified block (R22).
+    /// The headers from the block's child up to the certified descendant (R22).
     pub(super) path: List<Header, 0, PATH_HEADERS_MAX>,
     pub(super) certificate: CommitCertificate,
 }
 
 impl CertifiedBlock {
-    /// The result that the certificate proves of this block.
+    /// Returns the hash of this block's execution result, as its proof states it.
     pub(super) fn result(&self) -> ResultHash {
         self.path.first().map_or(self.certificate.result_hash, |child| child.parent_result)
     }
 
-    /// Whether the headers lead from the block to the certified one (R22).
+    /// Returns whether the headers link the block to the certified one (R22).
     pub(super) fn leads_to_certificate(&self) -> bool {
         let mut last = (self.block.height(), self.block.hash());
         for child in self.path.iter() {
@@ -56,22 +56,22 @@ impl CertifiedBlock {
     }
 }
 
-/// Everything that goes from host to host. The discriminants never change meaning.
+/// A message between hosts. The discriminants are part of the wire format and never change their meaning.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 #[borsh(use_discriminant = true)]
 #[repr(u8)]
 pub(super) enum Wire {
-    /// Of the protocol.
+    /// A message of the consensus protocol.
     Consensus(Message) = 1,
-    /// Asks for a block by its hash.
+    /// A request for the block with this hash.
     WantBody(BlockHash) = 2,
-    /// Answer to that.
+    /// The response to a `WantBody` request.
     Body(SealedBlock) = 3,
-    /// Asks for committed blocks above this height.
+    /// A request for the committed blocks above this height.
     WantBlocks(Height) = 4,
-    /// Answer to that, ascending.
+    /// The response to a `WantBlocks` request, in ascending order of height.
     Blocks(List<CertifiedBlock, 1, SYNC_BLOCKS_MAX>) = 5,
-    /// Operations that wait (R33).
+    /// Pending operations that are relayed to other hosts' mempools (R33).
     Operations(List<Transaction, 1, RELAY_OPERATIONS_MAX>) = 6,
 }
 
@@ -80,8 +80,10 @@ impl Wire {
         encode(self)
     }
 
+    /// Decodes a message from another host.
+    ///
     /// # Errors
-    /// When it is too long or no message.
+    /// Fails if the bytes exceed the size limit or are not a valid message.
     pub(super) fn from_bytes(bytes: &[u8]) -> Result<Self, Error> {
         if bytes.len() > MESSAGE_BYTES_MAX {
             return Err(Error::LongMessage(bytes.len()));

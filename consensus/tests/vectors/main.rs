@@ -1,5 +1,5 @@
-//! Golden vectors of what replicas say to each other, `tests/vectors/messages.json`, and write down. See
-//! `chain/tests/vectors/main.rs`.
+//! Golden vectors of the consensus messages, in `tests/vectors/messages.json`, and of the vote log.
+//! See `chain/tests/vectors/main.rs`.
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
 
@@ -30,7 +30,7 @@ const EPOCH: Epoch = Epoch(1);
 const VIEW: View = View(2);
 const HEIGHT: Height = Height(5);
 const RESULT: ResultHash = ResultHash([0xc2; 32]);
-/// Who leads view 2 of epoch 1, and the next one.
+/// The primary of view 2 in epoch 1. `NEXT` is the primary of the following view.
 const PRIMARY: ValidatorIndex = ValidatorIndex(3);
 const NEXT: ValidatorIndex = ValidatorIndex(0);
 
@@ -83,7 +83,7 @@ fn claims() -> ViewChangeClaims {
     }
 }
 
-/// Of a replica that has seen nothing of its epoch.
+/// Returns the ViewChange claims of a replica that holds no certificate of its epoch.
 fn bare_claims() -> ViewChangeClaims {
     let start = CommitClaim {
         view: None,
@@ -138,7 +138,8 @@ fn newest() -> Newest {
     Newest { asker: PRIMARY, recall: recall(), seen }
 }
 
-/// A message of every kind. One without an arm does not compile, one without a vector fails the test.
+/// Returns the name of a message's kind. A new kind does not compile without an arm here, and fails
+/// the test without a vector.
 fn name(message: &Message) -> &'static str {
     match message {
         Message::Proposal(_) => "proposal",
@@ -155,7 +156,7 @@ fn name(message: &Message) -> &'static str {
     }
 }
 
-/// In the order of their numbers.
+/// Returns one message of each kind, in the order of their discriminants.
 fn messages() -> [Message; 11] {
     let ask = Ask { epoch: EPOCH, target: VIEW.next(), counter: AskCounter { start: 6, sequence: 7 } };
     let status = Status {
@@ -196,7 +197,7 @@ fn every_message() {
     file::check("messages", &json!({ "chain": CHAIN, "validators": keys, "messages": shown }));
 }
 
-/// The seat whose key the message was signed with, as written above.
+/// Returns the index of the validator whose key signed this test message.
 fn signer_of(message: &Message) -> ValidatorIndex {
     match message {
         Message::Proposal(_) => PRIMARY,

@@ -1,4 +1,4 @@
-//! What a validator must remember having signed, and what it keeps against others: `tests/vectors/records.json`.
+//! Golden vectors of vote log records and equivocation evidence, in `tests/vectors/records.json`.
 
 use crate::{
     CHAIN, EPOCH, HEIGHT, NEXT, PRIMARY, RESULT, VIEW, block, claims, committed, file, prepared, signed,
@@ -17,12 +17,13 @@ use serde_json::{Value, json};
 use std::path::Path;
 use std::sync::Arc;
 
-/// The vote record's id.
+/// The id of the test vote log.
 const RECORD: [u8; 16] = *b"a vote record id";
 const FOLDER: &str = "/votes";
 const OPTIONS: Options = Options { segment_bytes: 16 * 1024, record_bytes_max: 15 * 1024 };
 
-/// A record of every kind. One without an arm does not compile, one without a vector fails the check.
+/// Returns the name of a record's kind. A new kind does not compile without an arm here, and fails
+/// the check without a vector.
 const fn kind(record: &Record) -> &'static str {
     match record {
         Record::Start(_) => "start",
@@ -45,7 +46,7 @@ fn entered(contents: NewViewContents) -> Arc<NewView> {
     }
 }
 
-/// A validator's life: two epochs, a view change, votes in the new view, and then nothing more.
+/// Returns the records of a sample vote log, with two epochs, a view change and votes in the new view.
 fn records() -> Vec<Record> {
     let view = VIEW.next();
     let prepare = PrepareVote { epoch: EPOCH, view, height: HEIGHT, block: block().hash() };
@@ -64,7 +65,7 @@ fn records() -> Vec<Record> {
         Record::Entered(entered(new_view())),
         Record::Lease(EPOCH, view, HEIGHT),
         Record::Prepare(prepare),
-        // Of a view that was left, and of an epoch that never was.
+        // Records from a view that the replica has left, and from an epoch that never started.
         Record::Prepare(prepared().vote),
         Record::Lease(Epoch(9), view, Height(900)),
         Record::Commit(commit, later),
@@ -80,7 +81,7 @@ fn records() -> Vec<Record> {
     records
 }
 
-/// The journal's file without the zeros at its end.
+/// Returns the journal file that holds these records, without its trailing zeros.
 fn journal(records: &[Record]) -> Value {
     let disk = MemDisk::new(4_711);
     let (mut journal, _) =
@@ -151,7 +152,7 @@ fn votes_and_evidence() {
     };
     let evidence = evidence().into_iter().map(|(name, evidence)| {
         let accused = evidence.verify(&context).ok();
-        // Why it shows nothing, if that is so.
+        // If the evidence proves nothing, its name gives the reason.
         let nothing = accused.is_none().then_some(name);
         json!({ "name": name, "accused": accused, "nothing": nothing, "epoch": EPOCH, "bytes": hex(encode(&evidence)) })
     });

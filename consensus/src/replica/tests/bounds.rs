@@ -1,4 +1,4 @@
-//! Every bound of the core, filled by a peer.
+//! Tests in which a peer fills each bounded table of the consensus core.
 
 use super::fixture::*;
 use crate::message::Unsigned;
@@ -93,7 +93,7 @@ fn peers_of_other_epochs_are_answered_up_to_a_number() {
     assert_eq!(rig.step(Input::OtherEpoch { peer: Peer(6_000), epoch: Epoch(3) }).len(), 1);
 }
 
-/// A block of more than a third of what one answer may hold.
+/// Returns a block that is larger than a third of the byte limit for relayed proposals.
 fn heavy(parent: &SealedBlock, time: u64) -> SealedBlock {
     let key = consensus_key(9);
     let value = Bytes::new(vec![1; DATA_VALUE_BYTES_MAX]).unwrap();

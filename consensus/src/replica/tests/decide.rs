@@ -1,4 +1,5 @@
-//! Certificates, overrides and divergence: R8, R22, R34–R37.
+//! Tests of commit certificates, including those that override or conflict with the local chain
+//! (R8, R22, R34–R37).
 
 use super::fixture::*;
 use crate::message::Message;
@@ -7,7 +8,8 @@ use crate::{Outgoing, Unsigned};
 use quorate_types::certificate::{CommitVote, PATH_HEADERS_MAX};
 use quorate_types::{Height, ResultHash, ValidatorIndex, View};
 
-/// A backup of view 0 with W = 4 and tip 1; it has voted for blocks 2 and 3 of a branch that loses.
+/// Returns a backup in view 0 with a window of 4 and block 1 committed. It has voted for blocks 2
+/// and 3 of a branch that will not be committed.
 fn on_losing_branch() -> (Rig, [crate::SealedBlock; 4]) {
     let mut rig = Rig::new(1, 4);
     let one = first(0, 1);
@@ -28,7 +30,7 @@ fn r08_a_certificate_overrides_the_accepted_chain() {
     assert_eq!(effects, [Effect::StoreBody(two.clone()), Effect::Execute(two.clone())]);
     assert_eq!(rig.executed(&two), [committed(&two, &certificate)]);
     assert!(rig.replica.view.chain.is_empty(), "what conflicts is dropped");
-    // Height 3 was voted on before: neither a Prepare nor a Commit for another block in this view.
+    // The replica has already voted at height 3, so it casts no vote for another block in this view.
     for from in [0, 2, 3] {
         assert_eq!(rig.say(from, Unsigned::Prepare(prepare_vote(0, &three))), []);
     }
@@ -190,7 +192,8 @@ fn answers_about_unknown_blocks_and_heights_are_harmless() {
     assert_eq!(rig.say(2, ask(u64::MAX, u64::MAX, u64::MAX)), []);
 }
 
-/// A proof's path of headers is bounded, so a certificate that is too far above the tip waits for those between.
+/// A proof's path of headers is bounded, so a certificate too far above the tip waits for closer
+/// certificates.
 #[test]
 fn r22_no_path_is_longer_than_a_proof_may_be() {
     let far = PATH_HEADERS_MAX + 2;

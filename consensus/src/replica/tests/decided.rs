@@ -1,4 +1,4 @@
-//! What the validators decide in a block: parameters, and the version of the rules (R6, R51).
+//! Tests of blocks that change the chain parameters or the protocol version (R6, R51).
 
 use super::fixture::*;
 use super::primary::{full, in_flight};
@@ -10,7 +10,7 @@ use quorate_types::parameters::Parameters;
 const HOUR_MS: u64 = 3_600_000;
 const LONGEST_MS: u64 = 8 * TIMEOUT_MS;
 
-/// A first block of validator 0, by a version of the rules.
+/// Returns a block at height 1 from validator 0, with the given protocol version and timestamp.
 fn of_version(version: u16, timestamp_ms: u64) -> SealedBlock {
     changed(&first(0, timestamp_ms), |header| header.version = version)
 }

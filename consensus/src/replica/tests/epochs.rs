@@ -1,4 +1,4 @@
-//! From one validator set to the next: R45, R46.
+//! Tests of the transition from one validator set to the next (R45, R46).
 
 use super::fixture::*;
 use crate::message::{EpochContext, Message};
@@ -12,7 +12,7 @@ fn ending(block: &SealedBlock) -> Input {
     Input::Executed { block: block.hash(), result: result(block.height().0), ends_epoch: true }
 }
 
-/// Validator 1 with W = 4 whose block 1 ended epoch 0 and is committed.
+/// Returns validator 1 with a window of 4, after it has committed block 1, which ends epoch 0.
 fn at_the_end() -> (Rig, SealedBlock) {
     let (mut rig, last) = (Rig::new(1, 4), first(0, 1));
     let effects = rig.certified(&last, &c(0, &last));
@@ -193,7 +193,8 @@ fn r46_an_epoch_opens_with_an_empty_block_at_once() {
     assert_eq!((block.height(), block.block().transactions.len()), (Height(2), 0));
 }
 
-/// Nobody needs a vote of the old epoch once there is a certificate of the next one: its signers know how it ended.
+/// Old keys are released with the next epoch's first certificate, because its signers have all
+/// committed the end of the old epoch.
 #[test]
 fn r46_the_old_keys_go_with_the_first_certificate_of_the_epoch() {
     for me in [Some(ValidatorIndex(1)), None] {
@@ -260,7 +261,7 @@ fn r47_a_question_that_came_before_its_wire_was_ready_is_answered_again() {
     assert!(!rig.step(Input::Connected(ValidatorIndex(2))).contains(answer), "once in `status_ms`");
 }
 
-/// The seat's new key votes in the epoch that it begins with, by its own record.
+/// A validator's new key votes from its first epoch on, and uses its own vote log.
 #[test]
 fn r47_a_new_key_has_a_record_of_its_own() {
     let (mut rig, last) = at_the_end();
@@ -282,7 +283,7 @@ fn r47_a_new_key_has_a_record_of_its_own() {
         .collect();
     let starts = rig.replica.starts;
     assert_eq!(records, [Record::Epoch(Epoch(1)), Record::Start(starts)], "nothing of the old key's");
-    // One that has voted in this epoch already goes on by that.
+    // A key that has already voted in this epoch continues from its vote log.
     let (mut rig, last) = at_the_end();
     let vote =
         quorate_types::certificate::PrepareVote { epoch: Epoch(1), ..prepare_vote(0, &child(&last, 1, 5)) };
@@ -291,14 +292,14 @@ fn r47_a_new_key_has_a_record_of_its_own() {
     rig.step(key_changed(&last, record));
     assert_eq!(rig.replica.view.own_prepares[&Height(2)].vote, vote);
     assert!(rig.replica.starts >= 10, "asks carry a number that this key never used");
-    // And one whose loss was found does not vote.
+    // A key whose vote log is known to be incomplete does not vote.
     let (mut rig, last) = at_the_end();
     let record = DurableState { epoch: Epoch(1), lost: true, ..DurableState::default() };
     rig.step(key_changed(&last, record));
     assert_eq!((rig.replica.seat(), rig.replica.has_lost_record()), (None, true));
 }
 
-/// Going through epoch 1 again, the record of epoch 2 is told that epoch 1 can be forgotten.
+/// A replica that passes through epoch 1 again, with a vote log of epoch 2, must keep its votes of epoch 1.
 #[test]
 fn r46_what_is_kept_of_the_epoch_it_goes_through_again_is_not_released() {
     let of = |epoch| DurableState { epoch: Epoch(epoch), starts: 1, ..DurableState::default() };
@@ -315,7 +316,8 @@ fn r46_what_is_kept_of_the_epoch_it_goes_through_again_is_not_released() {
     assert!(!all.iter().any(|e| matches!(e, Effect::Persist(_, Record::Released))), "{all:?}");
 }
 
-/// A loss found in the epoch gone through again is forgotten by the next start.
+/// An incomplete vote log that is detected while passing through the previous epoch again still
+/// disables the key after a restart.
 #[test]
 fn r47_a_loss_found_in_the_epoch_before_the_records_is_kept() {
     let of = |epoch| DurableState { epoch: Epoch(epoch), starts: 1, ..DurableState::default() };

@@ -1,4 +1,4 @@
-//! A replica with a disk that can lose what was not synced, and messages of the other validators.
+//! Blocks, certificates and messages of other validators for the replica's tests.
 
 pub(super) use super::rig::Rig;
 use crate::message::{
@@ -25,12 +25,12 @@ use std::sync::Arc;
 
 pub(super) const CHAIN: ChainId = ChainId([7; 32]);
 pub(super) const EPOCH: Epoch = Epoch(0);
-/// The transaction that waits.
+/// The id of the transaction that tests report as pending in the mempool.
 pub(super) const WAITING: TransactionId = TransactionId([5; 32]);
-/// Wall clock at the start of every test.
+/// The wall clock time at the start of every test, in milliseconds.
 pub(super) const CLOCK: u64 = 1_000_000;
 pub(super) const TIMEOUT_MS: u64 = 1000;
-/// Longer than the time-out, so that most tests see no resending.
+/// The retransmission interval. It exceeds the view timeout, so that most tests see no retransmissions.
 pub(super) const STATUS_MS: u64 = 5000;
 pub(super) const MAX_AHEAD_MS: u64 = 100;
 pub(super) const BATCH_WAIT_MS: u64 = 5;
@@ -46,7 +46,7 @@ pub(super) fn context(n: u16) -> EpochContext {
     }
 }
 
-/// Epoch 1 on top of `last`.
+/// Returns the context of epoch 1, which starts after the block `last`.
 pub(super) fn next_context(last: &SealedBlock) -> EpochContext {
     EpochContext {
         epoch: Epoch(1),
@@ -67,22 +67,22 @@ pub(super) fn genesis_tip() -> CommittedTip {
     }
 }
 
-/// What executing the block of a height gives.
+/// Returns the execution result that tests use for the block at a height.
 pub(super) fn result(height: u64) -> ResultHash {
     ResultHash([height.to_le_bytes()[0]; 32])
 }
 
-/// The oldest transactions are sent to all.
+/// Returns the effect that relays the oldest transactions to all validators.
 pub(super) fn relayed(first: Option<TransactionId>) -> Effect {
     Effect::RelayTransactions { first }
 }
 
-/// A transaction waits.
+/// Returns the input that reports one pending transaction.
 pub(super) fn pending() -> Input {
     Input::Pending(Pending::Some { oldest: Some(WAITING), full: false })
 }
 
-/// An entry in somebody's own namespace.
+/// Returns a transaction that writes a data entry in its sender's namespace.
 pub(super) fn transaction() -> Transaction {
     let key = SecretKey::from_seed(&[9; 32]);
     let account = AccountId::from(key.public());
@@ -110,7 +110,7 @@ fn block_on(parent: (Height, BlockHash), proposer: u16, timestamp_ms: u64) -> Se
     SealedBlock::new(Block { header, transactions: List::default() }).unwrap()
 }
 
-/// A first block; another time makes another block.
+/// Returns a block at height 1. Different timestamps give different blocks.
 pub(super) fn first(proposer: u16, timestamp_ms: u64) -> SealedBlock {
     block_on((Height::ZERO, CHAIN.genesis_block()), proposer, timestamp_ms)
 }
@@ -119,7 +119,7 @@ pub(super) fn child(parent: &SealedBlock, proposer: u16, timestamp_ms: u64) -> S
     block_on((parent.height(), parent.hash()), proposer, timestamp_ms)
 }
 
-/// `count` blocks on genesis, proposed by validator 0.
+/// Returns a chain of `count` blocks after genesis, all proposed by validator 0.
 pub(super) fn blocks(count: usize) -> Vec<SealedBlock> {
     let mut blocks = vec![first(0, 1)];
     while blocks.len() < count {
@@ -152,7 +152,7 @@ fn signatures<T: borsh::BorshSerialize>(domain: Domain, vote: &T, signers: &[u16
     List::new(signers.iter().map(one).collect()).unwrap()
 }
 
-/// P of validators 0, 1 and 2.
+/// Returns a prepared certificate for a block, signed by validators 0, 1 and 2.
 pub(super) fn p(view: u64, block: &SealedBlock) -> PreparedCertificate {
     p_by(view, block, &[0, 1, 2])
 }
@@ -162,7 +162,7 @@ pub(super) fn p_by(view: u64, block: &SealedBlock, signers: &[u16]) -> PreparedC
     PreparedCertificate { vote, signatures: signatures(Domain::Prepare, &vote, signers) }
 }
 
-/// C of validators 0, 1 and 2.
+/// Returns a commit certificate for a block, signed by validators 0, 1 and 2.
 pub(super) fn c(view: u64, block: &SealedBlock) -> CommitCertificate {
     certificate(commit_vote(view, block), &[0, 1, 2])
 }
@@ -228,7 +228,8 @@ fn signed_view_change(from: u16, message: Unsigned) -> Arc<ViewChange> {
     view_change
 }
 
-/// The NewView that the primary of `view` (of 4) makes of these ViewChanges, one of each given validator.
+/// Returns the NewView that the primary of `view`, among four validators, builds from the given
+/// validators' ViewChange messages.
 pub(super) fn new_view(view: u64, of: Vec<(u16, Unsigned)>) -> Arc<NewView> {
     let all: Vec<_> = of.into_iter().map(|(from, message)| signed_view_change(from, message)).collect();
     let contents = new_view_contents(View(view), &all).unwrap();
@@ -239,7 +240,7 @@ pub(super) fn new_view(view: u64, of: Vec<(u16, Unsigned)>) -> Arc<NewView> {
     new_view
 }
 
-/// A NewView of which every ViewChange makes the same claims.
+/// Returns a NewView in which every ViewChange claims the same certificates.
 pub(super) fn new_view_of(
     view: u64,
     committed: Option<&CommitCertificate>,

@@ -1,4 +1,4 @@
-//! What one faulty validator must not bring about: R22, R23, R32, R47.
+//! Tests that one Byzantine validator cannot stall or mislead a replica (R22, R23, R32, R47).
 
 use super::fixture::*;
 use crate::Unsigned;
@@ -7,7 +7,7 @@ use crate::replica::Effect;
 use quorate_types::certificate::CommitVote;
 use quorate_types::{BlockHash, Height, ResultHash, ValidatorIndex, View};
 
-/// 256 valid certificates of heights far ahead.
+/// Delivers 256 valid commit certificates for heights far above the replica's tip.
 fn hear_far_certificates(rig: &mut Rig) {
     for far in 0..256u64 {
         let vote = CommitVote {
@@ -21,13 +21,14 @@ fn hear_far_certificates(rig: &mut Rig) {
     }
 }
 
-/// 256 valid certificates of far heights keep out those of the blocks that sync brings.
+/// 256 valid certificates for distant heights must not displace those of the blocks that are being
+/// downloaded.
 #[test]
 fn r22_far_certificates_do_not_keep_out_near_ones() {
     let mut rig = Rig::new(1, 1);
     let chain = blocks(6);
     hear_far_certificates(&mut rig);
-    // As sync hands them over: some blocks ahead of what is executed.
+    // Deliver the blocks as a download does, several ahead of the executed one.
     let mut all = Vec::new();
     for block in &chain {
         all.extend(rig.certified(block, &c(0, block)));
@@ -36,7 +37,8 @@ fn r22_far_certificates_do_not_keep_out_near_ones() {
     assert_eq!(rig.replica.tip().height, Height(6), "decided: {}", rig.replica.epoch.decided.len());
 }
 
-/// The same with a block that only its descendant's certificate proves (R22): for ever.
+/// Certificates for distant heights must not permanently displace a descendant's certificate that
+/// is a block's only proof (R22).
 #[test]
 fn r22_nor_the_certificate_that_proves_an_ancestor() {
     let mut rig = Rig::new(1, 1);
@@ -53,7 +55,7 @@ fn r22_nor_the_certificate_that_proves_an_ancestor() {
     assert_eq!(rig.replica.tip().height, Height(2));
 }
 
-/// Somebody repeats an old vote of the dead primary.
+/// Replaying an old vote of a crashed primary must not make it appear alive.
 #[test]
 fn old_messages_of_a_dead_primary_do_not_keep_it_alive() {
     let mut rig = Rig::new(1, 1);
@@ -66,8 +68,9 @@ fn old_messages_of_a_dead_primary_do_not_keep_it_alive() {
     assert!(asked);
 }
 
-/// The disk is lost after votes in view 1; while others are asked a NewView for view 2 comes; the process
-/// restarts; now the record says view 2, and what was signed in view 1 looks old.
+/// A replica loses its disk after voting in view 1, receives the NewView of view 2 during its
+/// startup check, and restarts. If it had logged view 2, its lost votes of view 1 would look old
+/// and go undetected.
 #[test]
 fn r47_a_new_view_heard_while_asking_does_not_hide_the_loss_from_the_next_start() {
     use crate::DurableState;
@@ -106,13 +109,14 @@ fn r47_a_new_view_heard_while_asking_does_not_hide_the_loss_from_the_next_start(
     assert!(rig.replica.has_lost_record(), "{all:?}");
 }
 
-/// An empty batch above a block in flight says nothing of what waits once a view has dropped that block.
+/// When a view change drops a block, its transactions are pending again, even if the last batch
+/// above that block was empty.
 #[test]
 fn r23_r32_what_a_dropped_block_held_waits_again() {
     use crate::message::Suspect;
     use crate::replica::Input;
     let mut rig = Rig::new(3, 4);
-    // Primary of view 3 after a first certificate there, so that the window is open.
+    // The replica is the primary of view 3, and a first certificate there opens the window.
     let chain = [first(3, CLOCK + 1)];
     rig.enter(&new_view_of(3, None, None));
     rig.commit(&chain[0], &c(3, &chain[0]));

@@ -1,4 +1,4 @@
-//! Votes that are not verified until somebody needs them: R59.
+//! Tests of the deferred verification of surplus votes (R59).
 
 use super::fixture::*;
 use crate::message::{Message, Recall, Unsigned};
@@ -14,7 +14,7 @@ fn commit(from: u16, block: &SealedBlock) -> Message {
     signed(from, Unsigned::Commit(commit_vote(0, block)))
 }
 
-/// As a driver does it.
+/// Delivers a message as a driver does, setting it aside if it is a surplus vote.
 fn hear(rig: &mut Rig, from: u16, message: Message) -> Vec<Effect> {
     if rig.replica.set_aside(ValidatorIndex(from), &message) {
         return Vec::new();
@@ -23,7 +23,8 @@ fn hear(rig: &mut Rig, from: u16, message: Message) -> Vec<Effect> {
     first.into_iter().chain([message]).flat_map(|message| rig.hear(message)).collect()
 }
 
-/// Validator 1 with its own Prepare and that of validator 0.
+/// Returns validator 1 one vote short of a prepared certificate, with its own Prepare and that of
+/// validator 0.
 fn one_short(block: &SealedBlock) -> Rig {
     let mut rig = Rig::new(1, 4);
     rig.accept(block);
@@ -57,7 +58,7 @@ fn r37_r59_a_late_vote_is_half_of_a_proof_whichever_comes_first() {
     }
 }
 
-/// The slowest validator's votes are all late; nothing else would show that its disk is an old one.
+/// All votes of the slowest validator arrive late, so only these can reveal that its vote log is outdated.
 #[test]
 fn r47_r59_who_asks_what_it_signed_is_shown_its_newest_late_votes_and_no_more_are_kept() {
     let (mut rig, chain) = (Rig::new(1, 4), blocks(20));

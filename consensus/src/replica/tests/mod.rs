@@ -1,4 +1,5 @@
-//! One replica, step by step: what goes in, and exactly what comes out. Names begin with the rule.
+//! Tests that step a single replica and assert its exact effects. Test names begin with the
+//! protocol rule that they cover.
 
 mod bounds;
 mod decide;

@@ -1,4 +1,5 @@
-//! NewView and the anchor: R12, R16, R17, R19–R21, R23–R25, R29, R30, R36, R37.
+//! Tests of NewView messages and of the block from which a view starts (R12, R16, R17, R19–R21,
+//! R23–R25, R29, R30, R36, R37).
 
 use super::fixture::*;
 use super::view_change::record;
@@ -107,18 +108,19 @@ fn r19_the_anchor_is_the_highest_key_with_the_highest_certificate_as_floor() {
     let block = |height: u64| &chain[usize::try_from(height).unwrap() - 1];
     type Key = Option<(u64, u64)>;
     type Row<'a> = (&'a [(Key, Key)], (bool, Key, u64));
-    // (C, P) of each ViewChange as (view, height); then the anchor: is it a P, view, height.
+    // Each row has the (view, height) of each ViewChange's commit and prepared certificate, and
+    // then the expected anchor: whether it is only prepared, its view and its height.
     let table: [Row<'_>; 8] = [
         (&[(None, None), (None, None)], (false, None, 0)),
         (&[(None, Some((0, 1))), (None, None)], (true, Some((0, 1)), 1)),
         (&[(None, Some((0, 4))), (None, Some((1, 2)))], (true, Some((1, 2)), 2)),
         (&[(None, Some((1, 2))), (None, Some((1, 3)))], (true, Some((1, 3)), 3)),
-        // C wins a tie, in either order.
+        // A commit certificate wins a tie, in either order.
         (&[(Some((1, 3)), None), (None, Some((1, 3)))], (false, Some((1, 3)), 3)),
         (&[(None, Some((1, 3))), (Some((1, 3)), None)], (false, Some((1, 3)), 3)),
-        // Schedule 1: a late C of a low view, and the P of a higher one.
+        // Schedule 1: a late commit certificate of a low view, and a prepared certificate of a higher one.
         (&[(Some((0, 4)), Some((1, 4))), (Some((1, 2)), None)], (true, Some((1, 4)), 4)),
-        // The floor: the highest key lies below the highest C.
+        // The highest certificate by view is below the highest commit certificate, which therefore wins.
         (&[(Some((0, 4)), None), (Some((1, 2)), None)], (false, Some((0, 4)), 4)),
     ];
     for (claimed, expected) in table {
@@ -138,7 +140,8 @@ fn r19_the_anchor_is_the_highest_key_with_the_highest_certificate_as_floor() {
     assert_eq!(Highest::of([]), None);
 }
 
-/// Replica 2 with tip 1 and a NewView for view 1 that stands on P(0, 3).
+/// Returns replica 2 with block 1 committed, and a NewView for view 1 whose anchor is block 3,
+/// prepared in view 0.
 fn before_prepared_anchor() -> (Rig, Vec<SealedBlock>, Arc<NewView>) {
     let chain = blocks(4);
     let mut rig = Rig::new(2, 4);
@@ -175,8 +178,8 @@ fn r16_r20_a_prepared_anchor_is_fetched_prepared_and_committed_with_its_ancestor
     assert_eq!(rig.persisted(5), sends);
 }
 
-/// Replica 2 is 15 heights behind the NewView's C when it enters the view: blocks come with their certificates, up to
-/// that C, and not one by one from the anchor down.
+/// A replica that enters a view 15 heights below the NewView's commit certificate downloads
+/// certified blocks up to it, instead of fetching them one by one from the anchor down.
 #[test]
 fn r21_r34_who_is_far_below_a_prepared_anchor_syncs_first() {
     let chain = blocks(18);
@@ -188,7 +191,7 @@ fn r21_r34_who_is_far_below_a_prepared_anchor_syncs_first() {
     for block in &chain[..13] {
         rig.commit(block, &c(0, block));
     }
-    // Within the window the anchor's ancestors may come before its C is executed.
+    // Within the window, the anchor's ancestors may be fetched before the certified block is executed.
     let effects = rig.wait(STATUS_MS);
     assert!(!effects.contains(&Effect::FetchBlock(chain[17].hash())), "{effects:?}");
     rig.step(Input::Certified { block: chain[13].clone(), certificate: Verified::vouched(c(0, &chain[13])) });
@@ -278,7 +281,7 @@ fn r19_a_committed_p_stays_the_highest_in_the_view_change() {
     assert_eq!(effects, [persist(4, record(1, Some(&c(0, &block)), Some(&p(0, &block))))]);
 }
 
-/// The Prepares for the higher block come first.
+/// The highest prepared certificate stays when a lower block becomes prepared after a higher one.
 #[test]
 fn r19_a_p_that_comes_late_does_not_lower_the_highest() {
     let (mut rig, chain) = (Rig::new(2, 4), blocks(3));

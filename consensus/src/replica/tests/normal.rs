@@ -1,4 +1,4 @@
-//! The normal case: R4–R11, R15, R44, R47b.
+//! Tests of PBFT's normal case, without view changes (R4–R11, R15, R44, R47b).
 
 use super::fixture::*;
 use crate::Evidence;

@@ -1,4 +1,5 @@
-//! What an old record must not hide, and what must not be taken for one: R12, R42, R47.
+//! Tests that an outdated vote log is always detected, and that a complete one is never mistaken
+//! for it (R12, R42, R47).
 
 use super::fixture::*;
 use crate::message::{Message, Newest, NewestSigned, Recall, Unsigned};
@@ -28,8 +29,9 @@ fn is_lost(effects: &[Effect]) -> bool {
     effects.iter().any(|e| matches!(e, Effect::RecordLost(_)))
 }
 
-/// the record of view 0 is an old backup; the replica had signed ViewChange(3). A NewView(3) without its
-/// ViewChange reaches it before the answers.
+/// The vote log is a backup from view 0, but the replica had signed a ViewChange for view 3. The
+/// loss must be detected even if a NewView for view 3 without that ViewChange arrives before the
+/// Recall responses.
 #[test]
 fn r47_a_new_view_heard_while_asking_hides_no_lost_view_change() {
     let (mut rig, recall) = asking(DurableState::default());
@@ -43,7 +45,8 @@ fn r47_a_new_view_heard_while_asking_hides_no_lost_view_change() {
     assert!(is_lost(&effects), "{effects:?}");
 }
 
-/// it was the primary of view 1, and hears its own NewView first.
+/// A replica that was the primary of view 1 detects its outdated vote log when it receives its own
+/// NewView during the startup check.
 #[test]
 fn r47_the_own_new_view_heard_while_asking_shows_that_it_was_lost() {
     let (mut rig, recall) = asking(DurableState::default());
@@ -55,7 +58,8 @@ fn r47_the_own_new_view_heard_while_asking_shows_that_it_was_lost() {
     assert!(is_lost(&effects), "{effects:?}");
 }
 
-/// a Prepare of the view entered meanwhile is measured against the heights of the view before.
+/// A lost Prepare from a view that starts during the startup check must be detected, even if its
+/// height is below the votes that the log holds for the earlier view.
 #[test]
 fn r47_a_prepare_of_a_view_entered_while_asking_is_measured_by_the_recorded_view() {
     let chain = blocks(3);
@@ -74,7 +78,8 @@ fn r47_a_prepare_of_a_view_entered_while_asking_is_measured_by_the_recorded_view
     assert!(is_lost(&effects), "{effects:?}");
 }
 
-/// only the vote journal is old: a proposal at or below the ledger's tip is newer than the record too.
+/// If only the vote log is outdated, a proposal that no lease covers reveals this, even at or below
+/// the ledger's tip.
 #[test]
 fn r47_a_proposal_below_the_tip_that_no_lease_covers_shows_a_loss() {
     let mut rig = Rig::new(0, 4);
@@ -90,7 +95,8 @@ fn r47_a_proposal_below_the_tip_that_no_lease_covers_shows_a_loss() {
     assert!(is_lost(&effects), "{effects:?}");
 }
 
-/// answers about epoch 0 say nothing of epoch 1, which the lost record had reached.
+/// The startup check is repeated in epoch 1, because responses about epoch 0 do not cover what the
+/// lost vote log held for it.
 #[test]
 fn r47_what_was_signed_in_the_next_epoch_is_asked_for_too() {
     let (mut rig, recall) = asking(DurableState::default());
@@ -105,7 +111,8 @@ fn r47_what_was_signed_in_the_next_epoch_is_asked_for_too() {
     assert_eq!(recall_of(&effects).map(|r| r.epoch), Some(Epoch(1)), "{effects:?}");
 }
 
-/// the epoch's last block is committed while the ViewChange's record is on its way to the disk.
+/// A ViewChange stays withheld if the epoch's last block is committed before the ViewChange's
+/// record is durable.
 #[test]
 fn r12_no_view_change_leaves_before_it_is_durable_when_the_epoch_has_ended() {
     let (mut rig, last) = (Rig::new(1, 4), first(0, 1));
@@ -118,7 +125,8 @@ fn r12_no_view_change_leaves_before_it_is_durable_when_the_epoch_has_ended() {
     assert!(!resent.contains(&sent(view_change(1, None, None))), "not durable: {resent:?}");
 }
 
-/// After a crash that also lost the commit, an honest replica is told that its record is lost.
+/// An honest replica's vote log must not be reported as incomplete after a crash that loses both an
+/// unsynced ViewChange and the epoch's last commit.
 #[test]
 fn r47_an_honest_replica_is_not_convicted_by_that() {
     let (mut rig, last) = (Rig::new(1, 4), first(0, 1));
@@ -143,7 +151,7 @@ fn r47_an_honest_replica_is_not_convicted_by_that() {
     assert!(!is_lost(&effects), "{effects:?}");
 }
 
-/// a certificate of sync shows signatures too (R42).
+/// The signatures in a downloaded certificate also count as their signers' newest messages (R42).
 #[test]
 fn r42_what_a_certificate_from_sync_proves_is_remembered() {
     let mut rig = Rig::new(3, 4);
@@ -157,7 +165,8 @@ fn r42_what_a_certificate_from_sync_proves_is_remembered() {
     assert_eq!(newest.seen.commit.as_ref().map(|v| v.payload), Some(commit_vote(0, &block)));
 }
 
-/// Z repeats a Recall of D's earlier start, just before D's own comes.
+/// A Byzantine validator that replays a peer's old Recall must not use up the rate limit for that
+/// peer's current Recall.
 #[test]
 fn r30_a_repeated_question_takes_no_place_from_the_genuine_one() {
     let mut rig = Rig::new(1, 1);

@@ -1,11 +1,11 @@
-//! Batching and heartbeats of the primary.
+//! Tests of when the primary proposes batches and empty blocks.
 
 use super::fixture::*;
 use crate::replica::{Effect, Input, Pending, Replica};
 use crate::{DurableState, Outgoing, Unsigned};
 use quorate_types::{Height, View};
 
-/// The primary of view 0 with W = 4, its lease durable, one block committed and one in flight.
+/// Returns the primary of view 0 with a window of 4, a durable lease, one committed block and one in flight.
 pub(super) fn in_flight() -> (Rig, [crate::SealedBlock; 2]) {
     let mut rig = Rig::new(0, 4);
     let chain = blocks(2);
@@ -35,7 +35,8 @@ fn with_a_block_in_flight_a_batch_waits_until_it_is_full_or_late() {
     assert_eq!(rig.step(full()), [Effect::RequestBatch { parent: two.hash(), height: Height(3) }]);
 }
 
-/// More blocks in flight than two or three would only wait for each other.
+/// A batch waits for half a commit's latency, because more than two or three blocks in flight would
+/// only delay each other.
 #[test]
 fn with_a_block_in_flight_a_batch_waits_half_of_what_a_commit_takes() {
     let (mut rig, [_, two]) = in_flight();

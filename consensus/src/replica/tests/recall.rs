@@ -1,4 +1,4 @@
-//! The double-sign guard: R42, R47.
+//! Tests of the startup check that prevents double signing with an outdated vote log (R42, R47).
 
 use super::fixture::*;
 use crate::message::{Message, Newest, NewestSigned, Recall, Unsigned};
@@ -8,7 +8,8 @@ use crate::{DurableState, Outgoing, SealedBlock};
 use quorate_types::{Height, ValidatorIndex, View};
 use std::collections::BTreeMap;
 
-/// Validator 1 of 4 that has just started from `durable` and has heard nobody yet, and what it asks.
+/// Starts validator 1 of 4 from `durable` without any responses, and returns it with its Recall and
+/// its effects.
 fn asking(durable: DurableState) -> (Rig, Recall, Vec<Effect>) {
     let (rig, effects) = Rig::new(1, 1).boot_again(durable, BTreeMap::new());
     let recall = effects.iter().find_map(|effect| match effect {
@@ -22,7 +23,7 @@ fn newest(recall: Recall, seen: NewestSigned) -> Unsigned {
     Unsigned::Newest(Box::new(Newest { asker: ValidatorIndex(1), recall, seen }))
 }
 
-/// What others have seen validator 1 sign: these messages.
+/// Returns a peer's record of having seen validator 1 sign these messages.
 fn seen(messages: &[Unsigned]) -> NewestSigned {
     let mut seen = NewestSigned::default();
     for message in messages {
@@ -72,7 +73,7 @@ fn r47_an_answer_to_an_earlier_question_does_not_count() {
     assert_eq!(rig.say(0, proposal(0, &first(0, 1))), [], "still asking");
 }
 
-/// What a start from `durable` makes of an answer.
+/// Starts a replica from `durable`, delivers a Recall response with `seen`, and returns the effects.
 fn after(durable: DurableState, seen: NewestSigned) -> (Rig, Vec<Effect>) {
     let (mut rig, recall, _) = asking(durable);
     let effects = rig.say(3, newest(recall, seen));

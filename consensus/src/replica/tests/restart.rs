@@ -1,4 +1,5 @@
-//! After a crash: R10, R12, R14, R18, R26, and that no second vote is ever cast.
+//! Tests that a replica resumes correctly after a crash, and never casts a conflicting vote (R10,
+//! R12, R14, R18, R26).
 
 use super::fixture::*;
 use super::primary::full;
@@ -12,7 +13,7 @@ use quorate_types::certificate::PrepareVote;
 use quorate_types::{Height, ValidatorIndex, View};
 use std::sync::Arc;
 
-/// Replica 1 that has sent a Prepare and a Commit for a first block.
+/// Returns replica 1 after it has sent a Prepare and a Commit for a block at height 1.
 fn committed_to(block: &crate::SealedBlock) -> Rig {
     let mut rig = Rig::new(1, 1);
     rig.accept(block);
@@ -56,7 +57,7 @@ fn r14_a_restarted_replica_resends_its_votes_and_casts_no_others() {
 #[test]
 fn r08_what_the_record_may_have_forgotten_is_not_voted_on_again() {
     let (mut rig, chain) = (Rig::new(1, 4), blocks(3));
-    // Its chain is lost, and of its votes the last 128 are left.
+    // The ledger is lost, and the vote log holds only the last 128 votes.
     let last = PrepareVote { height: Height(130), ..prepare_vote(0, &chain[0]) };
     rig.durable.prepares = [(last.height, last)].into();
     let (mut rig, _) = rig.restart();
@@ -122,7 +123,7 @@ fn r10_r58_after_a_crash_a_primary_proposes_nothing_under_its_lease_and_says_so(
 #[test]
 fn r10_after_a_planned_stop_a_primary_goes_on_above_what_it_has_proposed() {
     let (mut rig, tip) = (Rig::new(0, 4), first(0, 1));
-    // Signed by the others: an own Commit that the record lacks would show it lost at the start (R47).
+    // Only the others sign, because an own Commit that is not in the vote log would show a loss (R47).
     rig.commit(&tip, &certificate(commit_vote(0, &tip), &[1, 2, 3]));
     assert_eq!(rig.give_lease_back(), [], "it has none");
     let effects = rig.step(pending());
@@ -144,7 +145,8 @@ fn r10_after_a_planned_stop_a_primary_goes_on_above_what_it_has_proposed() {
     assert_eq!(rig.settle(effects).last(), Some(&batch));
 }
 
-/// Whoever was not connected has missed them, and the block in flight would wait for `status_ms`.
+/// Votes are resent immediately after a start or a new connection. Otherwise, a peer that missed
+/// them would delay the block by `status_ms`.
 #[test]
 fn r48_after_a_start_and_on_a_new_wire_votes_are_sent_again_at_once() {
     let (mut rig, block) = (Rig::new(1, 1), first(0, 1));
@@ -167,7 +169,7 @@ fn r12_r14_the_view_asked_for_is_kept_and_its_view_change_is_the_same() {
     let (mut rig, _) = rig.restart();
     assert_eq!(rig.replica.phase(), Phase::Changing { target: View(1) });
     rig.persisted(1);
-    // A C that arrives now changes nothing in what was signed.
+    // A commit certificate that arrives now does not change the signed ViewChange.
     rig.hear(certificate_message(&c(0, &block)));
     let resent = rig.wait(STATUS_MS);
     assert!(resent.contains(&sent(view_change(1, None, Some(&prepared)))), "{resent:?}");
@@ -187,7 +189,7 @@ fn r13_a_view_change_that_was_not_durable_was_never_asked_for() {
 
 #[test]
 fn r12_a_second_new_view_for_the_view_is_not_entered_after_a_restart() {
-    // Schedule 2: Z signs two NewViews with different anchors.
+    // Schedule 2: a Byzantine primary signs two NewViews with different anchors.
     let mut rig = Rig::new(3, 1);
     let block = first(0, 1);
     let one = new_view_of(1, None, Some(&p(0, &block)));

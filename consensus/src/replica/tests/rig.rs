@@ -1,4 +1,4 @@
-//! One replica with its driver, for tests of exact effects.
+//! A test driver for a single replica, which lets tests assert its exact effects.
 
 use super::fixture::*;
 use crate::message::{Message, NewView, Newest, NewestSigned, Recall, Unsigned, verify};
@@ -10,7 +10,7 @@ use quorate_types::{BlockHash, CommitCertificate, Epoch, TimestampMs, ValidatorI
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// One replica, and what its disk holds.
+/// A replica under test, with a simulated disk.
 pub(super) struct Rig {
     pub(super) replica: Replica,
     pub(super) config: Config,
@@ -22,7 +22,7 @@ pub(super) struct Rig {
 }
 
 impl Rig {
-    /// Validator `me` of 4, just started, its start durable.
+    /// Starts validator `me` of 4, and confirms its start record as durable.
     pub(super) fn new(me: u16, window: u64) -> Self {
         Self::of(4, me, window)
     }
@@ -49,8 +49,8 @@ impl Rig {
         Self::boot(config, now, DurableState::default(), tip, BTreeMap::new())
     }
 
-    /// Starts, and hears from all others that they know of nothing newer (R47); the question itself is left
-    /// out of the effects.
+    /// Starts a replica, and passes its startup check with responses that show nothing newer (R47).
+    /// The returned effects omit the Recall.
     fn boot(
         config: Config,
         now: Now,
@@ -67,7 +67,7 @@ impl Rig {
         (rig, effects)
     }
 
-    /// All others answer a question of R47.
+    /// Delivers a response to a Recall from every other validator (R47).
     pub(super) fn answer(&mut self, recall: &Recall, seen: impl Fn(u16) -> NewestSigned) -> Vec<Effect> {
         let asker = self.config.me.unwrap();
         let others = (0..self.config.context.set.quorum().n() as u16).filter(|i| *i != asker.0);
@@ -93,7 +93,7 @@ impl Rig {
         (rig, effects)
     }
 
-    /// Starts again from this record, with nobody's answer yet.
+    /// Restarts the replica from this vote log, without responding to its Recall.
     pub(super) fn boot_again(
         self,
         durable: DurableState,
@@ -102,19 +102,19 @@ impl Rig {
         Self::boot_unasked(self.config, self.now, durable, self.tip, bodies)
     }
 
-    /// The same rig around another replica of the same seat.
+    /// Replaces the rig's replica with another one that has the same validator index.
     pub(super) fn with(mut self, replica: Replica) -> Self {
         self.replica = replica;
         self
     }
 
-    /// The same in another epoch than the rig's.
+    /// Switches the rig to `epoch`, and responds to the replica's Recall in that epoch.
     pub(super) fn settle_recall_of(&mut self, epoch: Epoch) {
         self.config.context.epoch = epoch;
         self.settle_recall();
     }
 
-    /// All others answer what the replica asks (R47).
+    /// Responds to the replica's pending Recall on behalf of all other validators (R47).
     pub(super) fn settle_recall(&mut self) {
         let question = self.replica.epoch.recalling.as_ref().map(|recalling| recalling.question);
         if let Some(recall) = question {
@@ -122,12 +122,12 @@ impl Rig {
         }
     }
 
-    /// Loses power: what was not synced is gone.
+    /// Simulates a power loss that discards all unsynced data, and restarts the replica.
     pub(super) fn restart(self) -> (Self, Vec<Effect>) {
         Self::boot(self.config, self.now, self.durable, self.tip, self.bodies)
     }
 
-    /// What a driver does before a planned stop.
+    /// Releases the primary's unused lease, as a driver does before a planned shutdown.
     pub(super) fn give_lease_back(&mut self) -> Vec<Effect> {
         let effects = self.replica.give_lease_back();
         self.note(&effects);
@@ -163,18 +163,18 @@ impl Rig {
         effects
     }
 
-    /// A message that passes verification.
+    /// Verifies a message and passes it to the replica.
     pub(super) fn hear(&mut self, message: Message) -> Vec<Effect> {
         let context = self.config.context.clone();
         self.step(Input::Message(verify(message, &context).unwrap()))
     }
 
-    /// A message of another validator, or an own one that comes back.
+    /// Signs a message as validator `from`, which may be the replica itself, and delivers it.
     pub(super) fn say(&mut self, from: u16, message: Unsigned) -> Vec<Effect> {
         self.hear(signed(from, message))
     }
 
-    /// So many milliseconds pass, and a tick.
+    /// Advances the time by `ms` milliseconds and delivers a tick.
     pub(super) fn wait(&mut self, ms: u64) -> Vec<Effect> {
         self.now.time = self.now.time + ms;
         self.now.clock.0 += ms;
@@ -207,8 +207,8 @@ impl Rig {
         self.step(Input::Certified { block: block.clone(), certificate })
     }
 
-    /// Does at once whatever the replica wants done, but for batches and fetches, until it wants no more.
-    /// Gives all effects in order.
+    /// Performs the replica's effects until it emits no more, except for batch requests and
+    /// downloads. Returns all effects in order.
     pub(super) fn settle(&mut self, effects: Vec<Effect>) -> Vec<Effect> {
         let mut all = effects.clone();
         let mut waiting = std::collections::VecDeque::from(effects);
@@ -228,27 +228,27 @@ impl Rig {
         all
     }
 
-    /// Hears a message and settles.
+    /// Delivers a message from validator `from`, and performs all resulting effects.
     pub(super) fn settled(&mut self, from: u16, message: Unsigned) -> Vec<Effect> {
         let effects = self.say(from, message);
         self.settle(effects)
     }
 
-    /// Accepts a proposal of the current view: voted for, durable, executed.
+    /// Makes the replica accept, store, execute and prepare a proposal of the current view.
     pub(super) fn accept(&mut self, block: &SealedBlock) {
         let (view, primary) = (self.replica.view().0, self.replica.primary().0);
         self.settled(primary, proposal(view, block));
         assert_eq!(self.replica.view.own_prepares[&block.height()].vote.block, block.hash());
     }
 
-    /// Commits a block that it receives together with its certificate.
+    /// Makes the replica commit a block by delivering it with its certificate.
     pub(super) fn commit(&mut self, block: &SealedBlock, certificate: &CommitCertificate) {
         let effects = self.certified(block, certificate);
         self.settle(effects);
         assert_eq!(self.replica.tip().block, block.hash());
     }
 
-    /// Enters a view, its entry durable; gives everything that follows at once.
+    /// Makes the replica enter a view, confirms the record as durable, and returns all immediate effects.
     pub(super) fn enter(&mut self, new_view: &Arc<NewView>) -> Vec<Effect> {
         let effects = self.hear(Message::NewView(Arc::clone(new_view)));
         let all = self.settle(effects);

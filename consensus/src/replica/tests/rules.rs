@@ -1,5 +1,5 @@
-//! What a vote binds, what a proposal must be, and what is kept: R1, R3, R4, R43; evidence that anybody can
-//! check: R37.
+//! Tests of what a vote commits to, which proposals are accepted and which blocks are kept (R1, R3,
+//! R4, R43), and of equivocation evidence (R37).
 
 use super::fixture::*;
 use crate::message::{Invalid, Message, Signed, verify};

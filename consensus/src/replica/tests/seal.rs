@@ -1,4 +1,5 @@
-//! The last view change: seals, their anchor and their count.
+//! Tests of disaster recovery: final signed statements, the last block that they select, and how
+//! many are needed.
 
 use super::fixture::*;
 use crate::message::{EpochContext, Message};

@@ -1,4 +1,4 @@
-//! A primary that keeps transactions waiting, or is not heard of: R39, R41.
+//! Tests of suspecting a primary that delays transactions or is silent (R39, R41).
 
 use super::fixture::*;
 use crate::Unsigned;
@@ -47,7 +47,7 @@ fn r39_at_q_suspects_a_replica_asks_as_if_its_timer_had_expired() {
 
 #[test]
 fn r39_an_ask_counts_beside_suspects() {
-    // Schedule 16: one ask, two suspects.
+    // Schedule 16: one Ask and two Suspects form a quorum.
     let mut rig = Rig::new(1, 1);
     assert_eq!(rig.say(3, ask(1, 1, 0)), []);
     assert_eq!(rig.say(2, suspect(0)), []);
@@ -80,8 +80,9 @@ fn an_idle_network_asks_when_nothing_is_heard_of_the_primary() {
     assert_eq!(rig.replica.phase(), Phase::Normal);
 }
 
-/// With W = 1 two blocks with room are enough, twice. Those that come from sync count as well: a primary that floods the
-/// network with empty blocks must not escape whoever it keeps behind.
+/// With a window of 1, two non-full blocks trigger the relay, and two more the Suspect. Downloaded
+/// blocks count too, so that a primary cannot avoid suspicion by flooding a replica with empty
+/// blocks until it lags.
 #[test]
 fn r38_blocks_that_come_late_count_as_well() {
     let passes_over = |live: bool| {

@@ -1,4 +1,4 @@
-//! A primary that proposes late: R60.
+//! Tests of detecting a primary that proposes transactions late (R60).
 
 use super::fixture::*;
 use crate::replica::turnaround::{PROBES_MAX, SAMPLES};
@@ -7,7 +7,7 @@ use quorate_types::block::transactions_root;
 use quorate_types::codec::List;
 use quorate_types::{Block, Header};
 
-/// The allowance while voting takes no time.
+/// The time that a primary may take to propose a probe if voting is instantaneous, in milliseconds.
 const ALLOWED_MS: u64 = 3 * TIMEOUT_MS / 8;
 const MAJORITY: usize = SAMPLES as usize / 2 + 1;
 

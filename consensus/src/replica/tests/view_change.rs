@@ -1,4 +1,4 @@
-//! Asking for a view and changing to it: R12, R13, R18, R26–R29, R31–R33.
+//! Tests of requesting and performing a view change (R12, R13, R18, R26–R29, R31–R33).
 
 use super::fixture::*;
 use crate::Evidence;
@@ -122,7 +122,8 @@ fn r26_a_certificate_of_another_view_withdraws_no_ask() {
     assert_eq!(effects.last(), Some(&committed(&block, &c(1, &block))));
 }
 
-/// A replica that asks for view 2 on its way to view 1. It has committed one block, and accepted so many above it.
+/// Returns a replica that has requested view 2 while changing to view 1. It has committed one
+/// block, and accepted `accepted` more.
 fn asking_beyond(accepted: usize) -> (Rig, crate::SealedBlock) {
     let mut rig = Rig::new(1, 4);
     let chain = blocks(1 + accepted);
@@ -138,8 +139,8 @@ fn asking_beyond(accepted: usize) -> (Rig, crate::SealedBlock) {
     (rig, chain[0].clone())
 }
 
-/// Found by the simulator's guided seed 5888: in an idle view the ask of one that came late stayed, and one more
-/// ended the view.
+/// A replica that enters a view late withdraws its Ask if that view has already committed.
+/// Otherwise, one more Ask would end an idle view, as the simulator's guided seed 5888 showed.
 #[test]
 fn r26_a_view_that_has_made_up_before_it_is_entered_withdraws_the_ask() {
     let (mut rig, parent) = asking_beyond(0);
@@ -280,7 +281,8 @@ fn r32_no_timer_runs_for_an_anchor_that_is_committed() {
     assert_eq!(rig.replica.view.timer.progress, None);
 }
 
-/// Strict reads rest on it: another node may have committed the block by this replica's vote.
+/// A prepared block is still reported as in flight in the next view. Strict reads depend on this,
+/// because another node may have committed the block with this replica's vote.
 #[test]
 fn what_it_has_prepared_is_in_flight_in_the_next_view_too() {
     let mut rig = Rig::new(2, 1);

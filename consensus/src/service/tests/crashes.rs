@@ -1,11 +1,13 @@
-//! Power failures at every put, with any part of it done; a lost record.
+//! Tests of a power loss during each storage write, with any subset of its entries written, and of
+//! a lost vote log.
 
 use super::net::Net;
 use crate::service::storage::Key;
 use crate::service::{Alarm, Error, Storage};
 use quorate_types::codec::decode;
 
-/// Runs a network in which a host loses power at its `put`-th put, `kept` of which is done, and comes back.
+/// Runs a network in which one host loses power during its write number `put`, and then restarts.
+/// The bit mask `kept` selects the entries of that write that survive.
 fn survive(seat: u16, put: usize, kept: u64) -> bool {
     let mut net = Net::new(4);
     let disk = &mut net.host(seat).storage;
@@ -52,7 +54,7 @@ fn a_host_with_an_old_backup_notices_and_only_follows() {
     net.crash(3);
     let backup = net.disks[3].clone();
     net.start(3).unwrap();
-    // It is told what it signed, and votes again.
+    // The host completes its startup check, and votes again.
     net.run_ms(2_000);
     for operation in [b"b", b"c"] {
         net.submit(1, operation).unwrap();

@@ -1,4 +1,4 @@
-//! Bytes of anybody, lost messages, hosts that are not like the others.
+//! Tests with malformed messages, lost messages, and hosts whose service differs from the others'.
 
 use super::net::{CHAIN, Log, Net};
 use crate::message::Message;
@@ -10,7 +10,8 @@ use quorate_types::validator::fixture::consensus_key;
 use quorate_types::{ChainId, Nonce, ValidatorIndex};
 use std::collections::BTreeMap;
 
-/// A network that has seen messages of most kinds: a dead primary, a host that catches up.
+/// Returns a network that has exchanged most kinds of messages, because a primary crashed and a
+/// host caught up.
 fn eventful() -> Net {
     let mut net = Net::new(4);
     net.submit(1, b"a").unwrap();
@@ -23,7 +24,7 @@ fn eventful() -> Net {
     net
 }
 
-/// One message of each kind that host 3 did not sign, and from whom it may come.
+/// Returns one message of each kind that host 3 did not sign, with a permitted sender.
 fn examples(net: &mut Net) -> BTreeMap<String, (ValidatorIndex, Vec<u8>)> {
     let context = net.host(3).context.clone();
     let mut found = BTreeMap::new();
@@ -105,7 +106,7 @@ fn strangers_other_networks_and_forged_operations_are_refused() {
 
 #[test]
 fn lost_messages_are_made_good() {
-    // Of every kind of message, host 3 gets none of the first part of the run, and the others' bodies never.
+    // Each filter drops certain kinds of messages to or from one host.
     let weathers: [super::net::Weather; 5] = [
         |_, to, wire| to != 3 || !matches!(wire, Wire::Consensus(Message::Proposal(_))),
         |_, to, wire| to != 3 || !matches!(wire, Wire::Consensus(Message::Commit(_))),

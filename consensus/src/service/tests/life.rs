@@ -1,4 +1,4 @@
-//! Operations and their replies, restarts, what a storage may be.
+//! Tests of operations and their replies, restarts, and the requirements on a storage.
 
 use super::net::{CHAIN, Disk, Log, Net};
 use crate::service::storage::{Key, initialise};
@@ -102,7 +102,7 @@ fn all_hosts_stopped_at_once_go_on() {
 #[test]
 fn an_operation_on_its_way_at_a_crash_displaces_none_and_runs_once() {
     let mut net = Net::new(4);
-    // The operation is signed and shown to all, but nothing is ordered yet.
+    // The operation is signed and broadcast, but no block is ordered yet.
     net.weather = |_, _, wire| matches!(wire, crate::service::wire::Wire::Operations(_));
     net.submit(2, b"earlier run").unwrap();
     net.run_ms(10);

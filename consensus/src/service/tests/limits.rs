@@ -1,4 +1,4 @@
-//! Every bound filled.
+//! Tests that reach each limit of a host.
 
 use super::net::{CHAIN, Net};
 use crate::service::effects::RECENT_MAX;
@@ -38,7 +38,8 @@ fn a_full_pool_refuses_and_takes_again_when_it_has_emptied() {
     assert_eq!(blocks.count(), 0);
 }
 
-/// However many more are asked for; no Commit arrives until then.
+/// The blocks in flight never exceed `WINDOW_MAX`, even if the settings ask for more. The test
+/// drops Commit votes to fill the window.
 #[test]
 fn so_many_heights_are_in_flight_and_the_next_waits_for_a_commit() {
     let mut net = Net::new(4);
@@ -96,7 +97,7 @@ fn long_operations_fill_blocks_relays_and_answers_within_their_bytes() {
     assert!((BLOCK_BYTES_MAX * 9 / 10..=BLOCK_BYTES_MAX).contains(&longest_block), "{longest_block}");
     assert!(RELAY_BYTES_MAX < longest_block);
 
-    // Somebody who asks without end gets so much in a while and no more, and again later.
+    // A peer that requests blocks endlessly gets only its byte budget in each period.
     let now = net.now();
     let ask = Wire::WantBlocks(Height(0)).to_bytes();
     let answers = |net: &mut Net, now| {
@@ -137,7 +138,7 @@ fn an_answer_has_so_many_blocks_and_a_block_so_many_operations() {
     let Ok(Wire::Blocks(blocks)) = decode(&bytes) else { panic!("not blocks") };
     assert_eq!(blocks.len(), SYNC_BLOCKS_MAX);
 
-    // Unasked, they are not even looked at.
+    // Blocks that were not requested are ignored without verification.
     net.host(1).receive(now, ValidatorIndex(0), &bytes).unwrap();
 
     let mut net = Net::new(4);

@@ -1,5 +1,5 @@
-//! Hosts in a small network in memory. Every test also checks that nothing leaves a host before what it rests
-//! on is stored, and that no host ever signs two things for one slot.
+//! Tests of hosts on a small in-memory network. Every test also checks that a host sends a message
+//! only after its records are stored, and never signs conflicting messages.
 
 mod crashes;
 mod faults;

@@ -1,4 +1,4 @@
-//! The network, the service and the disks of these tests.
+//! The simulated network, service and disks for the host tests.
 
 use crate::message::Message;
 use crate::record::Record;
@@ -14,14 +14,15 @@ use std::collections::{BTreeMap, VecDeque};
 use std::io;
 
 pub(super) const CHAIN: ChainId = ChainId([3; 32]);
-/// Virtual milliseconds after which a test gives up.
+/// The virtual time after which a test stops waiting, in milliseconds.
 const PATIENCE_MS: u64 = 1_000_000;
 
-/// Keeps all operations; replies with the place of each. An empty operation is not valid.
+/// A test service that appends each operation to a list, and replies with its position. It rejects
+/// empty operations.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Log {
     pub(super) operations: Vec<Vec<u8>>,
-    /// Mixed into the digest: a service that is not the others'.
+    /// A byte that is mixed into the digest, to simulate a service that differs from the other hosts'.
     pub(super) quirk: u8,
 }
 
@@ -42,12 +43,12 @@ impl Service for Log {
     }
 }
 
-/// A disk that loses power in the middle of a put, if told to.
+/// An in-memory storage that can simulate a power loss during a write.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Disk {
     pub(super) memory: Memory,
     pub(super) puts: usize,
-    /// At which put, and which of its entries are there afterwards (bits).
+    /// The number of the write that fails, and a bit mask of its entries that survive.
     pub(super) fails: Option<(usize, u64)>,
 }
 
@@ -77,7 +78,7 @@ impl Storage for Disk {
 }
 
 pub(super) type TestHost = Host<Log, Disk>;
-/// Whether a message from one seat to another arrives.
+/// A filter that decides whether a message from one validator index to another is delivered.
 pub(super) type Weather = fn(u16, u16, &Wire) -> bool;
 
 pub(super) struct Net {
@@ -89,9 +90,9 @@ pub(super) struct Net {
     pub(super) now_ms: u64,
     pub(super) replies: BTreeMap<(u16, Ticket), Reply>,
     pub(super) alarms: Vec<(u16, Alarm)>,
-    /// S4: what each seat has signed for each slot.
+    /// The payload that each host has signed for each kind, view and height, to detect double signing (S4).
     signed: BTreeMap<(ValidatorIndex, &'static str, View, Height), Vec<u8>>,
-    /// Messages sent, of all kinds, for tests that need examples.
+    /// All messages that were sent, for tests that need examples of each kind.
     pub(super) seen: Vec<Vec<u8>>,
 }
 
@@ -136,13 +137,13 @@ impl Net {
         let disk = self.disks[usize::from(seat)].take().unwrap();
         let host = Host::start(self.now(), self.settings.clone(), consensus_key(seat), disk, service)?;
         self.hosts[usize::from(seat)] = Some(host);
-        // A ticket is of one run.
+        // Tickets are valid only until the host restarts.
         self.replies.retain(|(of, _), _| *of != seat);
         self.collect(seat);
         Ok(())
     }
 
-    /// The process ends; what it had not sent is gone.
+    /// Crashes a host, which loses the messages that it has not sent yet.
     pub(super) fn crash(&mut self, seat: u16) {
         let mut disk = self.hosts[usize::from(seat)].take().unwrap().into_storage();
         disk.fails = None;
@@ -156,7 +157,7 @@ impl Net {
         ticket
     }
 
-    /// Delivers what is on its way, and lets time pass when nothing is.
+    /// Delivers messages until the condition holds, and advances the time whenever none is in transit.
     pub(super) fn run_until(&mut self, mut holds: impl FnMut(&Self) -> bool) {
         let end_ms = self.now_ms + PATIENCE_MS;
         while !holds(self) {
@@ -187,7 +188,7 @@ impl Net {
         self.run_until(|net| net.now_ms >= end_ms);
     }
 
-    /// Runs until the hosts that are up have executed so many operations and stand at one tip.
+    /// Runs until all running hosts have executed this number of operations and have the same tip.
     pub(super) fn run_until_all_have(&mut self, operations: usize) {
         self.run_until(|net| {
             let mut up = net.hosts.iter().flatten();
@@ -203,7 +204,7 @@ impl Net {
         &self.hosts[usize::from(seat)].as_ref().unwrap().service().operations
     }
 
-    /// Sends what a host gives out, and checks it.
+    /// Checks a host's outputs, and puts its messages in transit.
     pub(super) fn collect(&mut self, from: u16) {
         for output in self.host(from).outputs() {
             let (to, bytes) = match output {
@@ -237,7 +238,8 @@ impl Net {
         }
     }
 
-    /// S4, and R10 to R12: an own vote leaves only when it and the body that it is for are stored.
+    /// Asserts that a host never double signs (S4), and sends a vote only after the vote and its
+    /// block are stored (R10–R12).
     fn check(&mut self, from: u16, wire: &Wire) {
         let me = ValidatorIndex(from);
         let (kind, view, height, payload) = match wire {
@@ -277,7 +279,7 @@ impl Net {
         assert_eq!(*first, payload, "{by} signs two {kind}s for view {view}, height {height}");
     }
 
-    /// Whether such a record is stored, by itself or within a snapshot.
+    /// Returns whether a host has stored a matching vote log record, either alone or within a snapshot.
     fn is_recorded(&self, seat: u16, is_it: impl Fn(&Record) -> bool) -> bool {
         let disk = &self.hosts[usize::from(seat)].as_ref().unwrap().storage;
         let records = disk.keys().unwrap().into_iter().rev().filter(|key| matches!(key, Key::Record(_)));
