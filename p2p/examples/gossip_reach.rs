@@ -1,4 +1,4 @@
-//! How long gossip takes to reach everybody when some pairs have no connection.
+//! Measures how long gossip takes to reach all nodes when some pairs of nodes are not connected.
 //!
 //! `cargo run --release -p quorate-p2p --example gossip_reach -- 13 5` (nodes, percent of pairs without a connection)
 
@@ -10,13 +10,13 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::time::{Duration, Instant};
 use tokio::sync::mpsc;
 
-/// Bytes of a batch: about eighty transfers.
+/// The size of a gossip batch in bytes, which is about eighty transfers.
 const BATCH_BYTES: usize = 16 * 1024;
-/// Batches that each node publishes.
+/// The number of batches that each node publishes.
 const BATCHES: usize = 20;
-/// Between two batches of a node.
+/// The interval between two batches from one node.
 const EVERY: Duration = Duration::from_millis(100);
-/// For connections to stand, and for the last batches to arrive.
+/// The time to wait for connections to be established, and for the last batches to arrive.
 const SETTLE: Duration = Duration::from_secs(3);
 
 #[tokio::main]
@@ -31,7 +31,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
         running.push(start(config).await?);
     }
     let pairs: Vec<_> = (0..nodes).flat_map(|one| (one + 1..nodes).map(move |other| (one, other))).collect();
-    // Spread evenly over all pairs; at least one if any.
+    // Spread the missing connections evenly over all pairs, rounding their number up.
     let broken = (pairs.len() * broken_percent).div_ceil(100);
     let every = pairs.len().checked_div(broken).unwrap_or(usize::MAX);
     let is_broken = |pair: (usize, usize)| {

@@ -1,4 +1,4 @@
-//! Who is let in: those on the list, but for whoever is refused for a while.
+//! Enforces the allowlist and temporary bans, and dials the admitted peers.
 
 use crate::command::Command;
 use crate::dial::resolve;
@@ -9,7 +9,7 @@ use std::collections::HashMap;
 use std::time::Instant;
 
 impl Task {
-    /// Admits exactly those that are wanted; whoever is no longer among them is disconnected at once.
+    /// Applies the latest allowlist, and immediately disconnects the peers that are no longer on it.
     pub(crate) fn set_peers(&mut self) {
         let wanted = self.wanted.borrow_and_update().clone();
         let others: Vec<_> = wanted.into_iter().filter(|peer| peer.key != self.local).collect();
@@ -42,7 +42,8 @@ impl Task {
         });
     }
 
-    /// Disconnects a peer and lets it in again after a while. One that is refused already did it before that.
+    /// Disconnects a peer and bans it temporarily. A peer that is already banned is not banned
+    /// again, because its offence predates that ban.
     pub(crate) fn refuse(&mut self, key: NetworkKey, why: &'static str) {
         let Ok(peer) = key.peer_id() else { return };
         if self.peers.key(&peer).is_none() {
@@ -62,22 +63,22 @@ impl Task {
         );
     }
 
-    /// Lets in again those whose time is over.
+    /// Readmits the peers whose bans have expired.
     pub(crate) fn readmit(&mut self) {
         for peer in self.refusals.expire(Instant::now()) {
             self.peers.readmit(&peer);
-            // It may have been taken off the list meanwhile.
+            // The peer may have been removed from the allowlist during its ban.
             if self.peers.key(&peer).is_some() {
                 self.swarm.behaviour_mut().allowed.allow_peer(peer);
             }
         }
     }
 
-    /// Dials whom it is time to dial.
+    /// Resolves the address of each peer whose next dial is due, and then dials it.
     pub(crate) fn dial(&mut self) {
         for (key, address) in self.dialer.due(Instant::now(), |key| self.sessions.contains(key)) {
             if key.peer_id().is_ok_and(|peer| self.peers.key(&peer).is_none()) {
-                // The peer is refused for a while.
+                // The peer is temporarily banned.
                 self.dialer.found(key);
                 continue;
             }
@@ -89,7 +90,7 @@ impl Task {
         }
     }
 
-    /// A peer was dialled in vain: shows where, and what came back.
+    /// Records a failed dial, with the peer's address and the reason.
     pub(crate) fn failed(&mut self, key: NetworkKey, why: &str) {
         let Some(address) = self.dialer.address(key) else { return };
         let why = format!("{address}: {why}");
@@ -104,7 +105,7 @@ impl Task {
         }
     }
 
-    /// A peer is there.
+    /// Clears the record of a failed dial once the peer has been reached.
     pub(crate) fn reached(&mut self, key: NetworkKey) {
         self.unreached.send_if_modified(|unreached| unreached.remove(&key).is_some());
     }

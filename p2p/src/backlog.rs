@@ -1,15 +1,18 @@
-//! Events for which the channel has no room yet: the swarm task does not wait for it.
+//! Buffers events while the event channel is full, so that the swarm task never blocks on it.
 
 use crate::event::Event;
 use crate::key::NetworkKey;
 use std::collections::VecDeque;
 
-/// Gossip batches and requests that wait beside the event channel; more are dropped.
+/// Maximum number of gossip batches and requests that are buffered while the event channel is full.
+/// Further ones are dropped.
 const EVENTS_MAX: usize = 64;
-/// Comings and goings of one peer that wait: it has gone, and come again.
+/// Maximum number of buffered connection events for one peer, which is enough for a disconnection
+/// and a reconnection.
 const PRESENCE_MAX: usize = 2;
 
-/// At most so many gossip batches and requests, and two comings and goings a peer.
+/// A bounded queue of events for the application. It holds a limited number of gossip batches and
+/// requests, and two connection events per peer.
 #[derive(Debug, Default)]
 pub(crate) struct Backlog(VecDeque<Event>);
 
@@ -22,8 +25,9 @@ impl Backlog {
         self.0.pop_front()
     }
 
-    /// Queues a coming or going of `key`. None is dropped alone, only pairs of them are left out: what the
-    /// application sees goes on alternating, and ends with what is true.
+    /// Queues a `Connected` or `Disconnected` event for the peer `key`. These events are dropped
+    /// only in pairs, so those that the application sees still alternate and end with the true
+    /// state.
     pub(crate) fn announce(&mut self, event: Event, key: NetworkKey) {
         let of_peer = |event: &Event| event.presence() == Some(key);
         if self.0.iter().filter(|event| of_peer(event)).count() >= PRESENCE_MAX {
@@ -32,7 +36,7 @@ impl Backlog {
         self.0.push_back(event);
     }
 
-    /// Queues what may be lost; false, and it is dropped, if there is no room.
+    /// Queues a gossip batch or a request. Drops it and returns `false` if the backlog is full.
     pub(crate) fn offer(&mut self, event: Event) -> bool {
         let room = self.0.len() < EVENTS_MAX;
         if room {
@@ -53,7 +57,8 @@ mod tests {
         Event::Direct { from: PEERS[0], frame: Bytes::new() }
     }
 
-    /// However many are read in between: alternating, the truth last, never more than two waiting.
+    /// However many events are read in between, a peer's connection events alternate, end with the
+    /// true state, and never exceed two in the queue.
     #[test]
     fn comings_and_goings_alternate_and_end_with_the_truth() {
         for read_every in 1..=7 {

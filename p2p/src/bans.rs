@@ -1,14 +1,14 @@
-//! Who is refused for a while, because it did what no honest node does: longer each time, forgotten in time.
+//! Temporary bans of peers that violate the protocol. Repeated bans get longer, and old ones are forgotten.
 
 use libp2p::PeerId;
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
 
-/// How long a peer is refused the first time, and each time after that twice as long as before.
+/// The duration of a peer's first ban. Each further ban lasts twice as long as the previous one.
 pub(crate) const REFUSAL_FIRST: Duration = Duration::from_secs(10);
-/// How long it is refused at most.
+/// Maximum duration of a ban.
 const REFUSAL_MAX: Duration = Duration::from_secs(3_600);
-/// How long a refusal is remembered after its end.
+/// The time after a ban's end during which it still lengthens the next ban.
 const REMEMBERED: Duration = Duration::from_secs(2 * 3_600);
 
 #[derive(Debug)]
@@ -18,15 +18,15 @@ struct Refusal {
     over: bool,
 }
 
-/// The refusals that count.
+/// The current and recent bans of peers.
 #[derive(Debug, Default)]
 pub(crate) struct Refusals {
-    /// As many as were admitted within the last hours: others are never let in.
+    /// The last ban of each peer. Only admitted peers can be banned, which bounds the map's size.
     by_peer: HashMap<PeerId, Refusal>,
 }
 
 impl Refusals {
-    /// Refuses a peer from now on; how long.
+    /// Bans a peer from `now` on, and returns the duration of the ban.
     pub(crate) fn refuse(&mut self, now: Instant, peer: PeerId) -> Duration {
         let before = self.by_peer.get(&peer);
         let lasts = before.map_or(REFUSAL_FIRST, |before| (before.lasts * 2).min(REFUSAL_MAX));
@@ -34,7 +34,7 @@ impl Refusals {
         lasts
     }
 
-    /// Forgets what is old; the peers whose time is over.
+    /// Forgets old bans, and returns the peers whose bans have just ended.
     pub(crate) fn expire(&mut self, now: Instant) -> Vec<PeerId> {
         self.by_peer.retain(|_, refusal| now < refusal.until + REMEMBERED);
         let over = self.by_peer.iter_mut().filter(|(_, refusal)| !refusal.over && refusal.until <= now);

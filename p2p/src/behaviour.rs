@@ -1,4 +1,4 @@
-//! Which libp2p protocols are spoken, and within which limits.
+//! The libp2p protocols that a node uses, and their limits.
 
 use crate::codec::BytesCodec;
 use crate::error::Error;
@@ -15,36 +15,40 @@ use libp2p::{StreamProtocol, identify, ping};
 use std::collections::HashSet;
 use std::time::Duration;
 
-/// Longest gossip batch, bytes.
+/// Maximum size of a gossip batch, in bytes.
 pub const GOSSIP_BATCH_BYTES_MAX: usize = 64 * 1024;
-/// How long a request may go unanswered.
+/// Maximum time to wait for the response to a request.
 pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// gossipsub's limit covers a whole RPC, not one message: twice the batch, or a full batch never arrives.
+/// Maximum size of a gossipsub RPC, in bytes. The limit includes the RPC's overhead, so it is twice
+/// the batch limit. Otherwise a full batch would never arrive.
 const GOSSIP_RPC_BYTES_MAX: usize = 2 * GOSSIP_BATCH_BYTES_MAX;
-/// Batches that wait for one peer; at the full size 4 MiB.
+/// Maximum number of gossip batches that are queued for one peer. With full batches, this is 4 MiB.
 const GOSSIP_QUEUE_MAX: usize = 64;
-/// How often peers are told of batches that they may lack.
+/// The interval at which gossipsub advertises recent batches to peers that may lack them.
 pub(crate) const GOSSIP_HEARTBEAT: Duration = Duration::from_millis(500);
-/// Batches of which a peer is told, or which it is asked for, in one message. gossipsub would tell of 5,000 but
-/// takes no more than 480, and gives a peer up for good after a few refusals.
+/// Maximum number of batch ids that one gossip message advertises or requests. By default,
+/// gossipsub would send up to 5,000 but accept only 480, and it permanently gives up on a peer
+/// after a few rejected messages.
 const GOSSIP_IDS_MAX: usize = 1_024;
-/// Bytes of one such message: 34 for each id, and the topic.
+/// Maximum size of a gossip message that advertises or requests batches, in bytes. It holds 34
+/// bytes per id, plus the topic.
 const GOSSIP_CONTROL_BYTES_MAX: usize = 64 * 1024;
-/// Peers told at each heartbeat.
+/// The number of peers to which batches are advertised at each gossip heartbeat.
 const GOSSIP_LAZY_PEERS: usize = 6;
-/// Requests under way on one connection, both ways together.
+/// Maximum number of concurrent requests on one connection, in both directions together.
 pub(crate) const REQUESTS_PER_CONNECTION_MAX: usize = 16;
-/// Connections that have not finished their handshake.
+/// Maximum number of connections that have not finished their handshake.
 pub(crate) const PENDING_CONNECTIONS_MAX: u32 = 64;
-/// A peer that restarts connects before its dead connection is noticed, and two dials may cross.
+/// Maximum number of connections to one peer. More than one is needed, because a restarted peer
+/// connects before its dead connection is noticed, and two dials may cross.
 pub(crate) const CONNECTIONS_PER_PEER_MAX: u32 = 3;
-/// All connections.
+/// Maximum total number of established connections.
 pub(crate) const CONNECTIONS_MAX: u32 = 512;
-/// How long a peer may take to answer a ping. The first failure is free, so a dead peer is disconnected after
-/// twice this and [`PING_EVERY`] at the latest.
+/// The time that a peer may take to answer a ping. One failed ping is tolerated, so a dead peer is
+/// disconnected after at most twice this time plus [`PING_EVERY`].
 const PING_TIMEOUT: Duration = Duration::from_secs(5);
-/// How often a peer is pinged.
+/// The interval between pings to a peer.
 const PING_EVERY: Duration = Duration::from_secs(3);
 
 const _: () = assert!(GOSSIP_RPC_BYTES_MAX >= 2 * GOSSIP_BATCH_BYTES_MAX);
@@ -52,7 +56,8 @@ const _: () = assert!(GOSSIP_IDS_MAX * 34 + 1_024 <= GOSSIP_CONTROL_BYTES_MAX);
 const _: () = assert!(GOSSIP_CONTROL_BYTES_MAX <= GOSSIP_RPC_BYTES_MAX);
 const _: () = assert!(PING_EVERY.as_secs() <= PING_TIMEOUT.as_secs());
 
-/// Subscriptions to other topics are passed over: a peer cannot fill the table of topics.
+/// The gossipsub behaviour. It ignores subscriptions to other topics, so that a peer cannot fill
+/// the topic table.
 type Gossip = gossipsub::Behaviour<gossipsub::IdentityTransform, WhitelistSubscriptionFilter>;
 
 #[derive(NetworkBehaviour)]
@@ -66,7 +71,8 @@ pub(crate) struct Behaviour {
     pub(crate) streams: libp2p_stream::Behaviour,
 }
 
-/// The names of a chain's protocols: chains never mix.
+/// The libp2p protocol and topic names of one chain. They include the chain's name, so that
+/// different chains never exchange messages.
 #[derive(Clone, Debug)]
 pub(crate) struct Names {
     pub(crate) topic: IdentTopic,
@@ -91,7 +97,8 @@ impl Names {
         })
     }
 
-    /// The chain that a peer names when it introduces itself; all that it says if that has another form.
+    /// Extracts the chain's name from a peer's libp2p identify string. Returns the whole string if
+    /// it has another form.
     pub(crate) fn chain_of(identify: &str) -> &str {
         let chain = identify.strip_prefix("/quorate/").and_then(|rest| rest.strip_suffix("/1"));
         chain.unwrap_or(identify)
@@ -112,7 +119,7 @@ impl Behaviour {
         Ok(Self {
             allowed: allow_block_list::Behaviour::default(),
             limits: connection_limits::Behaviour::new(limits),
-            // Without its cache of addresses: only the dialler says who is dialled, and where.
+            // Disable the address cache, because only our dialler decides which peers and addresses to dial.
             identify: identify::Behaviour::new(
                 identify::Config::new(names.identify.clone(), key.public()).with_cache_size(0),
             ),
@@ -126,7 +133,8 @@ impl Behaviour {
     }
 }
 
-/// Published to every peer at once, repaired by lazy gossip: in a full mesh each batch crosses each link once.
+/// Configures gossipsub to publish each batch to all peers directly, and to repair losses by lazy
+/// gossip. In a fully connected network, each batch then crosses each link once.
 fn gossip(names: &Names) -> Result<Gossip, Error> {
     let setup = |error: &dyn std::fmt::Display| Error::Setup(error.to_string());
     let config = gossipsub::ConfigBuilder::default()
@@ -160,7 +168,8 @@ fn gossip(names: &Names) -> Result<Gossip, Error> {
 /// gossipsub's default thresholds for the two.
 pub(crate) const NO_LAZY_GOSSIP_SCORE: f64 = -20.0;
 
-/// A peer's behaviour never changes its score. But only where peers are scored does gossipsub forget what it has asked for in vain.
+/// Returns scoring parameters under which a peer's behaviour never changes its score. Scoring must
+/// still be enabled, because only then does gossipsub forget unanswered requests for batches.
 fn no_scores() -> PeerScoreParams {
     PeerScoreParams {
         app_specific_weight: 1.0,
@@ -176,7 +185,7 @@ mod tests {
     use super::*;
     use libp2p::PeerId;
 
-    /// Or what was asked for and lost would be remembered for ever.
+    /// Peer scoring must be enabled, or gossipsub would remember unanswered requests for batches for ever.
     #[test]
     fn peers_are_scored_and_all_alike() {
         let gossip = gossip(&Names::of("5eed").unwrap()).unwrap();

@@ -1,8 +1,8 @@
-//! Closing a connection, within a bound.
+//! Limits the time that closing a connection can take.
 //!
-//! A multiplexer first sends what it still has and says goodbye. To a peer that died without a word that takes
-//! until TCP gives up, a quarter of an hour, if more waits than its socket holds; all that time the swarm would
-//! count the connection and use it for gossip and requests.
+//! A multiplexer flushes its buffered data before it closes. If the peer has died silently and the
+//! data exceeds the socket's buffer, this takes until TCP times out, which is about 15 minutes.
+//! During that time, the swarm would count the connection and use it for gossip and requests.
 
 use libp2p::core::muxing::{StreamMuxer, StreamMuxerEvent};
 use std::pin::Pin;
@@ -10,14 +10,14 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 use tokio::time::{Sleep, sleep};
 
-/// How long the goodbye may take.
+/// Maximum time for the graceful shutdown of a connection.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// A multiplexer that is dropped, and its socket with it, when closing it takes too long.
+/// A multiplexer that is dropped, together with its socket, if closing it takes too long.
 #[derive(Debug)]
 pub(crate) struct Closing<M> {
     muxer: M,
-    /// From the first time it is asked to close.
+    /// The timer for `CLOSE_TIMEOUT`, which starts at the first attempt to close.
     patience: Option<Pin<Box<Sleep>>>,
 }
 

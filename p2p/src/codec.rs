@@ -1,5 +1,6 @@
-//! Requests and responses on the wire: a length (u32, little endian) and so many bytes. Without the length a
-//! stream that was reset half-way would look like a whole, shorter answer.
+//! The wire format of requests and responses: a little-endian `u32` length followed by that many
+//! bytes. Without the length, a stream that was reset midway would look like a complete but shorter
+//! response.
 
 use bytes::Bytes;
 use futures::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
@@ -7,22 +8,23 @@ use libp2p::StreamProtocol;
 use libp2p::request_response;
 use std::io;
 
-/// Longest request, bytes.
+/// Maximum size of a request, in bytes.
 pub const REQUEST_BYTES_MAX: usize = 64 * 1024;
-/// Longest response, bytes.
+/// Maximum size of a response, in bytes.
 pub const RESPONSE_BYTES_MAX: usize = 8 * 1024 * 1024;
 
-/// Bytes by which a buffer grows: an announced length costs nothing until its bytes come.
+/// The step in bytes by which a read buffer grows, so that a declared length uses no memory until
+/// the data arrives.
 const STEP_BYTES: usize = 64 * 1024;
 
-/// Reads and writes requests and responses.
+/// The libp2p codec for length-prefixed requests and responses.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct BytesCodec;
 
-/// Reads how many bytes follow.
+/// Reads the length prefix of a message.
 ///
 /// # Errors
-/// [`io::ErrorKind::InvalidData`] when more than `max` bytes are announced, and those of the reader.
+/// Returns [`io::ErrorKind::InvalidData`] if the length exceeds `max`, or any error from the reader.
 pub(crate) async fn read_length<T: AsyncRead + Unpin + Send>(io: &mut T, max: usize) -> io::Result<usize> {
     let mut length = [0; 4];
     io.read_exact(&mut length).await?;
@@ -35,10 +37,10 @@ pub(crate) async fn read_length<T: AsyncRead + Unpin + Send>(io: &mut T, max: us
     Ok(length)
 }
 
-/// Reads so many bytes.
+/// Reads exactly `length` bytes, growing the buffer as they arrive.
 ///
 /// # Errors
-/// Those of the reader.
+/// Returns any error from the reader.
 pub(crate) async fn read_body<T: AsyncRead + Unpin + Send>(io: &mut T, length: usize) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::with_capacity(length.min(STEP_BYTES));
     while bytes.len() < length {
@@ -54,10 +56,10 @@ async fn read_prefixed<T: AsyncRead + Unpin + Send>(io: &mut T, max: usize) -> i
     Ok(read_body(io, length).await?.into())
 }
 
-/// The length as it goes before the bytes.
+/// Encodes a message's length as its four-byte prefix.
 ///
 /// # Errors
-/// When the length does not fit.
+/// Fails if the length does not fit into a `u32`.
 pub(crate) fn prefix(length: usize) -> io::Result<[u8; 4]> {
     u32::try_from(length).map(u32::to_le_bytes).map_err(io::Error::other)
 }

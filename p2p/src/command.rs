@@ -1,4 +1,4 @@
-//! What the handle, the readers and the answers ask of the swarm task.
+//! The commands that the network handle, the stream tasks and responders send to the swarm task.
 
 use crate::error::Error;
 use crate::key::NetworkKey;
@@ -9,7 +9,7 @@ use libp2p::{Multiaddr, PeerId};
 use tokio::sync::oneshot;
 use zeroize::Zeroizing;
 
-/// A thing to do.
+/// A command for the task that owns the libp2p swarm.
 pub(crate) enum Command {
     Publish(Bytes),
     Verdict {
@@ -26,7 +26,7 @@ pub(crate) enum Command {
         channel: ResponseChannel<Bytes>,
         response: Bytes,
     },
-    /// A peer's addresses, or why there are none.
+    /// Dials a peer at its resolved addresses, or reports why they could not be resolved.
     Dial {
         key: NetworkKey,
         found: Result<Vec<Multiaddr>, String>,

@@ -1,8 +1,8 @@
-//! Who dials whom, and when. Nothing redials by itself, so a timer does.
+//! Decides which peers to dial and when. libp2p does not redial, so a timer does.
 //!
-//! Of each pair the side with the smaller key dials; the other one only after a while without a connection,
-//! in case the first does not know where to. Dials take a port of their own: two that cross then make two
-//! connections, never none.
+//! In each pair of nodes, the one with the smaller key dials. The other dials only after some time
+//! without a connection, in case the first does not know its address. Each dial uses its own port,
+//! so crossing dials give two connections instead of none.
 
 use crate::key::{NetworkKey, PeerAddress};
 use libp2p::TransportError;
@@ -20,50 +20,52 @@ use tokio::time::timeout;
 
 /// The end of the reason in [`Network::unreached`](crate::Network::unreached) when a node with another key has answered.
 pub const OTHER_KEY: &str = "another node answers there, with another network key";
-/// How often it is looked for somebody to dial.
+/// The interval at which the dialler checks for peers that are due to be dialled.
 pub(crate) const LOOK_EVERY: Duration = Duration::from_millis(50);
-/// First pause between two dials of a peer.
+/// The initial delay between two dials of a peer.
 const PAUSE_MIN: Duration = Duration::from_millis(100);
-/// Dials of a new peer before the pauses grow. A validator takes up its new key a moment after the others expect it, and may
-/// lead the epoch: pauses that double from the start would double that moment, too.
+/// The number of dials of a new peer before the delay starts to double. A validator adopts its new
+/// key slightly after its peers expect it, and may be the epoch's first primary, so an early
+/// backoff would lengthen that gap.
 const QUICK_DIALS: u32 = 12;
-/// Longest pause between two dials of a peer, before jitter.
+/// Maximum delay between two dials of a peer, before jitter is added.
 const PAUSE_MAX: Duration = Duration::from_secs(2);
-/// How long the side with the larger key leaves the dialling to the other.
+/// The time for which the node with the larger key waits for the other node to dial.
 const OTHER_SIDE_FIRST: Duration = Duration::from_secs(3);
-/// When a node that has just started tries once all the same. Peers that have started with it have dialled by then; those that have
-/// waited for it for long may not for seconds.
+/// The time after startup at which a node dials once even if it has the larger key. Peers that
+/// started with it have dialled by then, but those that have backed off may not dial for seconds.
 const AFTER_START: Duration = Duration::from_millis(200);
-/// How long an address is not dialled while another key that answers there is connected.
+/// The time for which an address is not dialled if a connected peer with another key has answered there.
 const OCCUPIED_FOR: Duration = Duration::from_secs(30);
-/// How long a name may take to resolve. The system asks its second server after five seconds, and a third after ten.
+/// Maximum time to resolve a host name. The system queries its second DNS server after five
+/// seconds, and a third after ten.
 const RESOLVE_TIMEOUT: Duration = Duration::from_secs(15);
-/// Addresses of one name that are tried.
+/// Maximum number of resolved addresses that are tried for one host name.
 const ADDRESSES_MAX: usize = 8;
 
 #[derive(Debug)]
 struct Target {
     address: String,
     pause: Duration,
-    /// Dials that are left before the pauses grow.
+    /// The number of dials that remain before the delay starts to double.
     quick: u32,
     due: Instant,
-    /// One dial before that.
+    /// The time of one extra dial before `due`, shortly after startup.
     early: Option<Instant>,
-    /// Its name is being looked up.
+    /// Whether a lookup of the peer's host name is in progress.
     looked_up: bool,
     /// Another key that was last known at this address, and when. Its node would take a dial for a sign that this node has
     /// restarted, and drop their working connection. During a key rotation, it needs that connection before it changes keys.
     occupant: Option<(NetworkKey, Instant)>,
 }
 
-/// The peers to be dialled.
+/// The schedule for dialling disconnected peers.
 #[derive(Debug)]
 pub(crate) struct Dialer {
     local: NetworkKey,
-    /// As many as there are peers with an address.
+    /// The dial state of each admitted peer that has an address.
     targets: BTreeMap<NetworkKey, Target>,
-    /// Whether it has been given peers before.
+    /// Whether `set_peers` has been called before.
     has_started: bool,
     random: RandomState,
 }
@@ -77,7 +79,7 @@ impl Dialer {
         if self.local < key { Duration::ZERO } else { OTHER_SIDE_FIRST }
     }
 
-    /// Dials exactly these from now on. Who is new, or has moved, is dialled as if for the first time.
+    /// Replaces the set of peers to dial. A peer that is new or has a new address starts without any backoff.
     pub(crate) fn set_peers(&mut self, now: Instant, peers: &[PeerAddress]) {
         let mut targets = BTreeMap::new();
         let previous: BTreeMap<_, _> =
@@ -103,8 +105,8 @@ impl Dialer {
         self.targets = targets;
     }
 
-    /// A peer has let us in: when it goes, it is dialled quickly again. A connection alone does not count, a
-    /// peer that does not admit us closes it at once.
+    /// Resets a peer's backoff because it has admitted this node. A connection alone does not prove
+    /// that, because a peer that rejects this node closes it immediately.
     pub(crate) fn succeeded(&mut self, now: Instant, key: NetworkKey) {
         if let Some(target) = self.targets.get_mut(&key) {
             (target.pause, target.quick) = (PAUSE_MIN, 0);
@@ -112,7 +114,8 @@ impl Dialer {
         }
     }
 
-    /// A peer has gone: dial it, or let it dial first.
+    /// Schedules the next dial of a peer that has disconnected. If the peer has the smaller key, it
+    /// gets time to dial first.
     pub(crate) fn disconnected(&mut self, now: Instant, key: NetworkKey) {
         let first = self.first_pause(key);
         if let Some(target) = self.targets.get_mut(&key) {
@@ -127,14 +130,15 @@ impl Dialer {
         }
     }
 
-    /// The address of a peer has been looked up.
+    /// Records that the lookup of a peer's host name has finished.
     pub(crate) fn found(&mut self, key: NetworkKey) {
         if let Some(target) = self.targets.get_mut(&key) {
             target.looked_up = false;
         }
     }
 
-    /// Who is to be dialled now, with the address as it was configured. It is looked up until it is [`Self::found`].
+    /// Returns the peers to dial now, with their configured addresses. A peer is not returned again
+    /// until [`Self::found`] reports that its lookup has finished.
     pub(crate) fn due(
         &mut self,
         now: Instant,
@@ -154,7 +158,8 @@ impl Dialer {
             target.looked_up = true;
             due.push((*key, target.address.clone()));
             if target.due <= now {
-                // Up to a quarter: peers that start together should not dial in step for ever.
+                // Add up to a quarter as jitter, so that peers that start together do not dial in
+                // step for ever.
                 let part = (self.random.hash_one((key, now)) % 256) as u32;
                 target.due = now + target.pause + target.pause / 1_024 * part;
                 match target.quick.checked_sub(1) {
@@ -168,13 +173,13 @@ impl Dialer {
 }
 
 impl Dialer {
-    /// Where a peer is dialled.
+    /// Returns the configured address of a peer, if it has one.
     pub(crate) fn address(&self, key: NetworkKey) -> Option<&str> {
         self.targets.get(&key).map(|target| target.address.as_str())
     }
 }
 
-/// What came back from a dial, in a few words.
+/// Returns a short description of why a dial failed.
 pub(crate) fn reason(error: &DialError) -> String {
     let cause: &dyn Error = match error {
         DialError::WrongPeerId { .. } => return OTHER_KEY.to_owned(),
@@ -195,7 +200,7 @@ pub(crate) fn root_cause(mut cause: &dyn Error) -> String {
     cause.to_string()
 }
 
-/// Resolves `host:port`, to so many addresses at most.
+/// Resolves `host:port` to at most `ADDRESSES_MAX` addresses.
 pub(crate) async fn resolve(address: impl ToSocketAddrs) -> io::Result<Vec<Multiaddr>> {
     let found = timeout(RESOLVE_TIMEOUT, tokio::net::lookup_host(address)).await;
     let found = found.map_err(|_| io::Error::from(io::ErrorKind::TimedOut))??;
@@ -214,7 +219,7 @@ mod tests {
     const LARGE: NetworkKey = NetworkKey([2; 32]);
     const STEP: Duration = Duration::from_millis(1);
 
-    /// A dialler, and a clock that only it moves.
+    /// A dialler under test, with a simulated clock.
     struct Clocked(Dialer, Instant);
 
     impl Clocked {
@@ -234,7 +239,7 @@ mod tests {
             due
         }
 
-        /// How long until the next dial.
+        /// Advances the clock to the next dial, and returns the time that has passed.
         fn wait(&mut self) -> Duration {
             let start = self.1;
             while self.due(false).is_empty() {
@@ -324,7 +329,7 @@ mod tests {
         assert_eq!(dialer.due(now, |key| key == LARGE), [(MOVED, "localhost:1".to_owned())]);
     }
 
-    /// A silent server makes each look-up take long: they must not pile up.
+    /// An unresponsive DNS server makes each lookup slow, so lookups must not pile up.
     #[test]
     fn a_name_is_not_looked_up_twice_at_once() {
         let Clocked(mut dialer, mut now) = Clocked::new(SMALL, LARGE);
@@ -335,7 +340,7 @@ mod tests {
         assert_eq!(dialer.due(now, |_| false).len(), 1);
     }
 
-    /// The system gives each of its servers five seconds.
+    /// The timeout must allow for three DNS servers, because the system waits five seconds for each.
     #[test]
     fn a_name_that_only_the_third_server_knows_can_be_resolved() {
         assert!(RESOLVE_TIMEOUT > 2 * Duration::from_secs(5));

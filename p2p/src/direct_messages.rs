@@ -1,9 +1,10 @@
-//! Ordered streams of frames: each side opens the stream that it writes to. Their bytes never wait for
-//! bulk data (see `link/`).
+//! Ordered streams of frames between two peers. Each side opens the stream that it writes to. These
+//! streams never wait behind bulk data (see `link/`).
 //!
-//! A frame is its length (u32, little endian) and its bytes. The acceptor of a stream first writes one byte:
-//! libp2p-stream may lose a stream after its opener was told that it is open, so the opener waits a second
-//! for that byte and else opens another. Nothing else comes back on a stream.
+//! A frame is a little-endian `u32` length followed by that many bytes. The receiver first writes
+//! one byte to accept the stream, and sends nothing else on it. This is needed because
+//! libp2p-stream can lose a stream that it has reported as open. If the byte does not arrive within
+//! a second, the sender opens another stream.
 
 use crate::codec::{prefix, read_body, read_length};
 use crate::command::Command;
@@ -28,31 +29,34 @@ use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
-/// Written by whoever accepts a stream.
+/// The byte with which the receiver accepts a direct stream.
 pub(crate) const ACCEPTED: u8 = 0x51;
-/// How long the opener waits for that at first. It waits longer after each failure, because the link may be slow.
+/// The initial time to wait for a peer to accept a stream. It grows after each failure, because the
+/// link may be slow.
 const ACCEPT_TIMEOUT: Duration = Duration::from_secs(1);
-/// First pause before a stream is opened again.
+/// The initial delay before a failed stream is opened again.
 const REOPEN_PAUSE_MIN: Duration = Duration::from_millis(20);
-/// Longest pause before a stream is opened again.
+/// Maximum delay before a failed stream is opened again.
 const REOPEN_PAUSE_MAX: Duration = Duration::from_secs(1);
-/// Frames taken from the queue for one write.
+/// Maximum number of queued frames that are combined into one write.
 const COALESCED_FRAMES_MAX: usize = 256;
-/// Bytes at which a write is not made longer; a frame of so many is written from where it is.
+/// The size in bytes at which no more frames are added to a write. A frame of this size is written
+/// without being copied.
 const COALESCED_BYTES: usize = 256 * 1024;
-/// Buffer of a reader.
+/// The size of a direct stream's read buffer, in bytes.
 const READ_BUFFER_BYTES: usize = 64 * 1024;
 
-/// Between tries to open a stream, without end: each twice the one before, up to the longest.
+/// Returns the endless sequence of delays between attempts to open a stream. Each is twice the
+/// previous one, up to the maximum.
 fn reopen_pauses() -> impl Iterator<Item = Duration> {
     std::iter::successors(Some(REOPEN_PAUSE_MIN), |pause| Some((*pause * 2).min(REOPEN_PAUSE_MAX)))
 }
 
-/// Sends to one peer during one session.
+/// The task that sends frames to one peer during one session.
 pub(crate) struct Sender {
     pub(crate) peer: PeerId,
     pub(crate) key: NetworkKey,
-    /// The session's number, for the message that it is ready.
+    /// The id of the session, which `Command::Ready` reports.
     pub(crate) session: u64,
     pub(crate) control: Control,
     pub(crate) protocol: StreamProtocol,
@@ -61,8 +65,9 @@ pub(crate) struct Sender {
 }
 
 impl Sender {
-    /// Starts sending; ends when the queue is dropped. Says [`Command::Ready`] when the peer has accepted the
-    /// first stream. The peer's acknowledgements are received for as long.
+    /// Starts the sending task, and returns its queue. The task sends [`Command::Ready`] when the
+    /// peer accepts the first stream. It also receives the peer's acknowledgements, and ends when
+    /// the queue is dropped.
     pub(crate) fn start(self, acknowledgements: Receiver) -> Queue {
         let (queue, frames) = Queue::new();
         tokio::spawn(async move {
@@ -128,7 +133,7 @@ impl Sender {
             .map_err(|_| io::Error::other("timed out waiting for the peer to accept the new stream"))?
     }
 
-    /// Writes what is queued until the queue is dropped.
+    /// Writes queued frames to the stream until the queue is dropped.
     async fn send(&self, mut stream: Stream, queue: &mut mpsc::UnboundedReceiver<Queued>) -> io::Result<()> {
         let mut frames = Vec::with_capacity(COALESCED_FRAMES_MAX);
         let mut buffer = BytesMut::new();
@@ -136,7 +141,7 @@ impl Sender {
             let mut byte = [0];
             let taken = tokio::select! {
                 taken = queue.recv_many(&mut frames, COALESCED_FRAMES_MAX) => taken,
-                // Notices a stream that was closed before a frame is lost to it.
+                // Detect a closed stream before a frame is lost on it.
                 _ = stream.read(&mut byte) => return Err(io::Error::other("the peer closed the stream")),
             };
             if taken == 0 {
@@ -146,7 +151,8 @@ impl Sender {
         }
     }
 
-    /// As much with one write as there is, and one flush: what a frame costs is mostly these two.
+    /// Writes as many queued frames as possible with one write and one flush, which are most of a
+    /// frame's cost.
     async fn write(
         &self,
         stream: &mut Stream,
@@ -176,7 +182,7 @@ impl Sender {
     }
 }
 
-/// Accepts streams and reads frames from them, one stream a peer: a new one takes the place of the old.
+/// The task that accepts direct streams and reads their frames. A peer's new stream replaces its old one.
 pub(crate) struct Acceptor {
     pub(crate) peers: Peers,
     pub(crate) events: mpsc::Sender<Event>,
@@ -185,9 +191,9 @@ pub(crate) struct Acceptor {
 }
 
 impl Acceptor {
-    /// Ends with the swarm.
+    /// Accepts incoming streams until the swarm is dropped.
     pub(crate) async fn run(self, mut incoming: IncomingStreams) {
-        // As many entries as there are admitted peers: others get no connection.
+        // Only admitted peers can connect, which bounds the size of this map.
         let mut readers: HashMap<PeerId, JoinHandle<()>> = HashMap::new();
         while let Some((peer, stream)) = incoming.next().await {
             readers.retain(|_, reader| !reader.is_finished());
@@ -218,8 +224,8 @@ struct Reader {
 }
 
 impl Reader {
-    /// Takes the place of `old`, which was told to end, and has before anything is read: none of its frames
-    /// comes late.
+    /// Reads frames from a peer's stream. It first waits for the previous reader, `old`, to finish,
+    /// so that no frame from the old stream arrives out of order.
     async fn run(self, stream: Stream, old: Option<JoinHandle<()>>) {
         if let Some(old) = old {
             let _ = old.await;
@@ -252,15 +258,15 @@ impl Reader {
         let mut stream = BufReader::with_capacity(READ_BUFFER_BYTES, stream);
         loop {
             let length = read_length(&mut stream, FRAME_BYTES_MAX).await?;
-            // Whoever has too much waiting here is not read, and through Yamux made to wait.
+            // Stop reading while the peer is over its memory budget. Yamux then makes the peer wait.
             let share = self.budget.room(length).await;
             let frame = share.keep(read_body(&mut stream, length).await?);
             count(&self.counters.frames_received);
             add(&self.counters.frame_bytes_received, frame.len());
-            // A full channel makes this stream wait, and through Yamux its sender.
+            // A full event channel blocks this stream, and Yamux then makes the sender wait.
             let Ok(room) = self.events.reserve().await else { return Ok(()) };
             if self.peers.key(&self.peer).is_none() {
-                return Ok(()); // No longer admitted: not even what came before.
+                return Ok(()); // The peer is no longer admitted, so drop its pending frames too.
             }
             room.send(Event::Direct { from: self.key, frame });
         }

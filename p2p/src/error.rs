@@ -1,34 +1,34 @@
-//! What can go wrong when sending.
+//! Errors from starting the network and from sending to peers.
 
 use crate::key::NetworkKey;
 use std::net::SocketAddr;
 
-/// Why something could not be sent or started.
+/// The reason why the network could not start, or a message could not be sent.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The secret is no ed25519 seed, or a protocol could not be set up.
+    /// The secret key is not a valid Ed25519 seed, or a libp2p protocol could not be set up.
     #[error("cannot set up peer-to-peer networking: {0}")]
     Setup(String),
-    /// The listen address is taken or not this machine's.
+    /// The listen address is already in use, or does not belong to this machine.
     #[error(
         "cannot listen for peers on {address}: {reason}. Check that the address belongs to this machine \
          and that no other process uses the port, or change `p2p_listen`"
     )]
     Listen {
-        /// Which address.
+        /// The address on which the node tried to listen.
         address: SocketAddr,
-        /// What the system says.
+        /// The operating system's error message.
         reason: String,
     },
-    /// More bytes than allowed.
+    /// The message exceeds its size limit.
     #[error("the message is too large to send to peers: it has {bytes} bytes, and the limit is {max} bytes")]
     TooLarge {
-        /// How many there are.
+        /// The size of the message, in bytes.
         bytes: usize,
-        /// How many may be.
+        /// The maximum allowed size, in bytes.
         max: usize,
     },
-    /// Too much waits to be sent already.
+    /// Too many outgoing messages or requests are already pending.
     #[error(
         "cannot send to peers, because too many outgoing messages or requests are pending. Try again later"
     )]
@@ -36,12 +36,12 @@ pub enum Error {
     /// The peer is not connected.
     #[error("cannot send a request to peer {0}, because it is not connected")]
     NotConnected(NetworkKey),
-    /// The peer did not answer in time, or refused.
+    /// The peer did not respond to a request in time, or refused it.
     #[error("peer {peer} did not answer a request: {reason}")]
     NoAnswer {
-        /// Which peer.
+        /// The peer to which the request was sent.
         peer: NetworkKey,
-        /// What went wrong.
+        /// A description of why the request failed.
         reason: String,
     },
     /// The network has been shut down.
@@ -50,7 +50,7 @@ pub enum Error {
 }
 
 impl Error {
-    /// Whether trying again, perhaps with another peer, may help.
+    /// Returns whether a retry, possibly with another peer, may succeed.
     #[must_use]
     pub const fn is_transient(&self) -> bool {
         matches!(self, Self::Busy | Self::NotConnected(_) | Self::NoAnswer { .. })

@@ -1,4 +1,4 @@
-//! What comes from the network, and how it is answered.
+//! The events that the network delivers to the application, and the handles for responding to them.
 
 use crate::command::Command;
 use crate::key::NetworkKey;
@@ -10,49 +10,51 @@ use libp2p::request_response::ResponseChannel;
 use std::sync::Arc;
 use tokio::sync::mpsc;
 
-/// Something that came from the network.
+/// A message from a peer, or a change in a peer's connection.
 ///
-/// What a peer may have waiting in this node is bounded in bytes ([`crate::PEER_BYTES_MAX`]), wherever it waits: the
-/// bytes of a frame, batch or request count until their last clone is dropped. Whoever makes something else of them
-/// that waits, a decoded message in a queue for instance, keeps a clone of the bytes beside it until that is done,
-/// and drops it then: a peer with too much waiting is not read, its gossip is ignored, its requests go unanswered.
+/// The memory that one peer's messages occupy is limited to [`crate::PEER_BYTES_MAX`]. A frame,
+/// batch or request counts until the last clone of its bytes is dropped. If you convert the bytes
+/// into something that waits, such as a decoded message in a queue, keep a clone with it until it
+/// is processed. While a peer is over its limit, its stream is not read, its gossip is ignored and
+/// its requests are not answered.
 #[derive(Debug)]
 pub enum Event {
-    /// A peer has accepted a direct stream: frames to it are no longer dropped. Its own frames may come
-    /// earlier. A peer that restarts unnoticed shows as [`Event::Disconnected`] and this one.
+    /// A peer has accepted a direct stream, so frames can now be sent to it. The peer's own frames
+    /// may arrive before this event. An unnoticed restart of a peer is reported as
+    /// [`Event::Disconnected`] followed by this event.
     Connected(NetworkKey),
-    /// A peer is gone, and with it the frames that waited for it. Pairs of this and [`Event::Connected`] that
-    /// are not read in time are left out.
+    /// A peer has disconnected, and the frames that were queued for it are dropped. If events are
+    /// read too slowly, pairs of this event and [`Event::Connected`] are omitted.
     Disconnected(NetworkKey),
-    /// A frame on a direct stream, in the order in which it was sent.
+    /// A frame has arrived on a peer's direct stream. Frames arrive in the order in which they were sent.
     Direct {
-        /// Who sent it.
+        /// The peer that sent the frame.
         from: NetworkKey,
-        /// What it sent.
+        /// The contents of the frame.
         frame: Bytes,
     },
-    /// A gossip batch, seen for the first time.
+    /// A gossip batch has arrived for the first time.
     Gossip {
-        /// Who passed it on; not necessarily who published it.
+        /// The peer that forwarded the batch, which is not necessarily its publisher.
         from: NetworkKey,
-        /// The batch.
+        /// The contents of the gossip batch.
         batch: Bytes,
-        /// Decides whether it is passed on.
+        /// The handle with which the application decides whether the batch is forwarded to other peers.
         verdict: GossipVerdict,
     },
-    /// A request to be answered.
+    /// A peer has sent a request, and waits for the response.
     Request {
-        /// Who asks.
+        /// The peer that sent the request.
         from: NetworkKey,
-        /// What it asks.
+        /// The contents of the request.
         request: Bytes,
-        /// Where the answer goes; dropped, the asker is told that there is none.
+        /// The handle for sending the response. If it is dropped, the peer's request fails.
         responder: Responder,
     },
 }
 
 impl Event {
-    /// Whose coming or going this is.
+    /// Returns the peer of a `Connected` or `Disconnected` event, or `None` for any other event.
     pub(crate) const fn presence(&self) -> Option<NetworkKey> {
         match self {
             Self::Connected(key) | Self::Disconnected(key) => Some(*key),
@@ -61,8 +63,8 @@ impl Event {
     }
 }
 
-/// Decides whether a gossip batch is passed on. Dropped without a word, it is ignored: gossipsub would
-/// otherwise keep the batch until it is too old.
+/// The application's decision on whether a gossip batch is forwarded. Dropping it counts as
+/// ignoring the batch, which gossipsub would otherwise keep until it expires.
 #[derive(Debug)]
 pub struct GossipVerdict {
     message: MessageId,
@@ -83,18 +85,18 @@ impl GossipVerdict {
         Self { message, source, acceptance: Acceptance::Ignore, commands }
     }
 
-    /// Good: passed on.
+    /// Marks the gossip batch as valid, so that it is forwarded to other peers.
     pub fn accept(mut self) {
         self.acceptance = Acceptance::Accept;
     }
 
-    /// Neither passed on nor held against anybody.
+    /// Discards the gossip batch without forwarding it or penalising its sender.
     pub fn ignore(mut self) {
         self.acceptance = Acceptance::Ignore;
     }
 
-    /// No honest peer would have passed it on. A peer that sends several such batches is not heard in gossip
-    /// for a minute.
+    /// Discards a gossip batch that no honest peer would have forwarded. If a peer sends several
+    /// such batches, its gossip is ignored for a minute.
     pub fn reject(mut self) {
         self.acceptance = Acceptance::Reject;
     }
@@ -108,12 +110,12 @@ impl Drop for GossipVerdict {
             Acceptance::Reject => MessageAcceptance::Reject,
         };
         let verdict = Command::Verdict { message: self.message.clone(), source: self.source, acceptance };
-        // With a full queue the batch is just not passed on.
+        // If the command queue is full, the batch is simply not forwarded.
         drop(self.commands.try_send(verdict));
     }
 }
 
-/// Takes the answer to a request.
+/// A handle for sending the response to a peer's request.
 #[derive(Debug)]
 pub struct Responder {
     pub(crate) answers: Arc<Budget>,
@@ -122,8 +124,8 @@ pub struct Responder {
 }
 
 impl Responder {
-    /// Sends the answer, at most [`crate::RESPONSE_BYTES_MAX`] bytes; a longer one is not sent, nor one to a peer
-    /// for which several of that length wait already because it does not take them.
+    /// Sends the response. It is dropped if it exceeds [`crate::RESPONSE_BYTES_MAX`], or if the
+    /// peer has not read several earlier responses of that size.
     pub fn respond(self, response: Bytes) {
         if response.len() <= crate::RESPONSE_BYTES_MAX
             && let Some(share) = self.answers.take(response.len(), ANSWERS_BYTES_MAX)

@@ -1,37 +1,38 @@
-//! How peers stand in gossip. Whoever passes on what no honest peer would is not heard for a while.
+//! Temporarily ignores the gossip of peers that forward invalid batches.
 //!
-//! gossipsub's own scores would do it too, but keep a record of every message for two minutes: tens of
-//! megabytes at a high rate. Its block list, which this feeds, is asked before a message counts as seen: a
-//! silenced peer cannot make an honest one's batches pass for repetitions.
+//! gossipsub's own scoring could do this, but it keeps a record of every message for two minutes,
+//! which takes tens of megabytes at a high rate. This module uses gossipsub's block list instead.
+//! That list is checked before a message counts as seen, so a silenced peer cannot make an honest
+//! peer's batches look like duplicates.
 
 use libp2p::PeerId;
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
 
-/// Batches of one peer that may be rejected within [`REJECTS_WINDOW`].
+/// The number of rejected batches within [`REJECTS_WINDOW`] at which a peer's gossip is silenced.
 pub(crate) const REJECTS_MAX: u32 = 8;
-/// How long the first of them is remembered.
+/// The period in which a peer's rejected batches are counted, starting with the first.
 const REJECTS_WINDOW: Duration = Duration::from_secs(60);
-/// How long a peer is not heard.
+/// The time for which a silenced peer's gossip is ignored.
 const SILENCE: Duration = Duration::from_secs(60);
 
 #[derive(Debug)]
 struct Record {
     rejects: u32,
     silenced: bool,
-    /// When it is forgotten.
+    /// The time at which this record expires.
     until: Instant,
 }
 
-/// The peers with rejected batches.
+/// The peers whose gossip batches were recently rejected, and whether each is silenced.
 #[derive(Debug, Default)]
 pub(crate) struct Standing {
-    /// As many as were admitted within the last minutes: others send no batches.
+    /// The record of each peer. Only admitted peers can send batches, which bounds the map's size.
     records: HashMap<PeerId, Record>,
 }
 
 impl Standing {
-    /// A batch of this peer was rejected; true when it is to be silenced from now on.
+    /// Counts a rejected batch from a peer. Returns `true` if the peer must now be silenced.
     pub(crate) fn reject(&mut self, now: Instant, peer: PeerId) -> bool {
         let first = Record { rejects: 0, silenced: false, until: now + REJECTS_WINDOW };
         let record = self.records.entry(peer).or_insert(first);
@@ -44,8 +45,9 @@ impl Standing {
         true
     }
 
-    /// A peer has gone; true when it was silenced and is to be heard again. gossipsub would otherwise pass
-    /// over its next connection for good. One more rejected batch silences it again.
+    /// Lifts the silence of a peer that has disconnected, and returns whether it was silenced.
+    /// Otherwise, gossipsub would ignore its next connection permanently. One more rejected batch
+    /// silences it again.
     pub(crate) fn disconnected(&mut self, peer: PeerId) -> bool {
         let Some(record) = self.records.get_mut(&peer) else { return false };
         record.rejects = record.rejects.min(REJECTS_MAX - 1);
@@ -56,7 +58,7 @@ impl Standing {
         self.records.get(peer).is_some_and(|record| record.silenced)
     }
 
-    /// Forgets what is old; the peers that are to be heard again.
+    /// Removes expired records, and returns the peers whose silence has ended.
     pub(crate) fn expire(&mut self, now: Instant) -> Vec<PeerId> {
         let old = self.records.extract_if(|_, record| record.until <= now);
         old.filter(|(_, record)| record.silenced).map(|(peer, _)| peer).collect()
@@ -69,7 +71,7 @@ mod tests {
 
     const STEP: Duration = Duration::from_millis(1);
 
-    /// How many rejects it takes to silence a peer.
+    /// Rejects batches from a peer until it is silenced, and returns how many that took.
     fn silence(standing: &mut Standing, now: Instant, peer: PeerId) -> usize {
         (1..).find(|_| standing.reject(now, peer)).unwrap()
     }

@@ -1,10 +1,11 @@
-//! Network keys, and the peer ids that libp2p makes of them.
+//! Network keys, and the libp2p peer ids that are derived from them.
 
 use libp2p::PeerId;
 use libp2p::identity::{PublicKey, ed25519};
 use std::fmt;
 
-/// An ed25519 public key that opens connections; 64 hex digits as text.
+/// The Ed25519 public key that authenticates a node's peer connections. Its text form is 64
+/// hexadecimal digits.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct NetworkKey(pub [u8; 32]);
 
@@ -28,11 +29,12 @@ impl NetworkKey {
     }
 }
 
-/// A peer that is admitted, and where it listens.
+/// An entry of the allowlist, with a peer's network key and its address.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PeerAddress {
-    /// Its key.
+    /// The peer's public network key.
     pub key: NetworkKey,
-    /// `host:port`, resolved at each dial; without it the peer has to dial.
+    /// The peer's address as `host:port`, which is resolved at each dial. If it is `None`, the peer
+    /// must dial this node.
     pub address: Option<String>,
 }

@@ -1,4 +1,5 @@
-//! libp2p: moves bytes between the members of an allow-list and knows no blocks.
+//! Peer-to-peer networking on libp2p. It carries opaque bytes between the peers on an allowlist,
+//! and does not interpret blocks or votes.
 //!
 //! ```text
 //!  Network ──commands──► swarm task ──► gossip · requests · dialling · allow-list
@@ -7,38 +8,44 @@
 //!                 (bytes bounded)      one stream a direction            (bounded channel)
 //! ```
 //!
-//! | file | what |
+//! | File | Contents |
 //! | --- | --- |
-//! | `network.rs` | [`Network`], the handle; [`start`], over TCP, and [`start_on`], over anything |
-//! | `event.rs` | [`Event`] and what it is answered with |
-//! | `swarm/` | the task that owns the swarm |
-//! | `command.rs` | what it is asked to do |
-//! | `allowlist.rs` | who is let in |
-//! | `peer_memory_limits.rs` | what one peer may have waiting here, in bytes |
-//! | `bans.rs` | who is refused for a while |
-//! | `backlog.rs` | events that wait for room, so that this task does not |
-//! | `behaviour.rs` | which libp2p protocols, with which limits |
-//! | `direct_messages.rs` | ordered streams of frames between two peers |
-//! | `link/` | measuring each connection, and pacing bulk data so that votes do not wait behind it |
-//! | `send_queue.rs` | frames that wait for a peer |
-//! | `closing.rs` | a dead connection does not take a quarter of an hour to close |
-//! | `codec.rs` | requests and responses on the wire |
-//! | `session.rs` | which connections a peer has, which of two is kept |
-//! | `peers.rs` | the allow-list and the queues, shared by all tasks |
-//! | `setup.rs` | the swarm of a key, over a transport with limits |
-//! | `dial.rs` | who dials whom, and when |
-//! | `probe.rs` | checking that an address leads to a peer, without joining it |
-//! | `gossip_scoring.rs` | who is not heard in gossip for a while |
-//! | `key.rs` | network keys and peer ids |
-//! | `stats.rs` | counters |
+//! | `network.rs` | The [`Network`] handle, [`start`] for TCP and [`start_on`] for other transports |
+//! | `event.rs` | [`Event`], and the handles for responding to one |
+//! | `swarm/` | The task that owns the libp2p swarm |
+//! | `command.rs` | The commands for that task |
+//! | `allowlist.rs` | Admitting and dialling peers |
+//! | `peer_memory_limits.rs` | The memory budget for each peer's messages |
+//! | `bans.rs` | Temporary bans |
+//! | `backlog.rs` | Buffering events, so that the swarm task never blocks |
+//! | `behaviour.rs` | The libp2p protocols and their limits |
+//! | `direct_messages.rs` | Ordered streams of frames between two peers |
+//! | `link/` | Measuring each connection, and pacing bulk data so that votes do not wait behind it |
+//! | `send_queue.rs` | The queue of outgoing frames for each peer |
+//! | `closing.rs` | A time limit on closing a dead connection |
+//! | `codec.rs` | The wire format of requests and responses |
+//! | `session.rs` | Tracking a peer's connections, and choosing which to keep |
+//! | `peers.rs` | The allowlist and the send queues, shared by all tasks |
+//! | `setup.rs` | Building the swarm and its transport |
+//! | `dial.rs` | The schedule for dialling peers |
+//! | `probe.rs` | Checking that an address leads to a peer, without joining it |
+//! | `gossip_scoring.rs` | Temporarily ignoring the gossip of misbehaving peers |
+//! | `key.rs` | Network keys and peer ids |
+//! | `stats.rs` | Traffic counters |
 //!
-//! TCP, Noise, Yamux. Only peers on the allow-list get past the handshake, and only those of the same chain
-//! stay. Gossip carries transactions, which authenticate themselves; it is anonymous and validated before it
-//! is passed on; whoever sends too much that is rejected is not heard for a while. Direct streams keep order;
-//! what waits for a peer when it goes is dropped, as is what a broken stream had taken, and whoever sent it
-//! sends it again. Whoever stops reading the events makes the streams wait (Yamux back-pressure) and gossip be
-//! ignored: memory never grows. So does a peer with too much waiting anywhere in the node, for itself alone. The
-//! swarm task waits for nobody.
+//! Connections use TCP, Noise and Yamux. Only peers on the allowlist get past the handshake, and
+//! only those on the same chain stay connected.
+//!
+//! Gossip carries transactions, which are signed, so gossip itself is anonymous. The application
+//! validates each batch before it is forwarded. If too many of a peer's batches are rejected, its
+//! gossip is ignored for a while.
+//!
+//! Direct streams preserve order, but can lose frames. Frames are dropped if their peer disconnects
+//! or their stream breaks, and the application must retransmit them.
+//!
+//! Memory use is bounded. If the application stops reading events, Yamux back-pressure makes the
+//! streams wait and gossip is ignored. The same happens to a single peer whose unprocessed messages
+//! exceed its memory budget. The swarm task never blocks.
 
 mod allowlist;
 mod backlog;
@@ -79,6 +86,6 @@ pub use probe::probe;
 pub use send_queue::{DIRECT_QUEUE_BYTES_MAX, FRAME_BYTES_MAX};
 pub use stats::Stats;
 
-/// What a transport for [`start_on`] is made of.
+/// The libp2p traits and types that are needed to implement a transport for [`start_on`].
 pub use libp2p::core::transport;
 pub use libp2p::multiaddr;

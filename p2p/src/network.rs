@@ -1,4 +1,4 @@
-//! The handle, and starting.
+//! The [`Network`] handle, and the functions that start a network.
 
 use crate::backlog::Backlog;
 use crate::bans::Refusals;
@@ -29,24 +29,25 @@ use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{mpsc, oneshot, watch};
 use zeroize::Zeroizing;
 
-/// Events that wait to be read. A frame among them may have [`crate::FRAME_BYTES_MAX`] bytes.
+/// The capacity of the event channel. Each frame in it can have up to [`crate::FRAME_BYTES_MAX`] bytes.
 const EVENTS_WAITING_MAX: usize = 64;
 
-/// What a network is started with.
+/// The configuration with which a network starts.
 #[derive(Clone)]
 pub struct Config {
-    /// Seed of the own network key; [`start`] overwrites its copy.
+    /// The Ed25519 seed of this node's network key. [`start`] erases its copy.
     pub network_secret: [u8; 32],
-    /// Part of every protocol's name, so that chains never mix; hex.
+    /// The chain's identifier in hexadecimal. Every protocol name includes it, so that different
+    /// chains never exchange messages.
     pub chain: String,
-    /// Where to listen; port 0 takes a free one.
+    /// The address on which to accept peers. Port 0 selects a free port.
     pub listen: SocketAddr,
-    /// Who is admitted, and where they are; an entry for the own key is passed over.
+    /// The allowlist of peers, with their addresses. An entry for this node's own key is ignored.
     pub peers: Vec<PeerAddress>,
 }
 
-/// The network's handle; clones share one network, which ends when the last is dropped, when it is shut down,
-/// or when the events' receiver is dropped.
+/// A cloneable handle to a running network. The network stops when it is shut down, when the last
+/// handle is dropped, or when the event receiver is dropped.
 #[derive(Clone, Debug)]
 pub struct Network {
     local: NetworkKey,
@@ -61,27 +62,29 @@ pub struct Network {
     counters: Arc<Counters>,
 }
 
-/// Listens, and starts the tasks. Events come until the network is shut down.
+/// Starts a network over TCP, and returns its handle and a receiver that yields events until it is shut down.
 ///
 /// # Errors
-/// [`Error::Setup`] when a key or the chain's name is unsound, [`Error::Listen`] when the address cannot be
-/// listened on.
+/// Returns [`Error::Setup`] if a key or the chain's name is invalid, and [`Error::Listen`] if the
+/// address cannot be bound.
 pub async fn start(config: Config) -> Result<(Network, mpsc::Receiver<Event>), Error> {
     let address = config.listen;
-    // libp2p shares its port with any other process of the same user that does so: without this a second node
-    // would start, and each get some of the connections.
+    // libp2p shares its port with other processes of the same user. Without this check, a second
+    // node would start, and each would get some of the connections.
     let free = TcpListener::bind(address).await;
     drop(free.map_err(|error| Error::Listen { address, reason: error.to_string() })?);
     start_with(config, Box::new(|key, names| swarm(key, names, tcp()))).await
 }
 
-/// [`start`] over another raw transport than TCP: whatever gives connections that can be read and written.
-/// Noise and Yamux are put on top of it as they are on TCP. It is told addresses like `/ip4/10.0.0.1/tcp/7`,
-/// from [`Config::listen`] and [`PeerAddress::address`], and must report where it listens in the same form. On such a
-/// network [`Network::change_key`] fails: there is one transport.
+/// Starts a network like [`start`], but over any transport that provides byte streams.
+///
+/// Noise and Yamux run on top of it, as they do on TCP. The transport receives addresses such as
+/// `/ip4/10.0.0.1/tcp/7`, from [`Config::listen`] and [`PeerAddress::address`], and must report its
+/// listen address in the same form. [`Network::change_key`] fails on such a network, because it
+/// needs a second transport.
 ///
 /// # Errors
-/// Those of [`start`].
+/// Returns the same errors as [`start`].
 pub async fn start_on<T>(config: Config, raw: T) -> Result<(Network, mpsc::Receiver<Event>), Error>
 where
     T: Transport + Send + Unpin + 'static,
@@ -103,7 +106,7 @@ where
 /// Starts a network like [`start_on`], but calls `transport` again for each [`Network::change_key`].
 ///
 /// # Errors
-/// As [`start`].
+/// Returns the same errors as [`start`].
 pub async fn start_on_each<T>(
     config: Config,
     mut transport: impl FnMut() -> T + Send + 'static,
@@ -183,23 +186,25 @@ async fn start_with(
 }
 
 impl Network {
-    /// The own key that it was started with.
+    /// Returns the network key with which this node started.
     #[must_use]
     pub const fn local_key(&self) -> NetworkKey {
         self.local
     }
 
-    /// The own key now: another one after [`Self::change_key`].
+    /// Returns this node's current network key, which [`Self::change_key`] replaces.
     #[must_use]
     pub fn present_key(&self) -> NetworkKey {
         *self.present.borrow()
     }
 
-    /// Goes on with another key, at the same address: all connections end, and peers that admit the new key come back.
+    /// Switches to another network key, and keeps listening on the same address. All connections
+    /// close, and the peers that admit the new key reconnect.
     ///
     /// # Errors
-    /// [`Error::Setup`] when the key is unsound, and nothing has changed; [`Error::Listen`] when its own port was taken
-    /// meanwhile: nobody can connect to it any more; [`Error::Stopped`].
+    /// Returns [`Error::Setup`] if the key is invalid, in which case nothing changes. Returns
+    /// [`Error::Listen`] if another process took the port meanwhile, in which case no peer can
+    /// connect to this node. Returns [`Error::Stopped`] if the network has shut down.
     pub async fn change_key(&self, secret: [u8; 32]) -> Result<(), Error> {
         let (answer, answered) = oneshot::channel();
         let command = Command::ChangeKey { secret: Zeroizing::new(secret), answer };
@@ -207,14 +212,14 @@ impl Network {
         answered.await.map_err(|_| Error::Stopped)?
     }
 
-    /// Where it listens, with the port that was found if 0 was asked for.
+    /// Returns the address on which this node listens, with the actual port if port 0 was configured.
     #[must_use]
     pub const fn local_address(&self) -> SocketAddr {
         self.address
     }
 
-    /// Queues a frame (at most [`crate::FRAME_BYTES_MAX`] bytes) for a peer. It is dropped, and counted, if it
-    /// is too long, the peer is not connected or its queue is full. Never waits.
+    /// Queues a frame for a peer without blocking. The frame is dropped and counted if it exceeds
+    /// [`crate::FRAME_BYTES_MAX`], if the peer is not connected, or if the peer's queue is full.
     pub fn send(&self, to: NetworkKey, frame: Bytes) {
         if !self.peers.push(to, frame) {
             count(&self.counters.frames_dropped);
@@ -232,12 +237,12 @@ impl Network {
         add(&self.counters.frames_dropped, self.peers.push_all(&frame));
     }
 
-    /// Gossips a batch to all. Whether it was sent shows in [`Stats::publish_failed`]; the same bytes are sent
-    /// once a minute at most.
+    /// Publishes a batch to all peers by gossip. A later failure is counted in
+    /// [`Stats::publish_failed`]. Identical batches are sent at most once a minute.
     ///
     /// # Errors
-    /// [`Error::TooLarge`] when it is longer than [`GOSSIP_BATCH_BYTES_MAX`], [`Error::Busy`] when too much
-    /// waits, [`Error::Stopped`].
+    /// Returns [`Error::TooLarge`] if the batch exceeds [`GOSSIP_BATCH_BYTES_MAX`], [`Error::Busy`]
+    /// if too many commands are pending, and [`Error::Stopped`] if the network has shut down.
     pub fn publish(&self, batch: Bytes) -> Result<(), Error> {
         let (bytes, max) = (batch.len(), GOSSIP_BATCH_BYTES_MAX);
         if bytes > max {
@@ -250,12 +255,14 @@ impl Network {
         })
     }
 
-    /// Asks a peer and waits for its answer, at most [`REQUEST_TIMEOUT`].
+    /// Sends a request to a peer, and waits up to [`REQUEST_TIMEOUT`] for the response.
     ///
     /// # Errors
-    /// [`Error::TooLarge`] when the request is longer than [`REQUEST_BYTES_MAX`], [`Error::NotConnected`],
-    /// [`Error::NoAnswer`] when the peer goes, refuses or takes too long, [`Error::Busy`] when too many
-    /// requests are under way, [`Error::Stopped`].
+    /// - [`Error::TooLarge`] if the request exceeds [`REQUEST_BYTES_MAX`].
+    /// - [`Error::NotConnected`] if the peer is not connected.
+    /// - [`Error::NoAnswer`] if the peer disconnects, refuses the request or takes too long.
+    /// - [`Error::Busy`] if too many requests are in progress.
+    /// - [`Error::Stopped`] if the network has shut down.
     pub async fn request(&self, to: NetworkKey, request: Bytes) -> Result<Bytes, Error> {
         let (bytes, max) = (request.len(), REQUEST_BYTES_MAX);
         if bytes > max {
@@ -271,7 +278,7 @@ impl Network {
         asked.unwrap_or_else(|_| Err(Error::NoAnswer { peer: to, reason: "the request timed out".into() }))
     }
 
-    /// Who is connected now, ascending.
+    /// Returns the keys of the connected peers in ascending order.
     #[must_use]
     pub fn connected(&self) -> Vec<NetworkKey> {
         self.connected.borrow().clone()
@@ -304,7 +311,8 @@ impl Network {
         self.wanted.borrow().clone()
     }
 
-    /// Which peers have just said that they are of another chain, and of which.
+    /// Returns the peers that have recently identified themselves as being on another chain, each
+    /// with that chain's name.
     #[must_use]
     pub fn elsewhere(&self) -> BTreeMap<NetworkKey, String> {
         let elsewhere = self.elsewhere.borrow();
@@ -312,54 +320,58 @@ impl Network {
         recent.map(|(key, (chain, _))| (*key, chain.clone())).collect()
     }
 
-    /// Peers that were dialled in vain the last time: where, and what came back.
+    /// Returns the peers whose last dial failed, each with a text that gives the address and the reason.
     #[must_use]
     pub fn unreached(&self) -> BTreeMap<NetworkKey, String> {
         self.unreached.borrow().clone()
     }
 
-    /// Admits exactly these from now on; others are disconnected at once. An unsound key is passed over.
+    /// Replaces the allowlist, and immediately disconnects the peers that are no longer on it.
+    /// Invalid keys are ignored.
     pub fn set_peers(&self, peers: Vec<PeerAddress>) {
         self.wanted.send_replace(peers);
     }
 
-    /// Refuses a peer that has done what no honest node does: it is disconnected, and let in again after a while, ten
-    /// seconds the first time, twice as long each time after that, an hour at most; what it did is forgotten after
-    /// hours. Calls for a peer that is refused already change nothing, so each offence may be reported.
+    /// Disconnects and temporarily bans a peer that has violated the protocol.
     ///
-    /// `why` goes to the log, once for each refusal, and to [`Network::refused`]. It must be something that the peer
-    /// itself did: what others signed or published, it may have passed on in good faith. A frame of a kind that is
-    /// unknown here may come from a newer version.
+    /// The first ban lasts ten seconds, and each further one twice as long, up to an hour. Offences
+    /// are forgotten after some hours. A call for a peer that is already banned has no effect, so
+    /// you can report every offence.
+    ///
+    /// `why` is logged once per ban, and appears in [`Network::refused`]. Ban a peer only for its
+    /// own actions, because it may have forwarded other nodes' messages in good faith. A frame of
+    /// an unknown kind may come from a newer release.
     pub fn refuse(&self, peer: NetworkKey, why: &'static str) {
-        // If too much waits, its next offence counts.
+        // If the command queue is full, the peer is banned at its next offence.
         drop(self.commands.try_send(Command::Refuse { peer, why }));
     }
 
-    /// Who is refused now, and why.
+    /// Returns the peers that are currently banned, each with the reason.
     #[must_use]
     pub fn refused(&self) -> BTreeMap<NetworkKey, &'static str> {
         self.peers.refused()
     }
 
-    /// How often a peer has been refused since the start.
+    /// Returns the total number of bans since the network started.
     #[must_use]
     pub fn refusals(&self) -> u64 {
         self.counters.refusals.load(Ordering::Relaxed)
     }
 
-    /// The most bytes that one peer has waiting in this node; [`crate::PEER_BYTES_MAX`] is the bound.
+    /// Returns the largest number of bytes that any one peer's unprocessed messages occupy. The
+    /// limit is [`crate::PEER_BYTES_MAX`].
     #[must_use]
     pub fn most_waiting(&self) -> usize {
         self.peers.most_waiting()
     }
 
-    /// The counters now.
+    /// Returns the current values of the traffic counters.
     #[must_use]
     pub fn stats(&self) -> Stats {
         self.counters.read()
     }
 
-    /// Closes all connections and the listener; returns when the port is free. The events end.
+    /// Closes all connections, the listener and the event channel. Returns once the port is free.
     pub async fn shutdown(&self) {
         let (done, stopped) = oneshot::channel();
         if self.commands.send(Command::Stop(done)).await.is_ok() {

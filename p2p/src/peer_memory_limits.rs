@@ -1,25 +1,28 @@
-//! What one peer may have waiting in this node, in bytes: frames, gossip batches and requests that came from it
-//! and are not worked off, wherever they wait.
+//! Limits the memory that one peer's unprocessed frames, gossip batches and requests occupy
+//! anywhere in the node.
 //!
-//! The bytes that the application gets own a part of their peer's budget, and give it back when their last clone
-//! is dropped. A peer whose budget is used up is not read for a while, and others notice nothing.
+//! The bytes that the application receives hold a share of their peer's budget, and release it when
+//! their last clone is dropped. A peer that has exhausted its budget is not read for a while, which
+//! does not affect other peers.
 
 use bytes::Bytes;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use tokio::sync::Notify;
 
-/// Bytes of one peer that may wait in this node, with [`KEPT_OVERHEAD_BYTES`] for each frame, batch and request.
-/// Above that its direct stream is not read, and makes it wait.
+/// Maximum bytes that one peer's unprocessed messages may occupy, including [`KEPT_OVERHEAD_BYTES`]
+/// for each frame, batch and request. Above this limit, the peer's direct stream is not read.
 pub const PEER_BYTES_MAX: usize = 16 * 1024 * 1024;
-/// What keeping a frame, batch or request costs beside its bytes: where it waits, and what is made of it.
+/// The assumed memory overhead of one unprocessed frame, batch or request, in bytes. It covers its
+/// queue entry and its decoded form.
 pub const KEPT_OVERHEAD_BYTES: usize = 512;
 
-/// Above so many waiting bytes a peer's requests are not answered.
+/// The size of a peer's unprocessed messages, in bytes, above which its requests are not answered.
 pub(crate) const WITH_REQUEST_BYTES_MAX: usize = 10 * 1024 * 1024;
-/// Above so many waiting bytes a peer's gossip is ignored: it never keeps a frame from being read.
+/// The size of a peer's unprocessed messages, in bytes, above which its gossip is ignored. Gossip
+/// therefore never prevents a direct frame from being read.
 pub(crate) const WITH_GOSSIP_BYTES_MAX: usize = 8 * 1024 * 1024;
-/// Bytes of answers that may wait for one peer to take them.
+/// Maximum total size of the responses that one peer has not read yet, in bytes.
 pub(crate) const ANSWERS_BYTES_MAX: usize = 4 * crate::RESPONSE_BYTES_MAX;
 
 const _: () = assert!(WITH_GOSSIP_BYTES_MAX < WITH_REQUEST_BYTES_MAX);
@@ -28,11 +31,11 @@ const _: () = assert!(
     "gossip and requests leave room for the longest frame"
 );
 
-/// How much of one kind waits for or from one peer.
+/// A count of the bytes that one peer's incoming messages, or its outgoing responses, currently occupy.
 #[derive(Debug, Default)]
 pub(crate) struct Budget {
     waiting: AtomicUsize,
-    /// Told whenever something is given back.
+    /// The notification that is sent whenever a share of the budget is released.
     freed: Notify,
 }
 
@@ -41,7 +44,7 @@ impl Budget {
         self.waiting.load(Ordering::Relaxed)
     }
 
-    /// Takes room for `bytes`, unless more than `max` would wait then.
+    /// Reserves `bytes` of the budget. Returns `None` if the total would then exceed `max`.
     pub(crate) fn take(self: &Arc<Self>, bytes: usize, max: usize) -> Option<Share> {
         let bytes = bytes + KEPT_OVERHEAD_BYTES;
         let room = |waiting| Some(waiting + bytes).filter(|waiting| *waiting <= max);
@@ -49,7 +52,8 @@ impl Budget {
         Some(Share { budget: Arc::clone(self), bytes })
     }
 
-    /// Takes room for `bytes` as soon as no more than [`PEER_BYTES_MAX`] wait then. One may wait at a time.
+    /// Waits until `bytes` fit within [`PEER_BYTES_MAX`], and reserves them. Only one task may wait
+    /// at a time.
     pub(crate) async fn room(self: &Arc<Self>, bytes: usize) -> Share {
         loop {
             if let Some(share) = self.take(bytes, PEER_BYTES_MAX) {
@@ -60,7 +64,7 @@ impl Budget {
     }
 }
 
-/// A part of a budget; given back when it is dropped.
+/// A reservation in a peer's memory budget, which is released when it is dropped.
 #[derive(Debug)]
 pub(crate) struct Share {
     budget: Arc<Budget>,
@@ -70,7 +74,7 @@ pub(crate) struct Share {
 impl Drop for Share {
     fn drop(&mut self) {
         self.budget.waiting.fetch_sub(self.bytes, Ordering::Relaxed);
-        // Remembered if nobody waits yet: whoever finds no room after that looks once more.
+        // If no task is waiting yet, the notification is stored, so the next waiter checks again.
         self.budget.freed.notify_one();
     }
 }
@@ -87,7 +91,7 @@ impl<T: AsRef<[u8]>> AsRef<[u8]> for Kept<T> {
 }
 
 impl Share {
-    /// The same bytes, which give the share back with their last clone.
+    /// Attaches this reservation to `bytes`, so that it is released when their last clone is dropped.
     pub(crate) fn keep(self, bytes: impl AsRef<[u8]> + Send + 'static) -> Bytes {
         Bytes::from_owner(Kept { bytes, _share: self })
     }

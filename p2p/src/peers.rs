@@ -1,4 +1,4 @@
-//! The allow-list and the queues to those connected, shared by all tasks.
+//! The allowlist and the send queues of the connected peers, shared by all tasks.
 
 use crate::key::NetworkKey;
 use crate::link::{Link, Meter};
@@ -9,23 +9,24 @@ use libp2p::PeerId;
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard, Weak};
 
-/// A peer on the list.
+/// A peer on the allowlist, with its memory budgets.
 #[derive(Clone, Debug)]
 pub(crate) struct Member {
     pub(crate) key: NetworkKey,
-    /// What came from it and waits here.
+    /// The memory budget for unprocessed messages from the peer.
     pub(crate) budget: Arc<Budget>,
-    /// Answers that wait for it.
+    /// The memory budget for responses that the peer has not read yet.
     pub(crate) answers: Arc<Budget>,
 }
 
 #[derive(Debug, Default)]
 struct Table {
-    /// As many as were admitted.
+    /// The peers on the allowlist.
     allowed: HashMap<PeerId, Member>,
-    /// Those who are refused for a while, and why: as many as were admitted within that time.
+    /// The temporarily banned peers, each with the reason. Only admitted peers can be banned, which
+    /// bounds the map's size.
     refused: HashMap<PeerId, (NetworkKey, &'static str)>,
-    /// At most one of each that is allowed.
+    /// The send queue of each connected peer.
     queues: BTreeMap<NetworkKey, Queue>,
     /// The connections on which peers acknowledge data.
     meters: BTreeMap<NetworkKey, Weak<Meter>>,
@@ -37,7 +38,7 @@ impl Table {
     }
 }
 
-/// Who is admitted, and who can be sent to.
+/// A shared handle to the allowlist, the bans and the send queues of the connected peers.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Peers(Arc<RwLock<Table>>);
 
@@ -50,27 +51,27 @@ impl Peers {
         change(&mut self.0.write().unwrap_or_else(PoisonError::into_inner))
     }
 
-    /// The key of a peer that is admitted.
+    /// Returns a peer's network key, or `None` if the peer is not on the allowlist or is banned.
     pub(crate) fn key(&self, peer: &PeerId) -> Option<NetworkKey> {
         self.read().admitted(peer).map(|member| member.key)
     }
 
-    /// A peer that is admitted.
+    /// Returns a peer's key and memory budgets, or `None` if the peer is not on the allowlist or is banned.
     pub(crate) fn member(&self, peer: &PeerId) -> Option<Member> {
         self.read().admitted(peer).cloned()
     }
 
-    /// Returns all peers on the allow-list.
+    /// Returns all peers on the allowlist.
     pub(crate) fn ids(&self) -> Vec<PeerId> {
         self.read().allowed.keys().copied().collect()
     }
 
-    /// Who is refused now, and why.
+    /// Returns the peers that are currently banned, each with the reason.
     pub(crate) fn refused(&self) -> BTreeMap<NetworkKey, &'static str> {
         self.read().refused.values().copied().collect()
     }
 
-    /// Takes a peer for one that is not admitted until [`Peers::readmit`].
+    /// Bans a peer, so that it is treated as not admitted until [`Peers::readmit`] is called.
     pub(crate) fn refuse(&self, peer: PeerId, why: &'static str) {
         self.change(|table| {
             let member = table.allowed.get(&peer)?;
@@ -78,32 +79,32 @@ impl Peers {
         });
     }
 
-    /// Ends a refusal.
+    /// Lifts a peer's ban.
     pub(crate) fn readmit(&self, peer: &PeerId) {
         self.change(|table| table.refused.remove(peer));
     }
 
-    /// Whether frames for this peer find a queue.
+    /// Returns whether the peer is connected and has a send queue.
     pub(crate) fn is_connected(&self, key: NetworkKey) -> bool {
         self.read().queues.contains_key(&key)
     }
 
-    /// Queues a frame; false if there is no queue or no room.
+    /// Queues a frame for a peer. Returns `false` if the peer is not connected or its queue is full.
     pub(crate) fn push(&self, key: NetworkKey, frame: Bytes) -> bool {
         self.read().queues.get(&key).is_some_and(|queue| queue.push(frame))
     }
 
-    /// Queues a frame for each that is connected; how many had no room.
+    /// Queues a frame for every connected peer, and returns the number of queues that were full.
     pub(crate) fn push_all(&self, frame: &Bytes) -> usize {
         self.read().queues.values().filter(|queue| !queue.push(frame.clone())).count()
     }
 
-    /// Admits exactly these; those that no longer are.
+    /// Replaces the allowlist, and returns the peers that were removed from it.
     pub(crate) fn allow(&self, allowed: HashMap<PeerId, NetworkKey>) -> Vec<(PeerId, NetworkKey)> {
         self.change(|table| {
             let mut before = std::mem::take(&mut table.allowed);
             for (peer, key) in allowed {
-                // Who stays keeps what it has waiting.
+                // A peer that stays on the list keeps its budgets.
                 let new = || Member { key, budget: Arc::default(), answers: Arc::default() };
                 table.allowed.insert(peer, before.remove(&peer).unwrap_or_else(new));
             }
@@ -111,7 +112,7 @@ impl Peers {
         })
     }
 
-    /// From now on frames for this peer go into this queue.
+    /// Registers the send queue of a peer that has connected.
     pub(crate) fn connect(&self, key: NetworkKey, queue: Queue) {
         self.change(|table| table.queues.insert(key, queue));
     }
@@ -139,27 +140,27 @@ impl Peers {
         self.read().meters.values().filter_map(Weak::upgrade).for_each(|meter| meter.promise(bytes));
     }
 
-    /// Drops a peer's queue and what waits in it.
+    /// Drops a peer's send queue with all frames in it.
     pub(crate) fn disconnect(&self, key: NetworkKey) {
         self.change(|table| table.queues.remove(&key));
     }
 
-    /// Forgets all.
+    /// Removes all peers and their send queues.
     pub(crate) fn clear(&self) {
         self.change(|table| *table = Table::default());
     }
 
-    /// The most bytes that one of them has waiting here.
+    /// Returns the largest number of bytes that any one peer's unprocessed messages occupy.
     pub(crate) fn most_waiting(&self) -> usize {
         self.read().allowed.values().map(|member| member.budget.waiting()).max().unwrap_or(0)
     }
 
-    /// Bytes that wait for a peer, with what keeping them costs.
+    /// Returns the bytes in a peer's send queue, including the overhead per frame.
     pub(crate) fn waiting(&self, key: NetworkKey) -> Option<usize> {
         self.read().queues.get(&key).map(Queue::waiting)
     }
 
-    /// Who is connected, ascending.
+    /// Returns the keys of the connected peers in ascending order.
     pub(crate) fn connected(&self) -> Vec<NetworkKey> {
         self.read().queues.keys().copied().collect()
     }

@@ -1,21 +1,22 @@
-//! What waits to be sent to a peer: a queue of frames, bounded by bytes and not by frames.
+//! The queue of outgoing frames for one peer, which is limited by its size in bytes.
 
 use bytes::Bytes;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use tokio::sync::mpsc;
 
-/// Longest frame, bytes; a peer that announces a longer one is disconnected.
+/// Maximum size of a frame, in bytes. A peer that declares a larger one is disconnected.
 pub const FRAME_BYTES_MAX: usize = 4 * 1024 * 1024;
-/// Bytes that may wait for one peer, with what keeping each frame costs; frames above that are dropped.
+/// Maximum size of one peer's send queue in bytes, including the overhead per frame. Further frames
+/// are dropped.
 pub const DIRECT_QUEUE_BYTES_MAX: usize = 16 * 1024 * 1024;
 
-/// What keeping a frame costs beside its bytes: many tiny frames must not pass for nothing.
+/// The assumed memory overhead of a queued frame, in bytes, so that tiny frames also fill the queue.
 const FRAME_OVERHEAD_BYTES: usize = 128;
 
 const _: () = assert!(DIRECT_QUEUE_BYTES_MAX >= 2 * (FRAME_BYTES_MAX + FRAME_OVERHEAD_BYTES));
 
-/// A frame in a queue; its bytes are given back to the queue when it is dropped, sent or not.
+/// A frame in a send queue. Dropping it releases its share of the queue's limit, whether or not it was sent.
 #[derive(Debug)]
 pub(crate) struct Queued {
     pub(crate) frame: Bytes,
@@ -41,14 +42,14 @@ impl Queue {
         (Self { frames, waiting: Arc::default() }, queue)
     }
 
-    /// Queues a frame; false if it is too long or there is no room.
+    /// Queues a frame. Returns `false` if the frame is too large or the queue is full.
     pub(crate) fn push(&self, frame: Bytes) -> bool {
         if frame.len() > FRAME_BYTES_MAX {
             return false;
         }
         let bytes = frame.len() + FRAME_OVERHEAD_BYTES;
         let before = self.waiting.fetch_add(bytes, Ordering::Relaxed);
-        // From here on dropping it gives the bytes back.
+        // From here on, dropping the frame releases its bytes.
         let queued = Queued { frame, waiting: Arc::clone(&self.waiting) };
         before + bytes <= DIRECT_QUEUE_BYTES_MAX && self.frames.send(queued).is_ok()
     }
@@ -57,7 +58,7 @@ impl Queue {
         self.waiting.load(Ordering::Relaxed)
     }
 
-    /// One that leads nowhere.
+    /// Creates a queue without a receiver, for tests.
     #[cfg(test)]
     pub(crate) fn detached() -> Self {
         Self::new().0

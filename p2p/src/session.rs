@@ -1,5 +1,5 @@
-//! Which connections a peer has. Almost always one; more when it restarted before its dead connection was
-//! noticed, or when two dials crossed.
+//! Tracks each peer's connections. A peer normally has one, but has more if two dials crossed, or
+//! if it restarted before its dead connection was noticed.
 
 use crate::key::NetworkKey;
 use crate::send_queue::Queue;
@@ -10,42 +10,42 @@ use std::collections::BTreeMap;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Connection {
     pub(crate) id: ConnectionId,
-    /// Whether the side dialled that is to dial: the one with the smaller key.
+    /// Whether the node with the smaller key dialled this connection, as it normally should.
     pub(crate) by_smaller: bool,
 }
 
 impl Connection {
-    /// Whether `older` is dead or superfluous once this one is there. A side dials only while it has no
-    /// connection, so an older one that it dialled is dead. Of two that crossed, both sides keep the one that
-    /// the smaller key dialled.
+    /// Returns whether this new connection makes `older` dead or redundant. A node dials only while
+    /// it has no connection, so an older one that it dialled is dead. If two dials crossed, both
+    /// nodes keep the connection that the smaller key dialled.
     const fn replaces(self, older: Self) -> bool {
         self.by_smaller || !older.by_smaller
     }
 }
 
-/// From a peer's first connection until there is none, or another takes its place.
+/// The period from a peer's first connection until it has none, or a new connection replaces them.
 #[derive(Debug)]
 pub(crate) struct Session {
-    /// Tells it from earlier ones of the same peer.
+    /// A number that distinguishes this session from the peer's earlier ones.
     pub(crate) id: u64,
-    /// Bounded by the connections a peer may have.
+    /// The session's open connections, up to the limit per peer.
     connections: Vec<Connection>,
-    /// Ends the sending task when it is dropped.
+    /// The peer's send queue. Dropping it ends the sending task.
     pub(crate) queue: Queue,
-    /// Whether the peer has accepted our stream, and the application knows.
+    /// Whether the peer has accepted our direct stream, and the application has been notified.
     pub(crate) announced: bool,
 }
 
-/// What a new connection means.
+/// The effect of a new connection on a peer's session.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Arrival {
-    /// The peer had none, or these, which are to be closed: start a session.
+    /// The connection starts a new session. The listed older connections, if any, must be closed.
     Session(Vec<ConnectionId>),
-    /// One more of the session that there is.
+    /// The connection joins the existing session.
     Another,
 }
 
-/// The sessions, at most one a peer.
+/// The current session of each connected peer.
 #[derive(Debug, Default)]
 pub(crate) struct Sessions {
     by_key: BTreeMap<NetworkKey, Session>,
@@ -61,8 +61,8 @@ impl Sessions {
         self.by_key.get_mut(&key)
     }
 
-    /// Takes note of a connection. After [`Arrival::Session`] the old session has to be removed and a new one
-    /// started.
+    /// Registers a new connection. If the result is [`Arrival::Session`], the caller must remove
+    /// the old session and start a new one.
     pub(crate) fn arrive(&mut self, key: NetworkKey, new: Connection) -> Arrival {
         let Some(session) = self.by_key.get_mut(&key) else { return Arrival::Session(Vec::new()) };
         if session.connections.iter().all(|older| new.replaces(*older)) {
@@ -72,7 +72,7 @@ impl Sessions {
         Arrival::Another
     }
 
-    /// The number that the next session will have.
+    /// Returns the id that the next session will have.
     pub(crate) const fn next_id(&self) -> u64 {
         self.started + 1
     }
@@ -83,7 +83,7 @@ impl Sessions {
         self.by_key.insert(key, session);
     }
 
-    /// A connection has closed; true when it was the last of its session.
+    /// Removes a closed connection. Returns `true` if it was the last one of its session.
     pub(crate) fn leave(&mut self, key: NetworkKey, id: ConnectionId) -> bool {
         let Some(session) = self.by_key.get_mut(&key) else { return false };
         let before = session.connections.len();
@@ -91,7 +91,8 @@ impl Sessions {
         before > 0 && session.connections.is_empty()
     }
 
-    /// A connection has just answered a ping. If it is the one to keep, returns the others, which are to be closed.
+    /// Handles a connection that has just answered a ping. If it is the one to keep, returns the
+    /// peer's other connections, which must be closed.
     ///
     /// Gossip and requests would use all connections, but only one is measured and paced.
     pub(crate) fn superfluous(&self, key: NetworkKey, alive: ConnectionId) -> Vec<ConnectionId> {
@@ -108,7 +109,7 @@ impl Sessions {
         self.by_key.remove(&key)
     }
 
-    /// Everybody who has one.
+    /// Returns all peers that have a session.
     pub(crate) fn peers(&self) -> Vec<NetworkKey> {
         self.by_key.keys().copied().collect()
     }
@@ -128,7 +129,7 @@ mod tests {
         Connection { id: ConnectionId::new_unchecked(id), by_smaller }
     }
 
-    /// A session for each that asks for one, as the swarm task does.
+    /// Registers a connection, and starts a session if one is needed, as the swarm task does.
     fn arrive(sessions: &mut Sessions, new: Connection) -> Arrival {
         let arrival = sessions.arrive(PEER, new);
         if matches!(arrival, Arrival::Session(_)) {

@@ -1,4 +1,4 @@
-//! The swarm of a key: its transport with all limits, and where it listens.
+//! Builds the libp2p swarm for a network key, with its transport, limits and listeners.
 
 use crate::behaviour::{Behaviour, Names};
 use crate::closing::Closing;
@@ -16,30 +16,33 @@ use libp2p::{Multiaddr, Swarm, SwarmBuilder, Transport, noise, tcp, yamux};
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::time::Duration;
 
-/// How long a peer may leave unconfirmed what it is sent. After an outage the system's pauses between two attempts are as long
-/// as the outage was, so a connection that was cut off is given up for a new one. A slow one confirms, little by little.
+/// The time that sent data may stay unacknowledged before TCP closes the connection. After an
+/// outage, TCP's retransmission delay is as long as the outage was, so a new connection recovers
+/// faster. A slow connection is not affected, because it keeps acknowledging.
 #[cfg(target_os = "linux")]
 const UNCONFIRMED_TIMEOUT: Duration = Duration::from_secs(4);
-/// How long a dial may take. The system's attempts are further and further apart: better to begin anew.
+/// Maximum duration of a dial. The system's own retries back off, so starting a new dial is faster.
 const DIAL_TIMEOUT: Duration = Duration::from_secs(5);
-/// Connections stay open while nothing is said; pings notice dead ones.
+/// The idle timeout of a connection, which is effectively infinite. Pings detect dead connections instead.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(365 * 24 * 3600);
-/// Streams of one connection: a few long-lived ones, and the requests under way.
+/// Maximum number of streams on one connection, which covers a few long-lived ones and the requests
+/// in progress.
 pub(crate) const STREAMS_PER_CONNECTION_MAX: usize = 64;
-/// How long listening may take.
+/// Maximum time to wait for a listener to start.
 const LISTEN_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Makes a swarm with a key.
+/// A function that builds a libp2p swarm for a network key.
 pub(crate) type MakeSwarm = Box<dyn FnMut(Keypair, &Names) -> Result<Swarm<Behaviour>, Error> + Send>;
 
-/// A key from its seed, which is overwritten; the key overwrites its own copy when it is dropped.
+/// Derives the libp2p key pair from a seed, and erases the seed. The key pair erases its own copy
+/// when it is dropped.
 pub(crate) fn keypair(seed: &mut [u8; 32]) -> Result<(Keypair, NetworkKey), Error> {
     let key = Keypair::ed25519_from_bytes(seed).map_err(|error| Error::Setup(error.to_string()))?;
     let local = key.public().try_into_ed25519().map_err(|error| Error::Setup(error.to_string()))?;
     Ok((key, NetworkKey(local.to_bytes())))
 }
 
-/// A transport over TCP.
+/// Creates the TCP transport.
 pub(crate) fn tcp()
 -> impl Transport<Output = TcpStream, Error: Send + Sync + 'static, Dial: Send, ListenerUpgrade: Send>
 + Send
@@ -79,7 +82,8 @@ where
     Ok(builder.with_connection_timeout(DIAL_TIMEOUT).build())
 }
 
-/// Only Linux can do it. Elsewhere, pings notice dead connections later.
+/// Applies `UNCONFIRMED_TIMEOUT` to a socket. Only Linux supports this, so on other systems pings
+/// detect a dead connection later.
 fn limit(stream: TcpStream) -> TcpStream {
     #[cfg(target_os = "linux")]
     {

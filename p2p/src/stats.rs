@@ -1,41 +1,43 @@
-//! Counters since the start.
+//! Traffic counters, which count from the start of the network.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// A reading of the counters.
+/// A snapshot of the network's traffic counters.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Stats {
-    /// Frames written to direct streams.
+    /// The number of frames written to direct streams.
     pub frames_sent: u64,
-    /// Bytes of them.
+    /// The total size of the frames written to direct streams, in bytes.
     pub frame_bytes_sent: u64,
-    /// Frames read from direct streams.
+    /// The number of frames read from direct streams.
     pub frames_received: u64,
-    /// Bytes of them.
+    /// The total size of the frames read from direct streams, in bytes.
     pub frame_bytes_received: u64,
-    /// Frames dropped before they were sent: too long, the peer's queue full, or the peer not connected.
+    /// The number of frames that were dropped instead of sent, because they were too large, or the
+    /// peer's queue was full, or the peer was not connected.
     pub frames_dropped: u64,
-    /// Gossip batches that came in for the first time.
+    /// The number of gossip batches received, excluding duplicates.
     pub gossip_received: u64,
-    /// Bytes of them.
+    /// The total size of the gossip batches received, excluding duplicates, in bytes.
     pub gossip_bytes_received: u64,
-    /// Gossip batches rejected by the application, or longer than allowed.
+    /// The number of gossip batches that the application rejected, or that were too large.
     pub gossip_rejected: u64,
-    /// Gossip batches and requests dropped because the events were not read fast enough.
+    /// The number of gossip batches and requests that were dropped because the application read
+    /// events too slowly.
     pub events_dropped: u64,
-    /// Gossip batches published.
+    /// The number of gossip batches that this node has published.
     pub gossip_published: u64,
-    /// Bytes of them; each peer is sent as many.
+    /// The total size of the published gossip batches, in bytes. Each peer is sent this amount.
     pub gossip_bytes_published: u64,
-    /// Bytes of requests and answers sent.
+    /// The total size of the requests and responses sent, in bytes.
     pub request_bytes_sent: u64,
-    /// Bytes of requests and answers received.
+    /// The total size of the requests and responses received, in bytes.
     pub request_bytes_received: u64,
-    /// Gossip messages not sent to one peer because it takes them too slowly.
+    /// The number of gossip messages that were not sent to a peer because it reads too slowly.
     pub gossip_dropped: u64,
-    /// Gossip batches that could not be published.
+    /// The number of gossip batches that could not be published.
     pub publish_failed: u64,
-    /// Connections made, those included that the other side then refused.
+    /// The number of connections established, including those that the peer then rejected.
     pub connections: u64,
 }
 
@@ -60,7 +62,7 @@ pub(crate) struct Counters {
     pub(crate) refusals: AtomicU64,
 }
 
-/// Counts one more.
+/// Increments a counter by one.
 pub(crate) fn count(counter: &AtomicU64) {
     add(counter, 1);
 }

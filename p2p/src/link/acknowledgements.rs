@@ -35,7 +35,7 @@ pub(crate) struct Receiver {
     pub(crate) key: NetworkKey,
     pub(crate) control: Control,
     pub(crate) protocol: StreamProtocol,
-    /// Called when the peer begins to acknowledge the connection with this meter.
+    /// The callback that receives a connection's meter when the peer begins to acknowledge its data.
     pub(crate) measured: Measured,
 }
 
@@ -49,7 +49,7 @@ impl Drop for Paced {
 }
 
 impl Receiver {
-    /// Runs until it is dropped.
+    /// Receives the peer's acknowledgements and reopens a failed stream, until the future is dropped.
     pub(crate) async fn run(mut self) {
         let mut pause = PAUSES.0;
         loop {
@@ -83,7 +83,8 @@ impl Receiver {
     }
 }
 
-/// Acknowledges to every peer that opens a stream. A new stream replaces the peer's old one. Ends with the swarm.
+/// Sends acknowledgements to every peer that opens a stream for them, until the swarm is dropped. A
+/// new stream replaces the peer's old one.
 pub(crate) async fn serve(mut incoming: IncomingStreams) {
     let mut senders: HashMap<PeerId, JoinHandle<io::Result<()>>> = HashMap::new();
     while let Some((peer, stream)) = incoming.next().await {

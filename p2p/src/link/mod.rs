@@ -20,11 +20,13 @@ use std::time::{Duration, Instant, UNIX_EPOCH};
 use tokio::sync::Notify;
 use window::{Ack, Window};
 
-/// The bytes after which a receiver acknowledges without waiting for its timer.
+/// The number of received bytes after which a receiver acknowledges without waiting for its timer.
 const ACK_BYTES: u64 = 8 * 1024;
-/// The same for a local connection. It is below the smallest window, because the sender may not regard the connection as local.
+/// The number of received bytes after which a local connection is acknowledged. It is below the
+/// smallest window, because the sender may not regard the connection as local.
 const LOCAL_ACK_BYTES: u64 = 28 * 1024;
-/// The least that a writer may write once the window has any room, which avoids tiny frames.
+/// The minimum number of bytes that a writer may write once the window has any room, which avoids
+/// tiny frames.
 const GRANT_BYTES: u64 = 4 * 1024;
 /// The time after which published gossip that has not been written is assumed to be dropped.
 const PROMISE_LASTS: Duration = Duration::from_millis(100);
@@ -73,18 +75,18 @@ pub(crate) struct Meter {
 struct State {
     began: Instant,
     window: Window,
-    /// When the peer last acknowledged. Without acknowledgements nothing is paced.
+    /// The time of the peer's last acknowledgement. A connection without acknowledgements is not paced.
     acknowledged_at: Option<Instant>,
-    /// The position that the bytes in Yamux's buffers will reach.
+    /// The connection's byte offset after all data in Yamux's buffers has been written.
     granted: u64,
-    /// The position that published gossip will reach, and when it was published.
+    /// The connection's byte offset after all published gossip has been written, and the time of publication.
     promised: (u64, Instant),
     /// The tasks that wait for the window. There is at most one per stream.
     waiting: Vec<Waker>,
     waited_at: Option<Instant>,
-    /// The bytes that have been read, and the time of the last one.
+    /// The number of bytes received on the connection, and the time at which the last one arrived.
     read: (u64, Instant),
-    /// The position in the last acknowledgement to the peer.
+    /// The number of received bytes that the last acknowledgement reported to the peer.
     reported: u64,
     /// When throughput was last measured, and the bytes that had been delivered and read by then.
     counted: (Instant, u64, u64),
@@ -201,7 +203,8 @@ impl Meter {
         }
     }
 
-    /// Processes the peer's acknowledgement. Returns false if it is impossible.
+    /// Processes the peer's acknowledgement. Returns `false` if it is inconsistent with the data
+    /// that was sent.
     fn acknowledge(&self, ack: Ack) -> bool {
         let (mut state, now) = (self.state(), Instant::now());
         if !state.window.acknowledge(ack, now) {

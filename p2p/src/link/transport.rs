@@ -12,9 +12,11 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll, ready};
 
-/// The bytes of a new stream that never wait. They cover its negotiation and a short request or response.
+/// The number of bytes at the start of a stream that are not paced. They cover its negotiation and
+/// a short request or response.
 const FREE_BYTES: usize = 4 * 1024;
-/// Writes of this size never wait, so that a saturated connection does not fail its pings.
+/// The size of a ping in bytes. Writes of this size are not paced, so that a saturated connection
+/// does not fail its pings.
 const PING_BYTES: usize = 32;
 
 tokio::task_local! {
@@ -34,7 +36,7 @@ pub(super) fn last_meter() -> Option<Arc<Meter>> {
     URGENT.try_with(|meter| meter.borrow().clone()).ok().flatten()
 }
 
-/// The upgrade that multiplexes a connection.
+/// The libp2p upgrade that multiplexes a connection with Yamux and paces its streams.
 #[derive(Clone)]
 pub(crate) struct PacedYamux(pub(crate) yamux::Config);
 
@@ -80,7 +82,7 @@ impl<C: AsyncRead + AsyncWrite + Send + Unpin + 'static> OutboundConnectionUpgra
     }
 }
 
-/// Counts the bytes of a connection.
+/// A socket wrapper that counts the bytes which a connection reads and writes.
 pub(crate) struct Socket<C> {
     inner: C,
     meter: Arc<Meter>,

@@ -7,42 +7,44 @@
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-/// The bytes that a connection keeps in the bottleneck's queue. This is also the smallest window.
+/// The number of bytes that a connection aims to keep in the bottleneck's queue. This is also the
+/// smallest send window.
 const QUEUED_BYTES: u64 = 32 * 1024;
-/// The window of a new connection.
+/// The send window of a new connection, in bytes.
 const INITIAL_BYTES: u64 = 64 * 1024;
 /// The smallest window of a local connection, whose delays come from busy processors and not from queues.
 const LOCAL_BYTES: u64 = 512 * 1024;
-/// The largest window. It fills 1 Gbit/s over a round trip of 250 ms.
+/// Maximum send window, in bytes. It fills 1 Gbit/s over a round trip of 250 ms.
 const WINDOW_BYTES_MAX: u64 = 32 * 1024 * 1024;
-/// A connection with a shorter round trip is local.
+/// The round trip time below which a connection counts as local.
 const LOCAL_ROUND_TRIP: Duration = Duration::from_millis(1);
 /// The variation of the delay that is not treated as a queue, in addition to an eighth of the round trip.
 const JITTER: Duration = Duration::from_millis(5);
-/// Smaller acknowledgements say nothing about the capacity.
+/// The minimum number of bytes that an acknowledgement must cover to be used for estimating the
+/// link's capacity.
 const SAMPLE_BYTES: u64 = 4 * 1024;
 /// The interval at which the minimum delays are renewed, because routes change and clocks drift.
 const PERIOD: Duration = Duration::from_secs(10);
 /// The number of unacknowledged writes whose time is remembered.
 const WRITES_MAX: usize = 4_096;
-/// Writes within this time count as one.
+/// The interval within which consecutive writes are recorded as one.
 const WRITE_SPAN: Duration = Duration::from_micros(250);
 
 /// A receiver's report of the bytes that have arrived.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Ack {
-    /// The number of bytes since the connection began.
+    /// The number of bytes received since the connection began.
     pub(super) position: u64,
-    /// When the last of them arrived, in microseconds by the receiver's clock.
+    /// The arrival time of the last received byte, in microseconds on the receiver's clock.
     pub(super) arrived_us: u64,
-    /// The time from then until this report, in microseconds.
+    /// The time from the last byte's arrival until this acknowledgement was sent, in microseconds.
     pub(super) held_us: u64,
 }
 
-/// The smallest delays within some time.
+/// The smallest one-way delay and round trip that were measured within a period.
 #[derive(Clone, Copy, Debug)]
 struct Minimum {
-    /// This includes the unknown offset between both clocks.
+    /// The smallest one-way delay in microseconds, which includes the unknown offset between the two clocks.
     one_way_us: i128,
     round_trip: Duration,
 }
@@ -69,11 +71,12 @@ pub(super) struct Window {
     /// The start position and time of each unacknowledged write.
     writes: VecDeque<(u64, Instant)>,
     bytes: u64,
-    /// The delays of the empty path.
+    /// The base delays of the network path, as measured without queueing.
     base: Option<Minimum>,
     /// When the current period ends, and the smallest delays in it.
     period: (Instant, Option<Minimum>),
-    /// Since when the window is halved, so that the empty path can be measured again.
+    /// The time since which the window is halved to drain the queue, so that the base delays can be
+    /// measured again.
     draining: Option<Instant>,
     last_arrival_us: u64,
     /// Recently delivered bytes, and the seconds for which they occupied the bottleneck.
@@ -85,8 +88,10 @@ pub(super) struct Window {
 }
 
 impl Window {
-    /// Periods end at multiples of [`PERIOD`] in `unix_time`. All connections that share a bottleneck then drain together,
-    /// because none of them could empty its queue alone.
+    /// Creates the send window of a new connection.
+    ///
+    /// Its measurement periods end at multiples of [`PERIOD`] in `unix_time`. All connections that
+    /// share a bottleneck then drain together, because none of them could empty its queue alone.
     pub(super) fn new(now: Instant, unix_time: Duration) -> Self {
         Self {
             began: now,
@@ -104,7 +109,7 @@ impl Window {
         }
     }
 
-    /// Returns the round trip of the empty path, or zero before the first measurement.
+    /// Returns the round trip time without queueing, or zero before the first measurement.
     pub(super) fn base_round_trip(&self) -> Duration {
         self.base.map_or(Duration::ZERO, |base| base.round_trip)
     }
@@ -129,7 +134,7 @@ impl Window {
         self.written += bytes as u64;
     }
 
-    /// Processes an acknowledgement. Returns false if it is impossible.
+    /// Processes an acknowledgement. Returns `false` if it is inconsistent with the data that was sent.
     pub(super) fn acknowledge(&mut self, ack: Ack, now: Instant) -> bool {
         if !(self.acknowledged..=self.written).contains(&ack.position) {
             return false;
@@ -204,15 +209,15 @@ mod tests {
 
     const CHUNK: u64 = 8 * 1024;
 
-    /// Acknowledgements on their way, with their times of arrival.
+    /// Simulated acknowledgements in transit, with their arrival times.
     type Returning = VecDeque<(Instant, Ack)>;
 
-    /// Connections that always have more to send, behind one bottleneck.
+    /// A simulated bottleneck, shared by connections that always have data to send.
     struct Path {
         now: Instant,
         bytes_per_second: f64,
         free_at: Instant,
-        /// Each with its window and its one-way delay.
+        /// Each connection's window, one-way delay and acknowledgements in transit.
         connections: Vec<(Window, Duration, Returning)>,
     }
 

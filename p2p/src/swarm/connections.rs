@@ -43,7 +43,7 @@ impl Task {
         self.sessions.start(key, connection, sender.start(acknowledgements));
     }
 
-    /// A peer says which chain it is of.
+    /// Handles a peer's identify message, and disconnects the peer if it is on another chain.
     pub(super) fn on_chain(&mut self, peer: PeerId, connection: ConnectionId, identify: &str) {
         let other = (identify != self.names.identify).then(|| Names::chain_of(identify).to_owned());
         if let Some(chain) = &other {
@@ -64,7 +64,7 @@ impl Task {
         });
     }
 
-    /// The peer has accepted our stream.
+    /// Reports a peer as connected once it has accepted our direct stream.
     pub(super) fn on_ready(&mut self, key: NetworkKey, id: u64) {
         let Some(session) = self.sessions.get_mut(key) else { return };
         if session.id != id || session.announced {
@@ -77,7 +77,7 @@ impl Task {
         self.announce(Event::Connected(key), key);
     }
 
-    /// Drops what waits for the peer.
+    /// Ends a peer's session, and drops the frames that are queued for it.
     pub(crate) fn end_session(&mut self, key: NetworkKey) {
         if let Ok(peer) = key.peer_id()
             && self.standing.disconnected(peer) | self.full.remove(&peer)

@@ -10,8 +10,9 @@ use libp2p::PeerId;
 use libp2p::gossipsub::{MessageAcceptance, MessageId};
 use std::time::Instant;
 
-/// With so many waiting bytes a peer's gossip is no longer heard. What is not heard does not count as seen, so an
-/// honest peer's copy still comes; one more message of gossipsub, full of empty batches, finds room before that.
+/// The size of a peer's unprocessed messages, in bytes, at which it is put on gossipsub's block
+/// list. Its batches then do not count as seen, so an honest peer's copy still arrives. The margin
+/// below the gossip limit fits one more gossipsub message full of empty batches.
 const HEARD_BYTES_MAX: usize = WITH_GOSSIP_BYTES_MAX - 1_400 * (KEPT_OVERHEAD_BYTES + 100);
 
 impl Task {
@@ -41,7 +42,7 @@ impl Task {
         let gossip = &mut self.swarm.behaviour_mut().gossip;
         if matches!(acceptance, MessageAcceptance::Reject) {
             count(&self.counters.gossip_rejected);
-            // Only those admitted have a standing, which bounds them.
+            // Only admitted peers are tracked, which bounds the number of records.
             if let Some(key) = self.peers.key(&source)
                 && self.standing.reject(Instant::now(), source)
             {
@@ -56,8 +57,9 @@ impl Task {
         gossip.report_message_validation_result(message, &source, acceptance);
     }
 
-    /// gossipsub tells a peer of its topics on their first connection only. If this side still had an old one when the new one
-    /// came, the other has never heard of them, and would publish nothing to this node any more.
+    /// Subscribes to the gossip topic again, so that all peers learn of the subscription. gossipsub
+    /// announces its topics only on a peer's first connection. If an old connection still existed
+    /// when a new one arrived, the peer would otherwise never publish to this node.
     pub(super) fn name_topic_again(&mut self) {
         let gossip = &mut self.swarm.behaviour_mut().gossip;
         gossip.unsubscribe(&self.names.topic);
@@ -70,7 +72,8 @@ impl Task {
         }
     }
 
-    /// While a link is saturated, an advertised batch is usually still on its way, and requesting it would only add a copy.
+    /// Suspends gossip advertisements on saturated links. There, an advertised batch is usually
+    /// still in transit, and requesting it would only add a copy.
     ///
     /// A minority of saturated links affects only those peers, because lazy gossip also forwards an observer's transactions.
     pub(super) fn suspend_lazy_gossip(&mut self) {
@@ -86,7 +89,7 @@ impl Task {
         }
     }
 
-    /// Hears those again whose time is over, or who have room again.
+    /// Accepts gossip again from the peers whose silence has expired, or whose memory budget has room again.
     pub(super) fn hear_again(&mut self) {
         let mut heard = self.standing.expire(Instant::now());
         let has_room = |peer: &PeerId| {

@@ -1,4 +1,4 @@
-//! The task that owns the swarm. It never waits for whoever reads the events.
+//! The task that owns the libp2p swarm. It never blocks on the application's reading of events.
 //!
 //! This file has the task's loop, which passes commands and swarm events to the modules below.
 
@@ -35,13 +35,14 @@ use std::time::{Duration, Instant};
 use tokio::sync::{mpsc, oneshot, watch};
 use zeroize::Zeroizing;
 
-/// Commands that wait for the task.
+/// Maximum number of commands that are queued for the swarm task.
 pub(crate) const COMMANDS_WAITING_MAX: usize = 512;
 
-/// How long it counts that a peer named another chain. It is dialled, and says so again, every few seconds.
+/// The time for which a peer is reported as being on another chain. Such a peer is dialled again
+/// every few seconds, which renews the report.
 pub(crate) const ELSEWHERE_FOR: Duration = Duration::from_secs(10);
 
-/// Peers of other chains: which one, and when they said so.
+/// The peers that are on another chain, each with that chain's name and the time of its last report.
 pub(crate) type Elsewhere = BTreeMap<NetworkKey, (String, Instant)>;
 
 pub(crate) struct Task {
@@ -60,14 +61,14 @@ pub(crate) struct Task {
     pub(crate) events: mpsc::Sender<Event>,
     pub(crate) connected: watch::Sender<Vec<NetworkKey>>,
     pub(crate) elsewhere: watch::Sender<Elsewhere>,
-    /// Peers that were dialled in vain: where, and what came back.
+    /// The peers whose last dial failed, each with the address and the reason.
     pub(crate) unreached: watch::Sender<BTreeMap<NetworkKey, String>>,
     pub(crate) dialer: Dialer,
     pub(crate) standing: Standing,
     pub(crate) refusals: Refusals,
-    /// Who is not heard in gossip because too much of it waits here already.
+    /// The peers whose gossip is ignored because their unprocessed messages take too much memory.
     pub(crate) full: HashSet<PeerId>,
-    /// Events for which the channel had no room yet.
+    /// The events that wait for room in the event channel.
     pub(crate) behind: Backlog,
     pub(crate) requests: HashMap<OutboundRequestId, (NetworkKey, oneshot::Sender<Result<Bytes, Error>>)>,
 }
@@ -78,14 +79,14 @@ impl Task {
         self.peers.clear();
         self.sessions.clear();
         self.connected.send_replace(Vec::new());
-        // Closes the sockets: who waits for the end may listen on the same port.
+        // Close the sockets first, so that the caller of `shutdown` can reuse the port.
         drop(self);
         if let Some(stopped) = stopped {
             let _ = stopped.send(());
         }
     }
 
-    /// Until it is stopped, all handles are gone, or nobody reads the events.
+    /// Runs the swarm until it is shut down, all handles are dropped, or the event receiver is dropped.
     async fn serve(&mut self, mut commands: mpsc::Receiver<Command>) -> Option<oneshot::Sender<()>> {
         let mut look = tokio::time::interval(LOOK_EVERY);
         look.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
@@ -120,7 +121,7 @@ impl Task {
         }
     }
 
-    /// Takes streams in from now on, as long as there is this swarm.
+    /// Starts the tasks that accept incoming streams. They run for as long as the current swarm exists.
     pub(crate) fn accept(&mut self) -> Result<(), Error> {
         let incoming = self.control.accept(self.names.direct.clone());
         let incoming = incoming.map_err(|error| Error::Setup(error.to_string()))?;
@@ -136,7 +137,7 @@ impl Task {
         Ok(())
     }
 
-    /// A new swarm takes the place of the old one, with which all connections end.
+    /// Replaces the swarm with one for a new network key, which closes all connections.
     async fn change_key(&mut self, mut secret: Zeroizing<[u8; 32]>) -> Result<(), Error> {
         let (key, local) = keypair(&mut secret)?;
         let swarm = (self.make)(key, &self.names)?;
@@ -147,7 +148,7 @@ impl Task {
             let reason = "this node closed the connection to switch to a different network key".into();
             let _ = answer.send(Err(Error::NoAnswer { peer, reason }));
         }
-        // Its listener goes first.
+        // The old swarm must release its listener first.
         drop(std::mem::replace(&mut self.swarm, swarm));
         self.control = self.swarm.behaviour().streams.new_control();
         self.accept()?;
@@ -181,7 +182,7 @@ impl Task {
             Command::Request { to, request, answer } => self.request(to, request, answer),
             Command::Respond { channel, response } => {
                 add(&self.counters.request_bytes_sent, response.len());
-                // The asker may have gone.
+                // The requester may have disconnected.
                 let _ = behaviour.requests.send_response(channel, response);
             }
             Command::Dial { key, found } => {
@@ -191,7 +192,8 @@ impl Task {
                     Err(why) => return self.failed(key, &why),
                 };
                 let Some(peer) = key.peer_id().ok().filter(|_| !addresses.is_empty()) else { return };
-                // A port of its own: with the listener's, dials that cross may end with no connection at all.
+                // Dial from a new port. From the listener's port, crossing dials may leave no
+                // connection at all.
                 let dial = DialOpts::peer_id(peer).addresses(addresses).allocate_new_port().build();
                 if let Err(error) = self.swarm.dial(dial) {
                     tracing::debug!(%peer, %error, "did not start a connection attempt to a peer");

@@ -11,7 +11,7 @@ use bytes::Bytes;
 use libp2p::request_response;
 use tokio::sync::oneshot;
 
-/// Own requests under way.
+/// Maximum number of outgoing requests in progress.
 pub(crate) const REQUESTS_MAX: usize = 128;
 
 impl Task {
@@ -44,7 +44,7 @@ impl Task {
                     let Some(Member { key: from, budget, answers }) = self.peers.member(&peer) else {
                         return;
                     };
-                    // Without its channel the asker is told that there is no answer.
+                    // Dropping the response channel makes the peer's request fail.
                     let Some(share) = budget.take(request.len(), WITH_REQUEST_BYTES_MAX) else {
                         return count(&self.counters.events_dropped);
                     };

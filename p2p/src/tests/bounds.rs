@@ -1,4 +1,4 @@
-//! Bounds that libp2p keeps for us, and the queue of the handle, each filled and gone beyond by one.
+//! Tests that reach and exceed the limits that libp2p enforces, and the limit of the command queue.
 
 use super::{CHAIN, DEADLINE, config, node, until};
 use crate::Error;
@@ -21,7 +21,7 @@ use std::future::poll_fn;
 use std::task::Poll;
 use tokio::time::timeout;
 
-/// A node's behaviour without a swarm, which takes the swarm's events from a test.
+/// A node's libp2p behaviour without a swarm, to which a test delivers connection events.
 struct Door {
     behaviour: Behaviour,
     connections: usize,
@@ -47,7 +47,7 @@ impl Door {
         ConnectionId::new_unchecked(self.connections)
     }
 
-    /// Somebody begins to connect, or is begun to be dialled.
+    /// Starts an incoming or outgoing connection. If it is denied, returns the limit that it exceeds.
     fn begin(&mut self, inbound: bool) -> Result<ConnectionId, u32> {
         let id = self.id();
         let (behaviour, here, there) = (&mut self.behaviour, &self.here, &self.there);
@@ -59,7 +59,7 @@ impl Door {
         begun.map(|()| id).map_err(limit)
     }
 
-    /// A handshake is over.
+    /// Completes a connection's handshake. If it is denied, returns the limit that it exceeds.
     fn establish(&mut self, connection_id: ConnectionId, peer_id: PeerId) -> Result<(), u32> {
         let (here, there) = (&self.here, &self.there);
         self.behaviour
@@ -78,7 +78,7 @@ impl Door {
     }
 }
 
-/// The limit for which a connection is denied.
+/// Returns the value of the limit that caused a connection to be denied.
 fn limit(denied: ConnectionDenied) -> u32 {
     denied.downcast::<Exceeded>().unwrap().limit()
 }
@@ -126,7 +126,7 @@ async fn a_connection_has_so_many_streams_and_ends_with_the_next() {
     let (near, far) = (TcpStream(near.unwrap().0), TcpStream(far.unwrap()));
     let mut ours = multiplexer().upgrade_inbound(near, "/yamux/1.0.0").await.unwrap();
     let mut peer = yamux::Config::default().upgrade_outbound(far, "/yamux/1.0.0").await.unwrap();
-    // Open until the connection is gone; a stream is there for the other side with its first byte.
+    // Open streams until the connection closes. The other side sees a stream only after its first byte.
     let opening = tokio::spawn(async move {
         let mut opened = Vec::new();
         loop {
@@ -154,7 +154,7 @@ async fn a_connection_has_so_many_streams_and_ends_with_the_next() {
     timeout(DEADLINE, opening).await.unwrap().unwrap();
 }
 
-/// On one thread the swarm takes nothing until the test waits.
+/// On a single thread, the swarm task takes no command until the test yields, so the queue fills.
 #[tokio::test]
 async fn so_many_commands_wait_and_the_next_is_told_to_come_back() {
     let alone = node(config(1, CHAIN, Vec::new())).await;
@@ -164,7 +164,7 @@ async fn so_many_commands_wait_and_the_next_is_told_to_come_back() {
     }
     let refused = publish(COMMANDS_WAITING_MAX).unwrap_err();
     assert!(matches!(refused, Error::Busy) && refused.is_transient(), "{refused}");
-    // Nobody listens, so each is tried, and counted as failed.
+    // There are no subscribers, so each publication counts as failed.
     let tried = || alone.network.stats().publish_failed + alone.network.stats().gossip_published;
     until("all have been taken", || tried() == COMMANDS_WAITING_MAX as u64).await;
     publish(COMMANDS_WAITING_MAX).unwrap();

@@ -1,4 +1,4 @@
-//! What one peer may have waiting, and who is refused.
+//! Tests of the memory budget for each peer, and of bans.
 
 use super::{Node, mesh, until};
 use crate::{Event, FRAME_BYTES_MAX, GOSSIP_BATCH_BYTES_MAX, KEPT_OVERHEAD_BYTES, PEER_BYTES_MAX};
@@ -6,11 +6,11 @@ use bytes::Bytes;
 use std::time::Duration;
 use tokio::time::{Instant, timeout};
 
-/// How long nothing must come where nothing may.
+/// The time for which a test waits to confirm that nothing arrives.
 const QUIET: Duration = Duration::from_millis(300);
 
 impl Node {
-    /// Whether no frame comes for a while.
+    /// Returns whether no frame arrives during a short wait.
     async fn hears_no_frame(&mut self) -> bool {
         while let Ok(event) = timeout(QUIET, self.events.recv()).await {
             if let Some(Event::Direct { .. }) = event {
@@ -21,7 +21,7 @@ impl Node {
     }
 }
 
-/// Whoever keeps a peer's frames stops its stream, and no other's.
+/// Holding on to a peer's frames pauses that peer's stream, but no other peer's.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_peer_with_too_much_waiting_is_not_read_and_others_are() {
     let mut nodes = mesh(3).await;
@@ -45,7 +45,8 @@ async fn a_peer_with_too_much_waiting_is_not_read_and_others_are() {
     }
 }
 
-/// Gossip fills its part of the budget; then frames still come, and an honest peer's copy of what was not heard.
+/// When a peer's gossip exhausts its share of the budget, its frames still arrive, and so does an
+/// honest peer's copy of the ignored batches.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_peer_with_too_much_gossip_waiting_is_not_heard_and_sends_frames_all_the_same() {
     let mut nodes = mesh(2).await;
@@ -93,7 +94,7 @@ async fn who_is_refused_is_gone_at_once_and_let_in_after_a_while() {
     judge.disconnected(bad.key()).await;
     bad.disconnected(judge.key()).await;
     assert_eq!(judge.network.refused(), [(bad.key(), "forged signatures")].into());
-    // Naming it on the list again does not help.
+    // Setting the allowlist again does not lift the ban.
     judge.network.set_peers(vec![good.address(), bad.address()]);
     good.network.send(judge.key(), Bytes::from_static(b"still here"));
     assert_eq!(judge.frame(good.key()).await, "still here");

@@ -1,18 +1,18 @@
-//! Direct streams.
+//! Tests of the ordered direct streams between peers.
 
 use super::raw::{Faults, Raw};
 use super::{CHAIN, Node, at, cluster, config, key, mesh, node, seeds, until};
 use crate::{DIRECT_QUEUE_BYTES_MAX, Event, FRAME_BYTES_MAX};
 use bytes::Bytes;
 
-/// A frame that tells its number and its sender, of a length that varies.
+/// Returns a frame of varying length that encodes its sender and its number.
 fn numbered(sender: usize, number: usize) -> Bytes {
     let mut frame = format!("{sender}:{number}:").into_bytes();
     frame.resize(frame.len() + (number * 37) % 2_000, b'.');
     frame.into()
 }
 
-/// Every node sends to every other, and all arrives in order.
+/// Sends frames from every node to every other, and asserts that all arrive in order.
 async fn exchange(nodes: &mut [Node], frames: usize) {
     let keys: Vec<_> = nodes.iter().map(Node::key).collect();
     for (i, node) in nodes.iter().enumerate() {
@@ -89,7 +89,7 @@ async fn a_node_that_stops_reading_bounds_the_queue_and_holds_up_nobody() {
         assert_eq!(reading.frame(from).await, numbered(0, number));
     }
     assert!(sender.network.connected().contains(&to), "it is still connected");
-    // Once it reads, all that was queued comes, and more.
+    // Once the receiver reads again, all queued frames and new ones arrive.
     let dropped = sender.network.stats().frames_dropped;
     stopped.frame(from).await;
     until("there is room again", || {
@@ -110,11 +110,11 @@ async fn a_node_that_stops_reading_bounds_the_queue_and_holds_up_nobody() {
     assert_eq!(sender.network.stats().frames_dropped, dropped);
 }
 
-/// libp2p-stream may lose a stream after its opener was told that it is open.
+/// The sender must retry, because libp2p-stream can lose a stream that it has reported as open.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_stream_that_nobody_accepts_is_opened_again() {
     let mut opener = node(config(1, CHAIN, vec![at(2, None)])).await;
-    // Returns when a stream was accepted at last.
+    // This returns once a stream has finally been accepted.
     let _raw = Raw::connect(2, &opener, Faults { streams_ignored: 1, ..Faults::default() }).await;
     opener.connected(key(2)).await;
     assert_eq!(opener.network.stats().connections, 1, "on the same connection");
@@ -127,7 +127,7 @@ async fn a_peer_that_announces_too_long_a_frame_is_disconnected() {
     let mut raw = Raw::connect(2, &victim, Faults::default()).await;
     raw.write(&(longest + 1).to_le_bytes()).await;
     victim.disconnected(key(2)).await;
-    // The longest that is allowed is waited for; what comes before it is read.
+    // A frame of the maximum length is awaited, and the frame before it is delivered.
     let mut raw = Raw::connect(3, &victim, Faults::default()).await;
     raw.write(&[&[2, 0, 0, 0, b'o', b'k'][..], &longest.to_le_bytes()].concat()).await;
     assert_eq!(victim.frame(key(3)).await, "ok");

@@ -1,4 +1,4 @@
-//! Listening on `[::]`.
+//! Tests that a node which listens on `[::]` also accepts IPv4 connections.
 
 use super::*;
 use std::net::{IpAddr, Ipv6Addr};

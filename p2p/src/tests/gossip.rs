@@ -1,4 +1,4 @@
-//! Gossip.
+//! Tests of publishing, validating and forwarding gossip batches.
 
 use super::raw::{Faults, Raw};
 use super::{CHAIN, Node, at, cluster, config, mesh, node, seeds, until};
@@ -9,7 +9,7 @@ use bytes::Bytes;
 use tokio::time::Instant;
 
 impl Node {
-    /// The next batch.
+    /// Waits for the next gossip batch.
     async fn batch(&mut self) -> (NetworkKey, Bytes, GossipVerdict) {
         self.wait_for("a batch", |event| match event {
             Event::Gossip { from, batch, verdict } => Some((from, batch, verdict)),
@@ -18,13 +18,14 @@ impl Node {
         .await
     }
 
-    /// Publishes until gossipsub knows a peer that listens: its subscription comes a little after the stream.
+    /// Publishes until gossipsub knows a subscribed peer. A subscription arrives slightly after the
+    /// direct stream.
     async fn publish_first(&self) -> Bytes {
         for number in 0_u32.. {
             let failed = self.network.stats().publish_failed;
             let batch = Bytes::from(format!("first {number}"));
             self.network.publish(batch.clone()).unwrap();
-            // Commands are taken in order: once this request is refused, the batch has been published or not.
+            // Commands are processed in order, so the publication has finished once this request is refused.
             let asked = self.network.request(self.key(), Bytes::new()).await;
             assert!(matches!(asked, Err(Error::NotConnected(_))));
             if self.network.stats().publish_failed == failed {
@@ -36,7 +37,7 @@ impl Node {
     }
 }
 
-/// Until every node has heard every other by gossip, and all that was sent for it has been read.
+/// Waits until every node has received gossip from every other, and drains those warm-up batches.
 async fn subscribed(nodes: &mut [Node]) {
     for publisher in 0..nodes.len() {
         let mut heard = vec![false; nodes.len()];
@@ -56,7 +57,7 @@ async fn subscribed(nodes: &mut [Node]) {
     }
 }
 
-/// The next batch that is not one of those that [`subscribed`] sent.
+/// Waits for the next gossip batch, skipping the warm-up batches from [`subscribed`].
 async fn real(node: &mut Node) -> (NetworkKey, Bytes, GossipVerdict) {
     loop {
         let (from, batch, verdict) = node.batch().await;
@@ -82,7 +83,7 @@ async fn a_batch_reaches_all_the_longest_too() {
                 verdict.accept();
             }
         }
-        // What warmed it up is counted as well.
+        // The counters include the warm-up batches.
         let stats = nodes[publisher].network.stats();
         assert!(stats.gossip_bytes_published >= length as u64, "{stats:?}");
         for node in nodes.iter().enumerate().filter(|(i, _)| *i != publisher).map(|(_, node)| node) {
@@ -101,14 +102,14 @@ async fn too_long_a_batch_is_refused_by_its_publisher() {
     assert!(!error.is_transient());
 }
 
-/// First – middle – last: what the middle accepts is passed on (by lazy gossip, the mesh being empty), what it
-/// rejects, ignores or drops is not.
+/// In a line of three nodes, the middle one forwards the batches that it accepts, but not those
+/// that it rejects, ignores or drops. The mesh is empty, so it forwards by lazy gossip.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn only_what_is_accepted_is_passed_on() {
     let mut line = cluster(3, |i, j| i.abs_diff(j) == 1).await;
     let [first, middle, last] = &mut line[..] else { panic!("three") };
     let mut told = first.publish_first().await;
-    // The middle passes the first one on, once it is there.
+    // The middle node forwards the first batch once it arrives.
     loop {
         let (from, batch, verdict) = middle.batch().await;
         assert_eq!(from, first.key());
@@ -132,7 +133,7 @@ async fn only_what_is_accepted_is_passed_on() {
         assert_eq!(batch, told);
         judge(verdict);
     }
-    // Whatever else is passed on comes before this one, or before the next.
+    // Any wrongly forwarded batch would arrive before this one or before the next.
     assert_eq!(last.batch().await.1, "accepted");
     first.network.publish(Bytes::from_static(b"end")).unwrap();
     middle.batch().await.2.accept();
@@ -147,12 +148,12 @@ async fn gossip_to_a_node_that_stops_reading_is_ignored_and_counted() {
     let mut number = 0;
     until("batches are dropped", || {
         number += 1;
-        // A full queue of commands is no reason to stop.
+        // Continue even if the command queue is full.
         drop(publisher.network.publish(format!("batch {number}").into()));
         stopped.network.stats().events_dropped > 0
     })
     .await;
-    // Its swarm goes on: it still asks, and is answered.
+    // Its swarm keeps running, so its requests are still answered.
     let (from, to) = (stopped.key(), publisher.key());
     let network = stopped.network.clone();
     let asking = tokio::spawn(async move { network.request(to, Bytes::from_static(b"alive?")).await });
@@ -169,15 +170,15 @@ async fn gossip_to_a_node_that_stops_reading_is_ignored_and_counted() {
     assert!(publisher.network.connected().contains(&from));
 }
 
-/// A peer is told of all batches of the last seconds in one message, which must not be longer than it takes.
+/// One gossip message advertises all batches of the last seconds, and must not exceed the receiver's limit.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn many_small_batches_do_not_break_gossip() {
     let mut nodes = mesh(2).await;
     subscribed(&mut nodes).await;
     let [publisher, reader] = &mut nodes[..] else { panic!("two") };
-    let group = 32; // Less than waits for a peer or for the reader: none is dropped.
+    let group = 32; // This fits into the send and event queues, so no batch is dropped.
     let (start, mut first) = (Instant::now(), 0);
-    // Several times what is told of.
+    // Run for several times the period that an advertisement covers.
     while start.elapsed() < 8 * GOSSIP_HEARTBEAT {
         let batches: Vec<_> = (first..first + group).map(|number| format!("batch {number}")).collect();
         first += group;
@@ -193,7 +194,8 @@ async fn many_small_batches_do_not_break_gossip() {
     assert_eq!(publisher.network.stats().gossip_dropped, 0);
 }
 
-/// gossipsub counts messages and not bytes: with its default of 5,000 a stopped peer would cost hundreds of MiB.
+/// A stalled peer must cost little memory. gossipsub limits its queue by messages instead of bytes,
+/// and its default of 5,000 would take hundreds of MiB.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_peer_that_stops_taking_gossip_costs_little_and_holds_up_nobody() {
     let [stopped, reader, publisher] = seeds(3)[..] else { panic!("three") };
@@ -221,7 +223,7 @@ async fn a_peer_that_stops_taking_gossip_costs_little_and_holds_up_nobody() {
     }
     let stats = publisher.network.stats();
     assert!(stats.gossip_dropped > 0);
-    // What is neither dropped nor taken waits here or in the sockets.
+    // Batches that were neither dropped nor received are in the queue or in the sockets.
     let waiting = stats.gossip_published - before - stats.gossip_dropped;
     assert!(waiting < 16 * 1024 * 1024 / GOSSIP_BATCH_BYTES_MAX as u64, "{waiting} batches");
 }
@@ -238,9 +240,9 @@ async fn who_is_not_heard_hides_no_honest_copy_and_is_heard_on_a_new_connection(
         verdict.reject();
     }
     until("all are rejected", || judge.network.stats().gossip_rejected == u64::from(REJECTS_MAX)).await;
-    // From now on what it sends has not even been seen: an honest peer's copy comes.
-    // One batch may be lost to lazy gossip: gossipsub asks whoever tells of a batch first, the one that is not
-    // heard too, and then nobody else.
+    // From now on, its batches do not count as seen, so an honest peer's copy arrives. Lazy gossip
+    // may lose one batch, because gossipsub requests it only from the first advertiser, even a
+    // silenced one.
     let mut number = 0;
     until("an honest copy comes", || {
         number += 1;
@@ -261,7 +263,7 @@ async fn who_is_not_heard_hides_no_honest_copy_and_is_heard_on_a_new_connection(
         })
     })
     .await;
-    // A new connection, a new chance.
+    // A new connection lifts the silence.
     judge.network.set_peers(vec![good.address()]);
     judge.disconnected(bad.key()).await;
     judge.network.set_peers(vec![good.address(), bad.address()]);

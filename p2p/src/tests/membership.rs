@@ -1,4 +1,4 @@
-//! Who is let in, and what happens when somebody goes.
+//! Tests of the allowlist, and of peers that disconnect or restart.
 
 use super::{CHAIN, Node, at, config, key, mesh, node, seeds, until};
 use crate::{Error, Event, start};
@@ -11,12 +11,12 @@ async fn a_peer_that_is_not_on_the_list_is_refused() {
     let [stranger, member, other] = seeds(3)[..] else { panic!("three") };
     let mut member = node(config(member, CHAIN, vec![at(other, None)])).await;
     let mut stranger = node(config(stranger, CHAIN, vec![member.address()])).await;
-    // A refused peer first sees a connection, then its end; it tries again and again.
+    // A rejected peer sees its connection open and then close, and keeps retrying.
     until("it was refused twice", || stranger.network.stats().connections >= 2).await;
     assert!(stranger.network.connected().is_empty() && member.network.connected().is_empty());
     assert!(stranger.drain().is_empty() && member.drain().is_empty());
     assert_eq!(member.network.stats().connections, 0);
-    // It is let in as soon as it is on the list.
+    // It is admitted as soon as it is on the allowlist.
     member.network.set_peers(vec![at(stranger.seed, None)]);
     stranger.connected(member.key()).await;
     member.connected(stranger.key()).await;
@@ -44,18 +44,18 @@ async fn who_is_taken_off_the_list_is_disconnected() {
     first.disconnected(third.key()).await;
     third.disconnected(first.key()).await;
     until("it is gone from the list", || first.network.connected() == [second.key()]).await;
-    // The other goes on.
+    // The remaining peer stays connected.
     first.network.send(second.key(), Bytes::from_static(b"still here"));
     let from = first.key();
     assert_eq!(second.frame(from).await, "still here");
-    // And back on the list it comes back.
+    // The removed peer reconnects once it is on the allowlist again.
     first.network.set_peers(vec![second.address(), third.address()]);
     first.connected(third.key()).await;
     first.network.send(third.key(), Bytes::from_static(b"again"));
     assert_eq!(third.frame(from).await, "again");
 }
 
-/// A validator whose keys are renewed goes on in the same process.
+/// A validator rotates its network key without restarting its process.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_that_changes_its_key_is_known_by_the_new_one_only() {
     let mut nodes = mesh(3).await;
@@ -79,7 +79,7 @@ async fn a_node_that_changes_its_key_is_known_by_the_new_one_only() {
     assert_eq!(second.network.connected().len(), 2);
 }
 
-/// Whichever of the two restarts: the one that dials, or the one that is dialled.
+/// Two nodes reconnect after a restart of either the dialling or the dialled one.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_that_restarts_on_its_port_is_connected_again() {
     for restarts in [0, 1] {
@@ -122,7 +122,7 @@ async fn a_host_name_is_resolved_at_each_dial() {
     large.connected(small.key()).await;
 }
 
-/// Comings and goings that nobody reads must not pile up, and what is true in the end must be told.
+/// Unread connection events must not accumulate, and the last one must report the true state.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn comings_and_goings_that_are_not_read_stay_bounded() {
     let [small, large] = seeds(2)[..] else { panic!("two") };
@@ -137,10 +137,10 @@ async fn comings_and_goings_that_are_not_read_stay_bounded() {
         small.network.set_peers(here.clone());
     }
     until("connected at last", || large.network.connected() == [small.key()]).await;
-    // Each side connects on its own: a frame sent before would be dropped.
+    // Each side becomes ready separately, and a frame sent before that would be dropped.
     until("both ways", || small.network.connected() == [large.key()]).await;
     small.network.send(large.key(), Bytes::from_static(b"end"));
-    // Alternating, beginning and ending with a coming.
+    // The events must alternate, and both begin and end with `Connected`.
     let mut present = Vec::new();
     let mut end = false;
     while !end || present.last() != Some(&true) {

@@ -1,4 +1,4 @@
-//! Networks of several nodes on the loopback device.
+//! Tests with networks of several nodes on the loopback interface.
 
 mod bounds;
 mod budget;
@@ -17,7 +17,7 @@ use std::time::Duration;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout};
 
-/// Far above what anything here takes, on a busy machine too.
+/// The timeout for waiting in a test. It is far above the expected time, even on a busy machine.
 const DEADLINE: Duration = Duration::from_secs(60);
 const CHAIN: &str = "00ff";
 
@@ -37,7 +37,8 @@ fn key(seed: u8) -> NetworkKey {
     NetworkKey(pair.public().try_into_ed25519().unwrap().to_bytes())
 }
 
-/// Seeds 1 to `n`, in the order of their keys: who comes first is to dial.
+/// Returns the key seeds 1 to `n` in ascending order of their keys, so that an earlier node dials a
+/// later one.
 fn seeds(n: u8) -> Vec<u8> {
     let mut seeds: Vec<u8> = (1..=n).collect();
     seeds.sort_by_key(|seed| key(*seed));
@@ -68,7 +69,7 @@ impl Node {
         at(self.seed, Some(self.network.local_address()))
     }
 
-    /// The next event that is wanted; others are passed over, and what they carry dropped.
+    /// Waits for the next event that `wanted` accepts, and drops all others.
     async fn wait_for<T>(&mut self, what: &str, mut wanted: impl FnMut(Event) -> Option<T>) -> T {
         let waiting = async {
             loop {
@@ -93,7 +94,7 @@ impl Node {
         self.wait_for("a disconnection", gone).await;
     }
 
-    /// The next frame from `peer`.
+    /// Waits for the next frame from `peer`.
     async fn frame(&mut self, peer: NetworkKey) -> Bytes {
         self.wait_for("a frame", |event| match event {
             Event::Direct { from, frame } if from == peer => Some(frame),
@@ -102,13 +103,13 @@ impl Node {
         .await
     }
 
-    /// What has come so far.
+    /// Returns all events that have arrived so far, without waiting.
     fn drain(&mut self) -> Vec<Event> {
         std::iter::from_fn(|| self.events.try_recv().ok()).collect()
     }
 }
 
-/// Waits until a condition holds that no event tells of.
+/// Polls until a condition holds. Use it for changes that no event reports.
 async fn until(what: &str, mut holds: impl FnMut() -> bool) {
     let start = Instant::now();
     while !holds() {
@@ -117,7 +118,7 @@ async fn until(what: &str, mut holds: impl FnMut() -> bool) {
     }
 }
 
-/// Nodes that listen, connected as `linked` says, in the order of their keys.
+/// Starts `n` nodes in ascending order of key, and connects the pairs that `linked` selects.
 async fn cluster(n: u8, linked: impl Fn(usize, usize) -> bool) -> Vec<Node> {
     connect(n, linked, |_, _| true).await
 }

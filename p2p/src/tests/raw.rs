@@ -1,4 +1,4 @@
-//! A peer that is admitted and does not keep to the rules.
+//! A test peer that is on the allowlist but violates the protocol.
 
 use super::{CHAIN, Node, key, secret, until};
 use crate::behaviour::{Behaviour, BehaviourEvent, Names};
@@ -10,16 +10,16 @@ use libp2p::{PeerId, Stream, StreamProtocol, Swarm, SwarmBuilder, gossipsub, noi
 use libp2p_stream::{Control, IncomingStreams};
 use tokio::sync::watch;
 
-/// What is wrong with it.
+/// The ways in which a test peer misbehaves.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Faults {
-    /// Streams that it takes without a word before it accepts one.
+    /// The number of incoming streams that the peer leaves unanswered before it accepts one.
     pub(super) streams_ignored: usize,
-    /// Whether it stops doing anything, its sockets open, once a gossip batch has come.
+    /// Whether the peer stops responding, with its sockets still open, after it receives a gossip batch.
     pub(super) stops_at_gossip: bool,
 }
 
-/// Connected to one node.
+/// A misbehaving test peer that is connected to one node.
 pub(super) struct Raw {
     control: Control,
     to: PeerId,
@@ -28,7 +28,7 @@ pub(super) struct Raw {
 }
 
 impl Raw {
-    /// Returns when the node takes it for connected.
+    /// Connects to a node, and returns once that node reports the peer as connected.
     pub(super) async fn connect(seed: u8, to: &Node, faults: Faults) -> Self {
         let names = Names::of(CHAIN).unwrap();
         let peer = to.key().peer_id().unwrap();
@@ -63,7 +63,7 @@ fn swarm(seed: u8, names: &Names) -> Swarm<Behaviour> {
         .build()
 }
 
-/// Keeps a stream until the other side has had enough of it.
+/// Keeps a stream open until the other side closes it.
 fn hold(mut stream: Stream) {
     tokio::spawn(async move { stream.read_to_end(&mut Vec::new()).await });
 }

@@ -1,4 +1,4 @@
-//! Requests and responses.
+//! Tests of requests and responses between peers.
 
 use super::{CHAIN, Node, at, config, key, node, star};
 use crate::behaviour::REQUESTS_PER_CONNECTION_MAX;
@@ -9,13 +9,13 @@ use tokio::task::JoinHandle;
 use tokio::time::Instant;
 
 impl Node {
-    /// Asks in the background.
+    /// Sends a request to another node in a background task.
     fn ask(&self, to: &Self, request: impl Into<Bytes>) -> JoinHandle<Result<Bytes, Error>> {
         let (network, to, request) = (self.network.clone(), to.key(), request.into());
         tokio::spawn(async move { network.request(to, request).await })
     }
 
-    /// The next request.
+    /// Waits for the next incoming request.
     async fn asked(&mut self) -> (Bytes, Responder) {
         self.wait_for("a request", |event| match event {
             Event::Request { request, responder, .. } => Some((request, responder)),
@@ -83,16 +83,16 @@ async fn a_request_fails_at_once_when_it_can() {
     assert!(matches!(long, Err(Error::TooLarge { .. })));
     let unknown = nodes[0].network.request(key(99), Bytes::new()).await;
     assert!(matches!(unknown, Err(Error::NotConnected(peer)) if peer == key(99)));
-    // The responder dropped.
+    // The responder is dropped without a response.
     let asking = nodes[0].ask(&nodes[1], "a");
     drop(nodes[1].asked().await);
     let unanswered = asking.await.unwrap().unwrap_err();
     assert!(matches!(unanswered, Error::NoAnswer { peer, .. } if peer == to) && unanswered.is_transient());
-    // Too long an answer is not sent.
+    // An oversized response is not sent.
     let asking = nodes[0].ask(&nodes[1], "b");
     nodes[1].asked().await.1.respond(vec![0; RESPONSE_BYTES_MAX + 1].into());
     assert!(matches!(asking.await.unwrap(), Err(Error::NoAnswer { .. })));
-    // The peer gone while it is asked.
+    // The peer disconnects during the request.
     let asking = nodes[0].ask(&nodes[1], "c");
     let (_, _responder) = nodes[1].asked().await;
     nodes[1].network.shutdown().await;

@@ -1,4 +1,4 @@
-//! Nodes under test, and waiting for what they do.
+//! Helpers that start test nodes and wait for their events.
 
 use crate::memory::Memory;
 use bytes::Bytes;
@@ -9,7 +9,7 @@ use std::time::Duration;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout};
 
-/// Far above what anything here takes, on a busy machine too.
+/// The timeout for waiting in a test. It is far above the expected time, even on a busy machine.
 pub(crate) const DEADLINE: Duration = Duration::from_secs(60);
 pub(crate) const CHAIN: &str = "5eed";
 
@@ -28,7 +28,8 @@ pub(crate) fn key(seed: u8) -> NetworkKey {
     NetworkKey(pair.public().try_into_ed25519().unwrap().to_bytes())
 }
 
-/// Seeds of `n` nodes in the order of their keys: of two, the first is to dial.
+/// Returns the key seeds of `n` nodes in ascending order of their keys, so that an earlier node
+/// dials a later one.
 pub(crate) fn seeds(n: u8) -> Vec<u8> {
     let mut seeds: Vec<u8> = (1..=n).collect();
     seeds.sort_by_key(|seed| key(*seed));
@@ -40,7 +41,7 @@ pub(crate) fn config(seed: u8, peers: Vec<PeerAddress>) -> Config {
     Config { network_secret: secret(seed), chain: CHAIN.into(), listen, peers }
 }
 
-/// A peer that has to dial itself.
+/// Returns an allowlist entry without an address, so that the peer has to dial.
 pub(crate) fn silent(key: NetworkKey) -> PeerAddress {
     PeerAddress { key, address: None }
 }
@@ -56,7 +57,7 @@ impl Node {
         Self { network, events, seed }
     }
 
-    /// One on wires in memory.
+    /// Starts a node on the in-memory network.
     pub(crate) async fn start_on(
         memory: &Memory,
         listen: SocketAddr,
@@ -80,7 +81,7 @@ impl Node {
         self.network.connected().contains(&peer)
     }
 
-    /// The next event that is wanted; others are passed over.
+    /// Waits for the next event that `wanted` accepts, and drops all others.
     pub(crate) async fn next<T>(&mut self, what: &str, mut wanted: impl FnMut(Event) -> Option<T>) -> T {
         let waiting = async {
             loop {
@@ -114,13 +115,13 @@ impl Node {
         .await;
     }
 
-    /// What has come so far.
+    /// Returns all events that have arrived so far, without waiting.
     pub(crate) fn read(&mut self) -> Vec<Event> {
         std::iter::from_fn(|| self.events.try_recv().ok()).collect()
     }
 }
 
-/// Waits for a condition that no event tells of.
+/// Polls until a condition holds. Use it for changes that no event reports.
 pub(crate) async fn until(what: &str, mut holds: impl FnMut() -> bool) {
     let start = Instant::now();
     while !holds() {
@@ -129,7 +130,8 @@ pub(crate) async fn until(what: &str, mut holds: impl FnMut() -> bool) {
     }
 }
 
-/// Nodes in the order of their keys, of which those are connected that `linked` names; all dial at once.
+/// Starts `n` nodes in ascending order of key, and connects the pairs that `linked` selects. All
+/// nodes dial at the same time.
 pub(crate) async fn cluster(n: u8, linked: impl Fn(usize, usize) -> bool) -> Vec<Node> {
     let mut nodes = Vec::new();
     for seed in seeds(n) {

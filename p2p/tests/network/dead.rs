@@ -1,13 +1,13 @@
-//! Peers that die without a word: their host has lost power, or the wire is cut.
+//! Tests of peers that vanish without closing their connection, as after a power loss or a cut cable.
 
 use crate::cluster::{Node, at, config, mesh, seeds, silent, until};
 use crate::proxy::Proxy;
 use bytes::Bytes;
 
-/// Far more than fits into sockets and windows.
+/// An amount of traffic that far exceeds the socket buffers and flow control windows, in bytes.
 const PASSED_BYTES: u64 = 64 << 20;
 
-/// The first node of two dials the second through a wire.
+/// Starts two nodes, the first of which dials the second through a proxy that can cut the connection.
 async fn wired() -> (Node, Node, Proxy) {
     let [first, second] = seeds(2)[..] else { panic!("two") };
     let mut second = Node::start(config(second, Vec::new())).await;
@@ -45,7 +45,7 @@ async fn a_cut_wire_is_noticed_with_full_buffers_too() {
     let (mut first, mut second, proxy) = wired().await;
     let frame = Bytes::from(vec![7; 256 * 1024]);
     let to = second.key();
-    // The multiplexer lets more and more be under way while the other side keeps up.
+    // The multiplexer's window grows while the receiver keeps up.
     until("much has passed", || {
         first.network.send(to, frame.clone());
         second.read();

@@ -1,5 +1,5 @@
-//! How often a batch crosses a wire, how often it is told, and how long it takes past a node that only passes
-//! it on.
+//! Tests of how often a gossip batch crosses a connection, how often it is delivered, and how long
+//! forwarding through another node takes.
 
 use crate::cluster::{Node, at, cluster, config, seeds, silent, until};
 use crate::proxy::Proxy;
@@ -9,19 +9,20 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// Batches that warm a network up begin with it.
+/// The first byte of every warm-up batch.
 const WARM: u8 = 0xff;
-/// Several heartbeats: gossip has told of what a peer may lack.
+/// The time after which lazy gossip has advertised every batch that a peer may lack. It spans
+/// several heartbeats.
 const REPAIRED: Duration = Duration::from_millis(2_500);
 
-/// A batch that nothing compresses, told from others by its first bytes.
+/// Returns an incompressible batch whose first bytes identify its publisher and number.
 fn batch(publisher: usize, number: usize, bytes: usize) -> Bytes {
     let mut batch = vec![0; bytes];
     batch[..2].copy_from_slice(&[publisher as u8, number as u8]);
     batch.into()
 }
 
-/// Accepts what has come, and counts the copies of each batch.
+/// Accepts all gossip batches that have arrived, and counts the copies of each.
 fn take(node: &mut Node, seen: &mut BTreeMap<[u8; 2], usize>) {
     for event in node.read() {
         if let Event::Gossip { batch, verdict, .. } = event {
@@ -33,7 +34,8 @@ fn take(node: &mut Node, seen: &mut BTreeMap<[u8; 2], usize>) {
     }
 }
 
-/// Until what each publishes arrives at its neighbours: subscriptions come a little after the streams.
+/// Publishes warm-up batches until each node reaches its neighbours. Subscriptions arrive slightly
+/// after the direct streams.
 async fn warm(nodes: &mut [Node], neighbours: impl Fn(usize, usize) -> bool) {
     for i in 0..nodes.len() {
         let mut heard = vec![false; nodes.len()];
@@ -56,7 +58,7 @@ async fn warm(nodes: &mut [Node], neighbours: impl Fn(usize, usize) -> bool) {
     }
 }
 
-/// Four nodes, every connection through a wire that counts.
+/// Starts four fully connected nodes, with a proxy that counts the bytes on each connection.
 async fn counted_mesh() -> (Vec<Node>, Vec<Proxy>) {
     let (mut nodes, mut wires) = (Vec::new(), Vec::new());
     for seed in seeds(4) {
@@ -87,14 +89,14 @@ async fn a_full_batch_crosses_each_wire_about_once_and_is_told_exactly_once() {
         for (publisher, node) in nodes.iter().enumerate() {
             node.network.publish(batch(publisher, number, GOSSIP_BATCH_BYTES_MAX)).unwrap();
         }
-        // Less than waits for a reader: nothing is lost.
+        // These batches fit into the event queue, so none is lost.
         until("all batches of all others", || {
             nodes.iter_mut().zip(&mut seen).for_each(|(node, seen)| take(node, seen));
             seen.iter().all(|seen| seen.len() == 3 * (number + 1))
         })
         .await;
     }
-    // Whatever is asked for again is asked for by the next heartbeats, which tell of all this.
+    // The next heartbeats advertise all these batches, so any duplicate is requested by then.
     let start = Instant::now();
     until("heartbeats have passed", || start.elapsed() > REPAIRED).await;
     nodes.iter_mut().zip(&mut seen).for_each(|(node, seen)| take(node, seen));
@@ -105,7 +107,8 @@ async fn a_full_batch_crosses_each_wire_about_once_and_is_told_exactly_once() {
     assert!((1.0..1.5).contains(&copies), "{copies} copies of each batch");
 }
 
-/// First – middle – last.
+/// In a line of three nodes, the middle one forwards an accepted batch within seconds, and never a
+/// rejected one.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_accepted_batch_goes_on_within_seconds_and_a_rejected_one_never() {
     let linked = |i: usize, j: usize| i.abs_diff(j) == 1;
@@ -125,8 +128,8 @@ async fn an_accepted_batch_goes_on_within_seconds_and_a_rejected_one_never() {
                 .await;
             judge(verdict);
         }
-        // Both are told of by the same heartbeat or the rejected one earlier: were it passed on, it would be
-        // here with the accepted one of the next round at the latest.
+        // The rejected batch would be advertised no later than the accepted one. If it were
+        // forwarded, it would arrive with the next round's accepted batch at the latest.
         let start = Instant::now();
         let next = line[2].next("the accepted batch", |event| match event {
             Event::Gossip { batch, .. } if batch[0] != WARM => Some((batch[0], batch[1])),

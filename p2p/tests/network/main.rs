@@ -1,5 +1,5 @@
-//! The network as its user sees it: real sockets on the loopback device, wires that can be cut and that count,
-//! the public interface only. What needs an insider or a peer that breaks the rules is in `src/tests`.
+//! Tests of the public interface, with real loopback sockets and proxies that count bytes and cut
+//! connections. Tests that need private items or a misbehaving peer are in `src/tests`.
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic)]
 
 mod cluster;

@@ -1,6 +1,6 @@
-//! A network in memory: the nodes of one process, on wires that can be slow, silent, or broken for one side
-//! only. It needs no sockets and knows nothing of the other tests, so that other crates' tests can include it:
-//! `#[path = "../../p2p/tests/network/memory.rs"]`.
+//! An in-memory network for the nodes of one process. Its connections can be slow, silent, or
+//! broken for one side only. It needs no sockets and no other test module, so other crates' tests
+//! can include it with `#[path = "../../p2p/tests/network/memory.rs"]`.
 
 use futures::future::{BoxFuture, FutureExt, Ready, ready};
 use quorate_p2p::multiaddr::{Multiaddr, Protocol};
@@ -16,34 +16,34 @@ use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, DuplexStream
 use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep, sleep_until};
 
-/// What a socket's buffers hold.
+/// The size of a simulated socket's buffer, in bytes.
 const BUFFER_BYTES: usize = 32 * 1024;
-/// Bytes that travel together.
+/// Maximum size of a simulated packet, in bytes.
 const PACKET_BYTES: usize = 4 * 1024;
-/// Packets on their way.
+/// Maximum number of packets in transit in one direction of a connection.
 const UNDER_WAY_MAX: usize = 1_024;
 
-/// How the wires between two nodes are, both ways.
+/// The conditions of the connections between two nodes, in both directions.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Link {
-    /// How long a byte travels.
+    /// The one-way delay of the link.
     pub(crate) delay: Duration,
-    /// How many pass a second; without it, any number.
+    /// The link's bandwidth in bytes per second, or `None` for no limit.
     pub(crate) bytes_per_second: Option<u32>,
-    /// Nothing passes, and nobody is told.
+    /// Whether the link is cut, so that no data passes and neither side is notified.
     pub(crate) cut: bool,
 }
 
-/// What the wires of two nodes look at.
+/// The state that all connections between two nodes share.
 #[derive(Clone, Copy, Debug, Default)]
 struct State {
     link: Link,
-    /// How often they were broken, and for whom last.
+    /// The number of times that the connections were broken. `broken_for` is the node that was notified last.
     breaks: u64,
     broken_for: Option<SocketAddr>,
 }
 
-/// The network; clones are the same one.
+/// A simulated network in memory. Clones refer to the same network.
 #[derive(Clone, Default)]
 pub(crate) struct Memory(Arc<Mutex<Table>>);
 
@@ -58,18 +58,18 @@ impl Memory {
         with(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
-    /// The transport of the node that will listen on `address`, whose port must not be 0.
+    /// Returns the transport for the node that will listen on `address`, whose port must not be 0.
     pub(crate) fn transport(&self, address: SocketAddr) -> MemoryTransport {
         MemoryTransport { memory: self.clone(), address, listening: None, events: VecDeque::new() }
     }
 
-    /// Changes the wires between two nodes, those that there are and those to come.
+    /// Sets the conditions of all current and future connections between two nodes.
     pub(crate) fn set(&self, one: SocketAddr, other: SocketAddr, link: Link) {
         self.table(|table| table.link(one, other).send_modify(|state| state.link = link));
     }
 
-    /// Ends the wires that there are between two nodes, but only `told` sees that. For the other they are silent
-    /// from now on.
+    /// Breaks the current connections between two nodes, and notifies only `told`. For the other
+    /// node, they become silent.
     pub(crate) fn break_for(&self, told: SocketAddr, other: SocketAddr) {
         self.table(|table| {
             table.link(told, other).send_modify(|state| {
@@ -106,7 +106,7 @@ impl Table {
     }
 }
 
-/// One direction of a wire.
+/// Forwards the data of one direction of a connection, under the link's conditions.
 async fn carry(
     from: (SocketAddr, impl AsyncRead + Unpin),
     to: (SocketAddr, impl AsyncWrite + Unpin),
@@ -145,7 +145,7 @@ async fn carry(
         _ = async { tokio::join!(leaving, arrival) } => return,
         told = broken => told,
     };
-    // The end that is told of it is dropped, the other one kept open.
+    // Close the end that is notified, and keep the other one open.
     if told == Some(from) {
         drop(source);
         std::future::pending::<()>().await;
@@ -157,7 +157,7 @@ async fn carry(
     }
 }
 
-/// One node's access to the network.
+/// One node's libp2p transport on the in-memory network.
 pub(crate) struct MemoryTransport {
     memory: Memory,
     address: SocketAddr,
@@ -227,7 +227,7 @@ impl Transport for MemoryTransport {
     }
 }
 
-/// An end of a wire.
+/// One end of an in-memory connection.
 pub(crate) struct Socket(DuplexStream);
 
 impl futures::AsyncRead for Socket {

@@ -1,4 +1,4 @@
-//! Frames keep their order whatever happens to the wire.
+//! Tests that frames stay in order across stalls, restarts and broken connections.
 
 use crate::cluster::{Node, at, config, mesh, seeds, silent, until};
 use crate::proxy::Proxy;
@@ -6,7 +6,8 @@ use bytes::Bytes;
 use quorate_p2p::{DIRECT_QUEUE_BYTES_MAX, Event};
 use tokio::time::Instant;
 
-/// What a stopped reader may hold up beside its sender's queue: events, windows, sockets.
+/// An upper bound on the bytes in transit to a stalled reader outside the send queue: in events,
+/// flow control windows and sockets.
 const UNDER_WAY_BYTES_MAX: usize = 48 << 20;
 
 fn numbered(number: u32, bytes: usize) -> Bytes {
@@ -19,7 +20,8 @@ fn number(frame: &Bytes) -> u32 {
     u32::from_le_bytes(frame[..4].try_into().unwrap())
 }
 
-/// What is taken for a peer that does not read is bounded, and all of it comes once it reads again.
+/// The data accepted for a peer that does not read is bounded, and all of it arrives once the peer
+/// reads again.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn what_a_stopped_reader_holds_up_is_bounded_and_comes_in_the_end() {
     let mut nodes = mesh(2).await;
@@ -44,7 +46,7 @@ async fn what_a_stopped_reader_holds_up_is_bounded_and_comes_in_the_end() {
     }
 }
 
-/// Restarted again and again on its port, by a wire that is cut or by itself: back in seconds, both ways.
+/// A peer that restarts repeatedly on the same port is reconnected in both directions within seconds.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_peer_that_restarts_on_its_port_is_back_within_seconds() {
     for restarts in [0, 1] {
@@ -71,7 +73,7 @@ async fn a_peer_that_restarts_on_its_port_is_back_within_seconds() {
     }
 }
 
-/// A wire that is cut while frames cross it may swallow some, but never turns two around or doubles one.
+/// Cutting a connection may lose frames in transit, but never reorders or duplicates them.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_new_wire_neither_doubles_nor_reorders() {
     let [first, second] = seeds(2)[..] else { panic!("two") };

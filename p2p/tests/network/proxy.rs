@@ -1,4 +1,4 @@
-//! A wire between two nodes that counts bytes and can be cut without either side being told.
+//! A TCP proxy between two nodes, which counts bytes and can cut connections without notifying either side.
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
@@ -16,7 +16,7 @@ pub(crate) struct Proxy {
     wire: watch::Sender<Wire>,
 }
 
-/// What has happened to the wire so far.
+/// The number of times that the proxy's connections have been cut and reset.
 #[derive(Clone, Copy, Default)]
 struct Wire {
     cuts: u64,
@@ -24,7 +24,7 @@ struct Wire {
 }
 
 impl Proxy {
-    /// Forwards to `target` until it is dropped.
+    /// Starts a proxy that forwards connections to `target` until it is dropped.
     pub(crate) async fn start(target: SocketAddr) -> Self {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.unwrap();
         let address = listener.local_addr().unwrap();
@@ -34,17 +34,17 @@ impl Proxy {
         Self { address, bytes, wire }
     }
 
-    /// Bytes forwarded, both ways.
+    /// Returns the number of bytes forwarded in both directions.
     pub(crate) fn bytes(&self) -> u64 {
         self.bytes.load(Ordering::Relaxed)
     }
 
-    /// The connections that there are now stay open, but nothing moves on them any more; new ones work.
+    /// Stops forwarding on the current connections, but keeps them open. New connections work normally.
     pub(crate) fn cut(&self) {
         self.wire.send_modify(|wire| wire.cuts += 1);
     }
 
-    /// The connections that there are now end.
+    /// Closes all current connections.
     pub(crate) fn reset(&self) {
         self.wire.send_modify(|wire| wire.resets += 1);
     }
@@ -93,6 +93,6 @@ async fn forward(
         () = moving => return,
         _ = wire.changed() => {}
     }
-    // Cut, both sockets stay open.
+    // After a cut, both sockets stay open.
     let _ = wire.wait_for(|wire| wire.resets > resets).await;
 }

@@ -1,4 +1,4 @@
-//! Nodes on wires in memory.
+//! Tests of nodes on the in-memory network, with slow and broken connections.
 
 use crate::cluster::{Node, at, seeds, silent, until};
 use crate::memory::{Link, Memory};
@@ -11,7 +11,7 @@ fn address(seed: u8) -> SocketAddr {
     SocketAddr::from(([10, 0, 0, seed], 7))
 }
 
-/// Two nodes that are connected, the one that dials first.
+/// Starts two connected nodes. The first is the one that dials.
 async fn pair(memory: &Memory) -> [Node; 2] {
     let [first, second] = seeds(2)[..] else { panic!("two") };
     let mut second = Node::start_on(memory, address(second), second, Vec::new()).await;
@@ -34,13 +34,13 @@ async fn nodes_meet_without_sockets_and_notice_a_wire_that_ends() {
     assert_eq!(first.frame().await, (other, Bytes::from_static(b"fro")));
     memory.break_for(first.network.local_address(), second.network.local_address());
     first.disconnected(other).await;
-    // The second still holds the old wire when the new one comes.
+    // The second node still has the old connection when the new one arrives.
     first.connected(other).await;
     second.disconnected(one).await;
     second.connected(one).await;
 }
 
-/// One side still has the old wire when the new one comes. Each hears the other's gossip all the same.
+/// Gossip works in both directions even if one node still has the old connection when the new one arrives.
 #[tokio::test]
 async fn gossip_passes_both_ways_over_a_wire_that_has_replaced_another() {
     let memory = Memory::default();
@@ -61,7 +61,7 @@ async fn gossip_passes_both_ways_over_a_wire_that_has_replaced_another() {
     }
 }
 
-/// Nothing is lost on a wire that says nothing for a while.
+/// No frame is lost on a connection that is silent for a while.
 #[tokio::test]
 async fn what_was_sent_over_a_slow_wire_arrives_after_a_cut_too() {
     let memory = Memory::default();
