@@ -1,4 +1,5 @@
-//! Prints what the partition tree costs: µs per updated key, a full build, and the size of proofs.
+//! Prints the costs of the state's Merkle tree: µs per updated key, the time of a full build, and
+//! the size of proofs.
 //!
 //! `cargo run --release -p quorate-chain --example tree_cost`
 
@@ -7,11 +8,11 @@ use quorate_chain::state::tree::{Error, KeyHash, LeafSource, Pair, Prefix, Tree,
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-/// Keys changed by a block of 2,000 transfers.
+/// The number of keys that a block of 2,000 transfers changes.
 const UPDATES: u64 = 4_000;
 const ROUNDS: u64 = 20;
 
-/// All pairs in ascending order.
+/// An in-memory leaf source that holds all pairs in ascending order.
 struct Sorted(Vec<Pair>);
 
 impl LeafSource for Sorted {
@@ -26,7 +27,7 @@ fn pair(i: u64) -> Pair {
     (KeyHash::of(&i.to_le_bytes()), ValueHash([7; 32]))
 }
 
-/// A block's changes: keys spread over all, new values.
+/// Returns one block's changes, which give new values to keys from all over the tree.
 fn block(round: u64, keys: u64) -> BTreeMap<KeyHash, Option<ValueHash>> {
     let value = Some(ValueHash([round as u8; 32]));
     (0..UPDATES).map(|i| (pair((round * UPDATES + i).wrapping_mul(7_919) % keys).0, value)).collect()

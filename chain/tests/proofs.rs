@@ -1,4 +1,4 @@
-//! Proofs of a small ledger's blocks: they hold, and nothing else does.
+//! Tests that the proofs from a small ledger verify, and that altered proofs are rejected.
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
 
@@ -29,7 +29,7 @@ fn alice() -> AccountId {
     key().public().into()
 }
 
-/// A ledger with one block: Alice makes two assets.
+/// Returns a ledger with one block, in which Alice creates two assets.
 fn ledger() -> (Ledger, Reader, TempDir) {
     let rich = Account { balance: Amount(9), roles: quorate_chain::state::Roles::ALL, ..Account::default() };
     let entries = BTreeMap::from([(StateKey::Account(alice()), StateValue::Account(rich))]);
@@ -56,7 +56,7 @@ fn light() -> LightClient {
     LightClient::new(CHAIN, validator_set(4))
 }
 
-/// Without one of the balances.
+/// Returns the entry proofs with one balance left out.
 fn fewer_entries(entries: &[EntryProof]) -> Vec<EntryProof> {
     let balance = entries.iter().position(|entry| matches!(entry.key.0, StateKey::Balance(..))).unwrap();
     entries.iter().enumerate().filter(|(at, _)| *at != balance).map(|(_, entry)| entry.clone()).collect()
@@ -79,7 +79,7 @@ fn what_was_read_is_proven_and_nothing_can_be_left_out() {
     let account = state.account_entry(alice()).unwrap().unwrap();
     assert_eq!(balances(&state, alice(), &account).unwrap(), held);
     assert!(state.parameters().is_err(), "not in the proof, so not known");
-    // A balance left out, a value changed, an absence made up.
+    // Try an omitted balance, a changed value and a false absence.
     let Content::State(entries) = &proof.content else { panic!("entries of the state") };
     let with = |entries: Vec<EntryProof>| {
         let content = Content::State(List::new(entries).unwrap());
@@ -93,7 +93,7 @@ fn what_was_read_is_proven_and_nothing_can_be_left_out() {
         entries[0].value = changed;
         assert!(matches!(with(entries).verify(&light()), Err(ProofError::Entry(_))));
     }
-    // Balances that are not there in the place of one that is.
+    // Proofs of absent balances must not stand in for a balance that exists.
     let unknown =
         |i: u64| StateKey::Balance(alice(), AssetId([i.to_le_bytes(); 4].concat().try_into().unwrap()));
     let read = |state: &quorate_chain::ledger::Recorded<'_>| {
@@ -166,7 +166,7 @@ fn a_light_client_follows_the_validators_and_nobody_else() {
     client.follow(&end).unwrap();
     assert_eq!((client.epoch(), tip.verify(&client)), (Epoch(1), Ok(())));
     assert!(matches!(client.follow(&end), Err(ProofError::SetChange { .. })), "once");
-    // Keys of the epoch before sign a block behind its end, those of this one a block before its beginning.
+    // The old epoch's keys sign a block after its end, and the new epoch's keys one before its start.
     for (epoch, height) in [(Epoch(0), Height(3)), (Epoch(0), Height(1 << 40)), (Epoch(1), Height(2))] {
         let mut header = tip.block.header.clone();
         (header.epoch, header.height) = (epoch, height);

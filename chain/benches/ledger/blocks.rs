@@ -1,4 +1,4 @@
-//! One block after the other through a ledger in a folder: validity, execution, root, journal, store.
+//! Measures each stage of a block in an on-disk ledger: validation, execution, state root, journal and store.
 
 use crate::meter::{MarkedDisk, Marks, Moment, Span, timed};
 use crate::setup::{CHAIN, Traffic, genesis, id};
@@ -29,12 +29,12 @@ pub(crate) const ROWS: [&str; 12] = [
     "reopen without one",
 ];
 
-/// Entries of a slice.
+/// The number of entries that one write-behind step writes to the store.
 const SLICE: usize = 128;
-/// Blocks that are written into the store together: a node that is busy collects more.
+/// The number of blocks that are written to the store together. A busy node collects more.
 const BATCH: usize = 8;
 
-/// What the stages of one block took.
+/// The measured duration of each stage of one block.
 #[derive(Default)]
 struct Stages {
     validity: Span,
@@ -46,7 +46,7 @@ struct Stages {
     between: Span,
 }
 
-/// Without threads of its own, so that the writing behind can be told from the rest.
+/// Opens a ledger without background threads, so that writing to the store can be measured separately.
 fn open(folder: &Path, genesis: &GenesisState, marks: &Marks, options: &Options) -> Opened {
     let settings = LedgerOptions { background: false, ..options.ledger() };
     let store = SledStore::open(&folder.join("state"), settings.cache_bytes / 2).unwrap();
@@ -54,12 +54,12 @@ fn open(folder: &Path, genesis: &GenesisState, marks: &Marks, options: &Options)
     settings.open_with(disk, &folder.join("journal/chain"), Box::new(store), genesis).unwrap()
 }
 
-/// Writes all that the store lacks.
+/// Writes all committed changes that are still only in memory to the store.
 fn write_behind(ledger: &Ledger) {
     while ledger.write_behind(SLICE).unwrap() {}
 }
 
-/// The block through every stage, as a node does it.
+/// Passes a block through every stage as a node does, and measures each one.
 fn pass(ledger: &mut Ledger, block: &Block, marks: &Marks) -> Stages {
     let (valid, validity) = timed(|| ledger.validate(block, |_| true));
     valid.unwrap();
@@ -72,7 +72,7 @@ fn pass(ledger: &mut Ledger, block: &Block, marks: &Marks) -> Stages {
         let parameters = ledger.parameters_at(parent).unwrap();
         execute_block(&ledger.reader_at(parent).unwrap(), parameters, block).unwrap()
     };
-    // Executed twice beforehand: what comes after the second time, in the ledger, finds the same in caches.
+    // Execute twice beforehand, so that the second run and the ledger's own run have equally warm caches.
     let (executed, execution) = timed(|| execute(ledger));
     let (_, again) = timed(|| execute(ledger));
     let (_, receipts) = timed(|| receipts_root(&executed.receipts));
@@ -128,7 +128,8 @@ pub(crate) fn run(options: &Options, table: &mut Table) {
     eprintln!("made {} entries in {:.1} s", full.entries.len(), span.wall_us / 1e6);
     let entries = full.entries.len() as f64;
     drop(full);
-    // Reopening does not read the accounts of genesis; a chain grows them by transactions.
+    // Reopening does not read the genesis accounts, because a real chain gains its accounts through
+    // transactions.
     let small = genesis(std::iter::empty());
     let (mut stages, mut stores) = (Vec::new(), Vec::new());
     for round in 0..rounds {
@@ -157,7 +158,7 @@ pub(crate) fn run(options: &Options, table: &mut Table) {
         let (mut opened, span) = timed(|| open(folder.path(), &small, &marks, options));
         assert_eq!(opened.report.replayed, 0);
         table.values(ROWS[10], "s", seconds(span), Budget::None);
-        // So that there is something to replay.
+        // Commit one more block, so that reopening has something to replay.
         commit_next(&mut opened.ledger, traffic.next(transfers));
         drop(opened);
         let (opened, span) = timed(|| open(folder.path(), &small, &marks, options));

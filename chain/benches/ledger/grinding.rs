@@ -1,5 +1,6 @@
-//! Keys that somebody ground into one subtree against keys by chance: updates and proofs. The tree alone, its
-//! pairs in memory, as nobody makes 10,000 accounts whose hashes share 24 bits for a bench.
+//! Compares updates and proofs for keys that an attacker has crafted into one subtree with those
+//! for random keys. It measures only an in-memory tree, because finding 10,000 accounts whose
+//! hashes share 24 bits would take too long.
 
 use crate::meter::{Span, timed};
 use crate::table::{Budget, Table, median};
@@ -20,11 +21,11 @@ pub(crate) const ROWS: [&str; 7] = [
 
 const GROUND: usize = 10_000;
 const CHANGED: usize = 4_000;
-/// Updates of a single key in a round.
+/// The number of single-key updates in one round.
 const LONE: usize = 400;
 
-/// All pairs in ascending order, and where those with the same first two bytes begin: searching costs next to
-/// nothing, so that the tree is what is measured.
+/// A leaf source with all pairs in ascending order, indexed by their first two bytes. Lookups cost
+/// almost nothing, so only the tree is measured.
 struct Sorted {
     pairs: Vec<Pair>,
     starts: Vec<usize>,
@@ -62,7 +63,7 @@ fn ground_key(i: usize) -> KeyHash {
     key
 }
 
-/// A new value for `count` of these keys, others each round.
+/// Returns new values for `count` of the given keys, choosing different keys in each round.
 fn changes(keys: &[KeyHash], round: usize, count: usize) -> BTreeMap<KeyHash, Option<ValueHash>> {
     let value = Some(ValueHash([u8::try_from(round % 250).unwrap(); 32]));
     (0..count).map(|i| (keys[(round * count + i).wrapping_mul(7_919) % keys.len()], value)).collect()

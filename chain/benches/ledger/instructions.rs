@@ -1,6 +1,6 @@
-//! What each instruction takes at its worst, beside what it costs: processor time and bytes written, journal and store
-//! together. The costs of version 2 of the rules, and their table in docs/reference/instructions.md,
-//! come from here.
+//! Measures each instruction's worst-case CPU time and bytes written to the journal and store, and
+//! compares them with its cost in work units. The costs of protocol version 2, and their table in
+//! docs/reference/instructions.md, come from this benchmark.
 
 use crate::meter::timed;
 use crate::setup::{CHAIN, id, unsigned_steps};
@@ -23,21 +23,24 @@ use std::collections::BTreeMap;
 
 pub(crate) const ROWS: [&str; 1] = ["instruction"];
 
-/// What a disk takes while a core works for a microsecond: an instruction's load is its time, or that of its bytes.
+/// The assumed write speed of a disk, in bytes per microsecond. An instruction's load is the
+/// greater of its CPU time and the time to write its bytes.
 const BYTES_A_MICROSECOND: f64 = 200.0;
-/// Transactions of a block.
+/// The number of transactions in each measured block.
 const TRANSACTIONS: usize = 32;
-/// Blocks of a kind.
+/// The number of blocks that are measured for each kind of instruction.
 const ROUNDS: usize = 5;
-/// Steps of a transaction at most.
+/// Maximum number of steps in a measured transaction.
 const STEPS: usize = 24;
 const MANY: usize = TRANSACTIONS * ROUNDS * STEPS;
-/// The first of those that things are done to: each has as many keys as an account may have.
+/// The number of the first account that instructions act on. Each such account has the maximum
+/// number of keys.
 const TARGETS: usize = 1_000;
-/// The first of those that are not there.
+/// The first number of the accounts that do not exist in the initial state.
 const NOBODY: usize = 100_000;
 
-/// An instruction at its worst: how many of it are in a transaction, and the one of this number, by this sender.
+/// The worst case of one kind of instruction: the number of steps per transaction, and a function
+/// that creates a step from its number and its sender.
 struct Kind {
     name: &'static str,
     steps: usize,
@@ -73,7 +76,7 @@ fn pay(to: AccountId, asset: AssetId) -> Instruction {
     Instruction::Transfer { to, asset, amount: Amount(1), memo: Bytes::default() }
 }
 
-/// The asset that each sender issues.
+/// Returns the id of the asset that `sender` issues.
 fn own(sender: AccountId) -> AssetId {
     asset_id(sender, &Text::new("OWN").unwrap())
 }
@@ -92,7 +95,7 @@ fn digest() -> Digest {
 
 const RULES: AssetRules = AssetRules { mint: true, burn: true, freeze: true };
 
-/// In an order in which each finds what it wants.
+/// The instructions to measure, ordered so that each finds the state that it needs.
 static KINDS: [Kind; 18] = [
     Kind {
         name: "`require_height_below`",
@@ -228,7 +231,7 @@ fn genesis() -> GenesisState {
         let account = Account { keys: keys(), ..Account::default() };
         entries.insert(StateKey::Account(target(i)), StateValue::Account(account));
     }
-    // For each of those that give away, look at or delete an entry: others have paid for it.
+    // Create the entries that steps transfer, read or delete. Other accounts have paid for them.
     for i in 0..2 * MANY {
         let owner = id(i % MANY / STEPS % TRANSACTIONS);
         let head =
@@ -241,7 +244,7 @@ fn genesis() -> GenesisState {
     GenesisState::new(CHAIN, TimestampMs(1), validator_set(4), parameters, entries)
 }
 
-/// µs and bytes of a step, median over the blocks.
+/// Returns the microseconds and the bytes written per step, as medians over the blocks.
 fn measure(ledger: &mut Ledger, nonces: &mut u64, kind: &Kind) -> (f64, f64) {
     let (mut times, mut bytes) = (Vec::new(), Vec::new());
     for round in 0..ROUNDS {
@@ -277,7 +280,7 @@ pub(crate) fn run(options: &Options, table: &mut Table) {
     let settings = LedgerOptions { background: false, ..options.ledger() };
     let mut ledger = settings.open(folder.path(), &genesis()).unwrap().ledger;
     let mut nonces = 0;
-    // Each sender's own asset.
+    // Each sender issues its own asset.
     let supply = Amount(1 << 60);
     let symbol = Text::new("OWN").unwrap();
     let own = Instruction::CreateAsset { symbol, decimals: 0, rules: RULES, supply_max: None, supply };
@@ -285,7 +288,7 @@ pub(crate) fn run(options: &Options, table: &mut Table) {
     let block = next_block(&ledger, made.collect());
     commit(&mut ledger, &block, &[0, 1, 2]).unwrap();
     nonces += 1;
-    // Once for nothing: caches are filled.
+    // The first run only warms the caches.
     let (empty_us, empty_bytes) = {
         measure(&mut ledger, &mut nonces, &KINDS[0]);
         measure(&mut ledger, &mut nonces, &KINDS[0])

@@ -1,4 +1,4 @@
-//! What a transaction costs in each part of the ledger, as one table in markdown.
+//! Measures what a transaction costs in each part of the ledger, and prints the results as a Markdown table.
 //!
 //! ```console
 //! $ cargo bench -p quorate-chain --bench ledger
@@ -6,19 +6,20 @@
 //! $ cargo bench -p quorate-chain --bench ledger -- --soak 5000000
 //! ```
 //!
-//! A program of its own, as the stages of a block follow from each other: a commit cannot be repeated, opening
-//! is measured in seconds and proofs in bytes, which the usual harnesses don't put into one table.
+//! This benchmark has its own harness, because the stages of a block depend on each other and a
+//! commit cannot be repeated. The usual harnesses also cannot put opening times in seconds and
+//! proof sizes in bytes into one table.
 //!
-//! | file | what |
+//! | File | Contents |
 //! | --- | --- |
-//! | `setup.rs` | genesis, accounts, transactions: what to adapt when their form changes |
-//! | `meter.rs` | clocks, and a disk that notes when it is synced |
-//! | `transactions.rs` | decoding and signatures |
-//! | `blocks.rs` | one block after the other through a ledger in a folder |
-//! | `instructions.rs` | each instruction at its worst |
-//! | `proofs.rs`, `grinding.rs` | proofs; keys that share 24 bits of their hash |
-//! | `soak.rs` | millions of transactions, memory and disk |
-//! | `table.rs` | rows and how they are printed |
+//! | `setup.rs` | Genesis, accounts and transactions, to adapt when their formats change |
+//! | `meter.rs` | Clocks, and a disk that records when it is synced |
+//! | `transactions.rs` | Decoding and signature verification |
+//! | `blocks.rs` | The stages of a block in an on-disk ledger |
+//! | `instructions.rs` | The worst case of each instruction |
+//! | `proofs.rs`, `grinding.rs` | Proofs, and keys that share 24 bits of their hash |
+//! | `soak.rs` | Memory and disk use over millions of transactions |
+//! | `table.rs` | Collecting and printing the results |
 
 #![allow(clippy::unwrap_used, clippy::expect_used, reason = "a measuring program")]
 
@@ -37,56 +38,58 @@ use quorate_chain::ledger::{IndexLevel, LedgerOptions};
 use std::path::PathBuf;
 use table::Table;
 
-/// The node's.
+/// The memory allocator, which is the same as the node's.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// Rounds before those that are measured, where nothing but the processor's caches has to warm up.
+/// The number of unmeasured rounds for benchmarks that need to warm only the CPU caches.
 const WARM_UP: usize = 3;
 
-/// Measures the ledger's parts: µs of a transaction on one core, medians over blocks, warm-up left out.
+/// Measures the parts of the ledger in µs per transaction on one core, as medians over blocks after
+/// a warm-up.
 #[derive(Debug, Parser)]
 pub(crate) struct Options {
-    /// Accounts in the state.
+    /// Number of accounts in the state.
     #[arg(long, visible_alias = "keys", default_value_t = 200_000)]
     accounts: usize,
-    /// Blocks that are measured.
+    /// Number of blocks to measure.
     #[arg(long, default_value_t = 40)]
     blocks: usize,
-    /// Blocks before those, so that caches hold what they hold in a node that runs.
+    /// Number of unmeasured blocks to run first, so that the caches are as warm as in a running node.
     #[arg(long, default_value_t = 200)]
     warm_up: usize,
-    /// Accounts that take part in transfers; all of them by default.
+    /// Number of accounts that take part in transfers. By default, all do.
     #[arg(long)]
     active: Option<usize>,
-    /// Transfers of a block.
+    /// Number of transfers in each block.
     #[arg(long, default_value_t = 2_000)]
     transfers: usize,
-    /// Only the rows whose name contains one of these, separated by commas.
+    /// Measure only the rows whose name contains one of these comma-separated texts.
     #[arg(long, value_delimiter = ',')]
     only: Vec<String>,
-    /// Where the ledger is made; a folder of the system's for temporary files by default.
+    /// Directory in which to create the ledger. The default is the system's temporary directory.
     #[arg(long)]
     folder: Option<PathBuf>,
-    /// What is indexed: none, tx or full.
+    /// Index level of the ledger: none, tx or full.
     #[arg(long, default_value_t = IndexLevel::Tx)]
     index: IndexLevel,
-    /// Memory for the ledger's caches, MiB.
+    /// Memory for the ledger's caches, in MiB.
     #[arg(long, default_value_t = 512)]
     cache: u64,
-    /// For programs.
+    /// Print the results as JSON instead of a table.
     #[arg(long)]
     json: bool,
-    /// Instead of the table: so many transactions through execution and commit, with memory and disk.
+    /// Instead of printing the table, execute and commit this many transactions and report memory
+    /// and disk use.
     #[arg(long)]
     soak: Option<usize>,
-    /// What `cargo bench` gives to every bench.
+    /// Ignored. `cargo bench` passes this flag to every benchmark.
     #[arg(long, hide = true)]
     bench: bool,
 }
 
 impl Options {
-    /// Whether one of these rows is asked for.
+    /// Returns whether `--only` selects any of the rows with these names.
     fn wants(&self, names: &[&str]) -> bool {
         self.only.is_empty() || names.iter().any(|name| self.wants_row(name))
     }
@@ -95,12 +98,12 @@ impl Options {
         self.only.is_empty() || self.only.iter().any(|part| name.contains(part.as_str()))
     }
 
-    /// Accounts that take part in transfers.
+    /// Returns the number of accounts that take part in transfers.
     fn active(&self) -> usize {
         self.active.unwrap_or(self.accounts).min(self.accounts)
     }
 
-    /// How the ledger is opened.
+    /// Returns the options with which the measured ledger is opened.
     fn ledger(&self) -> LedgerOptions {
         LedgerOptions { index: self.index, cache_bytes: self.cache << 20, ..LedgerOptions::default() }
     }
@@ -125,7 +128,7 @@ fn main() {
     if options.wants(&blocks::ROWS) || options.wants(&proofs::ROWS) {
         blocks::run(&options, &mut table);
     }
-    // Asked for by name only: it takes a minute.
+    // This benchmark takes a minute, so it runs only if it is requested by name.
     if options.only.iter().any(|part| part == instructions::ROWS[0]) {
         instructions::run(&options, &mut table);
     }

@@ -1,4 +1,4 @@
-//! Clocks, and a disk that notes when it is synced.
+//! Clocks for the benchmarks, and a disk that records when it is synced.
 
 use quorate_chain::ledger::journal::{Disk, DiskFile, DiskLock, FsDisk};
 use rustix::time::{ClockId, clock_gettime};
@@ -7,7 +7,7 @@ use std::path::Path;
 use std::sync::{Arc, Mutex};
 use std::time::Instant;
 
-/// A moment: time on the wall, and processor time of all threads.
+/// A reading of the wall clock, and of the CPU time of all threads.
 #[derive(Clone, Copy)]
 pub(crate) struct Moment {
     wall: Instant,
@@ -27,7 +27,7 @@ impl Moment {
     }
 }
 
-/// How long something took.
+/// A measured duration, in wall clock time and CPU time.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Span {
     pub(crate) wall_us: f64,
@@ -49,14 +49,14 @@ impl Span {
     }
 }
 
-/// What a call gave and how long it took.
+/// Runs a function, and returns its result and its duration.
 pub(crate) fn timed<T>(call: impl FnOnce() -> T) -> (T, Span) {
     let start = Moment::now();
     let value = call();
     (value, start.until(Moment::now()))
 }
 
-/// When a file was synced since the last [`Marks::take`].
+/// The time at which a file was synced since the last [`Marks::take`], if any was.
 #[derive(Clone, Default)]
 pub(crate) struct Marks(Arc<Mutex<Option<Moment>>>);
 
@@ -67,7 +67,7 @@ impl std::fmt::Debug for Marks {
 }
 
 impl Marks {
-    /// The end of the last write into a file.
+    /// Returns and clears the time at which the last write to a file ended.
     pub(crate) fn take(&self) -> Option<Moment> {
         self.0.lock().unwrap().take()
     }
@@ -77,7 +77,7 @@ impl Marks {
     }
 }
 
-/// The real disk.
+/// The real disk, wrapped so that it records the time of each sync in [`Marks`].
 #[derive(Debug)]
 pub(crate) struct MarkedDisk(pub(crate) Marks);
 

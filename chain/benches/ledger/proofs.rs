@@ -1,4 +1,4 @@
-//! Proofs of accounts at the tip, as a client gets them.
+//! Measures proofs of accounts in the latest state, as a client receives them.
 
 use crate::Options;
 use crate::meter::timed;
@@ -17,7 +17,7 @@ pub(crate) fn run(options: &Options, table: &mut Table, reader: &Reader) {
     let mut numbers = Numbers(99);
     let (mut spans, mut slowest, mut sizes) = (Vec::new(), Vec::new(), Vec::new());
     for _ in 0..ROUNDS {
-        // One in ten is of an account that is not there.
+        // One proof in ten is for an account that does not exist.
         let keys: Vec<_> = (0..PROOFS)
             .map(|i| match i % 10 {
                 0 => StateKey::Account(id(usize::MAX - i)),

@@ -1,4 +1,4 @@
-//! The chain that is measured: accounts with balances, and transfers between them.
+//! Builds the chain that the benchmarks measure: accounts with balances, and transfers between them.
 
 use quorate_chain::codec::{Bytes, List, encode};
 use quorate_chain::crypto::SecretKey;
@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 
 pub(crate) const CHAIN: ChainId = ChainId([7; 32]);
 
-/// Random numbers that are the same in each run (splitmix64).
+/// A pseudorandom number generator (splitmix64) that gives the same sequence in every run.
 pub(crate) struct Numbers(pub(crate) u64);
 
 impl Numbers {
@@ -30,12 +30,13 @@ impl Numbers {
     }
 }
 
-/// Account number `i`: its id is a hash, not a key, so that ten million are quickly made.
+/// Returns the id of account number `i`. It is a hash instead of a key, so that ten million can be
+/// created quickly.
 pub(crate) fn id(i: usize) -> AccountId {
     AccountId(*blake3::hash(&i.to_le_bytes()).as_bytes())
 }
 
-/// Signed transfers, each of another account, for what looks at signatures.
+/// Returns validly signed transfers, each from a different account, for measuring signature verification.
 pub(crate) fn signed(count: usize) -> Vec<Transaction> {
     let transfer = |i| {
         let key = SecretKey::from_seed(&id(i).0);
@@ -44,10 +45,10 @@ pub(crate) fn signed(count: usize) -> Vec<Transaction> {
     (0..count).map(transfer).collect()
 }
 
-/// Transfers between accounts by chance.
+/// A generator of transfers between random accounts.
 pub(crate) struct Traffic {
     numbers: Numbers,
-    /// Of the accounts that take part.
+    /// The next nonce of each account that takes part in transfers.
     nonces: Vec<u64>,
 }
 
@@ -56,7 +57,8 @@ impl Traffic {
         Self { numbers: Numbers(5), nonces: vec![0; accounts] }
     }
 
-    /// The next ones. Their signatures don't hold: execution and commit don't look at them.
+    /// Returns the next `count` transfers. Their signatures are invalid, which execution and commit
+    /// do not check.
     pub(crate) fn next(&mut self, count: usize) -> Vec<Transaction> {
         let mut transfer = || {
             let accounts = self.nonces.len();
@@ -79,7 +81,7 @@ fn unsigned(account: AccountId, nonce: u64, to: AccountId) -> Transaction {
     unsigned_body(&body(account, nonce, to))
 }
 
-/// A transaction of these steps whose signature does not hold.
+/// Returns a transaction with these steps and an invalid signature.
 pub(crate) fn unsigned_steps(account: AccountId, nonce: u64, steps: Vec<Instruction>) -> Transaction {
     unsigned_body(&TransactionBody::new(CHAIN, account, Nonce(nonce), steps).unwrap())
 }
@@ -91,7 +93,7 @@ fn unsigned_body(body: &TransactionBody) -> Transaction {
     Transaction::from_bytes(&bytes).unwrap()
 }
 
-/// A chain with these accounts, each with a balance.
+/// Returns a genesis state in which each of these accounts has a balance.
 pub(crate) fn genesis(accounts: impl Iterator<Item = AccountId>) -> GenesisState {
     let mut entries = BTreeMap::new();
     for account in accounts {

@@ -1,4 +1,5 @@
-//! Millions of transactions through execution and commit: whether memory stays flat, and what the disk takes.
+//! Executes and commits millions of transactions, to check that memory use stays flat and to
+//! measure disk use.
 
 use crate::Options;
 use crate::setup::{Traffic, genesis, id};
@@ -8,23 +9,23 @@ use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use std::time::Instant;
 
-/// Transactions between two lines.
+/// The number of transactions between two lines of output.
 const STEP: usize = 250_000;
 
-/// Resident memory, MiB.
+/// Returns the resident memory of this process, in MiB.
 fn resident() -> f64 {
     let status = std::fs::read_to_string("/proc/self/status").unwrap();
     let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:")).unwrap();
     line.trim().trim_end_matches(" kB").parse::<f64>().unwrap() / 1024.0
 }
 
-/// Bytes that a folder takes on disk.
+/// Returns the disk space that a directory occupies, in bytes.
 fn on_disk(folder: &Path) -> u64 {
     let entries = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap());
     let bytes = entries.map(|entry| match entry.metadata() {
         Ok(metadata) if metadata.is_dir() => on_disk(&entry.path()),
         Ok(metadata) => metadata.blocks() * 512,
-        // The store may remove a file of its own meanwhile.
+        // The store may delete one of its files during the scan.
         Err(_) => 0,
     });
     bytes.sum()
@@ -63,7 +64,7 @@ pub(crate) fn run(options: &Options, count: usize) {
         }
     }
     ledger.checkpoint().unwrap();
-    // What the first half fills, caches among it, is not growth.
+    // Ignore the first half, in which the caches fill.
     let later = &memory[memory.len() / 2..];
     let (middle, most) = (median(later), later.iter().copied().fold(0.0, f64::max));
     let least = later.iter().copied().fold(f64::INFINITY, f64::min);

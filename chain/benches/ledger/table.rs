@@ -1,25 +1,25 @@
-//! Rows, each a median with its bounds, and how they are printed.
+//! Collects the benchmark results as rows, each with a median and its bounds, and prints them.
 
 use crate::Options;
 use crate::meter::Span;
 use serde_json::json;
 
-/// What a row may cost, and by which clock.
+/// The performance budget of a row, and the measurement to which it applies.
 #[derive(Clone, Copy)]
 pub(crate) enum Budget {
     None,
-    /// Processor time, µs.
+    /// A budget for CPU time, in µs.
     Cpu(f64),
-    /// Time on the wall, µs: what waits for the disk.
+    /// A budget for wall clock time, in µs. It is used for stages that wait for the disk.
     Wall(f64),
-    /// The figure itself.
+    /// A budget for a value that is not a time, in the row's own unit.
     Value(f64),
 }
 
 struct Row {
     name: String,
     unit: &'static str,
-    /// Processor time, or the figure of a row that is no time.
+    /// The measured CPU times, or the measured values if the row is not a time.
     figures: Vec<f64>,
     wall: Vec<f64>,
     budget: Budget,
@@ -36,13 +36,13 @@ pub(crate) fn median(figures: &[f64]) -> f64 {
     sorted.get(sorted.len() / 2).copied().unwrap_or(f64::NAN)
 }
 
-/// 1, 5 and 15 minutes.
+/// Returns the system's load averages over 1, 5 and 15 minutes.
 fn load() -> String {
     let text = std::fs::read_to_string("/proc/loadavg").unwrap_or_default();
     text.split_whitespace().take(3).collect::<Vec<_>>().join(" ")
 }
 
-/// Three digits that count.
+/// Formats a number with three significant digits.
 fn number(value: f64) -> String {
     match value.abs() {
         x if x >= 100.0 => format!("{value:.0}"),
@@ -52,7 +52,7 @@ fn number(value: f64) -> String {
 }
 
 impl Row {
-    /// The budget, and whether it is kept.
+    /// Returns the row's budget, if it has one, and whether the measurement is within it.
     fn verdict(&self) -> Option<(f64, bool)> {
         match self.budget {
             Budget::None => None,
@@ -74,7 +74,7 @@ impl Table {
         Self { rows: Vec::new(), load_at_start }
     }
 
-    /// A row of times, in µs.
+    /// Adds a row of durations, in µs.
     pub(crate) fn times(&mut self, name: &str, spans: &[Span], budget: Budget) {
         let figures: Vec<_> = spans.iter().map(|span| span.cpu_us).collect();
         let wall: Vec<_> = spans.iter().map(|span| span.wall_us).collect();
@@ -82,7 +82,7 @@ impl Table {
         self.rows.push(Row { name: name.to_owned(), unit: "µs", figures, wall, budget });
     }
 
-    /// A row of anything else.
+    /// Adds a row of values that are not durations.
     pub(crate) fn values(&mut self, name: &str, unit: &'static str, figures: Vec<f64>, budget: Budget) {
         eprintln!("{name}: {} {unit}", number(median(&figures)));
         self.rows.push(Row { name: name.to_owned(), unit, figures, wall: Vec::new(), budget });

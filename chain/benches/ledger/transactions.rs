@@ -1,4 +1,4 @@
-//! Decoding and signatures: what needs no state.
+//! Measures the stateless checks of a transaction: decoding and signature verification.
 
 use crate::meter::timed;
 use crate::setup::{CHAIN, signed};
@@ -10,7 +10,7 @@ use quorate_chain::crypto::{SignedMessage, verify_batch};
 pub(crate) const ROWS: [&str; 3] =
     ["decode and hash", "signatures, a block at once", "signatures, 256 at once"];
 
-/// Transactions that ingest verifies together.
+/// The number of incoming transactions that a node verifies in one batch.
 const INGEST_BATCH: usize = 256;
 
 fn verify(transactions: &[Transaction], at_once: usize) {

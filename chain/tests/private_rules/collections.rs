@@ -1,4 +1,4 @@
-//! Terms and their signatures (P2, P3, P14).
+//! Tests of a collection's terms and their signatures (P2, P3, P14).
 
 use crate::chain::{Chain, UNREGISTERED, account, identity, vault_key};
 use crate::steps::{
@@ -126,7 +126,7 @@ fn p3_signatures_cover_the_chain_the_collection_and_the_terms() {
     }
 }
 
-/// Starts with every fault at once, and removes one after the other.
+/// Checks the order of errors, by starting with every fault at once and removing one at a time.
 #[test]
 fn p13_set_collection_reports_the_first_error_of_the_table() {
     let (mut chain, id) = chain_with_collection();
@@ -150,7 +150,8 @@ fn p13_set_collection_reports_the_first_error_of_the_table() {
     assert_eq!(chain.error_of(set_collection(id, &next, [0, 1])), None);
 }
 
-/// `genesis/tests/successor.rs` checks that a successor's state is made this way.
+/// A successor chain needs new vault descriptors and signatures. `genesis/tests/successor.rs`
+/// checks that a real successor's state is built like the one here.
 #[test]
 fn p14_a_successor_chain_needs_new_descriptors_and_accepts_no_old_signature() {
     let (mut chain, id) = chain_with_collection();

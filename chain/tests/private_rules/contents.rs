@@ -1,4 +1,4 @@
-//! A record's contents, their hashes and their openings (P4, P26).
+//! Tests of a private record's contents, their hashes and the opening of chosen fields (P4, P26).
 
 use crate::steps::tagged_hash;
 use quorate_types::codec::{Bytes, List, decode, encode};

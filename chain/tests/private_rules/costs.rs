@@ -1,4 +1,4 @@
-//! Work, state quotas, the limit on signatures, and activation (P12).
+//! Tests of the work, storage quotas, signature limit and activation of the steps for private data (P12).
 
 use crate::chain::{Chain, account, organisation, vault_key};
 use crate::steps::{Put, chain_with, chain_with_collection, id_of, set_collection, set_vaults, terms};
@@ -131,7 +131,8 @@ fn protocol_version_2_rejects_all_five_steps() {
     }
 }
 
-/// A receipt from such a state would differ from that of the other validators.
+/// Execution must abort without a chain id, because its receipt would differ from that of the other
+/// validators.
 #[test]
 fn a_state_without_a_chain_id_cannot_execute_a_signed_step() {
     struct Anonymous(Chain);

@@ -1,4 +1,4 @@
-//! Vault descriptors (P1).
+//! Tests of vault descriptors (P1).
 
 use crate::chain::{CHAIN, Chain, UNREGISTERED, identity, organisation, vault_key};
 use crate::steps::{Put, chain_with_collection, descriptor, set_vaults, signed_descriptor};
@@ -86,7 +86,7 @@ fn p5_a_vault_signature_names_the_index_of_its_key() {
     }
 }
 
-/// Starts with every fault at once, and removes one after the other.
+/// Checks the order of errors, by starting with every fault at once and removing one at a time.
 #[test]
 fn p13_set_vaults_reports_the_first_error_of_the_table() {
     let (chain, _) = chain_with_collection();

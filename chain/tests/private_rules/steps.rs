@@ -111,7 +111,7 @@ fn vault_signatures(
     List::new(signers.iter().map(signed).collect()).unwrap()
 }
 
-/// Everything that a storage receipt covers.
+/// The fields of a `put_private` step that a storage receipt signs.
 #[derive(Clone, Copy)]
 pub(crate) struct Put {
     pub(crate) chain: ChainId,

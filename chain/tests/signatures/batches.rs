@@ -1,4 +1,5 @@
-//! The verdict of a batch is the verdict of its members, whatever is mixed and in which order.
+//! Tests that batch verification gives the same results as individual verification, for any mix and
+//! order of signatures.
 
 use crate::{Case, forged, taming};
 use proptest::prelude::*;
@@ -8,7 +9,7 @@ use std::sync::LazyLock;
 
 const CHAIN: ChainId = ChainId([1; 32]);
 
-/// Good ones by a few keys, so that a batch has several of one key.
+/// Returns a valid signature by one of a few keys, so that a batch contains several from the same key.
 fn good(i: u8) -> Case {
     let key = SecretKey::from_seed(&[i % 5 + 1; 32]);
     let message = signed_bytes(Domain::Transaction, CHAIN, &i);
@@ -16,8 +17,8 @@ fn good(i: u8) -> Case {
     Case { name: format!("good {i}"), key: key.public(), message, signature, valid: true }
 }
 
-/// One bit of a good one's signature, key or message is another. A message may be signed for by nobody, and a
-/// key be no point.
+/// Returns a valid case with one bit of its signature, key or message flipped. The resulting key
+/// may not be a curve point.
 fn corrupted(i: u8) -> Case {
     let mut case = good(i);
     match i % 4 {
@@ -51,7 +52,7 @@ fn agree(picked: &[&Case]) {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 200, failure_persistence: None, ..ProptestConfig::default() })]
 
-    /// Kinds are drawn before members, or nearly all would be of small order.
+    /// The kind of each signature is drawn first, because otherwise nearly all would use small-order points.
     #[test]
     fn a_batch_of_anything_has_the_verdicts_of_its_members(
         picks in prop::collection::vec((0..5_usize, any::<prop::sample::Index>()), 0..=64),
@@ -66,7 +67,7 @@ proptest! {
         agree(&picked);
     }
 
-    /// Batches in which all is valid take another path than those with one bad member.
+    /// Covers fully valid batches and those with one invalid signature, which take different code paths.
     #[test]
     fn a_batch_of_valid_ones_with_at_most_one_bad(
         picks in prop::collection::vec(any::<prop::sample::Index>(), 0..=64),

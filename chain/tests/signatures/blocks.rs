@@ -1,4 +1,4 @@
-//! The same signatures in transactions: alone, with several witnesses, and in a block (R6).
+//! Tests edge-case Ed25519 signatures in transactions: alone, among several witnesses, and in a block (R6).
 
 use crate::forged::{MixedKey, small_order, zero_signature};
 use quorate_chain::block::{Block, Header, PROTOCOL_VERSION, transactions_root};
@@ -16,7 +16,8 @@ use quorate_chain::{
 
 const CHAIN: ChainId = ChainId([1; 32]);
 
-/// Every account there could be is there, with the keys that it is named after.
+/// A state in which every account exists. Apart from the shared account, each has its address as
+/// its only key.
 struct Everyone;
 
 impl StateReader for Everyone {
@@ -27,7 +28,7 @@ impl StateReader for Everyone {
     }
 }
 
-/// An account that a sound key, a mixed one and a weak one act for.
+/// Returns a multisig account with a normal key, a key with a small-order component, and a small-order key.
 fn shared() -> AccountId {
     AccountId([9; 32])
 }
@@ -64,13 +65,13 @@ fn with_witnesses(body: &TransactionBody, mut witnesses: Vec<Witness>) -> Transa
     Transaction::from_bytes(&[encode(body), encode(&witnesses)].concat()).unwrap()
 }
 
-/// Of the account with a small-order key, signed by R ‖ 0.
+/// Returns a transaction from an account with a small-order key, with the forged signature R ‖ 0.
 fn forged(key: [u8; 32], nonce: u64, r: [u8; 32]) -> Transaction {
     let witness = Witness { key: None, signature: zero_signature(r) };
     with_witnesses(&body(AccountId(key), nonce), vec![witness])
 }
 
-/// By all three keys of the shared account.
+/// Returns a transaction that all three keys of the shared account have signed.
 fn by_three(nonce: u64, spoil: impl Fn(&mut Signature)) -> Transaction {
     let body = body(shared(), nonce);
     let message = signed_bytes(Domain::Transaction, CHAIN, &body);
@@ -84,7 +85,7 @@ fn by_three(nonce: u64, spoil: impl Fn(&mut Signature)) -> Transaction {
     with_witnesses(&body, witnesses)
 }
 
-/// What no state could make valid.
+/// Corrupts a signature so that it is invalid in any state.
 fn spoilt(signature: &mut Signature) {
     signature.0[32] ^= 1;
 }
@@ -115,7 +116,7 @@ fn validate(transactions: Vec<Transaction>) -> Result<(), BlockError> {
     validate_block(&Everyone, &Parameters::default(), CHAIN, &parent(), &block, |_| false)
 }
 
-/// All 196 forged ones, among them good ones and ones with several witnesses.
+/// Returns all 196 forged transactions, mixed with ordinary ones and ones with several witnesses.
 fn all() -> Vec<Transaction> {
     let points = small_order();
     let mut transactions = Vec::new();

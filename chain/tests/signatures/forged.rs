@@ -1,8 +1,9 @@
 //! Signatures made with points of small order, for any message.
 //!
-//! With a small-order key A and R, S = 0 holds with the cofactor: 8R + 8kA is the identity. There are 8 such
-//! points and 6 more encodings of them, so 196 pairs (ZIP-215). A key with a part of small order, a·B + T, is
-//! signed for by whoever knows a; the cofactor takes T away, without it the equation fails.
+//! With a small-order key A, a small-order R and S = 0, the cofactored equation holds, because 8R +
+//! 8kA is the identity. There are 8 such points and 6 more encodings of them, which gives 196 pairs
+//! (ZIP-215). Anyone who knows a can also sign for a key a·B + T, where T has small order. The
+//! cofactor removes T, and without it the equation fails.
 
 use crate::Case;
 use curve25519_dalek::constants::{ED25519_BASEPOINT_POINT, EIGHT_TORSION};
@@ -14,7 +15,8 @@ use quorate_chain::{PublicKey, Signature};
 use sha2::{Digest, Sha512};
 use std::collections::BTreeSet;
 
-/// Every encoding of a point of small order: y or, where it fits into 255 bits, y + p, with either sign.
+/// Returns every encoding of a small-order point: y, or y + p if that fits into 255 bits, with
+/// either sign bit.
 pub(crate) fn small_order() -> Vec<[u8; 32]> {
     // p + y for y = 0..=18 is 0xed + y, thirty 0xff, 0x7f.
     let above_p = |y: u8| {
@@ -36,14 +38,14 @@ pub(crate) fn small_order() -> Vec<[u8; 32]> {
     encodings
 }
 
-/// R ‖ 0.
+/// Returns the signature with the point `r` and the scalar S = 0.
 pub(crate) fn zero_signature(r: [u8; 32]) -> Signature {
     let mut signature = [0; 64];
     signature[..32].copy_from_slice(&r);
     Signature(signature)
 }
 
-/// All pairs, over one message.
+/// Returns a case for each pair of a small-order key and a small-order R, all for the same message.
 pub(crate) fn pairs() -> Vec<Case> {
     let points = small_order();
     let case = |key: [u8; 32], r: [u8; 32]| Case {
@@ -56,7 +58,7 @@ pub(crate) fn pairs() -> Vec<Case> {
     points.iter().flat_map(|key| points.iter().map(move |r| case(*key, *r))).collect()
 }
 
-/// A key a·B + T, T the point `torsion` of small order.
+/// A key a·B + T, where T is the small-order point that `torsion` selects.
 pub(crate) struct MixedKey {
     a: Scalar,
     public: EdwardsPoint,
@@ -72,7 +74,8 @@ impl MixedKey {
         PublicKey(self.public.compress().to_bytes())
     }
 
-    /// Holds with the cofactor; without it only where R's and A's parts of small order happen to cancel out.
+    /// Creates a signature that satisfies the cofactored equation. It satisfies the cofactorless
+    /// one only if the small-order components of R and A cancel out.
     pub(crate) fn sign(&self, message: &[u8], torsion: usize) -> Signature {
         let nonce = Scalar::from(77_777_u64);
         let r = (nonce * ED25519_BASEPOINT_POINT + EIGHT_TORSION[torsion]).compress().to_bytes();
@@ -88,7 +91,7 @@ impl MixedKey {
         Scalar::from_bytes_mod_order_wide(&hash.finalize().into())
     }
 
-    /// Whether the equation holds without the cofactor too.
+    /// Returns whether the signature also satisfies the cofactorless verification equation.
     fn holds_without_cofactor(&self, message: &[u8], torsion: usize) -> bool {
         let nonce = Scalar::from(77_777_u64);
         let r = nonce * ED25519_BASEPOINT_POINT + EIGHT_TORSION[torsion];
@@ -97,7 +100,7 @@ impl MixedKey {
     }
 }
 
-/// Signatures by keys with a part of small order.
+/// Returns signatures by keys that have a small-order component.
 pub(crate) fn mixed() -> Vec<Case> {
     let case = |(key_torsion, r_torsion): (usize, usize)| {
         let key = MixedKey::new(1_000_003, key_torsion);
@@ -133,14 +136,14 @@ fn a_part_of_small_order_is_taken_away_by_the_cofactor() {
         assert_eq!(verify_batch(&[case.signed(); 5]), [true; 5], "{}", case.name);
         let key = MixedKey::new(1_000_003, key_torsion);
         let holds = key.holds_without_cofactor(&case.message, r_torsion);
-        // R of small order alone does not occur here: the strict predicate is the equation without cofactor.
+        // No R here has small order, so strict verification equals the cofactorless equation.
         assert_eq!(strict(case.key, &case.message, &case.signature), holds, "{}", case.name);
         *(if holds { &mut without } else { &mut with_only }) += 1;
     }
     assert!(with_only > 40 && without > 0, "{with_only} with the cofactor only, {without} without it too");
 }
 
-/// S and S + L are the same number to the equation: only the smaller one is a signature.
+/// S and S + L both satisfy the verification equation, but only the reduced scalar is a valid signature.
 #[test]
 fn a_scalar_above_the_order_is_refused_everywhere() {
     const ORDER: [u8; 32] = [

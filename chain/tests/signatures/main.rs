@@ -1,11 +1,11 @@
-//! Signatures that implementations of ed25519 disagree about: every path that verifies gives the one verdict
-//! that is meant for it. Transactions are verified by ZIP-215, votes and cards strictly, keys before they are
-//! registered.
+//! Tests with signatures on which Ed25519 implementations disagree. Every verification path must
+//! give its intended result: ZIP-215 for transactions, and the strict rules for votes and validator
+//! descriptors. Keys are checked before they are registered.
 //!
-//! | from | what |
+//! | File | Test cases |
 //! | --- | --- |
-//! | `taming.json` | the twelve vectors of "Taming the many EdDSAs", with its table's verdicts |
-//! | `forged.rs` | ZIP-215's 14 × 14 points of small order, and signatures that hold with the cofactor only |
+//! | `taming.json` | The twelve vectors of "Taming the many EdDSAs", with the results from its table |
+//! | `forged.rs` | ZIP-215's 14 × 14 small-order points, and signatures that need the cofactor |
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
 
@@ -17,7 +17,7 @@ mod taming;
 use quorate_chain::crypto::SignedMessage;
 use quorate_chain::{PublicKey, Signature};
 
-/// A signature and the verdict of ZIP-215 on it.
+/// A test signature, and whether it is valid under ZIP-215.
 #[derive(Clone, Debug)]
 struct Case {
     name: String,

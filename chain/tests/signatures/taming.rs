@@ -1,11 +1,12 @@
-//! The twelve vectors by every single verification.
+//! Runs the twelve vectors of "Taming the many EdDSAs" through each function that verifies a single
+//! signature.
 
 use crate::Case;
 use quorate_chain::crypto::{KeyError, check_registrable, strict, verify_batch, verify_zip215};
 use quorate_chain::{PublicKey, Signature};
 use serde_json::Value;
 
-/// One vector with the verdicts of the paper's table.
+/// One test vector, with the expected results from the paper's table.
 struct Vector {
     case: Case,
     strict: bool,
@@ -55,7 +56,7 @@ fn each_path_gives_the_verdict_of_the_table() {
     }
 }
 
-/// The column of the table is dalek's own verdict.
+/// The expected results for strict verification must match those of `ed25519-dalek`'s own strict check.
 #[test]
 fn strict_is_what_dalek_calls_strict() {
     for Vector { case, strict: expected, .. } in vectors() {

@@ -1,4 +1,4 @@
-//! Headers, blocks, results: a chain of three.
+//! Golden vectors of the headers, blocks and execution results of a chain of three blocks.
 
 use crate::receipts::receipts;
 use crate::transactions::{everything, transfer};
@@ -14,7 +14,7 @@ use quorate_chain::{
 };
 use serde_json::json;
 
-/// A block and its result.
+/// A test block with its execution result.
 pub(crate) struct Made {
     pub(crate) block: Block,
     pub(crate) result: BlockResult,
@@ -41,7 +41,7 @@ fn made(height: u64, parent: BlockHash, parent_result: ResultHash, transactions:
     Made { block: Block { header, transactions: List::new(transactions).unwrap() }, result }
 }
 
-/// Heights 1 to 3, of epoch 3. The second has transactions.
+/// Returns the blocks at heights 1 to 3, all in epoch 3. The second has transactions.
 pub(crate) fn chain() -> [Made; 3] {
     let start = BlockResult {
         state_root: StateRoot([0; 32]),

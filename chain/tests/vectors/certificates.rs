@@ -1,4 +1,4 @@
-//! Validator sets, cards, changes of seats, votes, certificates.
+//! Golden vectors of validator sets, validator descriptors, validator set changes, votes and certificates.
 
 use crate::blocks::{Made, chain};
 use crate::{CHAIN, OTHER_CHAIN, bytes, file, key};
@@ -189,7 +189,8 @@ fn cards() -> Vec<Value> {
     vec![shown("a card", &card), shown("another address", &moved), shown("a key that did not sign", &swapped)]
 }
 
-/// Changes of a seat, by whom they are signed, and whether a block of that time may hold them.
+/// Returns vectors of validator set changes, with their signers and whether a block at the given
+/// time may contain them.
 fn seat_changes() -> Vec<Value> {
     let (at, present) = (TimestampMs(1_700_000_000_000), validator_set(4));
     let shown = |name: &str, leaves: Option<u16>, joins: Option<(u16, u16)>| {

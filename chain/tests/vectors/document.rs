@@ -1,4 +1,4 @@
-//! The table of domain tags in `docs/reference/formats.md` is that of the code.
+//! Checks that the table of domain tags in `docs/reference/formats.md` matches the code.
 
 use quorate_chain::crypto::Domain;
 

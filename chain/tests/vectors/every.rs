@@ -1,8 +1,8 @@
-//! One value of every kind of an enum.
+//! A macro that lists one value of every variant of an enum.
 
-/// Makes a function with one value of every variant. A variant without a value does not compile.
-/// The variants after `since_version_3` have their golden bytes in `chain/evm/tests/contracts/encoding.rs` and
-/// `chain/tests/private_rules/encoding.rs`.
+/// Defines a function that returns one value of every variant. A variant without a value does not
+/// compile. The variants after `since_version_3` have their golden bytes in
+/// `chain/evm/tests/contracts/encoding.rs` and `chain/tests/private_rules/encoding.rs`.
 macro_rules! every {
     ($(#[$doc:meta])* $name:ident: $enum:ident { $($variant:ident $fields:tt)* } $(since_version_3 $($later:ident)*)?) => {
         $(#[$doc])*

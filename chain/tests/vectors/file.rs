@@ -1,12 +1,12 @@
-//! The files: compared with what was made, or written.
+//! Compares generated vectors with the golden files, or rewrites those files.
 
 use serde_json::Value;
 use std::path::Path;
 
-/// Compares with the file of this name, or writes it when `QUORATE_WRITE_VECTORS` is set.
+/// Compares `made` with the golden file of this name, or writes the file if `QUORATE_WRITE_VECTORS` is set.
 ///
 /// # Panics
-/// When the file is another: names the first place that differs.
+/// Panics if the file differs, and names the first difference.
 pub(crate) fn check(name: &str, made: &Value) {
     let path =
         Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/vectors").join(name).with_extension("json");

@@ -1,17 +1,17 @@
-//! Domain tags, keys, signatures.
+//! Golden vectors of domain tags, keys and signatures.
 
 use crate::{CHAIN, file, key};
 use quorate_chain::crypto::{Domain, SignedMessage, check_registrable, signed_bytes, strict, verify_zip215};
 use quorate_chain::{PublicKey, Signature};
 use serde_json::{Value, json};
 
-/// The order of the group of signatures' scalars, little-endian.
+/// The order of the Ed25519 base point, in little-endian bytes.
 const ORDER: [u8; 32] = [
     0xed, 0xd3, 0xf5, 0x5c, 0x1a, 0x63, 0x12, 0x58, 0xd6, 0x9c, 0xf7, 0xa2, 0xde, 0xf9, 0xde, 0x14, 0, 0, 0,
     0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0x10,
 ];
 
-/// The neutral point: of small order, so that anyone can sign for it.
+/// Returns the curve's identity point as a key. It has small order, so anyone can sign for it.
 fn neutral() -> PublicKey {
     let mut point = [0; 32];
     point[0] = 1;

@@ -1,4 +1,4 @@
-//! Proofs of entries and absences in the state, and of elements of lists.
+//! Golden vectors of Merkle proofs for state entries, absent entries and list elements.
 
 use crate::state::{entries, pairs, tree};
 use crate::{account, bytes, file};
@@ -10,7 +10,7 @@ use quorate_chain::state::{StateKey, value_hash};
 use quorate_chain::{AccountId, StateRoot};
 use serde_json::{Value, json};
 
-/// A store that has the state.
+/// An in-memory store that holds the pairs of the test state.
 struct Stored(Vec<Pair>);
 
 impl LeafSource for Stored {
@@ -19,7 +19,7 @@ impl LeafSource for Stored {
     }
 }
 
-/// What [`Proof`] encodes.
+/// The structure of an encoded [`Proof`]: the sibling digests of each level, and the leaf's pairs.
 type Shape = (Vec<[[u8; 32]; 4]>, Vec<([u8; 32], [u8; 32])>);
 
 fn shown(name: &str, root: &[u8; 32], key: &StateKey, proof: &Proof) -> Value {
@@ -73,7 +73,7 @@ fn state_proofs() -> Value {
     json!({ "root": StateRoot(root), "proofs": proofs, "empty": empty() })
 }
 
-/// Of the state without entries.
+/// Returns the vector for a proof of absence in an empty state.
 fn empty() -> Value {
     let key = StateKey::Account(AccountId([1; 32]));
     let proof = Tree::EMPTY.prove(&Stored(Vec::new()), &key.hash()).unwrap();

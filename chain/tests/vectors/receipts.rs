@@ -1,4 +1,4 @@
-//! Events, errors, receipts.
+//! Golden vectors of events, execution errors and receipts.
 
 use crate::every::every;
 use crate::transactions::{euro, everything, organisation, transfer};
@@ -11,7 +11,7 @@ use quorate_chain::{Amount, AssetId, Digest, TransactionId};
 use serde_json::{Value, json};
 
 every! {
-    /// Every error.
+    /// Returns every execution error.
     errors: ExecutionError {
         InsufficientBalance {} ZeroAmount {} BalanceOverflow {} NotDataOwner {} UnknownReceiver {}
         Unauthorised {} NotPermitted {} UnknownAccount {} AccountExists {} AccountClosed {}
@@ -25,7 +25,7 @@ every! {
 }
 
 every! {
-    /// An event of every kind.
+    /// Returns an event of every kind.
     events: Event {
         OrganisationRegistered { organisation: organisation(4) }
         OrganisationStatusSet { organisation: organisation(4), status: AccountStatus::Active }
@@ -56,14 +56,14 @@ every! {
 }
 
 every! {
-    /// Both ends of a transaction.
+    /// Returns both receipt statuses, success and failure.
     statuses: ReceiptStatus {
         Success {}
         Failed { instruction: 63, error: ExecutionError::StateQuota }
     }
 }
 
-/// One for each end, and one of a transfer.
+/// Returns one receipt for each status, and one for a transfer.
 pub(crate) fn receipts() -> Vec<Receipt> {
     let receipt = |transaction: TransactionId, status, events| Receipt {
         transaction,

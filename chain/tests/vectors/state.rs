@@ -1,4 +1,4 @@
-//! Entries of the state, and roots.
+//! Golden vectors of state entries and state roots.
 
 use crate::every::every;
 use crate::transactions::{euro, organisation};
@@ -16,7 +16,7 @@ use quorate_chain::{Amount, Digest, Epoch, Height, Nonce, StateRoot, TimestampMs
 use serde_json::{Value, json};
 
 every! {
-    /// A key of every kind, in the order of [`values`].
+    /// Returns a state key of every kind, in the order of [`values`].
     keys: StateKey {
         Parameters {}
         Validators {}
@@ -66,7 +66,7 @@ fn asset() -> Asset {
 }
 
 every! {
-    /// A value of every kind.
+    /// Returns a state value of every kind.
     values: StateValue {
         Parameters { 0: Parameters::default() }
         Validators { 0: Epoch(3), 1: validator_set(4) }
@@ -112,12 +112,13 @@ every! {
     since_version_3 Contracts DebitsByOthers Contract Code Slot Link RecentBlock Vaults Collection CollectionHead PrivateRecord
 }
 
-/// Of a data entry whose value is apart.
+/// Returns the key of the test data entry whose value is stored separately.
 fn long_key() -> Bytes<128> {
     Bytes::new(b"long".to_vec()).unwrap()
 }
 
-/// An entry of every kind, and accounts with little in them: enough for two levels of inner nodes.
+/// Returns a state entry of every kind, plus enough small accounts to give the tree two levels of
+/// inner nodes.
 pub(crate) fn entries() -> Vec<(StateKey, StateValue)> {
     let many = (0..900u64).map(|number| {
         let id = quorate_chain::AccountId(*blake3::hash(&number.to_le_bytes()).as_bytes());
@@ -128,12 +129,12 @@ pub(crate) fn entries() -> Vec<(StateKey, StateValue)> {
     keys.zip(values()).chain(many).collect()
 }
 
-/// The tree over these entries.
+/// Builds the Merkle tree of these state entries.
 pub(crate) fn tree(entries: &[(StateKey, StateValue)]) -> Tree {
     Tree::build(pairs(entries)).unwrap()
 }
 
-/// What the tree's leaves hold, ascending.
+/// Returns the key hash and value hash of each entry, in ascending order.
 pub(crate) fn pairs(entries: &[(StateKey, StateValue)]) -> Vec<Pair> {
     let mut pairs: Vec<_> = entries.iter().map(|(key, value)| (key.hash(), value_hash(key, value))).collect();
     pairs.sort_unstable();
@@ -248,7 +249,7 @@ fn entries_and_roots() {
     let entries = entries();
     let kinds: Vec<_> = entries[..values().len()].iter().map(shown).collect();
     let all: Vec<_> = entries.iter().map(|(key, value)| json!([bytes(key), bytes(value)])).collect();
-    // Nothing, a leaf, the largest leaf, the smallest inner node, inner nodes below inner nodes.
+    // An empty tree, leaves, the largest leaf, the smallest inner node, and nested inner nodes.
     let roots: Vec<_> = [0, 1, 2, 32, 33, 300, entries.len()]
         .map(|count| json!({ "entries": count, "root": StateRoot(tree(&entries[..count]).root()) }))
         .to_vec();

@@ -1,7 +1,8 @@
-//! What a node stores: the chain's journal, the store made from it, an archive of it.
+//! Golden vectors of a node's stored data: the chain's journal, the state store built from it, and
+//! an archive.
 //!
-//! Six blocks on a simulated disk, so that the journal's identity is always the same; the store is sled's, read
-//! without the ledger.
+//! The six blocks are written to a simulated disk, so that the journal's identity is always the
+//! same. The store is a sled database, which the test reads directly.
 
 use crate::transactions::organisation;
 use crate::{CHAIN, account, bytes, file, key};
@@ -21,13 +22,14 @@ use std::path::Path;
 use std::sync::Arc;
 
 const FOLDER: &str = "/journal";
-/// Two blocks fill one.
+/// The size of a journal segment, in bytes. Two test blocks fill one.
 const SEGMENT_BYTES: u64 = 8 * 1024;
-/// More than fit into one leaf of the tree, with all that blocks add.
+/// The number of genesis accounts. With the entries that the blocks add, they exceed one leaf of
+/// the Merkle tree.
 const ACCOUNTS: u8 = 40;
-/// The height of the block that changes the validators, and has nothing else.
+/// The height of the block that contains only a validator set change.
 const EPOCH_END: Height = Height(5);
-/// Tables whose rows are written down.
+/// The tables of the state store whose rows the vectors record.
 const TABLES: [&str; 4] = ["state", "holdings", "blocks", "epochs"];
 
 fn genesis() -> GenesisState {
@@ -59,7 +61,7 @@ fn signed(by: u8, nonce: u64, steps: Vec<Step>, others: &[u8]) -> Transaction {
     Transaction::sign(body, CHAIN, &keys.iter().collect::<Vec<_>>()).unwrap()
 }
 
-/// The transactions of each block.
+/// Returns the transactions of each test block.
 fn blocks() -> [Vec<Transaction>; 5] {
     let symbol = Text::new("EUR").unwrap();
     let euro = asset_id(account(1), &symbol);
@@ -79,14 +81,15 @@ fn blocks() -> [Vec<Transaction>; 5] {
         ],
         vec![signed(3, 0, vec![put.into(), anchor.into()], &[])],
         Vec::new(),
-        // One that fails: it has no more than 40.
+        // This transfer fails, because the sender holds only 40.
         vec![signed(2, 1, vec![pay(account(5), euro, 41).into()], &[])],
-        // Two act; then account 2 holds nothing more.
+        // The first transaction has two actors. After the second, account 2 holds nothing.
         vec![signed(1, 1, both, &[2]), signed(2, 2, vec![pay(account(6), euro, 30).into()], &[])],
     ]
 }
 
-/// A ledger with the blocks, one body more that waits, and everything in the store.
+/// Returns a ledger with the test blocks committed and written to the store, and one more block
+/// that is stored but uncommitted.
 fn made(disk: &MemDisk, folder: &Path) -> Opened {
     let options = LedgerOptions {
         background: false,
@@ -113,7 +116,7 @@ fn made(disk: &MemDisk, folder: &Path) -> Opened {
     opened
 }
 
-/// A file without the zeros at its end.
+/// Returns the journal's segment files, without their trailing zeros.
 fn segments(disk: &MemDisk) -> Vec<Value> {
     let mut names = disk.list(Path::new(FOLDER)).unwrap();
     names.retain(|name| name.ends_with(".journal"));
@@ -136,7 +139,7 @@ fn archive(blocks: &[Arc<CommittedBlock>]) -> Vec<u8> {
     writer.end().unwrap()
 }
 
-/// Rows as sled has them: each value with its checksum.
+/// Returns a table's rows as sled stores them, each value with its checksum.
 fn rows(database: &sled::Db, table: &str) -> Vec<Value> {
     let rows = database.open_tree(table).unwrap().iter().map(Result::unwrap);
     rows.map(|(key, value)| json!([hex::encode(key), hex::encode(value)])).collect()

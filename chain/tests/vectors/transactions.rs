@@ -1,4 +1,4 @@
-//! Instructions and transactions.
+//! Golden vectors of instructions and transactions.
 
 use crate::every::every;
 use crate::{CHAIN, OTHER_CHAIN, account, bytes, file, key};
@@ -16,12 +16,12 @@ use quorate_chain::{
 };
 use serde_json::{Value, json};
 
-/// The organisation of this number.
+/// Returns the id of the test organisation with this number.
 pub(crate) fn organisation(number: u8) -> OrganisationId {
     OrganisationId(account(number).0)
 }
 
-/// Account 1's asset.
+/// Returns the id of the asset that account 1 issues.
 pub(crate) fn euro() -> AssetId {
     asset_id(account(1), &Text::new("EUR").unwrap())
 }
@@ -33,7 +33,7 @@ fn two_keys() -> List<AccountKey, 0, 16> {
 }
 
 every! {
-    /// An instruction of every kind.
+    /// Returns an instruction of every kind.
     instructions: Instruction {
         RegisterOrganisation { organisation: organisation(4), name: Text::new("Bank Ä").unwrap() }
         SetOrganisationStatus { organisation: organisation(4), status: AccountStatus::Frozen }
@@ -86,7 +86,7 @@ every! {
     RequirePrivate SetVaults SetCollection PutPrivate ErasePrivate
 }
 
-/// Member 2 gets the keys of number 7.
+/// Returns the key rotation in which validator 2 takes the keys in `card`.
 fn renewal(card: &Card) -> SeatChange<'_> {
     SeatChange { leaves: Some(identity_key(2).public()), card: Some(card) }
 }
@@ -97,18 +97,18 @@ fn renewed() -> Approval {
 
 const TIME: TimestampMs = TimestampMs(1_700_000_000_000);
 
-/// Of what [`instructions`] sets.
+/// Returns a validator's approval of the parameter change in [`instructions`].
 fn approval(seat: u16) -> Approval {
     let parameters = Parameters { open: false, window: 4, ..Parameters::default() };
     Decision::Parameters(&parameters, 2).approve(CHAIN, ValidatorIndex(seat), TIME, &identity_key(seat))
 }
 
-/// Of the admin that it names.
+/// Returns validator 1's approval of making account 5 a chain admin.
 fn admitted() -> Approval {
     Decision::Admin(account(5)).approve(CHAIN, ValidatorIndex(1), TIME, &identity_key(1))
 }
 
-/// The asset that [`instructions`] transfers.
+/// Returns a transfer of `amount` units of the native asset to account 2.
 fn pay(amount: u128) -> Instruction {
     Instruction::Transfer {
         to: account(2),
@@ -129,12 +129,12 @@ fn body(nonce: u64, steps: Vec<Step>) -> TransactionBody {
     }
 }
 
-/// A plain transfer of account 1.
+/// Returns a transaction with a single transfer from account 1.
 pub(crate) fn transfer(nonce: u64) -> Transaction {
     Transaction::sign(body(nonce, vec![pay(5).into()]), CHAIN, &[&key(1)]).unwrap()
 }
 
-/// Every kind in one, signed with three keys, paid by another.
+/// Returns a sponsored transaction with every kind of instruction, signed with three keys.
 pub(crate) fn everything() -> Transaction {
     let mut steps: Vec<Step> = instructions().into_iter().map(Step::from).collect();
     steps.push(pay(6).by(account(3)));
@@ -169,7 +169,7 @@ fn shown(name: &str, transaction: &Transaction) -> Value {
     })
 }
 
-/// What each approval of [`instructions`] is signed over, before its time, and by which key.
+/// Returns the signed payload, without its time, and the signing key of each approval in [`instructions`].
 fn approvals() -> Vec<Value> {
     let shown = |instruction: &Instruction| {
         let (decision, approvals) = instruction.decision()?;
@@ -188,7 +188,7 @@ fn approvals() -> Vec<Value> {
     instructions().iter().filter_map(shown).flatten().collect()
 }
 
-/// Bytes that are no transaction of this chain.
+/// Returns byte strings that are not valid transactions on this chain.
 fn refused() -> Vec<Value> {
     let good = transfer(7).bytes().to_vec();
     let changed = |change: fn(&mut Vec<u8>)| {
@@ -200,7 +200,7 @@ fn refused() -> Vec<Value> {
         let body = body(7, vec![pay(5).into()]);
         Transaction::sign(body, chain, &[key]).unwrap().bytes().to_vec()
     };
-    // One byte of presence before the key that is left out, and another signature behind.
+    // Add a second witness by the same key, whose first byte marks that the key is omitted.
     let twice = changed(|bytes| {
         let witness = bytes.split_off(bytes.len() - 65);
         let count = bytes.len() - 4;

@@ -1,4 +1,4 @@
-//! A chain whose one account owns large data entries from the start.
+//! A test chain whose only account owns large data entries from genesis.
 
 use quorate_chain::codec::Bytes;
 use quorate_chain::crypto::SecretKey;
@@ -11,7 +11,7 @@ use quorate_chain::validator::fixture::validator_set;
 use quorate_chain::{AccountId, ChainId, Height, Nonce, TimestampMs};
 
 pub(crate) const CHAIN: ChainId = ChainId([7; 32]);
-/// Entries that a transaction gives away.
+/// The number of data entries that one transaction transfers.
 pub(crate) const GIVEN: u16 = 64;
 
 pub(crate) fn key() -> SecretKey {
@@ -26,7 +26,7 @@ fn name(number: u16) -> Bytes<128> {
     Bytes::new(number.to_le_bytes().to_vec()).unwrap()
 }
 
-/// With so many entries of 16 KiB.
+/// Returns a genesis state with this number of data entries of 16 KiB each.
 pub(crate) fn genesis(entries: u16) -> GenesisState {
     let value = Bytes::<DATA_VALUE_BYTES_MAX>::new(vec![7; DATA_VALUE_BYTES_MAX]).unwrap();
     let entry = DataEntry { owner: owner(), payer: owner(), value, height: Height(0) };
@@ -36,7 +36,8 @@ pub(crate) fn genesis(entries: u16) -> GenesisState {
     GenesisState::new(CHAIN, TimestampMs(1), validator_set(4), Parameters::default(), all)
 }
 
-/// Transactions that give all entries to their owner: 5 KB each, which change a megabyte.
+/// Returns transactions that transfer every entry to its current owner. Each has 5 KB and rewrites
+/// a megabyte of state.
 pub(crate) fn give_all(entries: u16, mut nonce: u64) -> Vec<Transaction> {
     let numbers: Vec<u16> = (0..entries).collect();
     let give =

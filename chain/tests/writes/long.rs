@@ -1,4 +1,4 @@
-//! Commits whose changes are too long for one record of the journal.
+//! Tests of commits whose state changes are too large for one journal record.
 
 use crate::chain::{GIVEN, genesis, give_all, owner};
 use quorate_chain::ledger::fixture::{commit, next_block};
@@ -12,7 +12,7 @@ use std::ops::ControlFlow;
 use std::path::Path;
 use std::sync::Arc;
 
-/// A record holds fifteen entries, a segment some records.
+/// Small journal limits, with which a record holds fifteen data entries and a segment holds a few records.
 const SEGMENTS: Options = Options { segment_bytes: 1024 * 1024, record_bytes_max: 256 * 1024 };
 const ENTRIES: u16 = GIVEN;
 
@@ -29,7 +29,7 @@ fn open(disk: &MemDisk, store: &MemoryStore) -> Result<Opened, LedgerError> {
     )
 }
 
-/// Commits a block that gives away all entries.
+/// Commits a block that transfers all data entries.
 fn give(opened: &mut Opened, nonce: u64) -> Result<(), LedgerError> {
     let block = next_block(&opened.ledger, give_all(ENTRIES, nonce));
     commit(&mut opened.ledger, &block, &[0, 1, 2]).map(drop)
@@ -39,7 +39,7 @@ fn go_on(_: Stage, _: u64, _: u64) -> ControlFlow<()> {
     ControlFlow::Continue(())
 }
 
-/// Height, root, and the owner's account, which must be there.
+/// Returns the ledger's height, its state root and the nonce of the entries' owner.
 fn summary(opened: &Opened) -> (Height, StateRoot, u64) {
     let state: StateAt = opened.reader.latest().unwrap();
     let nonce = state.account(owner()).unwrap().unwrap().account.nonce.0;
@@ -85,7 +85,7 @@ fn a_power_loss_at_any_operation_leaves_the_block_committed_or_not() {
         assert!(height == Height(1) || !committed, "cut after {cut}");
         assert_eq!((height.0, root != before), (nonce, nonce == 1), "all of it or nothing: cut after {cut}");
         outcomes[height.0 as usize] += 1;
-        // What was left of it is in nobody's way.
+        // The remains of an interrupted commit do not affect the next one.
         give(&mut again, nonce).unwrap();
         let whole = summary(&again);
         drop(again);
@@ -101,7 +101,7 @@ fn a_power_loss_at_any_operation_leaves_the_block_committed_or_not() {
 fn a_full_disk_leaves_the_block_to_be_committed_when_there_is_room() {
     let (disk, store) = (MemDisk::new(3), MemoryStore::default());
     let mut opened = open(&disk, &store).unwrap();
-    // It takes two segments.
+    // The commit needs two segments.
     disk.set_capacity(SEGMENTS.segment_bytes);
     for _ in 0..2 {
         let Err(LedgerError::Journal(error)) = give(&mut opened, 0) else { panic!("there was room") };
@@ -144,7 +144,7 @@ fn every_tool_reads_them() {
     assert_eq!((done.committed, summary(&imported)), (2, whole));
 }
 
-/// Of a long commit the survey tells what is missing.
+/// Verifying the ledger reports damage in the state changes of a commit that spans several records.
 #[test]
 fn changes_that_are_damaged_are_found() {
     let folder = tempfile::tempdir().unwrap();

@@ -1,5 +1,5 @@
-//! Blocks that change far more than their own bytes: that they can be committed, and read again by everything that
-//! reads a journal.
+//! Tests that blocks which change far more state than their own size can be committed, and read
+//! back by every reader of the journal.
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
 
