@@ -30,44 +30,44 @@ pub(crate) fn write_new(path: &Path, mode: u32, bytes: &[u8]) -> Result<(), Gene
             }
         })?;
     file.write_all(bytes).and_then(|()| file.sync_all()).map_err(GenesisError::file("write", path))?;
-    path.parent().map_or(Ok(()), sync_folder)
+    path.parent().map_or(Ok(()), sync_directory)
 }
 
 /// Creates a directory and its missing parents, and syncs each new entry in its parent.
-pub(crate) fn make_folder(path: &Path, mode: u32) -> Result<(), GenesisError> {
+pub(crate) fn create_directory(path: &Path, mode: u32) -> Result<(), GenesisError> {
     if path.as_os_str().is_empty() || path.is_dir() {
         return Ok(());
     }
     if let Some(parent) = path.parent() {
-        make_folder(parent, 0o755)?;
+        create_directory(parent, 0o755)?;
     }
     match DirBuilder::new().mode(mode).create(path) {
         Err(error) if error.kind() != ErrorKind::AlreadyExists => {
             Err(GenesisError::file("create the directory", path)(error))
         }
-        _ => path.parent().map_or(Ok(()), sync_folder),
+        _ => path.parent().map_or(Ok(()), sync_directory),
     }
 }
 
 /// Durably renames a file within its directory.
 pub(crate) fn rename(from: &Path, to: &Path) -> Result<(), GenesisError> {
     std::fs::rename(from, to).map_err(GenesisError::file("rename", from))?;
-    to.parent().map_or(Ok(()), sync_folder)
+    to.parent().map_or(Ok(()), sync_directory)
 }
 
 /// Removes a directory and its content. Does nothing if it does not exist.
-pub(crate) fn remove_folder(path: &Path) -> Result<(), GenesisError> {
+pub(crate) fn remove_directory(path: &Path) -> Result<(), GenesisError> {
     match std::fs::remove_dir_all(path) {
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
         Err(error) => Err(GenesisError::file("remove the directory", path)(error)),
-        Ok(()) => path.parent().map_or(Ok(()), sync_folder),
+        Ok(()) => path.parent().map_or(Ok(()), sync_directory),
     }
 }
 
-pub(crate) fn sync_folder(path: &Path) -> Result<(), GenesisError> {
+pub(crate) fn sync_directory(path: &Path) -> Result<(), GenesisError> {
     let path = if path.as_os_str().is_empty() { Path::new(".") } else { path };
     File::open(path)
-        .and_then(|folder| folder.sync_all())
+        .and_then(|directory| directory.sync_all())
         .map_err(GenesisError::file("sync the directory", path))
 }
 

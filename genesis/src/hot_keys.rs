@@ -132,7 +132,7 @@ impl HotKeys {
     /// Returns the directory of the consensus key's vote log.
     #[must_use]
     pub fn record(&self) -> PathBuf {
-        vote_record::folder(&self.home, self.id)
+        vote_record::directory(&self.home, self.id)
     }
 
     /// Returns the owner that the vote log's journal files must name in their headers.
@@ -202,7 +202,7 @@ fn finish_erasing(home: &Path, id: Option<VoteRecordId>) -> Result<(), GenesisEr
     }
     SecretFile::erase(&network.with_extension(ERASED))?;
     overwritten?;
-    files::remove_folder(&vote_record::folder(home, id))?;
+    files::remove_directory(&vote_record::directory(home, id))?;
     SecretFile::erase(&consensus)
 }
 
@@ -226,15 +226,15 @@ fn path(home: &Path, kind: KeyKind, id: Option<VoteRecordId>) -> PathBuf {
 /// Lists the ids of the key files of one kind that have the extension `ending`. `None` stands for the node's
 /// first key.
 fn ids(home: &Path, kind: KeyKind, ending: &str) -> Result<Vec<Option<VoteRecordId>>, GenesisError> {
-    let folder = home.join("keys");
-    let entries = match std::fs::read_dir(&folder) {
+    let directory = home.join("keys");
+    let entries = match std::fs::read_dir(&directory) {
         Ok(entries) => entries,
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
-        Err(error) => return Err(GenesisError::file("list", &folder)(error)),
+        Err(error) => return Err(GenesisError::file("list", &directory)(error)),
     };
     let mut ids = Vec::new();
     for entry in entries {
-        let name = entry.map_err(GenesisError::file("list", &folder))?.file_name();
+        let name = entry.map_err(GenesisError::file("list", &directory))?.file_name();
         let rest = name
             .to_str()
             .and_then(|name| name.strip_prefix(&kind.to_string())?.strip_suffix(ending)?.strip_suffix('.'));

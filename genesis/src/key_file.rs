@@ -89,8 +89,8 @@ impl KeyFile {
     /// # Errors
     /// Fails if the file already exists or cannot be written.
     pub fn write_new(&self, path: &Path) -> Result<(), GenesisError> {
-        if let Some(folder) = path.parent() {
-            files::make_folder(folder, 0o700)?;
+        if let Some(directory) = path.parent() {
+            files::create_directory(directory, 0o700)?;
         }
         let form = Form {
             kind: self.kind,

@@ -24,33 +24,33 @@ use std::sync::Arc;
 const RECORD_BYTES_MAX: usize = 64;
 
 /// Returns the directory of a vote log. The name of a node's first vote log has no id.
-pub(crate) fn folder(home: &Path, id: Option<VoteRecordId>) -> PathBuf {
+pub(crate) fn directory(home: &Path, id: Option<VoteRecordId>) -> PathBuf {
     let name = id.map_or_else(|| "votes".to_owned(), |id| format!("votes-{id}"));
     home.join("data").join("journal").join(name)
 }
 
-fn mark(folder: &Path) -> PathBuf {
-    folder.join("RECORD")
+fn mark(directory: &Path) -> PathBuf {
+    directory.join("RECORD")
 }
 
 /// Returns the path of the `RECORD` marker file of a node's first vote log.
 #[must_use]
 pub fn path(home: &Path) -> PathBuf {
-    mark(&folder(home, None))
+    mark(&directory(home, None))
 }
 
 /// Durably creates the empty vote log of a new consensus key, and its marker file. Fails if the directory
 /// holds the votes of an earlier key.
-pub(crate) fn create(folder: &Path, id: VoteRecordId) -> Result<(), GenesisError> {
-    files::make_folder(folder, 0o755)?;
-    match Journal::open(Arc::new(FsDisk), folder, Owner::Votes(id.bytes()), Options::votes()) {
+pub(crate) fn create(directory: &Path, id: VoteRecordId) -> Result<(), GenesisError> {
+    files::create_directory(directory, 0o755)?;
+    match Journal::open(Arc::new(FsDisk), directory, Owner::Votes(id.bytes()), Options::votes()) {
         Ok((_journal, found)) if found.records == 0 => {}
         Ok(_) | Err(quorate_journal::Error::Foreign { .. }) => {
-            return Err(GenesisError::Key(KeyFileError::VoteRecordOther { path: folder.to_owned() }));
+            return Err(GenesisError::Key(KeyFileError::VoteRecordOther { path: directory.to_owned() }));
         }
         Err(error) => return Err(KeyFileError::from(error).into()),
     }
-    files::write_new(&mark(folder), 0o644, format!("{id}\n").as_bytes())
+    files::write_new(&mark(directory), 0o644, format!("{id}\n").as_bytes())
 }
 
 /// Checks that the first consensus key in `home` has its vote log, without which it must not vote.
@@ -58,23 +58,23 @@ pub(crate) fn create(folder: &Path, id: VoteRecordId) -> Result<(), GenesisError
 /// # Errors
 /// Fails if the vote log is missing, belongs to another key or cannot be read.
 pub fn check(home: &Path, key: &KeyFile) -> Result<(), GenesisError> {
-    check_in(&folder(home, None), key)
+    check_in(&directory(home, None), key)
 }
 
-/// Checks that `folder` holds the vote log of `key`.
-pub(crate) fn check_in(folder: &Path, key: &KeyFile) -> Result<(), GenesisError> {
-    let path = mark(folder);
-    match read(folder)? {
+/// Checks that `directory` holds the vote log of `key`.
+pub(crate) fn check_in(directory: &Path, key: &KeyFile) -> Result<(), GenesisError> {
+    let path = mark(directory);
+    match read(directory)? {
         None => return Err(GenesisError::Key(KeyFileError::VoteRecordMissing { path })),
         found if found != key.vote_record() => {
             return Err(GenesisError::Key(KeyFileError::VoteRecordOther { path }));
         }
         Some(_) => {}
     }
-    if has_journal(folder).map_err(GenesisError::file("read the directory", folder))? {
+    if has_journal(directory).map_err(GenesisError::file("read the directory", directory))? {
         Ok(())
     } else {
-        Err(GenesisError::Key(KeyFileError::VoteRecordMissing { path: folder.join("*.journal") }))
+        Err(GenesisError::Key(KeyFileError::VoteRecordMissing { path: directory.join("*.journal") }))
     }
 }
 
@@ -84,12 +84,12 @@ pub(crate) fn check_in(folder: &Path, key: &KeyFile) -> Result<(), GenesisError>
 /// # Errors
 /// Fails if the marker file cannot be read.
 pub fn owner(home: &Path) -> Result<Owner, GenesisError> {
-    Ok(Owner::Votes(read(&folder(home, None))?.map_or([0; 16], VoteRecordId::bytes)))
+    Ok(Owner::Votes(read(&directory(home, None))?.map_or([0; 16], VoteRecordId::bytes)))
 }
 
 /// Reads the vote log id from the marker file, if that file exists.
-fn read(folder: &Path) -> Result<Option<VoteRecordId>, GenesisError> {
-    let path = mark(folder);
+fn read(directory: &Path) -> Result<Option<VoteRecordId>, GenesisError> {
+    let path = mark(directory);
     let file = match File::open(&path) {
         Ok(file) => file,
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
@@ -104,8 +104,8 @@ fn read(folder: &Path) -> Result<Option<VoteRecordId>, GenesisError> {
 /// Returns whether the directory has a journal segment with a header. An intact vote log always has one,
 /// because the last segment is never pruned, and its predecessor is removed only once the last is durable.
 /// The journal itself checks the content.
-fn has_journal(folder: &Path) -> std::io::Result<bool> {
-    for entry in std::fs::read_dir(folder)? {
+fn has_journal(directory: &Path) -> std::io::Result<bool> {
+    for entry in std::fs::read_dir(directory)? {
         let path = entry?.path();
         if path.extension().is_some_and(|extension| extension == "journal") {
             let mut header = Vec::new();
@@ -132,7 +132,7 @@ mod tests {
             check(home.path(), &key),
             Err(GenesisError::Key(KeyFileError::VoteRecordMissing { .. }))
         ));
-        create(&folder(home.path(), None), id).unwrap();
+        create(&directory(home.path(), None), id).unwrap();
         assert!(check(home.path(), &key).is_ok());
         let other = KeyFile::generate(KeyKind::Consensus);
         assert!(matches!(
@@ -144,7 +144,7 @@ mod tests {
             check(home.path(), &account),
             Err(GenesisError::Key(KeyFileError::VoteRecordOther { .. }))
         ));
-        assert!(create(&folder(home.path(), None), id).is_err(), "never overwritten");
+        assert!(create(&directory(home.path(), None), id).is_err(), "never overwritten");
         std::fs::write(path(home.path()), "").unwrap();
         assert!(matches!(
             check(home.path(), &key),
@@ -154,15 +154,15 @@ mod tests {
 
     fn written() -> (tempfile::TempDir, KeyFile, PathBuf) {
         let (home, key) = (tempfile::tempdir().unwrap(), KeyFile::generate(KeyKind::Consensus));
-        create(&folder(home.path(), None), key.vote_record().unwrap()).unwrap();
-        let segment = folder(home.path(), None).join("0000000001.journal");
+        create(&directory(home.path(), None), key.vote_record().unwrap()).unwrap();
+        let segment = directory(home.path(), None).join("0000000001.journal");
         (home, key, segment)
     }
 
     fn vote(home: &Path) {
         let owner = owner(home).unwrap();
         let (mut journal, _) =
-            Journal::open(Arc::new(FsDisk), &folder(home, None), owner, Options::votes()).unwrap();
+            Journal::open(Arc::new(FsDisk), &directory(home, None), owner, Options::votes()).unwrap();
         journal.append(1, b"a vote").unwrap();
         journal.sync().unwrap();
     }
@@ -175,7 +175,7 @@ mod tests {
         let bytes = std::fs::read(&segment).unwrap();
         let lost = |key: &KeyFile| {
             matches!(check(home.path(), key), Err(GenesisError::Key(KeyFileError::VoteRecordMissing { path }))
-                if path.starts_with(folder(home.path(), None)))
+                if path.starts_with(directory(home.path(), None)))
         };
         // The journal would treat the last two cases as an interrupted creation, and would start empty.
         for content in [None, Some(vec![]), Some(vec![0; bytes.len()])] {
@@ -196,7 +196,7 @@ mod tests {
         std::fs::remove_file(path(home.path())).unwrap();
         let id = VoteRecordId::generate();
         assert!(matches!(
-            create(&folder(home.path(), None), id),
+            create(&directory(home.path(), None), id),
             Err(GenesisError::Key(KeyFileError::VoteRecordOther { .. }))
         ));
         assert!(!path(home.path()).exists());
