@@ -28,7 +28,7 @@ pub(super) const READABLE_BEFORE: u16 = 2;
 const FILE_BYTES: u64 = 128;
 
 /// Returns the directory of the block journal within a data directory.
-pub(super) fn journal_folder(data: &Path) -> PathBuf {
+pub(super) fn journal_directory(data: &Path) -> PathBuf {
     data.join("journal/chain")
 }
 
@@ -97,9 +97,9 @@ fn write(data: &Path, chain: ChainId, format: u32) -> Result<(), LedgerError> {
 /// A handle that raises a data directory's format version on demand. It does nothing for a ledger without a
 /// directory.
 #[derive(Debug, Default)]
-pub(super) struct FolderFormat(Option<(PathBuf, ChainId, Mutex<u32>)>);
+pub(super) struct DirectoryFormat(Option<(PathBuf, ChainId, Mutex<u32>)>);
 
-impl FolderFormat {
+impl DirectoryFormat {
     /// Reads the format version of a data directory, which must belong to this chain (see [`is_of`]).
     pub(super) fn of(data: &Path, chain: ChainId) -> Result<Self, LedgerError> {
         let format = format_of(data, chain)?;

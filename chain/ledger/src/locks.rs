@@ -17,9 +17,9 @@ pub(super) enum Rank {
     /// The scrub's position. It is held while the scrub reads a Merkle tree leaf or a block.
     Walk,
     /// The right to write into the state store. It is held while one slice of a batch is written.
-    Pen,
+    WriteState,
     /// The right to write state entries into sled, and to fold them into pages.
-    Hand,
+    StateWriter,
     /// The state's pages in sled. It is held while entries are read, or while one page is written.
     Pages,
     /// A store's internal lock. It comes before `Commits`, so that the holder of that lock, which all readers
@@ -38,7 +38,7 @@ pub(super) enum Rank {
     /// The cache of recent blocks.
     Blocks,
     /// The list of state snapshots, or their reported status.
-    Bases,
+    Snapshots,
     /// The data directory's format version. It is held while the version is written.
     Format,
     /// The positions of consumers in memory.
@@ -184,14 +184,14 @@ mod tests {
     #[test]
     #[cfg(debug_assertions)]
     fn a_lock_out_of_order_is_refused_and_both_are_named() {
-        let (pen, commits) = (Mutex::new(Rank::Pen, ()), Mutex::new(Rank::Commits, ()));
+        let (write_state, commits) = (Mutex::new(Rank::WriteState, ()), Mutex::new(Rank::Commits, ()));
         let tip = RwLock::new(Rank::Tip, ());
         let names = |refused: Option<String>, taken: &str, held: &str| {
             let refused = refused.unwrap();
             assert!(refused.contains(taken) && refused.contains(held), "{refused}");
         };
         let held = commits.lock();
-        names(refusal(|| pen.lock()), "Pen", "Commits");
+        names(refusal(|| write_state.lock()), "WriteState", "Commits");
         names(refusal(|| commits.lock()), "Commits", "Commits");
         assert_eq!(refusal(|| tip.write()), None);
         let shown = tip.read();
@@ -200,20 +200,20 @@ mod tests {
         drop(held);
         names(refusal(|| commits.lock()), "Commits", "Tip");
         drop(shown);
-        assert_eq!(refusal(|| (pen.lock(), commits.lock(), tip.read())), None);
+        assert_eq!(refusal(|| (write_state.lock(), commits.lock(), tip.read())), None);
     }
 
     #[test]
     #[cfg(debug_assertions)]
     fn who_waits_holds_nothing_else() {
-        let (pen, commits) = (Mutex::new(Rank::Pen, 0), Mutex::new(Rank::Commits, 1));
+        let (write_state, commits) = (Mutex::new(Rank::WriteState, 0), Mutex::new(Rank::Commits, 1));
         let (never, shortly) = (Condvar::new(), Duration::from_millis(1));
-        let held = pen.lock();
+        let held = write_state.lock();
         let refused = refusal(|| commits.lock().wait_timeout(&never, shortly)).unwrap();
-        assert!(refused.contains("Pen") && refused.contains("Commits"), "{refused}");
+        assert!(refused.contains("WriteState") && refused.contains("Commits"), "{refused}");
         drop(held);
         let (again, is_over) = commits.lock().wait_timeout(&never, shortly);
         assert_eq!((*again, is_over), (1, true));
-        assert!(refusal(|| pen.lock()).is_some(), "it holds the lock again");
+        assert!(refusal(|| write_state.lock()).is_some(), "it holds the lock again");
     }
 }

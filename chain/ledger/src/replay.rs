@@ -54,7 +54,7 @@ pub(super) type Watch<'a> = &'a mut dyn FnMut(Height) -> ControlFlow<()>;
 
 /// The sources from which a state store is derived: genesis, the state snapshots and the journal.
 #[derive(Clone, Copy)]
-pub(super) struct Truth<'a> {
+pub(super) struct Sources<'a> {
     pub(super) genesis: &'a GenesisState,
     pub(super) shelf: &'a Shelf,
     pub(super) journal: &'a Journal,
@@ -80,17 +80,17 @@ pub(super) fn damaged(height: Height, what: &str) -> LedgerError {
 
 /// Brings the store to the journal's last commit.
 pub(super) fn catch_up(
-    truth: Truth<'_>,
+    sources: Sources<'_>,
     store: &dyn Store,
     level: IndexLevel,
     watch: Watch<'_>,
 ) -> Result<Replayed, LedgerError> {
-    let journal = truth.journal;
+    let journal = sources.journal;
     let applied = match store.applied() {
         Some(applied) => applied,
-        None => begin::begin(truth, store, level, watch)?,
+        None => begin::begin(sources, store, level, watch)?,
     };
-    if truth.shelf.is_pruned() && applied.scan_from < journal.first() {
+    if sources.shelf.is_pruned() && applied.scan_from < journal.first() {
         return Err(damaged(applied.height, "the state store needs blocks that have been pruned"));
     }
     let kept = store.saved_tree().filter(|kept| kept.applied.scan_from >= journal.first());
@@ -103,7 +103,7 @@ pub(super) fn catch_up(
         store,
         watch,
         level,
-        tip: tip_at(truth, store, applied.height)?,
+        tip: tip_at(sources, store, applied.height)?,
         bodies: BTreeMap::new(),
         replayed: 0,
         batch: Batch::new(applied, Tree::EMPTY, 0),
@@ -246,7 +246,7 @@ impl Replay<'_> {
 
 /// Reconstructs the tip at a height whose changes are already in the store.
 fn tip_at(
-    Truth { genesis, shelf, journal }: Truth<'_>,
+    Sources { genesis, shelf, journal }: Sources<'_>,
     store: &dyn Store,
     height: Height,
 ) -> Result<Tip, LedgerError> {
@@ -301,7 +301,7 @@ fn write(store: &dyn Store, runs: &mut Writer, batch: &Batch) -> Result<(), Ledg
 /// Builds, from the journal's commits, the indexes that `level` keeps and the previous level `indexed` did
 /// not.
 pub(super) fn reindex(
-    Truth { shelf, journal, .. }: Truth<'_>,
+    Sources { shelf, journal, .. }: Sources<'_>,
     store: &dyn Store,
     runs: &mut Writer,
     tip: Height,

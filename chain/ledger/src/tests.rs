@@ -56,13 +56,13 @@ fn id(i: u8) -> AccountId {
 }
 
 /// Copies a directory recursively.
-pub(crate) fn copy_folder(from: &Path, to: &Path) {
+pub(crate) fn copy_directory(from: &Path, to: &Path) {
     std::fs::create_dir_all(to).unwrap();
     for entry in std::fs::read_dir(from).unwrap() {
         let path = entry.unwrap().path();
         let target = to.join(path.file_name().unwrap());
         if path.is_dir() {
-            copy_folder(&path, &target);
+            copy_directory(&path, &target);
         } else {
             std::fs::copy(&path, &target).unwrap();
         }
@@ -192,13 +192,13 @@ fn manual() -> LedgerOptions {
 }
 
 fn with(disk: &MemDisk, store: &MemoryStore, options: LedgerOptions) -> Result<Opened, LedgerError> {
-    let (disk, folder) = (Arc::new(disk.clone()), Path::new("/journal"));
-    if disk.list(folder).is_ok_and(|names| names.is_empty()) {
+    let (disk, directory) = (Arc::new(disk.clone()), Path::new("/journal"));
+    if disk.list(directory).is_ok_and(|names| names.is_empty()) {
         // Use small segments, because existing segments keep their size and opening reads a whole segment.
         let small = Options { segment_bytes: 512 * 1024, record_bytes_max: 500 * 1024 };
-        drop(Journal::open(Arc::clone(&disk) as Arc<dyn Disk>, folder, Owner::Chain(CHAIN), small)?);
+        drop(Journal::open(Arc::clone(&disk) as Arc<dyn Disk>, directory, Owner::Chain(CHAIN), small)?);
     }
-    options.open_with(disk, folder, Box::new(store.clone()), &genesis())
+    options.open_with(disk, directory, Box::new(store.clone()), &genesis())
 }
 
 /// Returns the paths of an index's files on the store's disk, including those that no checkpoint lists.
@@ -371,24 +371,24 @@ fn an_entry_and_its_absence_are_proven_under_the_certified_root() {
 
 #[test]
 fn a_folder_has_one_process_and_one_chain() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut opened = Ledger::open(folder.path(), &genesis()).unwrap();
+    let directory = tempfile::tempdir().unwrap();
+    let mut opened = Ledger::open(directory.path(), &genesis()).unwrap();
     for _ in 0..4 {
         commit_next(&mut opened.ledger).unwrap();
     }
-    assert!(matches!(Ledger::open(folder.path(), &genesis()), Err(LedgerError::Locked(_))));
+    assert!(matches!(Ledger::open(directory.path(), &genesis()), Err(LedgerError::Locked(_))));
     let first = summary(&opened);
     drop(opened);
     let other = GenesisState { chain: ChainId([8; 32]), ..genesis() };
-    assert!(matches!(Ledger::open(folder.path(), &other), Err(LedgerError::OtherChain { .. })));
-    let again = Ledger::open(folder.path(), &genesis()).unwrap();
+    assert!(matches!(Ledger::open(directory.path(), &other), Err(LedgerError::OtherChain { .. })));
+    let again = Ledger::open(directory.path(), &genesis()).unwrap();
     assert_eq!(summary(&again), first);
     drop(again);
     // A store that sled cannot open is moved aside and rebuilt.
-    std::fs::write(folder.path().join("state/sled/db"), b"garbage").unwrap();
-    std::fs::write(folder.path().join("state/sled/conf"), b"garbage").unwrap();
-    std::fs::write(folder.path().join("state/sled/snap.0000000000000000.generating"), b"half").unwrap();
-    let mended = Ledger::open(folder.path(), &genesis()).unwrap();
+    std::fs::write(directory.path().join("state/sled/db"), b"garbage").unwrap();
+    std::fs::write(directory.path().join("state/sled/conf"), b"garbage").unwrap();
+    std::fs::write(directory.path().join("state/sled/snap.0000000000000000.generating"), b"half").unwrap();
+    let mended = Ledger::open(directory.path(), &genesis()).unwrap();
     assert!(mended.report.rebuilt.is_some());
     assert_eq!(summary(&mended), first);
 }

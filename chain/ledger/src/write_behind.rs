@@ -39,7 +39,7 @@ enum Work {
 
 /// The state of writing into the store. Only the holder of its lock may write.
 #[derive(Debug)]
-struct Pen {
+struct WriteState {
     at: Cursor,
     runs: Writer,
     /// Height and journal bytes of the last checkpoint.
@@ -53,7 +53,7 @@ struct Pen {
 pub(super) struct WriteBehind {
     /// The writing state. It is dropped first, because it removes unfinished files and needs the store's lock
     /// for that.
-    pen: Mutex<Pen>,
+    write_state: Mutex<WriteState>,
     shared: Arc<Shared>,
     /// Whether runs are to be merged or removed.
     merging: AtomicBool,
@@ -64,8 +64,11 @@ impl WriteBehind {
     /// Creates the background writer, which continues the given index runs.
     pub(super) fn new(shared: Arc<Shared>, runs: Writer) -> Self {
         let merging = AtomicBool::new(runs.is_busy());
-        let pen = Mutex::new(Rank::Pen, Pen { at: Cursor::Start, runs, checkpointed: (0, 0), tree_at: None });
-        Self { pen, shared, merging, closing: AtomicBool::new(false) }
+        let write_state = Mutex::new(
+            Rank::WriteState,
+            WriteState { at: Cursor::Start, runs, checkpointed: (0, 0), tree_at: None },
+        );
+        Self { write_state, shared, merging, closing: AtomicBool::new(false) }
     }
 
     /// Writes at most `max` pending entries into the store, and advances the merges. Returns whether work
@@ -76,46 +79,46 @@ impl WriteBehind {
 
     fn write(&self, slice: Slice) -> Result<bool, LedgerError> {
         self.shared.check()?;
-        let mut pen = self.pen.lock();
+        let mut write_state = self.write_state.lock();
         let batch = {
             let mut inner = self.shared.inner();
             inner.seal();
             inner.sealed.clone()
         };
-        let Some(batch) = batch else { return self.merge(&mut pen, slice.run_entries) };
+        let Some(batch) = batch else { return self.merge(&mut write_state, slice.run_entries) };
         let written = guarded::<_, StoreError>(|| {
-            let Pen { at, runs, .. } = &mut *pen;
+            let WriteState { at, runs, .. } = &mut *write_state;
             batch.write(self.shared.store.as_ref(), runs, at, slice)
         });
         let done = written.inspect_err(|error| self.shared.fail(&error.to_string()))?;
-        let merges = self.merge(&mut pen, slice.run_entries)?;
+        let merges = self.merge(&mut write_state, slice.run_entries)?;
         if !done {
             return Ok(true);
         }
-        pen.at = Cursor::Start;
+        write_state.at = Cursor::Start;
         let more = {
             let mut inner = self.shared.inner();
             inner.sealed = None;
             merges || inner.active.is_some()
         };
         self.shared.room.notify_all();
-        let (height, bytes) = pen.checkpointed;
+        let (height, bytes) = write_state.checkpointed;
         let due = batch.applied.height.0 >= height + CHECKPOINT_HEIGHTS
             || batch.journal_bytes >= bytes + CHECKPOINT_BYTES
-            || pen.runs.is_checkpoint_due();
+            || write_state.runs.is_checkpoint_due();
         if due {
-            self.checkpoint_at(&mut pen, &batch)?;
+            self.checkpoint_at(&mut write_state, &batch)?;
         }
         Ok(more)
     }
 
     /// Advances each merge by at most `max` entries, and publishes the current runs to readers. Returns
     /// whether runs remain to be merged or removed.
-    fn merge(&self, pen: &mut Pen, max: usize) -> Result<bool, LedgerError> {
+    fn merge(&self, write_state: &mut WriteState, max: usize) -> Result<bool, LedgerError> {
         let show = |runs: &Arc<_>| self.shared.show_runs(runs);
-        let merged = guarded::<_, StoreError>(|| pen.runs.work(max, show));
+        let merged = guarded::<_, StoreError>(|| write_state.runs.work(max, show));
         merged.inspect_err(|error| self.shared.fail(&error.to_string()))?;
-        let busy = pen.runs.is_busy();
+        let busy = write_state.runs.is_busy();
         self.merging.store(busy, Ordering::Relaxed);
         Ok(busy)
     }
@@ -123,7 +126,7 @@ impl WriteBehind {
     /// Removes one slice of the index entries of the blocks below `first`. Returns whether more remain.
     pub(super) fn prune_slice(&self, first: Height) -> Result<bool, LedgerError> {
         self.shared.check()?;
-        let (mut pen, store) = (self.pen.lock(), self.shared.store.as_ref());
+        let (mut write_state, store) = (self.write_state.lock(), self.shared.store.as_ref());
         let removed = guarded::<_, StoreError>(|| {
             let places = store.range(Table::Blocks, &[], &first.previous().0.to_be_bytes(), SLICE.rows)?;
             places.iter().try_for_each(|(key, _)| store.set(Table::Blocks, key, None))?;
@@ -132,25 +135,25 @@ impl WriteBehind {
         if removed.inspect_err(|error| self.shared.fail(&error.to_string()))? == SLICE.rows {
             return Ok(true);
         }
-        pen.runs.prune(first).inspect_err(|error| self.shared.fail(&error.to_string()))?;
-        self.merge(&mut pen, SLICE.run_entries).map(|_| false)
+        write_state.runs.prune(first).inspect_err(|error| self.shared.fail(&error.to_string()))?;
+        self.merge(&mut write_state, SLICE.run_entries).map(|_| false)
     }
 
     /// Takes a checkpoint at a batch that has been written completely, and saves the Merkle tree if that is
     /// due.
-    fn checkpoint_at(&self, pen: &mut Pen, batch: &Batch) -> Result<(), LedgerError> {
+    fn checkpoint_at(&self, write_state: &mut WriteState, batch: &Batch) -> Result<(), LedgerError> {
         let bytes = batch.tree.len().saturating_mul(TREE_KEY_BYTES);
-        let since = pen.tree_at.map_or(u64::MAX, |at| batch.journal_bytes - at);
+        let since = write_state.tree_at.map_or(u64::MAX, |at| batch.journal_bytes - at);
         let tree = (bytes <= since.max(TREE_FILE_BYTES))
             .then_some(TreeFile { applied: batch.applied, tree: batch.tree.clone() });
         let save = || {
-            pen.runs.checkpoint(self.shared.store.as_ref(), batch.applied)?;
+            write_state.runs.checkpoint(self.shared.store.as_ref(), batch.applied)?;
             tree.as_ref().map_or(Ok(()), |tree| self.shared.store.save_tree(tree))
         };
         guarded::<_, StoreError>(save).inspect_err(|error| self.shared.fail(&error.to_string()))?;
-        pen.checkpointed = (batch.applied.height.0, batch.journal_bytes);
+        write_state.checkpointed = (batch.applied.height.0, batch.journal_bytes);
         if tree.is_some() {
-            pen.tree_at = Some(batch.journal_bytes);
+            write_state.tree_at = Some(batch.journal_bytes);
         }
         Ok(())
     }
@@ -160,7 +163,7 @@ impl WriteBehind {
         while self.shared.inner().batches().next().is_some() {
             self.write(SLICE)?;
         }
-        self.checkpoint_at(&mut self.pen.lock(), &current)
+        self.checkpoint_at(&mut self.write_state.lock(), &current)
     }
 
     /// Blocks until the unwritten commits leave room for another one. Without a background thread, it writes
@@ -220,7 +223,7 @@ impl WriteBehind {
         while let Some(work) = self.wait_for_work() {
             let done = match work {
                 Work::Write => self.write(SLICE),
-                Work::Merge => self.merge(&mut self.pen.lock(), SLICE.run_entries),
+                Work::Merge => self.merge(&mut self.write_state.lock(), SLICE.run_entries),
             };
             // The failed call has already recorded the error and stopped the ledger.
             let Ok(_) = done else { break };
@@ -228,6 +231,6 @@ impl WriteBehind {
                 std::thread::sleep(PAUSE);
             }
         }
-        self.pen.lock().runs.abandon_merges();
+        self.write_state.lock().runs.abandon_merges();
     }
 }

@@ -54,7 +54,7 @@ impl Reader {
     pub fn audit(&self, progress: &mut dyn FnMut(u8) -> ControlFlow<()>) -> Result<(), LedgerError> {
         let tip = self.tip();
         let light = self.audit_epochs(&tip, progress)?;
-        self.audit_bases(&light)?;
+        self.audit_snapshots(&light)?;
         let (next, threads) =
             (AtomicU64::new(0), thread::available_parallelism().map_or(1, NonZero::get).min(THREADS));
         thread::scope(|scope| {
@@ -127,9 +127,9 @@ impl Reader {
     /// Verifies the certificates and validator set changes that are stored with the state snapshots. A
     /// snapshot of a later epoch, which was just created or downloaded, is skipped until the ledger reaches
     /// that epoch.
-    fn audit_bases(&self, light: &LightClient) -> Result<(), LedgerError> {
-        for base in self.shelf().good().iter().filter(|base| base.id.epoch <= light.epoch()) {
-            let (height, note) = (base.id.height, &base.note);
+    fn audit_snapshots(&self, light: &LightClient) -> Result<(), LedgerError> {
+        for snapshot in self.shelf().good().iter().filter(|snapshot| snapshot.id.epoch <= light.epoch()) {
+            let (height, note) = (snapshot.id.height, &snapshot.note);
             verify(light, &note.certified)?;
             let follow =
                 note.headers().zip(note.earlier.iter()).all(|(child, parent)| child.parent == parent.hash());
@@ -138,7 +138,7 @@ impl Reader {
                 height,
                 "the headers that are stored with a state snapshot do not belong to it",
             )?;
-            for epoch in (0..base.id.epoch.0).map(Epoch) {
+            for epoch in (0..snapshot.id.epoch.0).map(Epoch) {
                 let (last, next) = self.shelf().needed_end(epoch)?;
                 verify(light, &last)?;
                 let is_end = last.header.epoch == epoch && last.result.next_set_hash == next.hash();

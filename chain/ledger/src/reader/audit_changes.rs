@@ -7,7 +7,7 @@ use super::Reader;
 use crate::error::LedgerError;
 use crate::journal_records::{LongCommit, read_long_commit};
 use crate::replay::damaged;
-use crate::snapshot::{Base, Pace, rest};
+use crate::snapshot::{Pace, Snapshot, rest};
 use quorate_types::Height;
 use quorate_types::genesis::GenesisState;
 use quorate_types::state::tree::{self, KeyHash, LeafSource, Pair, Prefix, Tree, ValueHash};
@@ -95,19 +95,21 @@ impl Reader {
                 genesis.entries.iter().map(|(key, value)| (key.hash(), Some(value_hash(key, value))));
             return Ok(Some((Height::ZERO, update(&Tree::EMPTY, &hashes.collect())?)));
         }
-        for base in self.shelf().good().iter().filter(|base| base.id.height.next() >= self.first_block()) {
-            match self.snapshot_tree(base, pace) {
+        for snapshot in
+            self.shelf().good().iter().filter(|snapshot| snapshot.id.height.next() >= self.first_block())
+        {
+            match self.snapshot_tree(snapshot, pace) {
                 // The scrub repairs a damaged snapshot, and a removed one has a successor.
                 Err(LedgerError::Damaged { .. }) => {}
-                tree => return Ok(Some((base.id.height, tree?))),
+                tree => return Ok(Some((snapshot.id.height, tree?))),
             }
         }
         Ok(None)
     }
 
     /// Reads a snapshot's hashes, and stops early if they are too many.
-    fn snapshot_tree(&self, base: &Base, pace: Pace<'_>) -> Result<Tree, LedgerError> {
-        let file = self.shelf().file(base)?;
+    fn snapshot_tree(&self, snapshot: &Snapshot, pace: Pace<'_>) -> Result<Tree, LedgerError> {
+        let file = self.shelf().file(snapshot)?;
         let mut tree = Tree::EMPTY;
         for row in file.table()? {
             if self.is_too_large(&tree) {

@@ -57,8 +57,12 @@ impl Reader {
             if header.hash() == place.hash { Ok(header) } else { Err(another_block(height, place.hash)) }
         })?;
         let noted = || {
-            let bases = self.shelf().bases();
-            bases.iter().flat_map(|base| base.note.headers()).find(|one| one.height == height).cloned()
+            let snapshots = self.shelf().snapshots();
+            snapshots
+                .iter()
+                .flat_map(|snapshot| snapshot.note.headers())
+                .find(|one| one.height == height)
+                .cloned()
         };
         Ok(kept.or_else(noted).filter(|_| height <= self.tip().height))
     }
@@ -71,7 +75,7 @@ impl Reader {
     pub fn certified(&self, height: Height) -> Result<Option<CertifiedHeader>, LedgerError> {
         let noted = || self.shelf().at(height).filter(|_| height <= self.tip().height);
         let kept = self.block(height)?.map(|block| block.certified());
-        Ok(kept.or_else(|| noted().map(|base| base.note.certified.clone())))
+        Ok(kept.or_else(|| noted().map(|snapshot| snapshot.note.certified.clone())))
     }
 
     /// Returns the certified last header of an epoch and the next validator set (R46), even if the block is

@@ -11,8 +11,8 @@ impl Reader {
     #[must_use]
     pub fn snapshot_headers(&self) -> Vec<Header> {
         let heights = self.first_block().previous()..=self.tip().height;
-        let usable = self.shelf().good().into_iter().filter(|base| heights.contains(&base.id.height));
-        usable.map(|base| base.note.certified.header.clone()).collect()
+        let usable = self.shelf().good().into_iter().filter(|snapshot| heights.contains(&snapshot.id.height));
+        usable.map(|snapshot| snapshot.note.certified.header.clone()).collect()
     }
 
     /// Opens the state snapshot at `height`, and returns its entries in batches of at most 1 MiB. Each batch is verified
@@ -26,13 +26,17 @@ impl Reader {
     ) -> Result<impl Iterator<Item = Result<Vec<(StateKey, StateValue)>, LedgerError>> + use<>, LedgerError>
     {
         let pruned = || LedgerError::Pruned { first: self.first_block(), last: self.tip().height };
-        let base = self.shelf().at(height).ok_or_else(pruned)?;
-        let file = self.shelf().file(&base)?;
-        let rows = base.judge(file.table())?;
+        let snapshot = self.shelf().at(height).ok_or_else(pruned)?;
+        let file = self.shelf().file(&snapshot)?;
+        let rows = snapshot.judge(file.table())?;
         Ok(rows.into_iter().map(move |row| {
             let damaged =
                 |_| LedgerError::Damaged { height, what: "a snapshot entry cannot be decoded".into() };
-            base.judge(file.items(&row))?.iter().map(|item| decode(&item.bytes).map_err(damaged)).collect()
+            snapshot
+                .judge(file.items(&row))?
+                .iter()
+                .map(|item| decode(&item.bytes).map_err(damaged))
+                .collect()
         }))
     }
 }

@@ -1,11 +1,11 @@
 //! Initialises an empty state store from the newest intact state snapshot, or else from genesis.
 
-use super::{PROGRESS_HEIGHTS, REPLAY_BATCH_BYTES, Truth, Watch, damaged, write};
+use super::{PROGRESS_HEIGHTS, REPLAY_BATCH_BYTES, Sources, Watch, damaged, write};
 use crate::error::{LedgerError, StoreError};
 use crate::index_runs::Writer;
 use crate::journal_records::{self, front, read_body};
 use crate::options::IndexLevel;
-use crate::snapshot::{Base, Row, Shelf, Task};
+use crate::snapshot::{Row, Shelf, Snapshot, Task};
 use crate::state_and_index_updates::{Commit, epoch_entry, holding, state_entry};
 use crate::store::{Applied, Manifest, Store, TreeFile};
 use crate::tail::Batch;
@@ -18,33 +18,33 @@ use quorate_types::{Epoch, Header, Height, ValidatorSet};
 const GENESIS_ENTRIES: usize = 4_096;
 
 pub(super) fn begin(
-    truth: Truth<'_>,
+    sources: Sources<'_>,
     store: &dyn Store,
     level: IndexLevel,
     watch: Watch<'_>,
 ) -> Result<Applied, LedgerError> {
-    for base in truth.shelf.good().iter().rev() {
-        match at_base(truth, base, store, level, watch) {
+    for snapshot in sources.shelf.good().iter().rev() {
+        match at_snapshot(sources, snapshot, store, level, watch) {
             Ok(Some(applied)) => return Ok(applied),
-            Err(error) if base.is_good() => return Err(error),
+            Err(error) if snapshot.is_good() => return Err(error),
             _ => tracing::warn!(
-                height = base.id.height.0,
+                height = snapshot.id.height.0,
                 "cannot rebuild the state store from this state snapshot"
             ),
         }
     }
-    if !truth.shelf.is_pruned() {
-        return at_genesis(truth, store, level);
+    if !sources.shelf.is_pruned() {
+        return at_genesis(sources, store, level);
     }
     // Any intact snapshot that remains lies above the journal's end. It is the only source of a state, so
     // complete its interrupted transfer now.
-    let above = truth.shelf.good().pop().ok_or_else(|| truth.shelf.no_base())?;
-    truth.shelf.keep_from(above.id.height.next())?;
-    at_base(truth, &above, store, level, watch)?.ok_or_else(|| truth.shelf.no_base())
+    let above = sources.shelf.good().pop().ok_or_else(|| sources.shelf.no_snapshot())?;
+    sources.shelf.keep_from(above.id.height.next())?;
+    at_snapshot(sources, &above, store, level, watch)?.ok_or_else(|| sources.shelf.no_snapshot())
 }
 
 fn at_genesis(
-    Truth { genesis, journal, .. }: Truth<'_>,
+    Sources { genesis, journal, .. }: Sources<'_>,
     store: &dyn Store,
     index: IndexLevel,
 ) -> Result<Applied, LedgerError> {
@@ -79,22 +79,22 @@ fn set_epoch(store: &dyn Store, epoch: Epoch, after: Height, set: &ValidatorSet)
 
 /// Initialises the store from a state snapshot. Returns `None` if the journal ends below the snapshot, which
 /// happens after a crash between the last two steps of a state transfer.
-fn at_base(
-    truth: Truth<'_>,
-    base: &Base,
+fn at_snapshot(
+    sources: Sources<'_>,
+    snapshot: &Snapshot,
     store: &dyn Store,
     level: IndexLevel,
     watch: Watch<'_>,
 ) -> Result<Option<Applied>, LedgerError> {
     store.clear()?;
-    set_epoch(store, Epoch::ZERO, Height::ZERO, &truth.genesis.validators)?;
-    for (last, set) in base.judge(truth.shelf.ends(&base.id))? {
+    set_epoch(store, Epoch::ZERO, Height::ZERO, &sources.genesis.validators)?;
+    for (last, set) in snapshot.judge(sources.shelf.ends(&snapshot.id))? {
         set_epoch(store, last.header.epoch.next(), last.header.height, &set)?;
     }
-    let tree = load(truth.shelf, base, store, watch)?;
+    let tree = load(sources.shelf, snapshot, store, watch)?;
     let mut runs = Writer::new(store, Manifest::default(), level)?;
-    runs.begin_at(truth.shelf.first(), level);
-    let Some(applied) = index(truth, base, store, (&mut runs, level), watch)? else { return Ok(None) };
+    runs.begin_at(sources.shelf.first(), level);
+    let Some(applied) = index(sources, snapshot, store, (&mut runs, level), watch)? else { return Ok(None) };
     runs.checkpoint(store, applied)?;
     store.save_tree(&TreeFile { applied, tree })?;
     Ok(Some(applied))
@@ -105,18 +105,23 @@ fn go_on(watch: Watch<'_>, height: Height) -> Result<(), LedgerError> {
 }
 
 /// Writes a snapshot's entries into the store, and returns their Merkle tree.
-fn load(shelf: &Shelf, base: &Base, store: &dyn Store, watch: Watch<'_>) -> Result<Tree, LedgerError> {
-    let file = base.judge(shelf.file(base))?;
-    let working = shelf.begin(Task::Loading, base.id.height, base.id.bytes);
+fn load(
+    shelf: &Shelf,
+    snapshot: &Snapshot,
+    store: &dyn Store,
+    watch: Watch<'_>,
+) -> Result<Tree, LedgerError> {
+    let file = snapshot.judge(shelf.file(snapshot))?;
+    let working = shelf.begin(Task::Loading, snapshot.id.height, snapshot.id.bytes);
     let mut load = |row: &Row| -> Result<Vec<Pair>, LedgerError> {
         go_on(watch, shelf.first().previous())?;
-        let items = base.judge(file.items(row))?;
+        let items = snapshot.judge(file.items(row))?;
         let pairs = items.iter().map(|item| item.pair).collect();
         fill(store, items.into_iter().map(|item| (item.pair.0, item.bytes)))?;
         working.advance(row.length.into());
         Ok(pairs)
     };
-    let (rows, mut failed) = (base.judge(file.table())?, None);
+    let (rows, mut failed) = (snapshot.judge(file.table())?, None);
     let ranges = rows.iter().map_while(|row| load(row).map_err(|error| failed = Some(error)).ok());
     let tree = Tree::build(ranges.fuse().flatten()).map_err(StateError::from)?;
     failed.map_or(Ok(tree), Err)
@@ -125,8 +130,8 @@ fn load(shelf: &Shelf, base: &Base, store: &dyn Store, watch: Watch<'_>) -> Resu
 /// Indexes the stored blocks up to the snapshot's height, and returns the point from which replay continues.
 /// Returns `None` if the journal ends earlier.
 fn index(
-    Truth { shelf, journal, .. }: Truth<'_>,
-    base: &Base,
+    Sources { shelf, journal, .. }: Sources<'_>,
+    snapshot: &Snapshot,
     store: &dyn Store,
     (runs, index): (&mut Writer, IndexLevel),
     watch: Watch<'_>,
@@ -134,11 +139,11 @@ fn index(
     let mut applied = Applied { height: shelf.first().previous(), scan_from: journal.first(), index };
     let (mut batch, mut body_above) = (Batch::new(applied, Tree::EMPTY, 0), None);
     let mut entries = journal.scan(journal.first());
-    while applied.height < base.id.height {
+    while applied.height < snapshot.id.height {
         let Some(entry) = entries.next().transpose()? else { return Ok(None) };
         let (position, next) = (entry.position, applied.height.next());
         if entry.kind == journal_records::BODY
-            && front::<Header>(&entry.payload, position)?.height > base.id.height
+            && front::<Header>(&entry.payload, position)?.height > snapshot.id.height
         {
             body_above.get_or_insert(position);
         }
@@ -158,11 +163,15 @@ fn index(
         let first = Commit { record: commit.as_ref(), position, block: &block };
         batch.index(&first, first.run_entries(index));
         batch.applied = applied;
-        if batch.bytes >= REPLAY_BATCH_BYTES || next == base.id.height {
+        if batch.bytes >= REPLAY_BATCH_BYTES || next == snapshot.id.height {
             write(store, runs, &std::mem::replace(&mut batch, Batch::new(applied, Tree::EMPTY, 0)))?;
         }
         if next.0.is_multiple_of(PROGRESS_HEIGHTS) {
-            tracing::info!(height = next.0, of = base.id.height.0, "building the indexes from the journal");
+            tracing::info!(
+                height = next.0,
+                of = snapshot.id.height.0,
+                "building the indexes from the journal"
+            );
         }
         go_on(watch, next)?;
     }

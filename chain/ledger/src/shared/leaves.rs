@@ -88,14 +88,14 @@ impl LeafSource for Leaves<'_> {
 
 /// A leaf source that also captures the stored bytes of one wanted entry while reading its leaf, which saves
 /// a second read.
-pub(super) struct Seeing<'a> {
+pub(super) struct CapturingLeaves<'a> {
     leaves: Leaves<'a>,
     wanted: KeyHash,
     /// The wanted entry's stored bytes or its absence. The outer value is `None` until a leaf has been read.
     seen: RefCell<Option<Option<Vec<u8>>>>,
 }
 
-impl<'a> Seeing<'a> {
+impl<'a> CapturingLeaves<'a> {
     pub(super) fn new(shared: &'a Shared, height: Height, wanted: KeyHash) -> Self {
         let leaves = Leaves { shared, height: Some(height) };
         Self { leaves, wanted, seen: RefCell::default() }
@@ -111,7 +111,7 @@ impl<'a> Seeing<'a> {
     }
 }
 
-impl LeafSource for Seeing<'_> {
+impl LeafSource for CapturingLeaves<'_> {
     fn leaf(&self, prefix: &Prefix) -> Result<Vec<Pair>, tree::Error> {
         let Leaves { shared, height } = self.leaves;
         let mut seen = None;

@@ -47,7 +47,7 @@ use crate::tip::Tip;
 use cache::Cache;
 use change_counter::{ChangedBytes, changed_bytes};
 use history::{Before, History, Past};
-use leaves::Seeing;
+use leaves::CapturingLeaves;
 use quorate_journal as journal;
 use quorate_types::ids::{ChainId, Height};
 use quorate_types::state::tree::{Digest, KeyHash, Pair, Tree};
@@ -250,7 +250,7 @@ impl Shared {
         key: &StateKey,
         hash: &KeyHash,
     ) -> Result<Option<StateValue>, String> {
-        let leaf = Seeing::new(self, height, *hash);
+        let leaf = CapturingLeaves::new(self, height, *hash);
         let Some(expected) = tree.get(&leaf, hash).map_err(|error| error.to_string())? else {
             return Ok(None);
         };

@@ -1,11 +1,11 @@
 //! The catalog of complete state snapshots, epoch ends and the first kept block. Any thread can read it, and
 //! one thread writes.
 
-use super::file::BaseFile;
-use super::files::{Folder, Kind, Pace};
+use super::file::SnapshotFile;
+use super::files::{Kind, Pace, SnapshotDirectory};
 use super::manifest_file::{BaseId, End, Note, ends_digest};
 use super::status::{BaseStatus, Task, Work};
-use crate::data_directory::{FORMAT_PRUNED, FolderFormat};
+use crate::data_directory::{DirectoryFormat, FORMAT_PRUNED};
 use crate::error::LedgerError;
 use crate::locks::{Mutex, Rank};
 use crate::tip::Tip;
@@ -26,13 +26,13 @@ const TELL_EVERY: Duration = Duration::from_secs(5);
 
 /// A complete state snapshot, which was read back and verified once.
 #[derive(Debug)]
-pub(crate) struct Base {
+pub(crate) struct Snapshot {
     pub(crate) id: BaseId,
     pub(crate) note: Note,
     damage: OnceLock<String>,
 }
 
-impl Base {
+impl Snapshot {
     fn new(id: BaseId, note: Note) -> Arc<Self> {
         Arc::new(Self { id, note, damage: OnceLock::new() })
     }
@@ -57,11 +57,11 @@ impl Base {
 /// opening the journal or the state store.
 #[derive(Debug)]
 pub struct Shelf {
-    pub(crate) folder: Folder,
-    pub(crate) format: FolderFormat,
+    pub(crate) directory: SnapshotDirectory,
+    pub(crate) format: DirectoryFormat,
     pub(crate) first_validators: ValidatorSet,
     first: AtomicU64,
-    bases: Mutex<BTreeMap<Height, Arc<Base>>>,
+    snapshots: Mutex<BTreeMap<Height, Arc<Snapshot>>>,
     /// The reported status, except for the list of snapshots, which `status` adds.
     shown: Mutex<BaseStatus>,
 }
@@ -77,22 +77,22 @@ impl Shelf {
         journal: &Path,
         genesis: &GenesisState,
     ) -> Result<Self, LedgerError> {
-        let folder = Folder::new(disk, journal, genesis.chain);
-        let first = folder.list(Kind::First)?.pop().unwrap_or_default().max(1);
-        let mut bases = BTreeMap::new();
+        let directory = SnapshotDirectory::new(disk, journal, genesis.chain);
+        let first = directory.list(Kind::First)?.pop().unwrap_or_default().max(1);
+        let mut snapshots = BTreeMap::new();
         // An older snapshot is useless, because the blocks between it and the tip are pruned.
-        for height in folder.list(Kind::Note)?.into_iter().filter(|height| *height >= first - 1) {
-            if let Some((id, note)) = folder.read(Kind::Note, height)? {
-                bases.insert(Height(height), Base::new(id, note));
+        for height in directory.list(Kind::Note)?.into_iter().filter(|height| *height >= first - 1) {
+            if let Some((id, note)) = directory.read(Kind::Note, height)? {
+                snapshots.insert(Height(height), Snapshot::new(id, note));
             }
         }
         Ok(Self {
-            folder,
-            format: FolderFormat::default(),
+            directory,
+            format: DirectoryFormat::default(),
             first_validators: genesis.validators.clone(),
             first: AtomicU64::new(first),
-            bases: Mutex::new(Rank::Bases, bases),
-            shown: Mutex::new(Rank::Bases, BaseStatus::default()),
+            snapshots: Mutex::new(Rank::Snapshots, snapshots),
+            shown: Mutex::new(Rank::Snapshots, BaseStatus::default()),
         })
     }
 
@@ -102,22 +102,25 @@ impl Shelf {
     /// # Errors
     /// Fails like [`Self::open_with`], or if the directory has another chain or an unsupported format.
     pub fn open(data: &Path, genesis: &GenesisState) -> Result<Self, LedgerError> {
-        let (disk, format) = (Arc::new(quorate_journal::FsDisk), FolderFormat::of(data, genesis.chain)?);
-        Ok(Self { format, ..Self::open_with(disk, &crate::data_directory::journal_folder(data), genesis)? })
+        let (disk, format) = (Arc::new(quorate_journal::FsDisk), DirectoryFormat::of(data, genesis.chain)?);
+        Ok(Self {
+            format,
+            ..Self::open_with(disk, &crate::data_directory::journal_directory(data), genesis)?
+        })
     }
 
     /// Syncs the snapshot manifests before anything relies on them, because a killed process may have left
     /// them unsynced.
     pub(crate) fn settle(&self) -> Result<(), LedgerError> {
-        for base in self.bases() {
-            self.folder.keep(Kind::Note, base.id.height.0, &(base.id, base.note.clone()))?;
-            self.folder.sync()?;
+        for snapshot in self.snapshots() {
+            self.directory.keep(Kind::Note, snapshot.id.height.0, &(snapshot.id, snapshot.note.clone()))?;
+            self.directory.sync()?;
         }
         if self.is_pruned() { self.format.raise(FORMAT_PRUNED) } else { Ok(()) }
     }
 
     pub(crate) const fn chain(&self) -> ChainId {
-        self.folder.chain
+        self.directory.chain
     }
 
     /// Returns the lowest height whose block is kept.
@@ -139,7 +142,7 @@ impl Shelf {
         self.is_pruned() && self.good().is_empty()
     }
 
-    pub(crate) fn no_base(&self) -> LedgerError {
+    pub(crate) fn no_snapshot(&self) -> LedgerError {
         let what = "cannot rebuild the state, because earlier blocks are pruned and no state snapshot is intact. \
              Start the node to fetch a snapshot from its peers. If it has no peers, use `quorate backup \
              restore`";
@@ -147,39 +150,42 @@ impl Shelf {
     }
 
     /// Returns all state snapshots, in ascending order of height.
-    pub(crate) fn bases(&self) -> Vec<Arc<Base>> {
-        self.bases.lock().values().cloned().collect()
+    pub(crate) fn snapshots(&self) -> Vec<Arc<Snapshot>> {
+        self.snapshots.lock().values().cloned().collect()
     }
 
     /// Returns the state snapshots in which no damage has been found, in ascending order of height.
-    pub(crate) fn good(&self) -> Vec<Arc<Base>> {
-        self.bases().into_iter().filter(|base| base.is_good()).collect()
+    pub(crate) fn good(&self) -> Vec<Arc<Snapshot>> {
+        self.snapshots().into_iter().filter(|snapshot| snapshot.is_good()).collect()
     }
 
-    pub(crate) fn at(&self, height: Height) -> Option<Arc<Base>> {
-        self.bases.lock().get(&height).cloned()
+    pub(crate) fn at(&self, height: Height) -> Option<Arc<Snapshot>> {
+        self.snapshots.lock().get(&height).cloned()
     }
 
     fn missing(&self, height: Height, kind: Kind, number: u64) -> LedgerError {
-        let what = format!("{} is damaged or missing", self.folder.path(kind, number).display());
+        let what = format!("{} is damaged or missing", self.directory.path(kind, number).display());
         LedgerError::Damaged { height, what }
     }
 
-    pub(crate) fn file(&self, Base { id, note, .. }: &Base) -> Result<BaseFile, LedgerError> {
-        let file = self.folder.open(Kind::Base, id.height.0)?;
-        let file = file.ok_or_else(|| self.missing(id.height, Kind::Base, id.height.0))?;
-        Ok(BaseFile { file, chain: self.chain(), id: *id, root: note.certified.result.state_root })
+    pub(crate) fn file(&self, Snapshot { id, note, .. }: &Snapshot) -> Result<SnapshotFile, LedgerError> {
+        let file = self.directory.open(Kind::Snapshot, id.height.0)?;
+        let file = file.ok_or_else(|| self.missing(id.height, Kind::Snapshot, id.height.0))?;
+        Ok(SnapshotFile { file, chain: self.chain(), id: *id, root: note.certified.result.state_root })
     }
 
     pub(crate) fn end(&self, epoch: Epoch) -> Result<Option<End>, LedgerError> {
-        self.folder.read(Kind::End, epoch.0)
+        self.directory.read(Kind::End, epoch.0)
     }
 
     /// Reads the file that records the end of an epoch. If it is missing or damaged, all snapshots of later
     /// epochs are marked as damaged.
     pub(crate) fn needed_end(&self, epoch: Epoch) -> Result<End, LedgerError> {
         let end = self.end(epoch)?.ok_or_else(|| self.missing(self.first(), Kind::End, epoch.0));
-        self.bases().iter().filter(|base| base.id.epoch > epoch).fold(end, |end, base| base.judge(end))
+        self.snapshots()
+            .iter()
+            .filter(|snapshot| snapshot.id.epoch > epoch)
+            .fold(end, |end, snapshot| snapshot.judge(end))
     }
 
     /// Reads the ends of all epochs before a snapshot. Fails if one of them or the snapshot's manifest is
@@ -187,7 +193,7 @@ impl Shelf {
     pub(crate) fn ends(&self, id: &BaseId) -> Result<Vec<End>, LedgerError> {
         let ends: Vec<_> =
             (0..id.epoch.0).map(|epoch| self.needed_end(Epoch(epoch))).collect::<Result<_, _>>()?;
-        let noted = self.folder.read::<(BaseId, Note)>(Kind::Note, id.height.0)?;
+        let noted = self.directory.read::<(BaseId, Note)>(Kind::Note, id.height.0)?;
         let is_whole = noted.is_some() && ends_digest(&ends) == id.ends;
         if is_whole { Ok(ends) } else { Err(self.missing(id.height, Kind::Note, id.height.0)) }
     }
@@ -198,7 +204,7 @@ impl Shelf {
     /// # Errors
     /// Fails if a file cannot be read.
     pub fn validators_at(&self, height: Height) -> Result<(Epoch, ValidatorSet), LedgerError> {
-        for epoch in self.folder.list(Kind::End)?.into_iter().rev().map(Epoch) {
+        for epoch in self.directory.list(Kind::End)?.into_iter().rev().map(Epoch) {
             if let Some((_, set)) = self.end(epoch)?.filter(|(last, _)| last.header.height < height) {
                 return Ok((epoch.next(), set));
             }
@@ -207,7 +213,7 @@ impl Shelf {
     }
 
     /// Returns the tip that the ledger has at a snapshot's height.
-    pub(crate) fn tip(&self, Base { id, note, .. }: &Base) -> Result<Tip, LedgerError> {
+    pub(crate) fn tip(&self, Snapshot { id, note, .. }: &Snapshot) -> Result<Tip, LedgerError> {
         let header = &note.certified.header;
         let validators = match id.epoch {
             Epoch::ZERO => self.first_validators.clone(),
@@ -226,8 +232,8 @@ impl Shelf {
     }
 
     /// Reads and verifies a whole snapshot, and marks it if it is damaged.
-    pub(crate) fn read(&self, base: &Base, pace: Pace<'_>) -> Result<(), LedgerError> {
-        base.judge(self.ends(&base.id).and_then(|_| self.file(base)?.check(drop, pace)))
+    pub(crate) fn read(&self, snapshot: &Snapshot, pace: Pace<'_>) -> Result<(), LedgerError> {
+        snapshot.judge(self.ends(&snapshot.id).and_then(|_| self.file(snapshot)?.check(drop, pace)))
     }
 
     /// Reads and verifies all snapshots. Afterwards, [`Self::status`] reports which ones are damaged.
@@ -235,9 +241,9 @@ impl Shelf {
     /// # Errors
     /// Fails on an I/O error that is not damage, or if `pace` cancels the check.
     pub fn check(&self, pace: Pace<'_>) -> Result<(), LedgerError> {
-        for base in self.good() {
-            match self.read(&base, pace) {
-                Err(error) if base.is_good() => return Err(error),
+        for snapshot in self.good() {
+            match self.read(&snapshot, pace) {
+                Err(error) if snapshot.is_good() => return Err(error),
                 _ => {}
             }
         }
@@ -248,7 +254,7 @@ impl Shelf {
     /// with the ends of all earlier epochs (R56).
     pub(crate) fn add(
         &self,
-        file: &BaseFile,
+        file: &SnapshotFile,
         note: Note,
         ends: &[End],
         pace: Pace<'_>,
@@ -261,19 +267,19 @@ impl Shelf {
         for (epoch, end) in (0..).zip(ends) {
             // An abandoned transfer may have left an epoch end from another sequence of validator sets.
             if self.end(Epoch(epoch))?.is_some_and(|(last, _)| last.header != end.0.header) {
-                self.folder.remove(Kind::End, epoch)?;
+                self.directory.remove(Kind::End, epoch)?;
             }
-            self.folder.keep(Kind::End, epoch, end)?;
+            self.directory.keep(Kind::End, epoch, end)?;
         }
-        self.folder.sync()?;
-        self.folder.keep(Kind::Note, id.height.0, &(id, note.clone()))?;
-        self.folder.sync()?;
+        self.directory.sync()?;
+        self.directory.keep(Kind::Note, id.height.0, &(id, note.clone()))?;
+        self.directory.sync()?;
         self.ends(&id)?;
-        self.bases.lock().insert(id.height, Base::new(id, note));
+        self.snapshots.lock().insert(id.height, Snapshot::new(id, note));
         // A snapshot that only lacked an epoch end may be intact again now.
-        for other in self.bases().iter().filter(|other| !other.is_good()) {
+        for other in self.snapshots().iter().filter(|other| !other.is_good()) {
             if self.read(other, pace).is_ok() {
-                self.bases.lock().insert(other.id.height, Base::new(other.id, other.note.clone()));
+                self.snapshots.lock().insert(other.id.height, Snapshot::new(other.id, other.note.clone()));
             }
         }
         Ok(())
@@ -281,33 +287,34 @@ impl Shelf {
 
     /// Removes the snapshots that are older than the two newest intact ones at or below `tip`.
     pub(crate) fn trim(&self, tip: Height) -> Result<(), LedgerError> {
-        let older = self.good().iter().rev().map(|base| base.id.height).filter(|at| *at <= tip).nth(KEPT - 1);
+        let older =
+            self.good().iter().rev().map(|snapshot| snapshot.id.height).filter(|at| *at <= tip).nth(KEPT - 1);
         self.remove_below(older.unwrap_or_default())
     }
 
     fn remove_below(&self, height: Height) -> Result<(), LedgerError> {
-        self.bases()
+        self.snapshots()
             .iter()
-            .filter(|base| base.id.height < height)
-            .try_for_each(|base| self.remove(base.id.height))
+            .filter(|snapshot| snapshot.id.height < height)
+            .try_for_each(|snapshot| self.remove(snapshot.id.height))
     }
 
     pub(crate) fn remove(&self, height: Height) -> Result<(), LedgerError> {
-        if self.bases.lock().remove(&height).is_some() {
-            self.folder.remove(Kind::Note, height.0)?;
-            self.folder.sync()?;
-            self.folder.remove(Kind::Base, height.0)?;
+        if self.snapshots.lock().remove(&height).is_some() {
+            self.directory.remove(Kind::Note, height.0)?;
+            self.directory.sync()?;
+            self.directory.remove(Kind::Snapshot, height.0)?;
         }
         Ok(())
     }
 
     /// Removes the files of unfinished work, except for the snapshot at `begun`, which will be resumed.
     pub(crate) fn sweep(&self, begun: Option<Height>) -> Result<(), LedgerError> {
-        for kind in [Kind::Sort, Kind::Note, Kind::Base] {
-            for height in self.folder.list(kind)?.into_iter().map(Height) {
-                let is_used = self.at(height).is_some() || (kind == Kind::Base && begun == Some(height));
+        for kind in [Kind::Sort, Kind::Note, Kind::Snapshot] {
+            for height in self.directory.list(kind)?.into_iter().map(Height) {
+                let is_used = self.at(height).is_some() || (kind == Kind::Snapshot && begun == Some(height));
                 if kind == Kind::Sort || !is_used {
-                    self.folder.remove(kind, height.0)?;
+                    self.directory.remove(kind, height.0)?;
                 }
             }
         }
@@ -321,18 +328,19 @@ impl Shelf {
             return Ok(());
         }
         self.format.raise(FORMAT_PRUNED)?;
-        self.folder.create(Kind::First, first.0, 0)?.sync()?;
-        self.folder.sync()?;
+        self.directory.create(Kind::First, first.0, 0)?.sync()?;
+        self.directory.sync()?;
         self.first.store(first.0, Ordering::SeqCst);
-        let mut lower = self.folder.list(Kind::First)?.into_iter().filter(|height| *height < first.0);
-        lower.try_for_each(|height| self.folder.remove(Kind::First, height))?;
+        let mut lower = self.directory.list(Kind::First)?.into_iter().filter(|height| *height < first.0);
+        lower.try_for_each(|height| self.directory.remove(Kind::First, height))?;
         self.remove_below(first.previous())
     }
 
     /// Returns the state snapshots and the work that is in progress on them.
     #[must_use]
     pub fn status(&self) -> BaseStatus {
-        let bases = self.bases().iter().map(|base| (base.id, base.damage.get().cloned())).collect();
+        let bases =
+            self.snapshots().iter().map(|snapshot| (snapshot.id, snapshot.damage.get().cloned())).collect();
         BaseStatus { bases, ..self.shown.lock().clone() }
     }
 

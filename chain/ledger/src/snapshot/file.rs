@@ -28,14 +28,14 @@ pub(crate) fn file_bytes(id: &BaseId) -> u64 {
 
 /// An open snapshot file, with the chain, id and state root that its content must match.
 #[derive(Debug)]
-pub(crate) struct BaseFile {
+pub(crate) struct SnapshotFile {
     pub(crate) file: File,
     pub(crate) chain: ChainId,
     pub(crate) id: BaseId,
     pub(crate) root: StateRoot,
 }
 
-impl BaseFile {
+impl SnapshotFile {
     fn head(&self) -> Vec<u8> {
         encode(&(MAGIC, self.chain, self.id.height))
     }

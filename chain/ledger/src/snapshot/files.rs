@@ -29,7 +29,7 @@ pub(crate) fn rest(pace: Pace<'_>) -> Result<(), LedgerError> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Kind {
     /// A state snapshot, which holds the whole state after one height.
-    Base,
+    Snapshot,
     /// The manifest of a snapshot. A snapshot counts only once this file exists.
     Note,
     /// A temporary file of sorted state changes, used while a snapshot is created.
@@ -43,7 +43,7 @@ pub(crate) enum Kind {
 impl Kind {
     const fn extension(self) -> &'static str {
         match self {
-            Self::Base => "base",
+            Self::Snapshot => "base",
             Self::Note => "note",
             Self::Sort => "sort",
             Self::End => "end",
@@ -65,14 +65,14 @@ fn found<T>(result: io::Result<T>) -> io::Result<Option<T>> {
 
 /// The directory of the state snapshots. It is created with its first file.
 #[derive(Debug)]
-pub(crate) struct Folder {
+pub(crate) struct SnapshotDirectory {
     disk: Arc<dyn Disk>,
     journal: PathBuf,
     path: PathBuf,
     pub(super) chain: ChainId,
 }
 
-impl Folder {
+impl SnapshotDirectory {
     /// Locates the snapshot directory inside the journal's directory. A pruned ledger needs both, so they
     /// must always move together.
     pub(super) fn new(disk: Arc<dyn Disk>, journal: &Path, chain: ChainId) -> Self {
@@ -102,7 +102,7 @@ impl Folder {
             "the state snapshot needs {} MiB of free space, including twice disk_reserve_bytes",
             bytes.div_ceil(1 << 20)
         );
-        failed(&self.path(Kind::Base, height.0))(io::Error::new(ErrorKind::StorageFull, needs))
+        failed(&self.path(Kind::Snapshot, height.0))(io::Error::new(ErrorKind::StorageFull, needs))
     }
 
     /// Creates a file and reserves `bytes` bytes for it, replacing any existing file.

@@ -25,8 +25,8 @@ mod status;
 mod table;
 
 pub use catalog::Shelf;
-pub(crate) use catalog::{Base, Working};
-pub(crate) use file::{BaseFile, file_bytes};
+pub(crate) use catalog::{Snapshot, Working};
+pub(crate) use file::{SnapshotFile, file_bytes};
 pub use files::Pace;
 pub(crate) use files::{File, Kind, rest};
 pub use manifest_file::BaseId;

@@ -24,7 +24,7 @@ use crate::journal_records::{length, read_long_commit};
 use crate::reader::Reader;
 use crate::replay::damaged;
 use crate::shared::Shared;
-use crate::snapshot::{Base, RANGE_BYTES_MAX, file_bytes};
+use crate::snapshot::{RANGE_BYTES_MAX, Snapshot, file_bytes};
 use crate::writer::Ledger;
 use consumer_holds::Saving;
 use prune::Pruning;
@@ -150,15 +150,15 @@ impl Upkeep {
 
     /// Ensures that the disk has room for a new snapshot of `bytes` bytes. It removes the older snapshot only
     /// if that is necessary and frees enough space.
-    fn make_room(&self, bytes: u64, older: Option<&Base>) -> Result<(), LedgerError> {
+    fn make_room(&self, bytes: u64, older: Option<&Snapshot>) -> Result<(), LedgerError> {
         let shelf = &self.shared.shelf;
         shelf.sweep(None)?;
         let needed = bytes.saturating_add(self.options.reserve_bytes.saturating_mul(2));
-        let free = shelf.folder.free_bytes()?;
+        let free = shelf.directory.free_bytes()?;
         match older {
             _ if free >= needed => Ok(()),
             Some(older) if free + file_bytes(&older.id) >= needed => shelf.remove(older.id.height),
-            _ => Err(shelf.folder.no_room(self.counted.last, needed)),
+            _ => Err(shelf.directory.no_room(self.counted.last, needed)),
         }
     }
 
@@ -169,16 +169,18 @@ impl Upkeep {
     /// Fails on an I/O error that is not damage, such as a resource shortage.
     pub fn scrub(&mut self) -> Result<bool, LedgerError> {
         let (shelf, (height, next)) = (&self.shared.shelf, std::mem::take(&mut self.scrubbed));
-        let Some(base) = shelf.good().into_iter().find(|base| base.id.height >= height) else {
+        let Some(snapshot) = shelf.good().into_iter().find(|snapshot| snapshot.id.height >= height) else {
             return Ok(false);
         };
-        let next = if base.id.height == height { next } else { 0 };
-        let read = shelf.file(&base).and_then(|file| match next < base.id.ranges {
-            true => file.range(next).map(|_| (base.id.height, next + 1)),
-            false => file.table().and_then(|_| shelf.ends(&base.id)).map(|_| (base.id.height.next(), 0)),
+        let next = if snapshot.id.height == height { next } else { 0 };
+        let read = shelf.file(&snapshot).and_then(|file| match next < snapshot.id.ranges {
+            true => file.range(next).map(|_| (snapshot.id.height, next + 1)),
+            false => {
+                file.table().and_then(|_| shelf.ends(&snapshot.id)).map(|_| (snapshot.id.height.next(), 0))
+            }
         });
-        self.scrubbed = match base.judge(read) {
-            Err(_) if !base.is_good() => (base.id.height.next(), 0),
+        self.scrubbed = match snapshot.judge(read) {
+            Err(_) if !snapshot.is_good() => (snapshot.id.height.next(), 0),
             read => read?,
         };
         Ok(true)

@@ -7,7 +7,7 @@
 
 use super::Upkeep;
 use crate::error::LedgerError;
-use crate::snapshot::{Base, Pace, rest};
+use crate::snapshot::{Pace, Snapshot, rest};
 use crate::write_behind::WriteBehind;
 use crate::writer::Ledger;
 use quorate_journal::{Position, Pruner};
@@ -35,7 +35,7 @@ impl Pruning {
 }
 
 impl Upkeep {
-    pub(super) fn prune(&mut self, older: Option<&Base>, pace: Pace<'_>) -> Result<(), LedgerError> {
+    pub(super) fn prune(&mut self, older: Option<&Snapshot>, pace: Pace<'_>) -> Result<(), LedgerError> {
         let (shelf, older) = (&self.shared.shelf, older.filter(|_| !self.options.is_archive()));
         let applied = self.shared.store.applied().filter(|_| older.is_some() || shelf.is_pruned());
         let Some(applied) = applied else { return Ok(()) };

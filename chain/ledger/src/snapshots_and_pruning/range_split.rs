@@ -8,7 +8,7 @@ use quorate_types::Height;
 use quorate_types::state::tree::{KeyHash, LEAF_KEYS_MAX, Prefix};
 use std::collections::VecDeque;
 
-pub(super) struct Cutter {
+pub(super) struct RangeSplitter {
     file: File,
     rows: Vec<Row>,
     /// A stack of the subtrees that are not written yet, with the next one on top.
@@ -21,7 +21,7 @@ pub(super) struct Cutter {
     bytes_max: u64,
 }
 
-impl Cutter {
+impl RangeSplitter {
     pub(super) fn new(file: File, bytes_max: usize) -> Self {
         let (open, bytes_max) = (vec![Prefix::ROOT], bytes_max.min(RANGE_BYTES_MAX) as u64);
         Self {
@@ -106,12 +106,13 @@ mod tests {
     fn cut(entries: &BTreeMap<KeyHash, usize>, bytes_max: usize) -> Vec<Row> {
         let items: Vec<_> =
             entries.iter().map(|(key, bytes)| Item::new(*key, vec![key.0[31]; *bytes])).collect();
-        let mut cutter = Cutter::new(shelf().folder.create(Kind::Base, 1, 0).unwrap(), bytes_max);
+        let mut splitter =
+            RangeSplitter::new(shelf().directory.create(Kind::Snapshot, 1, 0).unwrap(), bytes_max);
         for item in &items {
-            cutter.push(item.clone()).unwrap();
+            splitter.push(item.clone()).unwrap();
         }
         let (rows, root) =
-            (cutter.finish().unwrap().1, Tree::build(items.iter().map(|item| item.pair)).unwrap().root());
+            (splitter.finish().unwrap().1, Tree::build(items.iter().map(|item| item.pair)).unwrap().root());
         let check = |rows: &[Row]| {
             let (bytes, ranges) = (rows.iter().map(|row| u64::from(row.length)).sum(), rows.len() as u32);
             let id = BaseId {

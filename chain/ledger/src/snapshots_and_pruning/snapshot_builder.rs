@@ -1,15 +1,15 @@
 //! Builds a state snapshot from the previous one (or genesis) and the journal's later changes. It does not
 //! read the store's state.
 
-use super::range_split::Cutter;
+use super::range_split::RangeSplitter;
 use super::sort::{Sorted, Sorter};
 use super::{Stretch, Upkeep};
 use crate::error::LedgerError;
 use crate::replay::damaged;
 use crate::shared::change_counter::changed_bytes;
 use crate::snapshot::{
-    Base, BaseFile, BaseId, EARLIER_MAX, End, Item, Kind, Note, Pace, Task, Working, ends_digest, rest,
-    table_digest,
+    BaseId, EARLIER_MAX, End, Item, Kind, Note, Pace, Snapshot, SnapshotFile, Task, Working, ends_digest,
+    rest, table_digest,
 };
 use crate::state_and_index_updates::state_entry;
 use quorate_types::codec::List;
@@ -22,14 +22,14 @@ use quorate_types::{Epoch, Height};
 fn changes_up_to(
     last: KeyHash,
     sorted: &mut Sorted,
-    cutter: &mut Cutter,
+    splitter: &mut RangeSplitter,
     pace: Pace<'_>,
 ) -> Result<bool, LedgerError> {
     let mut is_changed = false;
     while let Some((key, entry)) = sorted.next_up_to(last)? {
         is_changed = key == last;
         if let Some(entry) = entry
-            && cutter.push(Item::new(key, entry))?
+            && splitter.push(Item::new(key, entry))?
         {
             rest(pace)?;
         }
@@ -39,32 +39,36 @@ fn changes_up_to(
 
 impl Upkeep {
     /// Creates the snapshot at the last counted height, starting from the snapshot `before` or from genesis.
-    pub(super) fn make(&self, before: Option<&Base>, pace: Pace<'_>) -> Result<(), LedgerError> {
+    pub(super) fn make(&self, before: Option<&Snapshot>, pace: Pace<'_>) -> Result<(), LedgerError> {
         let (shelf, Stretch { last: height, changed, .. }) = (&self.shared.shelf, self.counted);
         let (note, ends) = (self.note(height)?, self.ends(height)?);
-        let working = shelf.begin(Task::Making, height, changed + before.map_or(0, |base| base.id.bytes));
+        let working =
+            shelf.begin(Task::Making, height, changed + before.map_or(0, |snapshot| snapshot.id.bytes));
         let mut sorted = self.sort(&working, pace)?;
         // This replaces a damaged snapshot that no peer could repair. Verify the previous one before
         // discarding the ranges that are still intact.
-        if let Some(base) = before.filter(|_| shelf.at(height).is_some()) {
-            shelf.read(base, pace)?;
+        if let Some(snapshot) = before.filter(|_| shelf.at(height).is_some()) {
+            shelf.read(snapshot, pace)?;
         }
         shelf.remove(height)?;
-        let mut cutter = Cutter::new(shelf.folder.create(Kind::Base, height.0, 0)?, self.options.range_bytes);
-        if let Some(base) = before {
-            let file = base.judge(shelf.file(base))?;
-            for row in base.judge(file.table())? {
-                for item in base.judge(file.items(&row))? {
-                    if !changes_up_to(item.pair.0, &mut sorted, &mut cutter, pace)? {
-                        cutter.push(item)?;
+        let mut splitter = RangeSplitter::new(
+            shelf.directory.create(Kind::Snapshot, height.0, 0)?,
+            self.options.range_bytes,
+        );
+        if let Some(snapshot) = before {
+            let file = snapshot.judge(shelf.file(snapshot))?;
+            for row in snapshot.judge(file.table())? {
+                for item in snapshot.judge(file.items(&row))? {
+                    if !changes_up_to(item.pair.0, &mut sorted, &mut splitter, pace)? {
+                        splitter.push(item)?;
                     }
                 }
                 working.advance(row.length.into());
                 rest(pace)?;
             }
         }
-        changes_up_to(KeyHash([u8::MAX; 32]), &mut sorted, &mut cutter, pace)?;
-        let (file, rows) = cutter.finish()?;
+        changes_up_to(KeyHash([u8::MAX; 32]), &mut sorted, &mut splitter, pace)?;
+        let (file, rows) = splitter.finish()?;
         let id = BaseId {
             height,
             epoch: Epoch(ends.len() as u64),
@@ -73,7 +77,8 @@ impl Upkeep {
             table: table_digest(&rows),
             ends: ends_digest(&ends),
         };
-        let mut file = BaseFile { file, chain: shelf.chain(), id, root: note.certified.result.state_root };
+        let mut file =
+            SnapshotFile { file, chain: shelf.chain(), id, root: note.certified.result.state_root };
         file.close(&rows)?;
         shelf.add(&file, note, &ends, pace)?;
         tracing::info!(height = height.0, bytes = id.bytes, ranges = id.ranges, "created a state snapshot");
@@ -83,7 +88,7 @@ impl Upkeep {
     fn sort(&self, working: &Working<'_>, pace: Pace<'_>) -> Result<Sorted, LedgerError> {
         let Stretch { after, last, .. } = self.counted;
         let mut sorter =
-            Sorter::new(self.shared.shelf.folder.create(Kind::Sort, last.0, 0)?, self.options.sort_bytes);
+            Sorter::new(self.shared.shelf.directory.create(Kind::Sort, last.0, 0)?, self.options.sort_bytes);
         if let Some((genesis, _)) = self.genesis.as_ref().filter(|_| after == Height::ZERO) {
             for (key, value) in &genesis.entries {
                 sorter.push((key.hash(), Some(state_entry(key, value))), pace)?;

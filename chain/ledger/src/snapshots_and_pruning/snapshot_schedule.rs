@@ -22,12 +22,12 @@ impl Upkeep {
         let durable = self.shared.durable_height();
         self.shared.shelf.trim(durable)?;
         let mut good = self.shared.shelf.good();
-        good.retain(|base| base.id.height <= durable);
+        good.retain(|snapshot| snapshot.id.height <= durable);
         let (newer, older) = (good.pop(), good.pop());
         self.prune(older.as_deref(), pace)?;
         self.genesis.take_if(|_| self.shared.shelf.is_pruned());
         let (after, bytes) = match (&newer, &self.genesis) {
-            (Some(base), _) => (base.id.height, base.id.bytes),
+            (Some(snapshot), _) => (snapshot.id.height, snapshot.id.bytes),
             (None, Some((_, bytes))) => (Height::ZERO, *bytes),
             (None, None) => return Ok(false),
         };

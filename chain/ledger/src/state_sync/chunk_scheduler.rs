@@ -4,10 +4,10 @@
 //! The proof of the snapshot's table comes from one peer at a time, so that a failure can be attributed to
 //! that peer. The ranges come from all peers.
 
-use super::chunk_writer::Taking;
+use super::chunk_writer::ChunkWriter;
 use super::messages::Ask;
 use super::snapshot_selection::Choice;
-use super::snapshot_verification::Proving;
+use super::snapshot_verification::SnapshotVerifier;
 use crate::error::LedgerError;
 use crate::snapshot::{Pace, Shelf};
 use quorate_types::Header;
@@ -33,7 +33,7 @@ const LACKS: usize = 256;
 
 #[derive(Debug, Default)]
 struct Source {
-    proving: Option<Proving>,
+    verifier: Option<SnapshotVerifier>,
     /// Whether this peer has already been asked to prove the snapshot.
     tried: bool,
     asked: BTreeMap<Ask, Instant>,
@@ -53,7 +53,7 @@ pub struct Transfer<'a, P> {
     sources: BTreeMap<P, Source>,
     /// The time at which a peer was last asked to start a proof.
     turn: Option<Instant>,
-    taking: Option<Taking<'a>>,
+    chunk_writer: Option<ChunkWriter<'a>>,
     blamed: BTreeMap<String, String>,
     received_bytes: u64,
     /// The response time of the last range that was answered quickly.
@@ -77,7 +77,7 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
             reserve_bytes,
             sources,
             turn: None,
-            taking: None,
+            chunk_writer: None,
             blamed: BTreeMap::new(),
             received_bytes: 0,
             range_time: Duration::ZERO,
@@ -90,7 +90,8 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
         if self.asked().count() >= ASKED_MAX {
             return None;
         }
-        let (peer, ask) = if self.taking.is_some() { self.next_range(now)? } else { self.next_proof(now)? };
+        let (peer, ask) =
+            if self.chunk_writer.is_some() { self.next_range(now)? } else { self.next_proof(now)? };
         self.sources.get_mut(&peer)?.asked.insert(ask, now);
         Some((peer, ask))
     }
@@ -100,19 +101,19 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
     }
 
     fn next_proof(&mut self, now: Instant) -> Option<(P, Ask)> {
-        let proving = self.sources.values().filter(|source| source.proving.is_some()).count() as u32;
-        if self.turn.is_none_or(|turn| now >= turn + PATIENCE * proving * proving)
+        let verifier = self.sources.values().filter(|source| source.verifier.is_some()).count() as u32;
+        if self.turn.is_none_or(|turn| now >= turn + PATIENCE * verifier * verifier)
             && let Some(source) = self.sources.values_mut().find(|source| !source.tried)
         {
-            source.proving = Some(Proving::new(self.shelf, self.choice.id, self.trust));
+            source.verifier = Some(SnapshotVerifier::new(self.shelf, self.choice.id, self.trust));
             (source.tried, self.turn) = (true, Some(now));
         }
         let mut idle = self.sources.iter().filter(|(_, source)| source.asked.is_empty());
-        idle.find_map(|(peer, source)| Some((*peer, source.proving.as_ref()?.wants()?)))
+        idle.find_map(|(peer, source)| Some((*peer, source.verifier.as_ref()?.wants()?)))
     }
 
     fn next_range(&self, now: Instant) -> Option<(P, Ask)> {
-        let missing = &self.taking.as_ref()?.missing;
+        let missing = &self.chunk_writer.as_ref()?.missing;
         let last_asked = |ask: &Ask| self.asked().filter(|(other, _)| *other == ask).map(|(_, at)| *at).max();
         let mut free: Vec<_> =
             self.sources.iter().filter(|(_, source)| source.asked.len() <= source.credit).collect();
@@ -147,10 +148,10 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
             self.range_time = now - asked;
         }
         source.silences = if answer.is_some() { 0 } else { source.silences + 1 };
-        let verdict = match (answer, ask, &mut self.taking) {
+        let verdict = match (answer, ask, &mut self.chunk_writer) {
             (None, ..) if source.silences >= SILENCES => Err("the peer does not answer".to_owned()),
             (Some([]), ..) => {
-                source.proving = None;
+                source.verifier = None;
                 source.lacks.insert(ask);
                 if source.lacks.len() > LACKS {
                     Err("the peer does not have the state snapshot that it offered".to_owned())
@@ -158,14 +159,17 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
                     Ok(())
                 }
             }
-            (Some(bytes), Ask::Range(_, index), Some(taking)) => taking.take(index, bytes)?,
+            (Some(bytes), Ask::Range(_, index), Some(chunk_writer)) => chunk_writer.take(index, bytes)?,
             (Some(bytes), _, None) => {
-                match source.proving.take().map(|proving| proving.take(bytes)).transpose() {
+                match source.verifier.take().map(|verifier| verifier.take(bytes)).transpose() {
                     Ok(Some(proven)) if proven.wants().is_none() => {
-                        self.taking = Some(Taking::begin(self.shelf, proven, self.reserve_bytes, pace)?);
+                        self.chunk_writer =
+                            Some(ChunkWriter::begin(self.shelf, proven, self.reserve_bytes, pace)?);
                         Ok(())
                     }
-                    further => further.map(|proving| source.proving = proving).map_err(|why| why.to_string()),
+                    further => {
+                        further.map(|verifier| source.verifier = verifier).map_err(|why| why.to_string())
+                    }
                 }
             }
             _ => Ok(()),
@@ -186,7 +190,7 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
     /// Returns the header of the snapshot's block, once a source has proven it.
     #[must_use]
     pub fn proven_header(&self) -> Option<&Header> {
-        self.taking.as_ref().map(Taking::header)
+        self.chunk_writer.as_ref().map(ChunkWriter::header)
     }
 
     fn blame(&mut self, peer: P, why: String) {
@@ -202,7 +206,7 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
     }
 
     fn is_whole(&self) -> bool {
-        self.taking.as_ref().is_some_and(|taking| taking.missing.is_empty())
+        self.chunk_writer.as_ref().is_some_and(|chunk_writer| chunk_writer.missing.is_empty())
     }
 
     /// Returns whether the transfer is complete or has no outstanding request. Call it after [`Self::next`]
@@ -232,7 +236,8 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
         pace: Pace<'_>,
         confirm: impl FnOnce(&Header) -> bool,
     ) -> Result<Result<(), String>, LedgerError> {
-        let Some(taking) = self.taking.take_if(|taking| taking.missing.is_empty()) else {
+        let Some(chunk_writer) = self.chunk_writer.take_if(|chunk_writer| chunk_writer.missing.is_empty())
+        else {
             return Ok(Err(self.lack()));
         };
         let is_late = |source: &Source| source.asked.values().any(|at| now >= *at + PATIENCE);
@@ -243,8 +248,8 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
             self.blame(peer, "the peer offers a different state snapshot for this height".into());
         }
         self.shelf.blame(self.blamed);
-        let (header, height) = (taking.header().clone(), self.choice.id.height);
-        taking.finish(false, pace)?;
+        let (header, height) = (chunk_writer.header().clone(), self.choice.id.height);
+        chunk_writer.finish(false, pace)?;
         if !self.choice.leaps {
             return Ok(Ok(()));
         }
@@ -258,11 +263,11 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
 
     fn lack(&self) -> String {
         let height = self.choice.id.height;
-        match (&self.taking, self.sources.values().find_map(|source| source.lacks.first())) {
-            (Some(taking), _) => {
+        match (&self.chunk_writer, self.sources.values().find_map(|source| source.lacks.first())) {
+            (Some(chunk_writer), _) => {
                 format!(
                     "{} ranges of the state snapshot at height {height} could not be fetched from any peer",
-                    taking.missing.len()
+                    chunk_writer.missing.len()
                 )
             }
             (None, Some(Ask::Opening(epoch))) => format!(

@@ -1,17 +1,17 @@
 //! Writes received ranges into the file of a snapshot whose table is verified. Valid ranges that are already
 //! in the file are kept, so a transfer resumes after a crash, and a repair fetches only the damaged ranges.
 
-use super::snapshot_verification::Proving;
+use super::snapshot_verification::SnapshotVerifier;
 use crate::error::LedgerError;
 use crate::replay::damaged;
-use crate::snapshot::{BaseFile, End, Kind, Note, Pace, Row, Shelf, Task, Working, file_bytes, rest};
+use crate::snapshot::{End, Kind, Note, Pace, Row, Shelf, SnapshotFile, Task, Working, file_bytes, rest};
 use quorate_types::Header;
 use std::collections::BTreeSet;
 
 #[derive(Debug)]
-pub(crate) struct Taking<'a> {
+pub(crate) struct ChunkWriter<'a> {
     shelf: &'a Shelf,
-    file: BaseFile,
+    file: SnapshotFile,
     ends: Vec<End>,
     note: Note,
     rows: Vec<Row>,
@@ -20,17 +20,17 @@ pub(crate) struct Taking<'a> {
     working: Working<'a>,
 }
 
-impl<'a> Taking<'a> {
+impl<'a> ChunkWriter<'a> {
     /// Opens or creates the snapshot's file, and finds the missing ranges. Fails if completing the file would
     /// leave less than twice `reserve_bytes` free.
     pub(crate) fn begin(
         shelf: &'a Shelf,
-        proven: Proving,
+        proven: SnapshotVerifier,
         reserve_bytes: u64,
         pace: Pace<'_>,
     ) -> Result<Self, LedgerError> {
         let is_proven = proven.wants().is_none();
-        let Proving { id, ends, note, rows, .. } = proven;
+        let SnapshotVerifier { id, ends, note, rows, .. } = proven;
         let note = note.filter(|_| is_proven).ok_or_else(|| {
             damaged(id.height, "cannot fetch the state snapshot before its proof has been verified")
         })?;
@@ -38,16 +38,16 @@ impl<'a> Taking<'a> {
             shelf.remove(id.height)?;
         }
         shelf.sweep(Some(id.height))?;
-        let (there, bytes) = (shelf.folder.open(Kind::Base, id.height.0)?, file_bytes(&id));
+        let (there, bytes) = (shelf.directory.open(Kind::Snapshot, id.height.0)?, file_bytes(&id));
         let had = there.as_ref().map_or(Ok(0), |file| file.len())?;
         let needed = bytes.saturating_sub(had).saturating_add(reserve_bytes.saturating_mul(2));
-        if had < bytes && shelf.folder.free_bytes()? < needed {
-            return Err(shelf.folder.no_room(id.height, needed));
+        if had < bytes && shelf.directory.free_bytes()? < needed {
+            return Err(shelf.directory.no_room(id.height, needed));
         }
         let there = there.filter(|_| had <= bytes);
         let is_new = there.is_none();
-        let file = there.map_or_else(|| shelf.folder.create(Kind::Base, id.height.0, bytes), Ok)?;
-        let file = BaseFile { file, chain: shelf.chain(), id, root: note.certified.result.state_root };
+        let file = there.map_or_else(|| shelf.directory.create(Kind::Snapshot, id.height.0, bytes), Ok)?;
+        let file = SnapshotFile { file, chain: shelf.chain(), id, root: note.certified.result.state_root };
         let (mut missing, mut lacking) = (BTreeSet::new(), 0);
         for (index, row) in (0..).zip(&rows) {
             if is_new || file.items(row).is_err() {

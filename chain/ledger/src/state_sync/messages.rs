@@ -78,17 +78,19 @@ impl Shelf {
     pub(crate) fn find(&self, ask: Ask) -> Result<Option<Vec<u8>>, LedgerError> {
         match ask {
             Ask::Offer => {
-                let bases = self.bases().iter().rev().take(OFFERED).map(|base| base.id).collect();
+                let bases = self.snapshots().iter().rev().take(OFFERED).map(|snapshot| snapshot.id).collect();
                 Ok(List::new(bases).ok().map(|bases| encode(&Offer { first: self.first(), bases })))
             }
             Ask::Ends(from) => {
                 let ends = (from.0..u64::MAX).take(PAGE_ENDS).map_while(|at| self.end(Epoch(at)).transpose());
                 Ok(page(&ends.collect::<Result<Vec<_>, _>>()?))
             }
-            Ask::Note(height) => Ok(self.at(height).map(|base| encode(&base.note))),
+            Ask::Note(height) => Ok(self.at(height).map(|snapshot| encode(&snapshot.note))),
             Ask::Table(height, row) | Ask::Range(height, row) => {
-                let Some(base) = self.at(height).filter(|base| row < base.id.ranges) else { return Ok(None) };
-                base.judge(self.file(&base).and_then(|file| match ask {
+                let Some(snapshot) = self.at(height).filter(|snapshot| row < snapshot.id.ranges) else {
+                    return Ok(None);
+                };
+                snapshot.judge(self.file(&snapshot).and_then(|file| match ask {
                     Ask::Range(..) => file.range(row).map(Some),
                     _ => Ok(file.table()?[row as usize..].chunks(PAGE_ROWS).next().and_then(page)),
                 }))

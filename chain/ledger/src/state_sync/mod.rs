@@ -11,8 +11,8 @@ mod snapshot_selection;
 mod snapshot_verification;
 
 pub use chunk_scheduler::Transfer;
-pub(crate) use chunk_writer::Taking;
+pub(crate) use chunk_writer::ChunkWriter;
 pub use journal_end::last_committed;
 pub use messages::{Ask, Offer};
 pub use snapshot_selection::{Choice, FAR_HEIGHTS, Need, choose, choose_among};
-pub(crate) use snapshot_verification::Proving;
+pub(crate) use snapshot_verification::SnapshotVerifier;

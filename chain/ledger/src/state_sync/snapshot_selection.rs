@@ -63,12 +63,12 @@ pub fn choose_among<P: Copy + Ord>(
     let who = |has: &dyn Fn(&BaseId) -> bool| -> BTreeSet<P> {
         offers.iter().filter(|(_, offer)| offer.bases.iter().any(has)).map(|(peer, _)| *peer).collect()
     };
-    let own = |id: &BaseId| shelf.at(id.height).filter(|base| base.id == *id);
+    let own = |id: &BaseId| shelf.at(id.height).filter(|snapshot| snapshot.id == *id);
     // The blocks between two snapshots change as many bytes as a snapshot has, so skipping a whole interval
     // pays off.
     let is_far = |id: &BaseId, tip: Height| {
         let spans = votes(&who(&|other| tip < other.height && other.height < id.height)) >= enough;
-        let is_new = shelf.bases().iter().all(|base| base.id.height > tip);
+        let is_new = shelf.snapshots().iter().all(|snapshot| snapshot.id.height > tip);
         let is_pruned = offers.values().all(|offer| offer.first > tip.next());
         is_pruned || (spans || is_new) && id.height.0 - tip.0 >= FAR_HEIGHTS
     };
@@ -81,7 +81,7 @@ pub fn choose_among<P: Copy + Ord>(
                 (id.height > tip && votes(&sources) >= enough && is_far(&id, tip), true)
             }
             (Need::Stuck(tip), _) => (id.height > tip, true),
-            (Need::Mend(_), Some(base)) => (!base.is_good(), false),
+            (Need::Mend(_), Some(snapshot)) => (!snapshot.is_good(), false),
             (Need::Mend(tip), None) => {
                 (shelf.is_bare() && tip.is_none_or(|tip| id.height <= tip), tip.is_none())
             }

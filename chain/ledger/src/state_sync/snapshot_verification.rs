@@ -21,7 +21,7 @@ type Refusal = Box<dyn std::error::Error>;
 
 /// The state of a snapshot's verification, with the parts that are verified so far.
 #[derive(Clone, Debug)]
-pub(crate) struct Proving {
+pub(crate) struct SnapshotVerifier {
     pub(super) id: BaseId,
     light: LightClient,
     pub(super) ends: Vec<End>,
@@ -38,7 +38,7 @@ fn require(holds: bool, or: &str) -> Result<(), Refusal> {
     if holds { Ok(()) } else { Err(or.into()) }
 }
 
-impl Proving {
+impl SnapshotVerifier {
     pub(crate) fn new(shelf: &Shelf, id: BaseId, trust: Option<Pin>) -> Self {
         let light = LightClient::new(shelf.chain(), shelf.first_validators.clone());
         let trust = trust.filter(|_| !Mistake::RootBeforeSet.is_made());
@@ -144,9 +144,11 @@ impl Proving {
             self.trusted = Some(header);
             return Ok(());
         }
-        let base = &self.note.as_ref().ok_or("the state snapshot's certified header is missing")?.certified;
+        let snapshot =
+            &self.note.as_ref().ok_or("the state snapshot's certified header is missing")?.certified;
         self.trust = None;
-        let is_child = header.parent == base.header.hash() && header.parent_result == base.result.hash();
+        let is_child =
+            header.parent == snapshot.header.hash() && header.parent_result == snapshot.result.hash();
         require(is_child, "the state snapshot's block is not an ancestor of the blocks of the trusted epoch")
     }
 
@@ -180,13 +182,13 @@ mod tests {
                 table: [0; 32],
                 ends: [0; 32],
             };
-            let mut proving = Proving {
+            let mut verifier = SnapshotVerifier {
                 ends_bytes: ENDS_BYTES_MAX - 1 + more as usize,
-                ..Proving::new(&shelf(), id, None)
+                ..SnapshotVerifier::new(&shelf(), id, None)
             };
-            assert_eq!(proving.take_ends(&[0]).unwrap_err().to_string().contains("256 MiB"), more == 1);
+            assert_eq!(verifier.take_ends(&[0]).unwrap_err().to_string().contains("256 MiB"), more == 1);
             let row = Row { prefix: Prefix::ROOT, offset: 0, length: 1, digest: [0; 32] };
-            assert_eq!(proving.take_rows(Rows::new(vec![row]).unwrap()).is_err(), more == 1);
+            assert_eq!(verifier.take_rows(Rows::new(vec![row]).unwrap()).is_err(), more == 1);
         }
     }
 }

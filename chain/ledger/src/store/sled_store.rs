@@ -44,7 +44,7 @@ pub(crate) use log_format::decode_sled_files;
 pub(crate) use opening::Unopened;
 use quorate_journal::Lack;
 use sled::IVec;
-use state::{Hand, Layer, Layers};
+use state::{Layer, Layers, StateWriter};
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{self, BufReader, BufWriter, Read};
@@ -71,12 +71,12 @@ type Tables = BTreeMap<&'static str, sled::Tree>;
 /// The on-disk state store of a node, built on sled.
 #[derive(Debug)]
 pub struct SledStore {
-    folder: PathBuf,
+    directory: PathBuf,
     /// The sled database. It is `None` only while the store is being dropped.
     database: Option<sled::Db>,
     /// The sled trees, by table name.
     tables: Tables,
-    hand: Mutex<Hand>,
+    state_writer: Mutex<StateWriter>,
     /// Held for reading while the state is read, so that no page changes during the read.
     pages: RwLock<()>,
     floor: Floor,
@@ -102,7 +102,7 @@ fn original(error: io::Error) -> io::Error {
 
 impl SledStore {
     fn remove(&self, name: &str) -> Result<(), StoreError> {
-        found(fs::remove_file(self.folder.join(name))).map(drop).map_err(|error| self.denied(error))
+        found(fs::remove_file(self.directory.join(name))).map(drop).map_err(|error| self.denied(error))
     }
 
     fn database(&self) -> Result<&sled::Db, StoreError> {
@@ -138,7 +138,7 @@ impl SledStore {
 
     /// Durably replaces the checkpoint file.
     fn note(&self, note: Note) -> Result<(), StoreError> {
-        files::write_note(&self.folder, &note).map_err(|error| self.denied(error))?;
+        files::write_note(&self.directory, &note).map_err(|error| self.denied(error))?;
         *self.noted.lock() = note;
         self.raise_floor()
     }
@@ -224,7 +224,7 @@ impl Store for SledStore {
     fn set(&self, table: Table, key: &[u8], value: Option<&[u8]>) -> Result<(), StoreError> {
         self.call(|| {
             if table == Table::State {
-                return self.hand.lock().set(self, key, value);
+                return self.state_writer.lock().set(self, key, value);
             }
             self.write(table.name(), key, value.map(|value| seal(table, key, value)))?;
             self.keep_floor()
@@ -232,7 +232,7 @@ impl Store for SledStore {
     }
 
     fn fill(&self, entries: Vec<Pair>) -> Result<(), StoreError> {
-        self.call(|| self.hand.lock().fill(self, entries))
+        self.call(|| self.state_writer.lock().fill(self, entries))
     }
 
     fn range(&self, table: Table, first: &[u8], last: &[u8], max: usize) -> Result<Vec<Pair>, StoreError> {
@@ -256,7 +256,7 @@ impl Store for SledStore {
     }
 
     fn checkpoint(&self, applied: Applied, manifest: &Manifest) -> Result<(), StoreError> {
-        let _no_first_page = self.hand.lock();
+        let _no_first_page = self.state_writer.lock();
         let is_paged = self.noted.lock().is_paged;
         self.sync()?;
         self.note(Note { checkpoint: Some((applied, manifest.clone())), is_paged, has_run_files: true })
@@ -271,13 +271,14 @@ impl Store for SledStore {
     }
 
     fn save_tree(&self, tree: &TreeFile) -> Result<(), StoreError> {
-        let saved = replace(&self.folder, TREE, |file| tree.write(BufWriter::new(file)));
+        let saved = replace(&self.directory, TREE, |file| tree.write(BufWriter::new(file)));
         saved.map_err(|error| self.denied(error))
     }
 
     fn saved_tree(&self) -> Option<TreeFile> {
-        let read =
-            || found(File::open(self.folder.join(TREE)))?.map(BufReader::new).map(TreeFile::read).transpose();
+        let read = || {
+            found(File::open(self.directory.join(TREE)))?.map(BufReader::new).map(TreeFile::read).transpose()
+        };
         let warn = |error: &io::Error| {
             tracing::warn!(%error, "cannot read the saved Merkle tree, so it is rebuilt from the state");
         };
@@ -293,12 +294,12 @@ impl Store for SledStore {
             );
             return Ok(());
         }
-        files::write_damaged(&self.folder, what).map_err(|error| self.denied(error))
+        files::write_damaged(&self.directory, what).map_err(|error| self.denied(error))
     }
 
     fn damaged(&self) -> Option<String> {
         let mut note = Vec::new();
-        let file = File::open(self.folder.join(DAMAGED)).ok()?;
+        let file = File::open(self.directory.join(DAMAGED)).ok()?;
         // The store counts as damaged even if the description cannot be read.
         let _ = file.take(DAMAGED_BYTES_MAX as u64).read_to_end(&mut note);
         Some(String::from_utf8_lossy(&note).into_owned())
@@ -313,7 +314,7 @@ impl Store for SledStore {
     }
 
     fn refused(&self) -> Option<LedgerError> {
-        Some(LedgerError::Io { path: self.folder.clone(), source: self.refusal()? })
+        Some(LedgerError::Io { path: self.directory.clone(), source: self.refusal()? })
     }
 
     fn run_directory(&self) -> Option<RunDirectory> {

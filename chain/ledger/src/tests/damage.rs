@@ -82,9 +82,9 @@ fn damage_found_while_running_stops_the_ledger_and_the_next_opening_mends_it() {
 
 #[test]
 fn an_older_format_is_refused_with_what_to_do() {
-    let folder = tempfile::tempdir().unwrap();
-    std::fs::write(folder.path().join("chain"), format!("{CHAIN} format 3\n")).unwrap();
-    let error = Ledger::open(folder.path(), &genesis()).unwrap_err();
+    let directory = tempfile::tempdir().unwrap();
+    std::fs::write(directory.path().join("chain"), format!("{CHAIN} format 3\n")).unwrap();
+    let error = Ledger::open(directory.path(), &genesis()).unwrap_err();
     assert!(matches!(&error, LedgerError::OtherFormat { found, .. } if found == "3"));
     assert!(error.to_string().contains("export"), "{error}");
 }
@@ -92,9 +92,9 @@ fn an_older_format_is_refused_with_what_to_do() {
 #[test]
 fn a_known_format_that_is_written_otherwise_is_refused() {
     for format in ["05", "+6"] {
-        let folder = tempfile::tempdir().unwrap();
-        std::fs::write(folder.path().join("chain"), format!("{CHAIN} format {format}\n")).unwrap();
-        assert!(Ledger::open(folder.path(), &genesis()).is_err(), "{format}");
+        let directory = tempfile::tempdir().unwrap();
+        std::fs::write(directory.path().join("chain"), format!("{CHAIN} format {format}\n")).unwrap();
+        assert!(Ledger::open(directory.path(), &genesis()).is_err(), "{format}");
     }
 }
 
@@ -162,12 +162,12 @@ fn a_scrub_finds_damage_wherever_it_is() {
 
 #[test]
 fn a_note_on_damage_is_short() {
-    let folder = tempfile::tempdir().unwrap();
-    let store = SledStore::open(folder.path(), 1 << 20).unwrap();
+    let directory = tempfile::tempdir().unwrap();
+    let store = SledStore::open(directory.path(), 1 << 20).unwrap();
     assert_eq!(store.damaged(), None);
     store.mark_damaged(&"ä".repeat(5_000)).unwrap();
     assert_eq!(store.damaged().map(|note| note.chars().count()), Some(250));
-    std::fs::write(folder.path().join("damaged"), [0xff; 5_000]).unwrap();
+    std::fs::write(directory.path().join("damaged"), [0xff; 5_000]).unwrap();
     assert_eq!(store.damaged().map(|note| note.chars().count()), Some(1_000));
     store.clear().unwrap();
     assert_eq!(store.damaged(), None);
@@ -176,7 +176,7 @@ fn a_note_on_damage_is_short() {
 /// After a crash, the probe checks the store first. A store that it rejects is moved aside and rebuilt.
 #[test]
 fn a_store_that_was_not_closed_is_probed() {
-    let folder = tempfile::tempdir().unwrap();
+    let directory = tempfile::tempdir().unwrap();
     let asked = Arc::new(std::sync::atomic::AtomicU32::new(0));
     let count = || asked.load(std::sync::atomic::Ordering::SeqCst);
     let options = |verdict: Result<(), String>| {
@@ -187,19 +187,19 @@ fn a_store_that_was_not_closed_is_probed() {
         };
         LedgerOptions { probe: Some(Arc::new(probe)), ..LedgerOptions::default() }
     };
-    let mut opened = options(Err("bad".into())).open(folder.path(), &genesis()).unwrap();
+    let mut opened = options(Err("bad".into())).open(directory.path(), &genesis()).unwrap();
     committed_to(&mut opened.ledger, 5);
     let whole = summary(&opened);
     drop(opened);
-    let left_open = folder.path().join("state/open");
-    drop(options(Err("bad".into())).open(folder.path(), &genesis()).unwrap());
+    let left_open = directory.path().join("state/open");
+    drop(options(Err("bad".into())).open(directory.path(), &genesis()).unwrap());
     assert_eq!((count(), left_open.exists()), (0, false), "it was closed each time");
     std::fs::write(&left_open, b"").unwrap();
-    let opened = options(Ok(())).open(folder.path(), &genesis()).unwrap();
+    let opened = options(Ok(())).open(directory.path(), &genesis()).unwrap();
     assert_eq!((count(), &opened.report.rebuilt), (1, &None));
     drop(opened);
     std::fs::write(&left_open, b"").unwrap();
-    let opened = options(Err("bad".into())).open(folder.path(), &genesis()).unwrap();
+    let opened = options(Err("bad".into())).open(directory.path(), &genesis()).unwrap();
     assert_eq!(count(), 2);
     assert!(opened.report.rebuilt.as_ref().is_some_and(|why| why.contains("bad")));
     assert_eq!(summary(&opened), whole);
@@ -218,19 +218,19 @@ fn rot_in_the_files_of_sled_is_found_by_opening_or_scrub_and_mended() {
         let balance = StateKey::Balance(AccountId(account), AssetId::NATIVE);
         genesis.entries.insert(balance, StateValue::Balance(Holding { amount: Amount(1), frozen: false }));
     }
-    let folder = tempfile::tempdir().unwrap();
-    let mut opened = Ledger::open(folder.path(), &genesis).unwrap();
+    let directory = tempfile::tempdir().unwrap();
+    let mut opened = Ledger::open(directory.path(), &genesis).unwrap();
     for _ in 0..4 {
         commit_next(&mut opened.ledger).unwrap();
     }
     opened.ledger.checkpoint().unwrap();
     let whole = summary(&opened);
     drop(opened);
-    drop(Ledger::open(folder.path(), &genesis).unwrap());
+    drop(Ledger::open(directory.path(), &genesis).unwrap());
     let mut mended = 0;
     for place in 0..PLACES {
         let copy = tempfile::tempdir().unwrap();
-        copy_folder(folder.path(), copy.path());
+        copy_directory(directory.path(), copy.path());
         let file = copy.path().join("state/sled/db");
         let mut bytes = std::fs::read(&file).unwrap();
         let at = bytes.len() * place / PLACES;

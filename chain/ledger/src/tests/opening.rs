@@ -10,20 +10,20 @@ type Summary = (Tip, Vec<CommittedBlock>, Vec<Option<AccountRecord>>);
 
 /// Returns a cleanly closed data directory with `blocks` blocks, and a summary of its content.
 fn closed(blocks: usize) -> (tempfile::TempDir, Summary) {
-    let folder = tempfile::tempdir().unwrap();
-    let mut opened = Ledger::open(folder.path(), &genesis()).unwrap();
+    let directory = tempfile::tempdir().unwrap();
+    let mut opened = Ledger::open(directory.path(), &genesis()).unwrap();
     for _ in 0..blocks {
         commit_next(&mut opened.ledger).unwrap();
     }
     opened.ledger.checkpoint().unwrap();
     let whole = summary(&opened);
-    (folder, whole)
+    (directory, whole)
 }
 
 #[test]
 fn a_lost_note_of_the_checkpoint_is_said() {
-    let (folder, whole) = closed(4);
-    let applied = folder.path().join("state/applied");
+    let (directory, whole) = closed(4);
+    let applied = directory.path().join("state/applied");
     let damaged = |bytes: &[u8]| fs::write(&applied, bytes).unwrap();
     let mut flipped = fs::read(&applied).unwrap();
     flipped[3] ^= 1;
@@ -32,7 +32,7 @@ fn a_lost_note_of_the_checkpoint_is_said() {
             Some(bytes) => damaged(&bytes),
             None => fs::remove_file(&applied).unwrap(),
         }
-        let again = Ledger::open(folder.path(), &genesis()).unwrap();
+        let again = Ledger::open(directory.path(), &genesis()).unwrap();
         assert!(
             again.report.rebuilt.as_ref().is_some_and(|why| why.contains("`applied`")),
             "{:?}",
@@ -40,14 +40,14 @@ fn a_lost_note_of_the_checkpoint_is_said() {
         );
         assert_eq!(summary(&again), whole);
         drop(again);
-        assert_eq!(Ledger::open(folder.path(), &genesis()).unwrap().report.rebuilt, None);
+        assert_eq!(Ledger::open(directory.path(), &genesis()).unwrap().report.rebuilt, None);
     }
 }
 
 #[test]
 fn a_damaged_chain_file_is_named_and_may_be_removed() {
-    let (folder, whole) = closed(2);
-    let path = folder.path().join("chain");
+    let (directory, whole) = closed(2);
+    let path = directory.path().join("chain");
     let text = fs::read(&path).unwrap();
     let mut harms = vec![Vec::new(), b"\n".to_vec(), vec![0xff; 1 << 20], text[..text.len() - 1].to_vec()];
     harms.extend((0..text.len()).map(|at| {
@@ -57,17 +57,17 @@ fn a_damaged_chain_file_is_named_and_may_be_removed() {
     }));
     for harm in harms {
         fs::write(&path, harm).unwrap();
-        let refused = Ledger::open(folder.path(), &genesis()).unwrap_err();
+        let refused = Ledger::open(directory.path(), &genesis()).unwrap_err();
         assert!(matches!(&refused, LedgerError::ChainFile(named) if *named == path), "{refused}");
-        let tool = repair_index(folder.path(), &genesis(), &mut |_, _, _| ControlFlow::Continue(()));
+        let tool = repair_index(directory.path(), &genesis(), &mut |_, _, _| ControlFlow::Continue(()));
         assert!(matches!(tool, Err(ToolError::Ledger(LedgerError::ChainFile(_)))), "{tool:?}");
     }
     fs::remove_file(&path).unwrap();
     // The journal's segment headers also name the chain.
     let other = GenesisState { chain: ChainId([8; 32]), ..genesis() };
-    let refused = Ledger::open(folder.path(), &other).unwrap_err();
+    let refused = Ledger::open(directory.path(), &other).unwrap_err();
     assert!(refused.to_string().contains("belongs to the chain"), "{refused}");
-    assert_eq!(summary(&Ledger::open(folder.path(), &genesis()).unwrap()), whole);
+    assert_eq!(summary(&Ledger::open(directory.path(), &genesis()).unwrap()), whole);
     assert_eq!(fs::read(&path).unwrap(), text);
 }
 
@@ -101,7 +101,7 @@ fn a_lost_neighbour_of_the_parameters_is_mended_by_the_first_opening() {
 
 #[test]
 fn a_repair_tells_each_block_and_can_be_stopped() {
-    let (folder, whole) = closed(6);
+    let (directory, whole) = closed(6);
     let mut heights = Vec::new();
     let mut progress = |stage, done, total| {
         if stage == Stage::Rebuild {
@@ -110,9 +110,9 @@ fn a_repair_tells_each_block_and_can_be_stopped() {
         }
         if done == 4 && stage == Stage::Rebuild { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
     };
-    let stopped = repair_index(folder.path(), &genesis(), &mut progress);
+    let stopped = repair_index(directory.path(), &genesis(), &mut progress);
     assert!(matches!(stopped, Err(ToolError::Interrupted)), "{stopped:?}");
     assert_eq!(heights, [0, 1, 2, 3, 4]);
-    let again = Ledger::open(folder.path(), &genesis()).unwrap();
+    let again = Ledger::open(directory.path(), &genesis()).unwrap();
     assert_eq!((summary(&again), again.report.rebuilt), (whole, None));
 }

@@ -297,10 +297,10 @@ fn who_reads_while_runs_are_merged_finds_everything() {
 /// writer commits. Everything that was read is still there after reopening.
 #[test]
 fn readers_beside_writer_and_commits_see_one_height() {
-    let folder = tempfile::tempdir().unwrap();
+    let directory = tempfile::tempdir().unwrap();
     let options =
         LedgerOptions { lag_heights: 6, cache_bytes: 0, retain_states: 6, ..LedgerOptions::default() };
-    let mut opened = options.open(folder.path(), &genesis()).unwrap();
+    let mut opened = options.open(directory.path(), &genesis()).unwrap();
     let stop = std::sync::atomic::AtomicBool::new(false);
     let reader = opened.reader.clone();
     std::thread::scope(|scope| {
@@ -341,7 +341,7 @@ fn readers_beside_writer_and_commits_see_one_height() {
     });
     let whole = summary(&opened);
     drop((opened, reader));
-    let again = options.open(folder.path(), &genesis()).unwrap();
+    let again = options.open(directory.path(), &genesis()).unwrap();
     assert_eq!(again.report.rebuilt, None);
     assert_eq!(summary(&again), whole);
     assert!(again.reader.latest().is_ok_and(|state| StateReader::get(&state, &StateKey::Parameters).is_ok()));

@@ -348,8 +348,8 @@ fn whatever_is_wrong_in_the_store_is_found() {
 
 #[test]
 fn a_folder_is_verified_counted_executed_again_and_repaired() {
-    let folder = tempfile::tempdir().unwrap();
-    let data = folder.path();
+    let directory = tempfile::tempdir().unwrap();
+    let data = directory.path();
     let options = VerifyOptions { execute_in: Some(data.to_path_buf()), ..VerifyOptions::default() };
     let nothing = verify(data, &genesis(), &options, &mut go_on);
     assert!(matches!(nothing, Err(ToolError::NoLedger(_))));
@@ -403,8 +403,8 @@ fn a_folder_is_verified_counted_executed_again_and_repaired() {
 
 #[test]
 fn a_store_is_not_given_up_for_a_damaged_journal() {
-    let folder = tempfile::tempdir().unwrap();
-    let data = folder.path();
+    let directory = tempfile::tempdir().unwrap();
+    let data = directory.path();
     let mut opened = Ledger::open(data, &genesis()).unwrap();
     for _ in 0..3 {
         commit_next(&mut opened.ledger).unwrap();

@@ -40,7 +40,7 @@ pub use verify::{
     verify_with,
 };
 
-use crate::data_directory::{self, journal_folder};
+use crate::data_directory::{self, journal_directory};
 use crate::error::LedgerError;
 use quorate_journal::{self as journal, Disk, FsDisk, Owner, Survey};
 use quorate_types::genesis::GenesisState;
@@ -55,7 +55,7 @@ const CACHE_BYTES: u64 = 64 * 1024 * 1024;
 /// Checks whether a running node or tool has the ledger in the directory `data` open.
 #[must_use]
 pub fn is_in_use(data: &Path, chain: ChainId) -> bool {
-    let journal = Survey::open(Arc::new(FsDisk), &journal_folder(data), Owner::Chain(chain));
+    let journal = Survey::open(Arc::new(FsDisk), &journal_directory(data), Owner::Chain(chain));
     matches!(journal, Err(journal::Error::Locked { .. }))
 }
 
@@ -98,7 +98,7 @@ fn tell(progress: &mut dyn Progress, stage: Stage, done: u64, total: u64) -> Res
 }
 
 /// Returns the directory of the state store within a data directory.
-fn store_folder(data: &Path) -> PathBuf {
+fn store_directory(data: &Path) -> PathBuf {
     data.join("state")
 }
 
@@ -106,14 +106,14 @@ fn store_folder(data: &Path) -> PathBuf {
 /// chain.
 fn survey(data: &Path, genesis: &GenesisState) -> Result<Survey, ToolError> {
     let chain = genesis.chain;
-    let folder = journal_folder(data);
-    if !data_directory::is_of(data, chain)? || !folder.is_dir() {
+    let directory = journal_directory(data);
+    if !data_directory::is_of(data, chain)? || !directory.is_dir() {
         return Err(ToolError::NoLedger(data.to_path_buf()));
     }
-    survey_on(Arc::new(FsDisk), &folder, chain)
+    survey_on(Arc::new(FsDisk), &directory, chain)
 }
 
-fn survey_on(disk: Arc<dyn Disk>, folder: &Path, chain: ChainId) -> Result<Survey, ToolError> {
-    Survey::open(disk, folder, Owner::Chain(chain))
+fn survey_on(disk: Arc<dyn Disk>, directory: &Path, chain: ChainId) -> Result<Survey, ToolError> {
+    Survey::open(disk, directory, Owner::Chain(chain))
         .map_err(|error: journal::Error| LedgerError::from(error).into())
 }

@@ -1,7 +1,7 @@
 //! Rebuilds the state store from the journal.
 
 use super::error::ToolError;
-use super::{Progress, Stage, store_folder, survey, tell};
+use super::{Progress, Stage, store_directory, survey, tell};
 use crate::error::LedgerError;
 use crate::journal_records;
 use crate::options::LedgerOptions;
@@ -56,13 +56,13 @@ pub fn repair_index(
     let shelf = Shelf::open(data, genesis)?;
     shelf.check(&mut || progress.at(Stage::Rebuild, 0, blocks)).map_err(ToolError::of_long_work)?;
     if shelf.is_bare() {
-        return Err(shelf.no_base().into());
+        return Err(shelf.no_snapshot().into());
     }
     tell(progress, Stage::Rebuild, 0, blocks)?;
-    let folder = store_folder(data);
-    let move_aside = || SledStore::move_aside(&folder);
-    let aside = folder.is_dir().then(move_aside).transpose();
-    let aside = aside.map_err(|source| LedgerError::Io { path: folder.clone(), source })?;
+    let directory = store_directory(data);
+    let move_aside = || SledStore::move_aside(&directory);
+    let aside = directory.is_dir().then(move_aside).transpose();
+    let aside = aside.map_err(|source| LedgerError::Io { path: directory.clone(), source })?;
     // Release the lock, because opening takes it again. A node that starts in between performs the same
     // rebuild.
     drop(survey);

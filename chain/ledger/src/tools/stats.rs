@@ -2,7 +2,7 @@
 
 use super::error::ToolError;
 use super::pages::Pages;
-use super::{Progress, Stage, store_folder, survey, tell};
+use super::{Progress, Stage, store_directory, survey, tell};
 use crate::error::LedgerError;
 use crate::index_runs::walk;
 use crate::journal_records::{self, CommitRecord, front, length, read_body};
@@ -124,9 +124,9 @@ pub fn stats_with_journal(
     let shelf = Shelf::open(data, genesis)?;
     (stats.height, stats.epoch) = (shelf.first().previous(), shelf.validators_at(shelf.first())?.0);
     let details = journal(&mut stats, &mut survey, progress)?;
-    let folder = store_folder(data);
-    stats.store_bytes = folder_bytes(&folder)?;
-    match SledStore::exists_in(&folder).then(|| SledStore::open(&folder, super::CACHE_BYTES)) {
+    let directory = store_directory(data);
+    stats.store_bytes = directory_bytes(&directory)?;
+    match SledStore::exists_in(&directory).then(|| SledStore::open(&directory, super::CACHE_BYTES)) {
         Some(Ok(store)) => tables(&mut stats, &store, progress)?,
         Some(Err(_)) => stats.damaged += 1,
         None => {}
@@ -248,9 +248,9 @@ fn kind(key: &StateKey) -> String {
 }
 
 /// Returns the total size of all files below a directory in bytes, or 0 if the directory does not exist.
-fn folder_bytes(folder: &Path) -> Result<u64, ToolError> {
-    let failed = |source| ToolError::from(LedgerError::Io { path: folder.to_path_buf(), source });
-    let entries = match std::fs::read_dir(folder) {
+fn directory_bytes(directory: &Path) -> Result<u64, ToolError> {
+    let failed = |source| ToolError::from(LedgerError::Io { path: directory.to_path_buf(), source });
+    let entries = match std::fs::read_dir(directory) {
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(0),
         entries => entries.map_err(failed)?,
     };
@@ -258,7 +258,7 @@ fn folder_bytes(folder: &Path) -> Result<u64, ToolError> {
     for entry in entries {
         let entry = entry.map_err(failed)?;
         let metadata = entry.metadata().map_err(failed)?;
-        bytes += if metadata.is_dir() { folder_bytes(&entry.path())? } else { metadata.len() };
+        bytes += if metadata.is_dir() { directory_bytes(&entry.path())? } else { metadata.len() };
     }
     Ok(bytes)
 }

@@ -13,9 +13,9 @@
 mod block_state;
 mod commit;
 mod compaction;
-mod journal_sync;
 #[cfg(feature = "mistakes")]
-mod mistakes;
+mod injected_bugs;
+mod journal_sync;
 mod open;
 mod speculative_execution;
 mod threads;

@@ -5,14 +5,14 @@ use super::Ledger;
 use super::speculative_execution::Context;
 use super::threads::Threads;
 use crate::consumers::{self, CloseOnDrop, Registry};
-use crate::data_directory::{self, journal_folder};
+use crate::data_directory::{self, journal_directory};
 use crate::error::{LedgerError, StoreError};
 use crate::executor::{BlockExecutor, NativeExecutor, WithExecutor};
 use crate::index_runs::legacy;
 use crate::journal_records::read_body;
 use crate::options::{IndexLevel, LedgerOptions};
 use crate::reader::Reader;
-use crate::replay::{Replayed, Truth, Watch, catch_up, damaged, reindex};
+use crate::replay::{Replayed, Sources, Watch, catch_up, damaged, reindex};
 use crate::scrub::Scrub;
 use crate::shared::Shared;
 use crate::snapshot::Shelf;
@@ -74,12 +74,12 @@ impl Ledger {
     /// Fails like [`Self::open`].
     pub fn open_with(
         disk: Arc<dyn Disk>,
-        folder: &Path,
+        directory: &Path,
         store: Box<dyn Store>,
         genesis: &GenesisState,
     ) -> Result<Opened, LedgerError> {
         let options = LedgerOptions { background: false, ..LedgerOptions::default() };
-        options.open_with(disk, folder, store, genesis)
+        options.open_with(disk, directory, store, genesis)
     }
 }
 
@@ -99,11 +99,11 @@ impl LedgerOptions {
     pub fn open_with(
         &self,
         disk: Arc<dyn Disk>,
-        folder: &Path,
+        directory: &Path,
         store: Box<dyn Store>,
         genesis: &GenesisState,
     ) -> Result<Opened, LedgerError> {
-        self.clone().with_native_executor().open_with(disk, folder, store, genesis)
+        self.clone().with_native_executor().open_with(disk, directory, store, genesis)
     }
 
     /// Sets the executor that validates and executes blocks, in place of [`NativeExecutor`].
@@ -136,11 +136,11 @@ impl WithExecutor<LedgerOptions> {
     pub fn open_with(
         &self,
         disk: Arc<dyn Disk>,
-        folder: &Path,
+        directory: &Path,
         store: Box<dyn Store>,
         genesis: &GenesisState,
     ) -> Result<Opened, LedgerError> {
-        open_with(disk, folder, store, genesis, self)
+        open_with(disk, directory, store, genesis, self)
     }
 }
 
@@ -154,11 +154,11 @@ pub(crate) fn open_watched(
     let options = &setup.options;
     std::fs::create_dir_all(data).map_err(|source| io(data, source))?;
     let claimed = data_directory::is_of(data, genesis.chain)?;
-    let folder = data.join("state");
+    let directory = data.join("state");
     let disk: Arc<dyn Disk> = Arc::new(FsDisk);
     // The journal's lock comes first: it guards the store too.
     let (journal, recovered) =
-        Journal::open(Arc::clone(&disk), &journal_folder(data), owner(genesis), options.segments)?;
+        Journal::open(Arc::clone(&disk), &journal_directory(data), owner(genesis), options.segments)?;
     if !claimed {
         data_directory::claim(data, genesis.chain, super::compaction::is_compact(&journal)?)?;
     }
@@ -168,21 +168,21 @@ pub(crate) fn open_watched(
     let consumers = Registry::open(disk, data.join(consumers::DIRECTORY), genesis.chain)?;
     // After a state transfer the old store is obsolete but not damaged, so delete it instead of moving it
     // aside.
-    if SledStore::noted_in(&folder).is_some_and(|applied| applied.height.next() < shelf.first()) {
-        std::fs::remove_dir_all(&folder).map_err(|source| io(&folder, source))?;
+    if SledStore::noted_in(&directory).is_some_and(|applied| applied.height.next() < shelf.first()) {
+        std::fs::remove_dir_all(&directory).map_err(|source| io(&directory, source))?;
     }
     let cache_bytes = options.store_cache_bytes();
     let mut rebuilt = None;
     // If this fails, opening the store meets the same cause and reports it.
-    let _ = SledStore::remove_unlisted_runs(&folder);
-    let store = probed(&folder, options).and_then(|()| SledStore::try_open(&folder, cache_bytes));
+    let _ = SledStore::remove_unlisted_runs(&directory);
+    let store = probed(&directory, options).and_then(|()| SledStore::try_open(&directory, cache_bytes));
     let store = match store.and_then(|store| store.migrated(cache_bytes, legacy::copy_to_files)) {
         Ok(store) => store,
-        Err(Unopened::Refused(error)) => return Err(refused(&folder, error)),
+        Err(Unopened::Refused(error)) => return Err(refused(&directory, error)),
         Err(Unopened::Damaged(error)) => {
             tracing::warn!(%error, "cannot open the state store, so it is being rebuilt");
             rebuilt = Some(error.to_string());
-            new_store(&folder, cache_bytes)?
+            new_store(&directory, cache_bytes)?
         }
     };
     // sled may be too damaged even to be emptied.
@@ -191,7 +191,7 @@ pub(crate) fn open_watched(
             drop(store);
             Ok(())
         });
-        Ok(Box::new(new_store(&folder, cache_bytes)?))
+        Ok(Box::new(new_store(&directory, cache_bytes)?))
     };
     let mut opened = start(journal, Box::new(store), remake, (genesis, shelf, consumers), setup, watch)?;
     opened.report.torn_tail = recovered.torn_tail;
@@ -204,10 +204,10 @@ const fn owner(genesis: &GenesisState) -> Owner {
 }
 
 /// Runs the configured probe on a store that was not closed cleanly, to check that opening it is safe.
-fn probed(folder: &Path, options: &LedgerOptions) -> Result<(), Unopened> {
+fn probed(directory: &Path, options: &LedgerOptions) -> Result<(), Unopened> {
     match &options.probe {
-        Some(probe) if SledStore::was_left_open(folder) => {
-            probe(folder).map_err(|why| Unopened::Damaged(StoreError::Failed(why)))
+        Some(probe) if SledStore::was_left_open(directory) => {
+            probe(directory).map_err(|why| Unopened::Damaged(StoreError::Failed(why)))
         }
         _ => Ok(()),
     }
@@ -215,16 +215,16 @@ fn probed(folder: &Path, options: &LedgerOptions) -> Result<(), Unopened> {
 
 fn open_with(
     disk: Arc<dyn Disk>,
-    folder: &Path,
+    directory: &Path,
     store: Box<dyn Store>,
     genesis: &GenesisState,
     setup: &WithExecutor<LedgerOptions>,
 ) -> Result<Opened, LedgerError> {
     let (journal, recovered) =
-        Journal::open(Arc::clone(&disk), folder, owner(genesis), setup.options.segments)?;
-    let consumers = Registry::open(Arc::clone(&disk), folder.join(consumers::DIRECTORY), genesis.chain)?;
-    let store = with_run_directory(store, &disk, folder);
-    let shelf = Shelf::open_with(disk, folder, genesis)?;
+        Journal::open(Arc::clone(&disk), directory, owner(genesis), setup.options.segments)?;
+    let consumers = Registry::open(Arc::clone(&disk), directory.join(consumers::DIRECTORY), genesis.chain)?;
+    let store = with_run_directory(store, &disk, directory);
+    let shelf = Shelf::open_with(disk, directory, genesis)?;
     shelf.settle()?;
     let remake = |store: Box<dyn Store>| {
         store.clear()?;
@@ -245,8 +245,8 @@ fn start(
     watch: Watch<'_>,
 ) -> Result<Opened, LedgerError> {
     let level = options.index;
-    let truth = Truth { genesis, shelf: &shelf, journal: &journal };
-    let (store, mut replayed, rebuilt) = bring_up(truth, store, remake, level, watch)?;
+    let sources = Sources { genesis, shelf: &shelf, journal: &journal };
+    let (store, mut replayed, rebuilt) = bring_up(sources, store, remake, level, watch)?;
     let report = OpenReport {
         replayed: replayed.replayed,
         from_kept_tree: replayed.from_kept_tree,
@@ -257,7 +257,7 @@ fn start(
     if indexed < level {
         let levels = (indexed, level);
         let tip = replayed.tip.height;
-        let done = guarded(|| reindex(truth, store.as_ref(), &mut replayed.runs, tip, levels));
+        let done = guarded(|| reindex(sources, store.as_ref(), &mut replayed.runs, tip, levels));
         done.map_err(|error| cause(store.as_ref(), error))?;
     }
     let Replayed { tip, tree, runs, bodies, .. } = replayed;
@@ -309,7 +309,7 @@ type BroughtUp = (Box<dyn Store>, Replayed, Option<String>);
 
 /// Brings the store up to the journal's last commit, and rebuilds it if it is damaged.
 fn bring_up(
-    truth: Truth<'_>,
+    sources: Sources<'_>,
     mut store: Box<dyn Store>,
     remake: impl FnOnce(Box<dyn Store>) -> Result<Box<dyn Store>, LedgerError>,
     level: IndexLevel,
@@ -320,17 +320,17 @@ fn bring_up(
         None => guarded(|| {
             check_noted(store.as_ref())?;
             legacy::migrate(store.as_ref())?;
-            catch_up(truth, store.as_ref(), level, watch)
+            catch_up(sources, store.as_ref(), level, watch)
         }),
     };
     match found.map_err(|error| cause(store.as_ref(), error)) {
-        Err(error) if error.is_of_store() && !(store.applied().is_none() && truth.shelf.is_bare()) => {
+        Err(error) if error.is_of_store() && !(store.applied().is_none() && sources.shelf.is_bare()) => {
             tracing::warn!(
                 %error,
                 "the state store is damaged or does not match the journal, so it is being rebuilt"
             );
             store = remake(store)?;
-            let replayed = catch_up(truth, store.as_ref(), level, watch);
+            let replayed = catch_up(sources, store.as_ref(), level, watch);
             let replayed = replayed.map_err(|error| cause(store.as_ref(), error))?;
             Ok((store, replayed, Some(error.to_string())))
         }
@@ -369,21 +369,25 @@ fn context(tip: &Tip, parameters: Parameters, rules: u16) -> Context {
 }
 
 /// Moves the damaged store aside, and creates an empty one in its place.
-fn new_store(folder: &Path, cache_bytes: u64) -> Result<SledStore, LedgerError> {
-    let aside = SledStore::move_aside(folder).map_err(|source| io(folder, source))?;
+fn new_store(directory: &Path, cache_bytes: u64) -> Result<SledStore, LedgerError> {
+    let aside = SledStore::move_aside(directory).map_err(|source| io(directory, source))?;
     tracing::warn!(
         aside = %aside.display(),
         "moved the damaged state store aside. You can delete it after the rebuild"
     );
-    SledStore::try_open(folder, cache_bytes).map_err(|why| match why {
-        Unopened::Refused(error) => refused(folder, error),
+    SledStore::try_open(directory, cache_bytes).map_err(|why| match why {
+        Unopened::Refused(error) => refused(directory, error),
         Unopened::Damaged(error) => error.into(),
     })
 }
 
 /// Converts an error that prevented opening a possibly intact store. A held lock becomes `Locked`.
-fn refused(folder: &Path, error: std::io::Error) -> LedgerError {
-    if error.kind() == ErrorKind::WouldBlock { LedgerError::Locked(folder.into()) } else { io(folder, error) }
+fn refused(directory: &Path, error: std::io::Error) -> LedgerError {
+    if error.kind() == ErrorKind::WouldBlock {
+        LedgerError::Locked(directory.into())
+    } else {
+        io(directory, error)
+    }
 }
 
 fn io(path: &Path, source: std::io::Error) -> LedgerError {

@@ -206,7 +206,7 @@ impl Ledger {
         );
         let version = self.child(base.version, execution.changes)?;
         #[cfg(feature = "mistakes")]
-        let version = self.mistaken(base.version, version)?;
+        let version = self.with_injected_bug(base.version, version)?;
         let context = base.context.after(version.changes());
         let workers = self.workers.for_items(execution.receipts.len());
         let result = BlockResult {

@@ -4,7 +4,7 @@
 use super::log_format::{SEGMENT_HEADER_BYTES, decode_log, decode_snapshot};
 use super::*;
 use crate::store::StoreBug;
-use crate::tests::copy_folder;
+use crate::tests::copy_directory;
 use std::collections::BTreeSet;
 use std::path::Path;
 use tempfile::TempDir;
@@ -12,8 +12,8 @@ use tempfile::TempDir;
 const TABLE: Table = Table::Blocks;
 const KEYS: u8 = 40;
 
-fn opened(folder: &Path) -> SledStore {
-    SledStore::open(folder, 1 << 20).unwrap()
+fn opened(directory: &Path) -> SledStore {
+    SledStore::open(directory, 1 << 20).unwrap()
 }
 
 /// Sixteen of these values make a node that sled keeps in a blob.
@@ -27,20 +27,20 @@ fn write_rounds(store: &SledStore, rounds: std::ops::Range<u8>) {
     }
 }
 
-fn blob_names(folder: &Path) -> BTreeSet<u64> {
-    let files = fs::read_dir(folder.join("sled/blobs")).unwrap();
+fn blob_names(directory: &Path) -> BTreeSet<u64> {
+    let files = fs::read_dir(directory.join("sled/blobs")).unwrap();
     files.map(|file| file.unwrap().file_name().to_str().unwrap().parse().unwrap()).collect()
 }
 
-fn snapshot_bytes(folder: &Path) -> Vec<u8> {
-    let sled = folder.join(SLED);
+fn snapshot_bytes(directory: &Path) -> Vec<u8> {
+    let sled = directory.join(SLED);
     fs::read(sled.join(files::snapshot_name(&sled).unwrap().unwrap())).unwrap()
 }
 
 /// Opens a copy of an open store. Returns the blobs that sled's recovery needs, if all values are those of `round`.
-fn needed_after_a_kill(folder: &Path, round: u8) -> Option<BTreeSet<u64>> {
+fn needed_after_a_kill(directory: &Path, round: u8) -> Option<BTreeSet<u64>> {
     let image = TempDir::new().unwrap();
-    copy_folder(folder, image.path());
+    copy_directory(directory, image.path());
     let store = SledStore::open(image.path(), 1 << 20).ok()?;
     let is_intact = (0..KEYS).all(|key| store.get(TABLE, &[key]) == Ok(Some(value(round, key))));
     let snapshot = decode_snapshot(&snapshot_bytes(image.path())).unwrap();
@@ -49,85 +49,86 @@ fn needed_after_a_kill(folder: &Path, round: u8) -> Option<BTreeSet<u64>> {
 
 #[test]
 fn an_open_store_keeps_exactly_the_blobs_that_recovery_needs() {
-    let folder = TempDir::new().unwrap();
+    let directory = TempDir::new().unwrap();
     for first in [0, 4, 8] {
-        let store = opened(folder.path());
+        let store = opened(directory.path());
         write_rounds(&store, first..first + 4);
         // Small values fill segments, so that sled also moves pointers to blobs.
         for number in 0..3_000u32 {
             store.set(Table::Epochs, &(number % 50).to_be_bytes(), Some(&[first; 400])).unwrap();
         }
         store.sync().unwrap();
-        let blobs = blob_names(folder.path());
+        let blobs = blob_names(directory.path());
         assert!(blobs.len() > 2);
-        assert_eq!(needed_after_a_kill(folder.path(), first + 3), Some(blobs));
+        assert_eq!(needed_after_a_kill(directory.path(), first + 3), Some(blobs));
     }
 }
 
 #[test]
 fn the_removal_of_a_live_blob_is_found() {
-    let folder = TempDir::new().unwrap();
-    let store = opened(folder.path());
+    let directory = TempDir::new().unwrap();
+    let store = opened(directory.path());
     write_rounds(&store, 0..2);
     StoreBug::inject(Some(StoreBug::LiveBlobRemoved));
     store.sync().unwrap();
     StoreBug::inject(None);
-    assert_eq!(needed_after_a_kill(folder.path(), 1), None);
+    assert_eq!(needed_after_a_kill(directory.path(), 1), None);
 }
 
 #[test]
 fn a_failed_sync_can_be_repeated_without_losing_a_blob() {
-    let folder = TempDir::new().unwrap();
-    let store = opened(folder.path());
+    let directory = TempDir::new().unwrap();
+    let store = opened(directory.path());
     write_rounds(&store, 0..2);
     store.database().unwrap().flush().unwrap();
-    let newest = folder.path().join("sled/blobs").join(blob_names(folder.path()).last().unwrap().to_string());
-    let away = folder.path().join("away");
+    let newest =
+        directory.path().join("sled/blobs").join(blob_names(directory.path()).last().unwrap().to_string());
+    let away = directory.path().join("away");
     fs::rename(&newest, &away).unwrap();
     // A link to itself cannot be opened.
     std::os::unix::fs::symlink(&newest, &newest).unwrap();
     store.sync().unwrap_err();
     fs::rename(&away, &newest).unwrap();
     store.sync().unwrap();
-    assert_eq!(needed_after_a_kill(folder.path(), 1), Some(blob_names(folder.path())));
+    assert_eq!(needed_after_a_kill(directory.path(), 1), Some(blob_names(directory.path())));
 }
 
 #[test]
 fn dead_blobs_go_without_a_checkpoint() {
-    let folder = TempDir::new().unwrap();
-    let store = opened(folder.path());
+    let directory = TempDir::new().unwrap();
+    let store = opened(directory.path());
     write_rounds(&store, 0..1);
-    let first = blob_names(folder.path());
+    let first = blob_names(directory.path());
     write_rounds(&store, 1..7);
-    assert!(!first.is_empty() && first.is_disjoint(&blob_names(folder.path())));
+    assert!(!first.is_empty() && first.is_disjoint(&blob_names(directory.path())));
 }
 
 #[test]
 fn opening_removes_the_blobs_that_an_older_program_leaked() {
-    let folder = TempDir::new().unwrap();
-    let database = sled::Config::new().path(folder.path().join(SLED)).flush_every_ms(None).open().unwrap();
+    let directory = TempDir::new().unwrap();
+    let database = sled::Config::new().path(directory.path().join(SLED)).flush_every_ms(None).open().unwrap();
     let table = database.open_tree(TABLE.name()).unwrap();
     for (round, key) in (0..3).flat_map(|round| (0..KEYS).map(move |key| (round, key))) {
         table.insert([key], seal(TABLE, &[key], &value(round, key))).unwrap();
     }
     database.flush().unwrap();
     drop((table, database));
-    let before = blob_names(folder.path());
-    let _store = opened(folder.path());
-    let after = blob_names(folder.path());
+    let before = blob_names(directory.path());
+    let _store = opened(directory.path());
+    let after = blob_names(directory.path());
     assert!(after.len() < before.len());
-    assert_eq!(needed_after_a_kill(folder.path(), 2), Some(after));
+    assert_eq!(needed_after_a_kill(directory.path(), 2), Some(after));
 }
 
 #[test]
 fn a_sync_does_not_touch_older_blobs() {
-    let folder = TempDir::new().unwrap();
-    let store = opened(folder.path());
+    let directory = TempDir::new().unwrap();
+    let store = opened(directory.path());
     write_rounds(&store, 0..1);
     store.sync().unwrap();
     // Listing the blobs or opening one of them would now fail.
-    let blobs = folder.path().join("sled/blobs");
-    fs::rename(&blobs, folder.path().join("away")).unwrap();
+    let blobs = directory.path().join("sled/blobs");
+    fs::rename(&blobs, directory.path().join("away")).unwrap();
     fs::write(&blobs, b"").unwrap();
     for number in 0..2_000u32 {
         store.set(Table::Epochs, &number.to_be_bytes(), Some(&[1; 100])).unwrap();
@@ -139,16 +140,16 @@ fn a_sync_does_not_touch_older_blobs() {
 
 #[test]
 fn mutated_logs_and_snapshots_are_rejected_or_decode_without_a_panic() {
-    let folder = TempDir::new().unwrap();
-    write_rounds(&opened(folder.path()), 0..1);
-    let log = fs::read(folder.path().join("sled/db")).unwrap();
+    let directory = TempDir::new().unwrap();
+    write_rounds(&opened(directory.path()), 0..1);
+    let log = fs::read(directory.path().join("sled/db")).unwrap();
     let log = &log[SEGMENT_HEADER_BYTES as usize..];
     // The records that create the tables.
     let (length, records) =
         (100..400).find_map(|length| Some((length, decode_log(&log[..length], 20)?))).unwrap();
     assert!(records.len() > 2);
-    drop(opened(folder.path()));
-    let snapshot = snapshot_bytes(folder.path());
+    drop(opened(directory.path()));
+    let snapshot = snapshot_bytes(directory.path());
     for seed in 0..2_000u32 {
         let [low, high, change, ..] = *blake3::hash(&seed.to_le_bytes()).as_bytes();
         let mutated = |bytes: &[u8]| {

@@ -71,17 +71,17 @@ pub(super) fn check_unlocked(sled: &Path) -> io::Result<()> {
 }
 
 /// Syncs a directory and all files and directories below it.
-pub(super) fn sync_folder(folder: &Path) -> io::Result<()> {
-    for entry in fs::read_dir(folder)? {
+pub(super) fn sync_directory(directory: &Path) -> io::Result<()> {
+    for entry in fs::read_dir(directory)? {
         let path = entry?.path();
         if path.is_dir() {
-            sync_folder(&path)?;
+            sync_directory(&path)?;
         } else if let Some(file) = found(File::open(&path))? {
             // sled may remove a file of its own meanwhile.
             file.sync_all()?;
         }
     }
-    File::open(folder)?.sync_all()
+    File::open(directory)?.sync_all()
 }
 
 /// Returns the name of the snapshot that sled loads when it opens.
@@ -91,26 +91,26 @@ pub(super) fn snapshot_name(sled: &Path) -> io::Result<Option<OsString>> {
 }
 
 /// Durably marks the store as damaged, so that the next opening rebuilds it.
-pub(super) fn write_damaged(folder: &Path, what: &str) -> io::Result<()> {
+pub(super) fn write_damaged(directory: &Path, what: &str) -> io::Result<()> {
     let note: String = what.chars().take(DAMAGED_BYTES_MAX / 4).collect();
-    replace(folder, DAMAGED, |mut file| file.write_all(note.as_bytes()))
+    replace(directory, DAMAGED, |mut file| file.write_all(note.as_bytes()))
 }
 
 /// Durably writes the checkpoint file. Does nothing if there is no checkpoint yet.
-pub(super) fn write_note(folder: &Path, note: &Note) -> io::Result<()> {
+pub(super) fn write_note(directory: &Path, note: &Note) -> io::Result<()> {
     let Some(checkpoint) = &note.checkpoint else { return Ok(()) };
     let paged = if note.is_paged { PAGED } else { &[] };
     let run_files = if note.has_run_files { RUN_FILES } else { &[] };
     let body = [&encode(checkpoint)[..], paged, run_files].concat();
     let bytes = [&body[..], blake3::hash(&body).as_bytes()].concat();
-    replace(folder, APPLIED, |mut file| file.write_all(&bytes))
+    replace(directory, APPLIED, |mut file| file.write_all(&bytes))
 }
 
 /// Reads the checkpoint file. An invalid file is treated as missing, which causes a rebuild of the store.
 ///
 /// # Errors
 /// Fails if the file exists but cannot be read.
-pub(super) fn read_note(folder: &Path) -> io::Result<Note> {
+pub(super) fn read_note(directory: &Path) -> io::Result<Note> {
     let read = |bytes: Vec<u8>| {
         let (mut body, sum) = bytes.split_at_checked(bytes.len().checked_sub(blake3::OUT_LEN)?)?;
         if blake3::hash(body).as_bytes() != sum {
@@ -125,19 +125,19 @@ pub(super) fn read_note(folder: &Path) -> io::Result<Note> {
             has_run_files,
         })
     };
-    Ok(found(fs::read(folder.join(APPLIED)))?.and_then(read).unwrap_or_default())
+    Ok(found(fs::read(directory.join(APPLIED)))?.and_then(read).unwrap_or_default())
 }
 
 /// Replaces a file atomically and durably.
 pub(super) fn replace(
-    folder: &Path,
+    directory: &Path,
     name: &str,
     write: impl FnOnce(&File) -> io::Result<()>,
 ) -> io::Result<()> {
-    let new = folder.join(format!("{name}.new"));
+    let new = directory.join(format!("{name}.new"));
     let file = File::create(&new)?;
     write(&file)?;
     file.sync_all()?;
-    fs::rename(&new, folder.join(name))?;
-    File::open(folder)?.sync_all()
+    fs::rename(&new, directory.join(name))?;
+    File::open(directory)?.sync_all()
 }

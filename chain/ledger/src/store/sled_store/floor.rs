@@ -27,7 +27,7 @@ const RAISE_BYTES: u64 = 8 * 1024 * 1024;
 /// bytes that were ever written to the log (sled's LSN).
 #[derive(Debug)]
 pub(super) struct Floor {
-    folder: PathBuf,
+    directory: PathBuf,
     log: File,
     note: File,
     /// The first log position that is not known to be durable, and the blobs that the log needs up to there.
@@ -41,20 +41,20 @@ pub(super) struct Floor {
 
 impl Floor {
     /// Syncs all of sled's files, and sets the floor to the end of the log.
-    pub(super) fn new(folder: &Path, database: &sled::Db) -> io::Result<Self> {
-        let sled = folder.join("sled");
+    pub(super) fn new(directory: &Path, database: &sled::Db) -> io::Result<Self> {
+        let sled = directory.join("sled");
         let blobs = Blobs::new(&sled, written(database))?;
-        files::sync_folder(&sled)?;
+        files::sync_directory(&sled)?;
         let floor = Self {
-            folder: folder.to_path_buf(),
+            directory: directory.to_path_buf(),
             log: File::open(sled.join("db"))?,
-            note: File::options().write(true).create(true).truncate(false).open(folder.join(FLOOR))?,
+            note: File::options().write(true).create(true).truncate(false).open(directory.join(FLOOR))?,
             at: Mutex::new(Rank::Floor, (0, blobs)),
             changed_bytes: AtomicU64::new(0),
             disk_bytes: AtomicU64::new(0),
         };
         floor.raise(database)?;
-        File::open(folder)?.sync_all()?;
+        File::open(directory)?.sync_all()?;
         Ok(floor)
     }
 
@@ -85,7 +85,7 @@ impl Floor {
         let written = written(database).max(*at);
         blobs.sync_new(database, &self.log, written)?;
         self.log.sync_data()?;
-        self.note.write_all_at(&note_of(&self.folder, written)?, 0)?;
+        self.note.write_all_at(&note_of(&self.directory, written)?, 0)?;
         self.note.sync_data()?;
         *at = written;
         self.changed_bytes.store(0, Ordering::Relaxed);
@@ -102,9 +102,9 @@ fn written(database: &sled::Db) -> u64 {
 /// Encodes the floor file, which holds a position and a checksum. The checksum also covers the checkpoint
 /// file and the name of sled's snapshot. The floor thus becomes invalid if an older release, which ignores
 /// it, has advanced either one.
-fn note_of(folder: &Path, place: u64) -> io::Result<Vec<u8>> {
-    let snapshot = files::snapshot_name(&folder.join("sled"))?.unwrap_or_default().into_encoded_bytes();
-    let checkpoint = found(fs::read(folder.join(APPLIED)))?.unwrap_or_default();
+fn note_of(directory: &Path, place: u64) -> io::Result<Vec<u8>> {
+    let snapshot = files::snapshot_name(&directory.join("sled"))?.unwrap_or_default().into_encoded_bytes();
+    let checkpoint = found(fs::read(directory.join(APPLIED)))?.unwrap_or_default();
     let sum = blake3::hash(&[&place.to_le_bytes()[..], &snapshot, &checkpoint].concat());
     Ok([&place.to_le_bytes()[..], sum.as_bytes()].concat())
 }
@@ -141,12 +141,12 @@ fn behind(last: i64) -> u64 {
 
 /// Zeroes the part of a closed store's log that lies above the floor. sled then removes the blobs of that
 /// part.
-pub(super) fn cut_back(folder: &Path) -> io::Result<()> {
-    let note = found(fs::read(folder.join(FLOOR)))?.unwrap_or_default();
+pub(super) fn cut_back(directory: &Path) -> io::Result<()> {
+    let note = found(fs::read(directory.join(FLOOR)))?.unwrap_or_default();
     let Some(floor) = note.first_chunk().copied().map(u64::from_le_bytes) else { return Ok(()) };
-    let log = found(File::options().read(true).write(true).open(folder.join("sled/db")))?;
+    let log = found(File::options().read(true).write(true).open(directory.join("sled/db")))?;
     let Some(log) = log else { return Ok(()) };
-    if note != note_of(folder, floor)? {
+    if note != note_of(directory, floor)? {
         return Ok(());
     }
     let segments = segments(&log)?;

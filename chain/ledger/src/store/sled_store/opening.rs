@@ -2,7 +2,7 @@
 
 use super::files::{self, Note, found};
 use super::floor::{self, Floor};
-use super::state::{Hand, Layer, Layers};
+use super::state::{Layer, Layers, StateWriter};
 use super::stuck_calls::{WHEN_STUCK, Watch, lookout};
 use super::waker::Waker;
 use super::{DAMAGED, OPEN, PAGES, SLED, SledStore, Tables, failed, original, rewrite};
@@ -41,24 +41,24 @@ impl From<sled::Error> for Unopened {
 }
 
 impl SledStore {
-    /// Opens or creates the store in `folder`.
+    /// Opens or creates the store in `directory`.
     ///
     /// # Errors
     /// Fails if sled cannot open the existing files, or panics on them.
-    pub fn open(folder: &Path, cache_bytes: u64) -> Result<Self, StoreError> {
-        Self::try_open(folder, cache_bytes).map_err(|why| match why {
+    pub fn open(directory: &Path, cache_bytes: u64) -> Result<Self, StoreError> {
+        Self::try_open(directory, cache_bytes).map_err(|why| match why {
             Unopened::Refused(error) => failed(error),
             Unopened::Damaged(error) => error,
         })
     }
 
-    /// Opens the store in `folder` and closes it again, to check that its files are usable. A resource
+    /// Opens the store in `directory` and closes it again, to check that its files are usable. A resource
     /// shortage does not count as a failure.
     ///
     /// # Errors
     /// Fails if the store is damaged.
-    pub fn probe(folder: &Path, cache_bytes: u64) -> Result<(), StoreError> {
-        match Self::try_open(folder, cache_bytes) {
+    pub fn probe(directory: &Path, cache_bytes: u64) -> Result<(), StoreError> {
+        match Self::try_open(directory, cache_bytes) {
             Err(Unopened::Damaged(error)) => Err(error),
             Ok(_) | Err(Unopened::Refused(_)) => Ok(()),
         }
@@ -72,38 +72,38 @@ impl SledStore {
     }
 
     /// Opens the store like [`Self::open`], with an error that distinguishes damage from other failures.
-    pub(crate) fn try_open(folder: &Path, cache_bytes: u64) -> Result<Self, Unopened> {
-        let path = folder.join(SLED);
+    pub(crate) fn try_open(directory: &Path, cache_bytes: u64) -> Result<Self, Unopened> {
+        let path = directory.join(SLED);
         files::check_unlocked(&path)?;
-        let note = files::read_note(folder)?;
-        rewrite::settle(folder, &note)?;
+        let note = files::read_note(directory)?;
+        rewrite::settle(directory, &note)?;
         fs::create_dir_all(&path)?;
-        if Self::was_left_open(folder) {
+        if Self::was_left_open(directory) {
             // Opening overwrites data that a killed process had replaced, so the replacements must be durable
             // first.
-            files::sync_folder(&path)?;
+            files::sync_directory(&path)?;
         }
-        fs::write(folder.join(OPEN), b"")?;
+        fs::write(directory.join(OPEN), b"")?;
         files::remove_unfinished_snapshots(&path)?;
         let noted = Mutex::new(Rank::Store, note);
         // Fail now if the damage mark cannot be opened, because it would later appear to be absent.
-        found(File::open(folder.join(DAMAGED)))?;
-        floor::cut_back(folder)?;
+        found(File::open(directory.join(DAMAGED)))?;
+        floor::cut_back(directory)?;
         let (database, tables) = open_sled(&path, cache_bytes)?;
         // Make the directory name of a new store durable.
-        File::open(folder.join(".."))?.sync_all()?;
-        let (floor, watch) = (Floor::new(folder, &database)?, Arc::new(Watch::new()));
-        let waker = Waker::start(&database, lookout(Arc::clone(&watch), folder.to_path_buf()))?;
-        let runs = RunDirectory::new(Arc::new(FsDisk), folder.join(RUNS));
+        File::open(directory.join(".."))?.sync_all()?;
+        let (floor, watch) = (Floor::new(directory, &database)?, Arc::new(Watch::new()));
+        let waker = Waker::start(&database, lookout(Arc::clone(&watch), directory.to_path_buf()))?;
+        let runs = RunDirectory::new(Arc::new(FsDisk), directory.join(RUNS));
         // The other half of the cache is for pages, indexes, and the older versions that sled keeps of its
         // nodes.
-        let (hand, pages) =
-            (Mutex::new(Rank::Hand, Hand::new(cache_bytes / 2)), RwLock::new(Rank::Pages, ()));
+        let (state_writer, pages) =
+            (Mutex::new(Rank::StateWriter, StateWriter::new(cache_bytes / 2)), RwLock::new(Rank::Pages, ()));
         let store = Self {
-            folder: folder.to_path_buf(),
+            directory: directory.to_path_buf(),
             database: Some(database),
             tables,
-            hand,
+            state_writer,
             pages,
             floor,
             noted,
@@ -117,18 +117,20 @@ impl SledStore {
 
     /// Removes the run files that a killed process has left and that its last checkpoint does not list. An unfinished merge
     /// may occupy the space that sled needs in order to open. The caller must hold the lock of the data directory.
-    pub(crate) fn remove_unlisted_runs(folder: &Path) -> Result<(), Unopened> {
-        if !Self::was_left_open(folder) {
+    pub(crate) fn remove_unlisted_runs(directory: &Path) -> Result<(), Unopened> {
+        if !Self::was_left_open(directory) {
             return Ok(());
         }
-        files::check_unlocked(&folder.join(SLED))?;
-        let Note { checkpoint: Some((_, manifest)), has_run_files: true, .. } = files::read_note(folder)?
+        files::check_unlocked(&directory.join(SLED))?;
+        let Note { checkpoint: Some((_, manifest)), has_run_files: true, .. } = files::read_note(directory)?
         else {
             return Ok(());
         };
         // R64: the process may have replaced the checkpoint without making that durable.
-        File::open(folder)?.sync_all()?;
-        RunDirectory::new(Arc::new(FsDisk), folder.join(RUNS)).keep_only(&manifest).map_err(Unopened::Damaged)
+        File::open(directory)?.sync_all()?;
+        RunDirectory::new(Arc::new(FsDisk), directory.join(RUNS))
+            .keep_only(&manifest)
+            .map_err(Unopened::Damaged)
     }
 
     /// Classifies a failure during opening as either a resource shortage or damage.
@@ -149,16 +151,16 @@ impl SledStore {
         Ok(())
     }
 
-    /// Whether the store in `folder` was left open: by a crash, or by a process that still runs.
+    /// Whether the store in `directory` was left open: by a crash, or by a process that still runs.
     #[must_use]
-    pub fn was_left_open(folder: &Path) -> bool {
-        folder.join(OPEN).try_exists().unwrap_or(true)
+    pub fn was_left_open(directory: &Path) -> bool {
+        directory.join(OPEN).try_exists().unwrap_or(true)
     }
 
-    /// Reads the last checkpoint of the store in `folder` without opening the store.
+    /// Reads the last checkpoint of the store in `directory` without opening the store.
     #[must_use]
-    pub fn noted_in(folder: &Path) -> Option<Applied> {
-        files::read_note(folder).ok()?.checkpoint.map(|(applied, _)| applied)
+    pub fn noted_in(directory: &Path) -> Option<Applied> {
+        files::read_note(directory).ok()?.checkpoint.map(|(applied, _)| applied)
     }
 
     /// Renames a store directory that cannot be opened, so that it is kept for inspection. Returns the new
@@ -166,11 +168,11 @@ impl SledStore {
     ///
     /// # Errors
     /// Fails if it can't be renamed.
-    pub fn move_aside(folder: &Path) -> io::Result<PathBuf> {
+    pub fn move_aside(directory: &Path) -> io::Result<PathBuf> {
         for number in 1..1000 {
-            let aside = folder.with_extension(format!("damaged-{number}"));
+            let aside = directory.with_extension(format!("damaged-{number}"));
             if !aside.exists() {
-                fs::rename(folder, &aside)?;
+                fs::rename(directory, &aside)?;
                 return Ok(aside);
             }
         }

@@ -32,19 +32,19 @@ fn copied_tables() -> impl Iterator<Item = &'static str> {
 }
 
 /// Finishes a migration that was committed, or removes the remains of one that was not.
-pub(super) fn settle(folder: &Path, note: &Note) -> io::Result<()> {
-    found(fs::remove_dir_all(folder.join(SCRATCH)))?;
-    let copy = folder.join(COPY);
+pub(super) fn settle(directory: &Path, note: &Note) -> io::Result<()> {
+    found(fs::remove_dir_all(directory.join(SCRATCH)))?;
+    let copy = directory.join(COPY);
     if !copy.try_exists()? {
         return Ok(());
     }
-    let sync = || File::open(folder)?.sync_all();
+    let sync = || File::open(directory)?.sync_all();
     // A process that was killed may have replaced `applied` without making that durable.
     sync()?;
     if note.has_run_files {
-        found(fs::remove_dir_all(folder.join(SLED)))?;
+        found(fs::remove_dir_all(directory.join(SLED)))?;
         sync()?;
-        fs::rename(copy, folder.join(SLED))?;
+        fs::rename(copy, directory.join(SLED))?;
     } else {
         fs::remove_dir_all(copy)?;
     }
@@ -52,9 +52,9 @@ pub(super) fn settle(folder: &Path, note: &Note) -> io::Result<()> {
 }
 
 impl SledStore {
-    /// Checks whether `folder` holds a database, including one whose migration was interrupted.
-    pub(crate) fn exists_in(folder: &Path) -> bool {
-        [SLED, COPY].iter().any(|name| folder.join(name).is_dir())
+    /// Checks whether `directory` holds a database, including one whose migration was interrupted.
+    pub(crate) fn exists_in(directory: &Path) -> bool {
+        [SLED, COPY].iter().any(|name| directory.join(name).is_dir())
     }
 
     /// Migrates the store if its last checkpoint has runs in sled. `copy_runs` must write their files durably.
@@ -70,7 +70,7 @@ impl SledStore {
         let copied = self.check_space();
         let copied = copied.and_then(|()| guarded(|| copy_runs(&self)).map_err(|error| self.unopened(error)));
         let copied = copied.and_then(|()| self.copy_database());
-        let (folder, runs) = (self.folder.clone(), self.runs.path().to_path_buf());
+        let (directory, runs) = (self.directory.clone(), self.runs.path().to_path_buf());
         drop(self);
         if let Err(Unopened::Refused(error)) = &copied {
             tracing::error!(
@@ -79,12 +79,12 @@ impl SledStore {
                  for one compact copy of the store, and starts again at the next start"
             );
             // The disk may be full, so give the space back. Whatever stays is removed by the next attempt.
-            let _ = (settle(&folder, &old), fs::remove_dir_all(runs));
+            let _ = (settle(&directory, &old), fs::remove_dir_all(runs));
         }
         copied?;
-        files::check_unlocked(&folder.join(SLED))?;
-        files::write_note(&folder, &Note { has_run_files: true, ..old })?;
-        let store = Self::try_open(&folder, cache_bytes)?;
+        files::check_unlocked(&directory.join(SLED))?;
+        files::write_note(&directory, &Note { has_run_files: true, ..old })?;
+        let store = Self::try_open(&directory, cache_bytes)?;
         tracing::info!("migrated the state store");
         Ok(store)
     }
@@ -92,7 +92,7 @@ impl SledStore {
     /// Fails with a full-disk error if the run files and the copy of the database would not fit on the disk.
     fn check_space(&self) -> Result<(), Unopened> {
         // If the free space is unknown, the migration runs until a write fails.
-        let free = FsDisk.free_bytes(&self.folder).unwrap_or(u64::MAX);
+        let free = FsDisk.free_bytes(&self.directory).unwrap_or(u64::MAX);
         let entries = self.manifest().stored().fold(0, |sum, run| run.live_bytes().saturating_add(sum));
         // Inner pages, headers and padding add less than a sixteenth to the entries.
         let beside_copy = entries.saturating_add(entries / 16 + MARGIN_BYTES);
@@ -121,7 +121,7 @@ impl SledStore {
 
     /// Writes a durable copy of all tables but that of the runs.
     fn copy_database(&self) -> Result<(), Unopened> {
-        let scratch = self.folder.join(SCRATCH);
+        let scratch = self.directory.join(SCRATCH);
         let target = Self::try_open(&scratch, SCRATCH_CACHE_BYTES)?;
         let copied = copied_tables().try_for_each(|table| self.copy_table(table, &target));
         copied
@@ -129,10 +129,10 @@ impl SledStore {
             .map_err(|error| target.refusal().map_or_else(|| self.unopened(error), Unopened::Refused))?;
         drop(target);
         files::check_unlocked(&scratch.join(SLED))?;
-        files::sync_folder(&scratch.join(SLED))?;
-        fs::rename(scratch.join(SLED), self.folder.join(COPY))?;
+        files::sync_directory(&scratch.join(SLED))?;
+        fs::rename(scratch.join(SLED), self.directory.join(COPY))?;
         File::open(&scratch)?.sync_all()?;
-        Ok(File::open(&self.folder)?.sync_all()?)
+        Ok(File::open(&self.directory)?.sync_all()?)
     }
 
     /// Copies the rows as they are stored, so that their checksums still reveal any damage.

@@ -11,8 +11,8 @@ const CACHE_BYTES: u64 = 1 << 20;
 const RUN: Run = Run { index: Index::Hashes, first: Height(1), last: Height(1), level: 0, entries: 1 };
 
 /// Returns a store whose checkpoint lists one run.
-fn store_with(folder: &TempDir, run: Run, has_run_files: bool) -> SledStore {
-    let store = SledStore::open(folder.path(), CACHE_BYTES).unwrap();
+fn store_with(directory: &TempDir, run: Run, has_run_files: bool) -> SledStore {
+    let store = SledStore::open(directory.path(), CACHE_BYTES).unwrap();
     let applied = Applied { height: Height(1), scan_from: Position::default(), index: IndexLevel::None };
     let mut manifest = Manifest::default();
     manifest.add(run);
@@ -22,23 +22,24 @@ fn store_with(folder: &TempDir, run: Run, has_run_files: bool) -> SledStore {
 
 #[test]
 fn a_migration_without_space_writes_nothing_and_names_the_amount() {
-    let folder = TempDir::new().unwrap();
+    let directory = TempDir::new().unwrap();
     let run = Run { entries: 1 << 52, ..RUN };
-    let migrated = store_with(&folder, run, false).migrated(CACHE_BYTES, |_| panic!("the runs are copied"));
+    let migrated =
+        store_with(&directory, run, false).migrated(CACHE_BYTES, |_| panic!("the runs are copied"));
     let Err(Unopened::Refused(source)) = migrated else { panic!("{migrated:?}") };
-    let error = LedgerError::Io { path: folder.path().into(), source };
+    let error = LedgerError::Io { path: directory.path().into(), source };
     assert_eq!(error.lack(), Some(Lack::Space));
     let needed = error.needed_free_bytes().unwrap();
     assert!(needed > run.live_bytes());
     assert!(error.to_string().contains(&format!("needs {needed} bytes of free disk space, but only ")));
-    assert!(!files::read_note(folder.path()).unwrap().has_run_files);
+    assert!(!files::read_note(directory.path()).unwrap().has_run_files);
 }
 
 #[test]
 fn the_estimate_covers_the_copy_of_small_and_large_values() {
     for (rows, bytes) in [(4_000u32, 1_000), (300, 16 * 1024)] {
-        let folder = TempDir::new().unwrap();
-        let store = store_with(&folder, Run { entries: 0, ..RUN }, false);
+        let directory = TempDir::new().unwrap();
+        let store = store_with(&directory, Run { entries: 0, ..RUN }, false);
         let value = vec![7; bytes];
         (0..rows).for_each(|row| store.set(Table::Blocks, &row.to_be_bytes(), Some(&value)).unwrap());
         store.sync().unwrap();
@@ -53,14 +54,14 @@ fn the_estimate_covers_the_copy_of_small_and_large_values() {
 
 #[test]
 fn the_unfinished_run_of_a_killed_process_is_removed_before_sled_opens() {
-    let folder = TempDir::new().unwrap();
-    let store = store_with(&folder, RUN, true);
+    let directory = TempDir::new().unwrap();
+    let store = store_with(&directory, RUN, true);
     let [listed, unfinished] = [RUN, Run { level: 1, ..RUN }].map(|run| store.runs.path_of(&run));
     fs::create_dir_all(store.runs.path()).unwrap();
     drop(store);
-    for path in [&listed, &unfinished, &folder.path().join(OPEN)] {
+    for path in [&listed, &unfinished, &directory.path().join(OPEN)] {
         fs::write(path, b"").unwrap();
     }
-    SledStore::remove_unlisted_runs(folder.path()).unwrap();
+    SledStore::remove_unlisted_runs(directory.path()).unwrap();
     assert!(listed.exists() && !unfinished.exists());
 }

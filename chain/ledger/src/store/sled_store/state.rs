@@ -116,7 +116,7 @@ fn overlaid(
 
 /// The writer of the state table. It also cycles through the key space to fold recent entries into pages.
 #[derive(Debug)]
-pub(super) struct Hand {
+pub(super) struct StateWriter {
     /// The estimated size of the recent layer, in bytes, at which folding starts.
     room: u64,
     /// The key at which the next fold starts. It starts at a key that was just written, so that a node that
@@ -126,7 +126,7 @@ pub(super) struct Hand {
     added: usize,
 }
 
-impl Hand {
+impl StateWriter {
     pub(super) const fn new(room: u64) -> Self {
         Self { room, at: None, added: 0 }
     }

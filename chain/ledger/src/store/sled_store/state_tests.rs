@@ -94,11 +94,12 @@ fn apply(model: &mut Model, (key, value): Change) {
 /// split.
 #[test]
 fn it_reads_as_one_table_wherever_a_fold_has_stopped() {
-    let (maps, mut model, mut hand, mut stops) = (Maps::default(), Model::new(), Hand::new(ROOM), 0);
+    let (maps, mut model, mut state_writer, mut stops) =
+        (Maps::default(), Model::new(), StateWriter::new(ROOM), 0);
     for seed in 0..30_000 {
         let (key, value) = drawn(seed, 2_000 + seed / 3);
         maps.writes_left.set((seed % 3 == 0).then_some(1 + seed as usize % 23));
-        let stopped = hand.set(&maps, &key, value.as_deref()).is_err();
+        let stopped = state_writer.set(&maps, &key, value.as_deref()).is_err();
         apply(&mut model, (key, value));
         if stopped || seed % 1_000 == 0 {
             assert!(maps.all().into_iter().eq(model.clone()), "after change {seed}");
@@ -117,10 +118,10 @@ fn it_reads_as_one_table_wherever_a_fold_has_stopped() {
 #[test]
 fn pages_do_not_pile_up_when_entries_come_and_go() {
     const LIVE: u32 = 100;
-    let (maps, mut hand) = (Maps::default(), Hand::new(ROOM));
+    let (maps, mut state_writer) = (Maps::default(), StateWriter::new(ROOM));
     for number in 0..30 * LIVE {
-        hand.set(&maps, &key(number + LIVE), Some(&[7; 2 * PAGE_BYTES])).unwrap();
-        hand.set(&maps, &key(number), None).unwrap();
+        state_writer.set(&maps, &key(number + LIVE), Some(&[7; 2 * PAGE_BYTES])).unwrap();
+        state_writer.set(&maps, &key(number), None).unwrap();
     }
     assert_eq!(maps.all().len(), LIVE as usize);
     assert!((10..2 * LIVE as usize).contains(&maps.len(Layer::Pages)), "{}", maps.len(Layer::Pages));
@@ -128,14 +129,14 @@ fn pages_do_not_pile_up_when_entries_come_and_go() {
 
 #[test]
 fn a_large_entry_leaves_its_page_when_it_is_removed() {
-    let (maps, mut hand) = (Maps::default(), Hand::new(ROOM));
+    let (maps, mut state_writer) = (Maps::default(), StateWriter::new(ROOM));
     let large: Model = (0..100).map(|number| (key(number), vec![7; PAGE_BYTES])).collect();
-    hand.fill(&maps, large.into_iter().collect()).unwrap();
+    state_writer.fill(&maps, large.into_iter().collect()).unwrap();
     // A newer value hides the one in the page.
-    hand.set(&maps, &key(0), Some(&[8])).unwrap();
+    state_writer.set(&maps, &key(0), Some(&[8])).unwrap();
     assert_eq!((maps.len(Layer::Recent), maps.len(Layer::Pages)), (1, 100));
 
-    (0..100).for_each(|number| hand.set(&maps, &key(number), None).unwrap());
+    (0..100).for_each(|number| state_writer.set(&maps, &key(number), None).unwrap());
     assert_eq!((maps.all(), maps.len(Layer::Recent), maps.len(Layer::Pages)), (vec![], 0, 1));
 }
 
@@ -160,30 +161,30 @@ fn removing_a_page_does_not_reveal_the_copies_of_an_interrupted_division() {
 
 #[test]
 fn a_small_state_has_no_pages_and_keeps_nothing_of_what_is_removed() {
-    let (maps, mut hand) = (Maps::default(), Hand::new(64 * ROOM));
-    hand.fill(&maps, accounts(2_000)).unwrap();
+    let (maps, mut state_writer) = (Maps::default(), StateWriter::new(64 * ROOM));
+    state_writer.fill(&maps, accounts(2_000)).unwrap();
     assert_eq!((maps.len(Layer::Recent), maps.len(Layer::Pages)), (2_000, 0));
-    (0..2_000).for_each(|number| hand.set(&maps, &key(number), None).unwrap());
+    (0..2_000).for_each(|number| state_writer.set(&maps, &key(number), None).unwrap());
     assert_eq!((maps.len(Layer::Recent), maps.len(Layer::Pages)), (0, 0));
 }
 
 #[test]
 fn what_changes_often_stays_recent_beside_a_large_state() {
-    let (maps, mut hand) = (Maps::default(), Hand::new(4 * ROOM));
-    accounts(20_000).chunks(2_000).for_each(|some| hand.fill(&maps, some.to_vec()).unwrap());
+    let (maps, mut state_writer) = (Maps::default(), StateWriter::new(4 * ROOM));
+    accounts(20_000).chunks(2_000).for_each(|some| state_writer.fill(&maps, some.to_vec()).unwrap());
     assert_eq!(maps.all(), accounts(20_000));
     assert_eq!(maps.len(Layer::Recent), 0);
     assert!((1_200..1_900).contains(&maps.len(Layer::Pages)), "{}", maps.len(Layer::Pages));
     maps.page_bytes_written.set(0);
-    (0..10_000).for_each(|change| hand.set(&maps, &key(change % 1_000), Some(&[7; 90])).unwrap());
+    (0..10_000).for_each(|change| state_writer.set(&maps, &key(change % 1_000), Some(&[7; 90])).unwrap());
     assert_eq!((maps.len(Layer::Recent), maps.page_bytes_written.get()), (1_000, 0));
 }
 
 #[test]
 fn however_large_the_state_grows_little_is_recent_and_a_fold_is_worth_its_writes() {
     const ENTRIES: usize = 40_000;
-    let (maps, mut hand) = (Maps::default(), Hand::new(ROOM));
-    (0..ENTRIES as u32).for_each(|number| hand.set(&maps, &key(number), Some(&[7; 90])).unwrap());
+    let (maps, mut state_writer) = (Maps::default(), StateWriter::new(ROOM));
+    (0..ENTRIES as u32).for_each(|number| state_writer.set(&maps, &key(number), Some(&[7; 90])).unwrap());
     assert!(maps.len(Layer::Recent) < ENTRIES / REWRITTEN_PER_BYTE, "{}", maps.len(Layer::Recent));
     let per_entry = maps.page_bytes_written.get() / ENTRIES;
     assert!(per_entry <= (REWRITTEN_PER_BYTE + 1) * 130, "{per_entry} bytes");
@@ -191,8 +192,8 @@ fn however_large_the_state_grows_little_is_recent_and_a_fold_is_worth_its_writes
 
 #[test]
 fn a_damaged_page_is_named_and_never_folded_into() {
-    let (maps, mut hand) = (Maps::default(), Hand::new(ROOM));
-    hand.fill(&maps, accounts(2_000)).unwrap();
+    let (maps, mut state_writer) = (Maps::default(), StateWriter::new(ROOM));
+    state_writer.fill(&maps, accounts(2_000)).unwrap();
     let damaged = maps.layers.borrow()[1].keys().nth(9).unwrap().clone();
     maps.layers.borrow_mut()[1].get_mut(&damaged).unwrap()[50] ^= 1;
     let error = StoreError::Damaged { table: "state", key: hex::encode(&damaged) };
@@ -211,8 +212,8 @@ fn applied() -> Applied {
 /// already seen.
 #[test]
 fn who_reads_beside_folds_misses_nothing() {
-    let folder = tempfile::tempdir().unwrap();
-    let (store, done) = (SledStore::open(folder.path(), CACHE_BYTES).unwrap(), AtomicBool::new(false));
+    let directory = tempfile::tempdir().unwrap();
+    let (store, done) = (SledStore::open(directory.path(), CACHE_BYTES).unwrap(), AtomicBool::new(false));
     let all: Vec<_> = accounts(1_500).into_iter().map(|(key, _)| (key, vec![0; 10])).collect();
     store.fill(all.clone()).unwrap();
     std::thread::scope(|scope| {
@@ -241,9 +242,9 @@ fn who_reads_beside_folds_misses_nothing() {
 #[test]
 fn the_real_store_keeps_its_entries_while_pages_are_removed() {
     const LIVE: u32 = 300;
-    let (folder, mut model) = (tempfile::tempdir().unwrap(), Model::new());
+    let (directory, mut model) = (tempfile::tempdir().unwrap(), Model::new());
     for round in 0..4 {
-        let store = SledStore::open(folder.path(), CACHE_BYTES).unwrap();
+        let store = SledStore::open(directory.path(), CACHE_BYTES).unwrap();
         for number in 2 * LIVE * round..2 * LIVE * (round + 1) {
             for change in [(key(number + LIVE), Some(vec![number as u8; PAGE_BYTES])), (key(number), None)] {
                 store.set(Table::State, &change.0, change.1.as_deref()).unwrap();
@@ -259,29 +260,29 @@ fn the_real_store_keeps_its_entries_while_pages_are_removed() {
 }
 
 /// Returns whether a release without page support can parse the checkpoint file.
-fn older_program_reads(folder: &std::path::Path) -> bool {
-    let note = std::fs::read(folder.join("applied")).unwrap();
+fn older_program_reads(directory: &std::path::Path) -> bool {
+    let note = std::fs::read(directory.join("applied")).unwrap();
     decode::<(Applied, Manifest)>(&note[..note.len() - blake3::OUT_LEN]).is_ok()
 }
 
 #[test]
 fn an_older_program_makes_a_store_with_pages_again_and_they_do_not_come_back() {
-    let folder = tempfile::tempdir().unwrap();
-    let open = || SledStore::open(folder.path(), CACHE_BYTES).unwrap();
+    let directory = tempfile::tempdir().unwrap();
+    let open = || SledStore::open(directory.path(), CACHE_BYTES).unwrap();
     let body = encode(&(applied(), Manifest::default()));
     let its_note = [&body[..], blake3::hash(&body).as_bytes()].concat();
-    std::fs::write(folder.path().join("applied"), &its_note).unwrap();
-    assert!(older_program_reads(folder.path()));
+    std::fs::write(directory.path().join("applied"), &its_note).unwrap();
+    assert!(older_program_reads(directory.path()));
     let store = open();
     store.fill(accounts(2_000)).unwrap();
-    assert!(!older_program_reads(folder.path()), "before the next checkpoint");
+    assert!(!older_program_reads(directory.path()), "before the next checkpoint");
     drop(store);
     let store = open();
     assert_eq!(store.applied(), Some(applied()));
     assert_eq!(store.range(Table::State, &[], &END, usize::MAX).unwrap(), accounts(2_000));
     store.checkpoint(applied(), &Manifest::default()).unwrap();
-    assert!(!older_program_reads(folder.path()));
+    assert!(!older_program_reads(directory.path()));
     drop(store);
-    std::fs::write(folder.path().join("applied"), its_note).unwrap();
+    std::fs::write(directory.path().join("applied"), its_note).unwrap();
     assert_eq!(open().range(Table::State, &[], &END, 1).unwrap(), []);
 }

@@ -90,7 +90,7 @@ impl Watch {
 
 /// Returns a closure that checks for a stuck call. The first time it finds one, it marks the store as damaged
 /// and calls the `when_stuck` handler.
-pub(super) fn lookout(watch: Arc<Watch>, folder: PathBuf) -> impl FnMut() + Send {
+pub(super) fn lookout(watch: Arc<Watch>, directory: PathBuf) -> impl FnMut() + Send {
     let mut told = false;
     move || {
         if told || watch.look() < PATIENCE {
@@ -99,11 +99,11 @@ pub(super) fn lookout(watch: Arc<Watch>, folder: PathBuf) -> impl FnMut() + Send
         told = true;
         let what = format!(
             "a database operation in {} has used {:?} of CPU time without finishing",
-            folder.display(),
+            directory.display(),
             PATIENCE
         );
         tracing::error!(what, "the state store is damaged and will be rebuilt at the next start");
-        if let Err(error) = files::write_damaged(&folder, &what) {
+        if let Err(error) = files::write_damaged(&directory, &what) {
             tracing::error!(%error, "cannot mark the state store as damaged");
         }
         if let Some(then) = WHEN_STUCK.get() {

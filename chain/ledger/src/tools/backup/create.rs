@@ -3,14 +3,14 @@
 //! before it is written.
 
 use super::{Backup, BackupError, MAGIC, refused};
-use crate::data_directory::{self, journal_folder};
+use crate::data_directory::{self, journal_directory};
 use crate::error::LedgerError;
 use crate::journal_records::{self, CommitRecord, front, read_body};
-use crate::snapshot::{Base, Shelf};
+use crate::snapshot::{Shelf, Snapshot};
 use crate::tip::Tip;
 use crate::tools::chain_checks::{Link, Proof};
 use crate::tools::{ArchiveWriter, ArchivedBlock, Progress, Stage, ToolError, tell};
-use crate::transfer::Proving;
+use crate::transfer::SnapshotVerifier;
 use quorate_journal::{self as journal, Entry, FsDisk, Owner, Position, Survey};
 use quorate_types::codec::encode;
 use quorate_types::genesis::GenesisState;
@@ -33,25 +33,25 @@ pub fn create_backup(
     mut sink: impl Write,
     progress: &mut dyn Progress,
 ) -> Result<Backup, BackupError> {
-    let (chain, folder) = (genesis.chain, journal_folder(data));
-    if !data_directory::is_of(data, chain)? || !folder.is_dir() {
+    let (chain, directory) = (genesis.chain, journal_directory(data));
+    if !data_directory::is_of(data, chain)? || !directory.is_dir() {
         return Err(ToolError::NoLedger(data.to_owned()).into());
     }
     let shelf = Shelf::open(data, genesis)?;
-    let base = shelf.bases().pop();
-    let mut tip = match &base {
-        Some(base) => shelf.tip(base)?,
-        None if shelf.is_pruned() => return Err(shelf.no_base().into()),
+    let snapshot = shelf.snapshots().pop();
+    let mut tip = match &snapshot {
+        Some(snapshot) => shelf.tip(snapshot)?,
+        None if shelf.is_pruned() => return Err(shelf.no_snapshot().into()),
         None => Tip::genesis(genesis)?,
     };
-    let id = base.as_ref().map(|base| base.id);
+    let id = snapshot.as_ref().map(|snapshot| snapshot.id);
     sink.write_all(&encode(&(MAGIC, chain, encode(&id))))?;
-    if let Some(base) = &base {
-        write_base(&shelf, base, &mut sink, progress)?;
+    if let Some(snapshot) = &snapshot {
+        write_snapshot(&shelf, snapshot, &mut sink, progress)?;
     }
     let after = tip.height;
     let mut archive = ArchiveWriter::begin(sink, chain, after.next())?;
-    let journal = look(&folder, chain).map_err(LedgerError::from)?;
+    let journal = look(&directory, chain).map_err(LedgerError::from)?;
     for entry in commits(&journal, start_of(&journal, after.next())?) {
         let (height, entry) = entry?;
         if height > after {
@@ -63,21 +63,22 @@ pub fn create_backup(
     Ok(Backup { base: id, tip: tip.height, timestamp_ms: tip.timestamp_ms, epoch: tip.epoch })
 }
 
-fn write_base(
+fn write_snapshot(
     shelf: &Shelf,
-    base: &Base,
+    snapshot: &Snapshot,
     sink: &mut impl Write,
     progress: &mut dyn Progress,
 ) -> Result<(), BackupError> {
-    let (file, mut proving, mut done) = (shelf.file(base)?, Proving::new(shelf, base.id, None), 0);
-    shelf.ends(&base.id)?;
-    while let Some(ask) = proving.wants() {
+    let (file, mut verifier, mut done) =
+        (shelf.file(snapshot)?, SnapshotVerifier::new(shelf, snapshot.id, None), 0);
+    shelf.ends(&snapshot.id)?;
+    while let Some(ask) = verifier.wants() {
         let answer = shelf.find(ask)?.unwrap_or_default();
-        proving = proving.take(&answer).map_err(refused)?;
+        verifier = verifier.take(&answer).map_err(refused)?;
         sink.write_all(&encode(&answer))?;
     }
-    for index in 0..base.id.ranges {
-        tell(progress, Stage::Journal, done, base.id.bytes)?;
+    for index in 0..snapshot.id.ranges {
+        tell(progress, Stage::Journal, done, snapshot.id.bytes)?;
         let range = file.range(index)?;
         done += range.len() as u64;
         sink.write_all(&encode(&range))?;
@@ -86,9 +87,9 @@ fn write_base(
 }
 
 /// Opens a journal that may be in use, and retries until its last segment can be read without errors.
-fn look(folder: &Path, chain: ChainId) -> Result<journal::Reader, journal::Error> {
+fn look(directory: &Path, chain: ChainId) -> Result<journal::Reader, journal::Error> {
     let look = || {
-        let journal = Survey::beside_writer(Arc::new(FsDisk), folder, Owner::Chain(chain))?;
+        let journal = Survey::beside_writer(Arc::new(FsDisk), directory, Owner::Chain(chain))?;
         journal.scan(Position::start_of(journal.end().segment)).try_for_each(|entry| entry.map(drop))?;
         Ok(journal)
     };

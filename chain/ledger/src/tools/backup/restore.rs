@@ -2,13 +2,13 @@
 //! blocks are executed as in an archive import.
 
 use super::{Backup, BackupError, MAGIC, refused};
-use crate::data_directory::{self, journal_folder};
+use crate::data_directory::{self, journal_directory};
 use crate::error::LedgerError;
 use crate::executor::{BlockExecutor, NativeExecutor};
 use crate::options::LedgerOptions;
 use crate::snapshot::{BaseId, Shelf};
 use crate::tools::{Progress, Stage, ToolError, import, tell};
-use crate::transfer::{Ask, Proving, Taking};
+use crate::transfer::{Ask, ChunkWriter, SnapshotVerifier};
 use crate::writer::open_watched;
 use quorate_types::ChainId;
 use quorate_types::codec::decode;
@@ -66,7 +66,7 @@ pub fn restore_backup_with_executor(
     executor: Arc<dyn BlockExecutor>,
     progress: &mut dyn Progress,
 ) -> Result<Backup, BackupError> {
-    if journal_folder(data).exists() {
+    if journal_directory(data).exists() {
         return Err(refused(format!(
             "{} already contains a ledger. Restore into a directory without one",
             data.display()
@@ -121,18 +121,18 @@ pub(in crate::tools) fn plant(
     id: BaseId,
     mut answer: impl FnMut(Ask) -> Result<Vec<u8>, BackupError>,
 ) -> Result<(), BackupError> {
-    let journal = journal_folder(data);
+    let journal = journal_directory(data);
     std::fs::create_dir_all(&journal)
         .map_err(|source| ToolError::from(LedgerError::Io { path: journal, source }))?;
     data_directory::claim(data, genesis.chain, false)?;
     let (shelf, pace) = (Shelf::open(data, genesis)?, &mut || ControlFlow::Continue(()));
-    let mut proving = Proving::new(&shelf, id, None);
-    while let Some(ask) = proving.wants() {
-        proving = proving.take(&answer(ask)?).map_err(refused)?;
+    let mut verifier = SnapshotVerifier::new(&shelf, id, None);
+    while let Some(ask) = verifier.wants() {
+        verifier = verifier.take(&answer(ask)?).map_err(refused)?;
     }
-    let mut taking = Taking::begin(&shelf, proving, 0, pace)?;
+    let mut chunk_writer = ChunkWriter::begin(&shelf, verifier, 0, pace)?;
     for index in 0..id.ranges {
-        taking.take(index, &answer(Ask::Range(id.height, index))?)?.map_err(refused)?;
+        chunk_writer.take(index, &answer(Ask::Range(id.height, index))?)?.map_err(refused)?;
     }
-    Ok(taking.finish(true, pace)?)
+    Ok(chunk_writer.finish(true, pace)?)
 }

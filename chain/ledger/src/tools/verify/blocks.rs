@@ -47,8 +47,8 @@ impl Blocks {
     ) -> Result<Self, ToolError> {
         let (first, mut tip) = (shelf.first(), Tip::genesis(genesis)?);
         let mut link = Link::tip(&tip);
-        if let Some(base) = shelf.good().into_iter().find(|base| base.id.height.next() == first) {
-            tip = shelf.tip(&base)?;
+        if let Some(snapshot) = shelf.good().into_iter().find(|snapshot| snapshot.id.height.next() == first) {
+            tip = shelf.tip(&snapshot)?;
             link = Link::tip(&tip);
         } else if shelf.is_pruned() {
             let (epoch, validators) = shelf.validators_at(first)?;
@@ -70,7 +70,7 @@ impl Blocks {
             execution: options
                 .execute_in
                 .as_deref()
-                .map(|folder| Execution::new(folder, genesis, shelf, executor))
+                .map(|directory| Execution::new(directory, genesis, shelf, executor))
                 .transpose()?,
         })
     }

@@ -17,7 +17,7 @@ use std::sync::Arc;
 /// A temporary ledger in which the blocks are executed again. It needs as much disk space as the verified
 /// one.
 pub(super) struct Execution {
-    folder: PathBuf,
+    directory: PathBuf,
     genesis: GenesisState,
     setup: WithExecutor<LedgerOptions>,
     opened: Option<Opened>,
@@ -29,22 +29,31 @@ impl Execution {
     /// Prepares the temporary ledger. For a pruned ledger, execution starts at the oldest intact state
     /// snapshot.
     pub(super) fn new(
-        folder: &Path,
+        directory: &Path,
         genesis: &GenesisState,
         shelf: &Shelf,
         executor: &Arc<dyn BlockExecutor>,
     ) -> Result<Self, ToolError> {
-        let (folder, mut height) = (scratch(folder), Height::ZERO);
-        remove(&folder)?;
-        if let Some(base) = shelf.good().first().filter(|_| shelf.is_pruned()) {
-            height = base.id.height;
-            plant(&folder, genesis, base.id, |ask| Ok(shelf.answer(ask))).map_err(|error| match error {
-                BackupError::Tool(error) => *error,
-                other => LedgerError::Damaged { height, what: other.to_string() }.into(),
-            })?;
+        let (directory, mut height) = (scratch(directory), Height::ZERO);
+        remove(&directory)?;
+        if let Some(snapshot) = shelf.good().first().filter(|_| shelf.is_pruned()) {
+            height = snapshot.id.height;
+            plant(&directory, genesis, snapshot.id, |ask| Ok(shelf.answer(ask))).map_err(
+                |error| match error {
+                    BackupError::Tool(error) => *error,
+                    other => LedgerError::Damaged { height, what: other.to_string() }.into(),
+                },
+            )?;
         }
         let setup = LedgerOptions::default().with_executor(Arc::clone(executor));
-        Ok(Self { folder, genesis: genesis.clone(), setup, opened: None, height, stopped: shelf.is_bare() })
+        Ok(Self {
+            directory,
+            genesis: genesis.clone(),
+            setup,
+            opened: None,
+            height,
+            stopped: shelf.is_bare(),
+        })
     }
 
     /// Returns the height up to which execution has produced the certified results.
@@ -69,7 +78,7 @@ impl Execution {
         }
         let opened = match &mut self.opened {
             Some(opened) => opened,
-            None => self.opened.insert(self.setup.open(&self.folder, &self.genesis)?),
+            None => self.opened.insert(self.setup.open(&self.directory, &self.genesis)?),
         };
         let ledger = &mut opened.ledger;
         let done = ledger
@@ -93,15 +102,15 @@ impl Execution {
 
 /// Returns the directory of the temporary ledger. It is a dedicated subdirectory, because its content is
 /// deleted.
-pub(super) fn scratch(folder: &Path) -> PathBuf {
-    folder.join("verify-scratch")
+pub(super) fn scratch(directory: &Path) -> PathBuf {
+    directory.join("verify-scratch")
 }
 
 /// Removes the temporary ledger's directory, if it exists.
-pub(super) fn remove(folder: &Path) -> Result<(), ToolError> {
-    match std::fs::remove_dir_all(folder) {
+pub(super) fn remove(directory: &Path) -> Result<(), ToolError> {
+    match std::fs::remove_dir_all(directory) {
         Err(source) if source.kind() != std::io::ErrorKind::NotFound => {
-            Err(LedgerError::Io { path: folder.to_path_buf(), source }.into())
+            Err(LedgerError::Io { path: directory.to_path_buf(), source }.into())
         }
         _ => Ok(()),
     }

@@ -24,7 +24,7 @@ pub use findings::{DAMAGE_LISTED_MAX, Damage, Findings, Part, Remedy};
 pub use store::StateVerdict;
 
 use super::error::ToolError;
-use super::{Progress, Stage, pages, store_folder, survey, survey_on, tell};
+use super::{Progress, Stage, pages, store_directory, survey, survey_on, tell};
 use crate::error::StoreError;
 use crate::executor::{BlockExecutor, NativeExecutor, WithExecutor};
 use crate::snapshot::Shelf;
@@ -96,7 +96,7 @@ pub fn verify(
 /// Fails like [`verify`].
 pub fn verify_with(
     disk: Arc<dyn Disk>,
-    folder: &Path,
+    directory: &Path,
     store: Box<dyn Store>,
     genesis: &GenesisState,
     options: &VerifyOptions,
@@ -105,7 +105,7 @@ pub fn verify_with(
     options
         .clone()
         .with_executor(Arc::new(NativeExecutor))
-        .verify_with(disk, folder, store, genesis, progress)
+        .verify_with(disk, directory, store, genesis, progress)
 }
 
 impl VerifyOptions {
@@ -128,11 +128,11 @@ impl WithExecutor<VerifyOptions> {
         progress: &mut dyn Progress,
     ) -> Result<Verified, ToolError> {
         let survey = survey(data, genesis)?;
-        let folder = store_folder(data);
-        let store = if SledStore::exists_in(&folder) {
-            SledStore::open(&folder, super::CACHE_BYTES).map(|store| Box::new(store) as Box<dyn Store>)
+        let directory = store_directory(data);
+        let store = if SledStore::exists_in(&directory) {
+            SledStore::open(&directory, super::CACHE_BYTES).map(|store| Box::new(store) as Box<dyn Store>)
         } else {
-            Err(StoreError::Failed(format!("there is no state store in {}", folder.display())))
+            Err(StoreError::Failed(format!("there is no state store in {}", directory.display())))
         };
         let verified = walk(
             (survey, Shelf::open(data, genesis)?),
@@ -154,14 +154,14 @@ impl WithExecutor<VerifyOptions> {
     pub fn verify_with(
         &self,
         disk: Arc<dyn Disk>,
-        folder: &Path,
+        directory: &Path,
         store: Box<dyn Store>,
         genesis: &GenesisState,
         progress: &mut dyn Progress,
     ) -> Result<Verified, ToolError> {
-        let survey = survey_on(Arc::clone(&disk), folder, genesis.chain)?;
-        let store = with_run_directory(store, &disk, folder);
-        walk((survey, Shelf::open_with(disk, folder, genesis)?), Ok(store), genesis, self, progress)
+        let survey = survey_on(Arc::clone(&disk), directory, genesis.chain)?;
+        let store = with_run_directory(store, &disk, directory);
+        walk((survey, Shelf::open_with(disk, directory, genesis)?), Ok(store), genesis, self, progress)
     }
 }
 

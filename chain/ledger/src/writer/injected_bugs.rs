@@ -11,7 +11,7 @@ impl Ledger {
     }
 
     /// Returns `child`, with a wrong state root if the bug is injected.
-    pub(super) fn mistaken(&self, parent: &Version, child: Version) -> Result<Version, StateError> {
+    pub(super) fn with_injected_bug(&self, parent: &Version, child: Version) -> Result<Version, StateError> {
         if !self.skips_bucket {
             return Ok(child);
         }
