@@ -1,8 +1,8 @@
 //! The record types of the block journal. Their encodings must never change.
 //!
 //! ```text
-//! body … commit                            what a block changes fits into one record, as it nearly always does
-//! body … changes, changes, …, long commit  it does not: the last record makes the block final
+//! body … commit                            the usual case, in which the changes fit into one record
+//! body … changes, changes, …, long commit  larger changes, which only the last record commits
 //! ```
 //!
 //! A compact commit takes the place of either kind of commit, and refers to long values in the body (`references.rs`).

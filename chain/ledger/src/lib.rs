@@ -109,7 +109,8 @@ pub mod transfer {
     //! The module does no network I/O, and the caller passes in the time.
     //!
     //! ```text
-    //!  offers ─► choice ─► one source proves: ends of epochs, note, way to the trusted epoch, table ─► ranges from all ─► shelf
+    //!  offers ─► choice ─► proof from one peer ─────────────────────► ranges from all peers ─► catalog
+    //!                      (epoch ends, manifest, headers from the trusted epoch, table)
     //! ```
     //!
     //! | file | content |

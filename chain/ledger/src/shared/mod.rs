@@ -2,7 +2,7 @@
 //! height.
 //!
 //! ```text
-//!   changed since the height? ──► history: what the first later block found there
+//!   changed since the height? ──► history: the value that the first later change overwrote
 //!   else the value at the tip ──► cache, tail (active, sealed), store
 //! ```
 //!

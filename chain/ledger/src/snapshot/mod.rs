@@ -3,7 +3,7 @@
 //! and its manifest a note.
 //!
 //! ```text
-//!  genesis ─► ends of epochs ─► validators ─► note: certified header ─► state root ─► table ─► ranges ─► entries
+//!  genesis ─► epoch ends ─► validators ─► certified header ─► state root ─► table ─► ranges ─► entries
 //! ```
 //!
 //! | file | content |

@@ -3,7 +3,7 @@
 //!
 //! ```text
 //!   set ──► recent   a₂    c₂ d✝          h₂ │     k₂     m₂          ✝ removed: an empty value
-//!                   └─ folded when crowded ──┘ hand ─►
+//!                   └─ folded when too dense ┘ next fold ─►
 //!   fill ─► pages   [a b c d e] [f g h i j] [k l m n]                 each under the last key that it may hold
 //! ```
 //!

@@ -2,7 +2,7 @@
 //! votes.
 //!
 //! ```text
-//! | magic (8) | chain id (32) | the base's name, or none | ends of epochs … | note | table … | ranges … | an archive |
+//! | magic (8) | chain id (32) | snapshot id, or none | epoch ends … | manifest | table … | ranges … | an archive |
 //! ```
 //!
 //! Each part between the chain id and the archive is a 4-byte length, followed by the response that a peer
