@@ -2,17 +2,21 @@
 //!
 //! To update the pages, run `QUORATE_WRITE_TABLES=1 cargo test -p quorate --bin quorate reference`.
 
+mod shared_options;
+
 use crate::cli::command_tree;
 use crate::cli::help::examples::{full_name, sections, visible_commands};
 use clap::{Arg, Command};
+use shared_options::SharedOption;
 use std::fs;
 use std::path::{Path, PathBuf};
 
 const COMMANDS_INTRODUCTION: &str = "# Command line reference
 
 This page lists every `quorate` command with its options and examples. `quorate COMMAND --help` prints the same text.
-Every command also accepts `--json` and `--help`. In the examples, shell variables such as `$BOB` stand for addresses
-and ids, and `$CHECKPOINT` stands for a [trusted checkpoint](../concepts/trusted-checkpoints.md).
+Options that many commands take are described once, under [Shared options](#shared-options). Every command also
+accepts `--json` and `--help`. In the examples, shell variables such as `$BOB` stand for addresses and ids, and
+`$CHECKPOINT` stands for a [trusted checkpoint](../concepts/trusted-checkpoints.md).
 
 <!-- Generated from the help texts in node/src/cli by node/src/cli/tests/reference.rs. Do not edit. -->
 ";
@@ -72,7 +76,7 @@ fn spellings(arg: &Arg) -> String {
 
 fn describe_argument(arg: &Arg) -> String {
     let help = arg.get_long_help().or(arg.get_help()).unwrap().to_string().replace("\n\n", " ");
-    let mut text = format!("- {}: {}.", spellings(arg), markdown(help.trim_end_matches('.')));
+    let mut text = format!("{}: {}.", spellings(arg), markdown(help.trim_end_matches('.')));
     let has_value = arg.get_action().takes_values();
     let values = arg.get_possible_values();
     if has_value && !values.is_empty() {
@@ -85,10 +89,39 @@ fn describe_argument(arg: &Arg) -> String {
     if let Some(variable) = arg.get_env() {
         text += &format!(" Environment variable: `{}`.", variable.to_string_lossy());
     }
-    text + "\n"
+    text
 }
 
-fn describe_command(command: &Command) -> String {
+/// Returns a command's visible arguments, without those that every command accepts.
+fn listed_arguments(command: &Command) -> Vec<&Arg> {
+    let is_listed =
+        |arg: &&Arg| !arg.is_hide_set() && !["json", "help", "version"].contains(&arg.get_id().as_str());
+    command.get_arguments().filter(is_listed).collect()
+}
+
+/// Lists a command's own arguments and its subcommands, and then links to its shared options.
+fn describe_contents(command: &Command, shared: &[SharedOption]) -> String {
+    let mut text = String::new();
+    let mut links = Vec::new();
+    for arg in listed_arguments(command) {
+        match shared.iter().find(|option| option.matches(arg)) {
+            Some(option) => links.push(option.link()),
+            None => text += &format!("- {}\n", describe_argument(arg)),
+        }
+    }
+    for subcommand in command.get_subcommands().filter(|subcommand| !subcommand.is_hide_set()) {
+        let anchor = full_name(subcommand).replace(' ', "-");
+        let summary = markdown(&subcommand.get_about().unwrap().to_string());
+        text += &format!("- [`{}`](#{anchor}): {summary}.\n", subcommand.get_name());
+    }
+    if !links.is_empty() {
+        let gap = if text.is_empty() { "" } else { "\n" };
+        text += &format!("{gap}Shared options: {}.\n", links.join(", "));
+    }
+    text
+}
+
+fn describe_command(command: &Command, shared: &[SharedOption]) -> String {
     let name = full_name(command);
     let level = if name.split(' ').count() > 2 { "###" } else { "##" };
     let about = command.get_long_about().or(command.get_about()).unwrap().to_string();
@@ -98,22 +131,19 @@ fn describe_command(command: &Command) -> String {
         text += &format!("Instead of `{}`, you can also type {aliases}.\n\n", command.get_name());
     }
     text += &format!("```text\n{}\n```\n\n", command.clone().render_usage());
-    let is_own =
-        |arg: &&Arg| !arg.is_hide_set() && !["json", "help", "version"].contains(&arg.get_id().as_str());
-    let mut list: String = command.get_arguments().filter(is_own).map(describe_argument).collect();
-    for subcommand in command.get_subcommands().filter(|subcommand| !subcommand.is_hide_set()) {
-        let anchor = full_name(subcommand).replace(' ', "-");
-        let summary = markdown(&subcommand.get_about().unwrap().to_string());
-        list += &format!("- [`{}`](#{anchor}): {summary}.\n", subcommand.get_name());
-    }
+    text += &describe_contents(command, shared);
     let section = sections().remove(name).unwrap();
-    text + &list + &format!("\n```sh\n{}\n```\n\nSee {}.\n", section.examples, link(section.page))
+    text + &format!("\n```sh\n{}\n```\n\nSee {}.\n", section.examples, link(section.page))
 }
 
 #[test]
 fn the_command_reference_matches_the_program() {
-    let commands: String = visible_commands(command_tree()).iter().map(describe_command).collect();
-    compare_or_write("reference/cli.md", &format!("{COMMANDS_INTRODUCTION}{commands}"));
+    let commands = visible_commands(command_tree());
+    let shared = shared_options::find(&commands);
+    let mut page = COMMANDS_INTRODUCTION.to_owned();
+    page.extend(commands.iter().map(|command| describe_command(command, &shared)));
+    page += &shared_options::section(&shared);
+    compare_or_write("reference/cli.md", &page);
 }
 
 /// Returns the name and the doc comment of each field of `ConfigFile`.
