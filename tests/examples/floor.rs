@@ -1,4 +1,5 @@
-//! The floor under a commit: only what it cannot do without, between processes on this machine.
+//! Measures the lower bound of commit latency, with processes on this machine that do only the unavoidable
+//! work.
 //!
 //! A client's signed request reaches the primary; then Proposal, Prepares and Commits go over plain TCP. Each validator verifies the
 //! request, the Proposal and the votes that it waits for, and syncs once before each of its two votes. Nothing is encrypted, parsed,
@@ -26,25 +27,26 @@ use std::time::{Duration, Instant};
 type Outcome<T> = Result<T, Box<dyn Error>>;
 
 const CHAIN: ChainId = ChainId([1; 32]);
-/// The client's key is not a validator's.
+/// The key number of the client, which differs from every validator's.
 const CLIENT: u8 = u8::MAX;
-/// Bytes of a [`Message`].
+/// Encoded size of a [`Message`] in bytes.
 const MESSAGE_BYTES: usize = 138;
-/// What is synced before a vote: about a block of one transfer, or a prepared certificate.
+/// Number of bytes that are synced before a vote. It is about the size of a block with one transfer, or of a
+/// prepared certificate.
 const RECORD_BYTES: usize = 512;
 
-/// Times commits that do nothing but what is needed, and reports as the example `lone` does.
+/// Times commits that do only the unavoidable work, and reports in the same form as the example `lone`.
 #[derive(Parser)]
 struct Arguments {
-    /// How many processes vote.
+    /// Number of validator processes.
     #[arg(long, default_value_t = 4, value_parser = clap::value_parser!(u8).range(1..=100))]
     validators: u8,
-    /// The first of their ports.
+    /// The first of the validators' consecutive ports.
     #[arg(long, default_value_t = 27_900)]
     base_port: u16,
     #[command(flatten)]
     series: latencies::Series,
-    /// Be this validator.
+    /// Run as the validator with this index.
     #[arg(long, hide = true)]
     seat: Option<u8>,
 }
@@ -93,7 +95,7 @@ fn connect(port: u16) -> Outcome<TcpStream> {
     }
 }
 
-/// How far a height has come. The own votes count among the others.
+/// The votes received for one height, including the validator's own.
 #[derive(Default)]
 struct Round {
     prepares: usize,
@@ -105,7 +107,7 @@ struct Round {
 struct Validator {
     seat: u8,
     secret: SecretKey,
-    /// By signer.
+    /// The public keys, indexed by signer.
     keys: Vec<PublicKey>,
     quorum: usize,
     journal: File,
@@ -127,7 +129,7 @@ impl Validator {
         self.broadcast(kind, height, Signature([0; 64]))
     }
 
-    /// Whether its height is committed now.
+    /// Handles a message, and returns whether its height is now committed.
     fn hear(&mut self, Message { kind, signer, height, signature, request }: Message) -> Outcome<bool> {
         if height <= self.tip {
             return Ok(false);
@@ -166,7 +168,7 @@ impl Validator {
     }
 }
 
-/// Votes until a connection ends: the client's, and with it all others.
+/// Runs a validator until a connection closes. When the client disconnects, all validators stop.
 fn validate(seat: u8, arguments: &Arguments) -> Outcome<()> {
     let port = |seat: u8| arguments.base_port + u16::from(seat);
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port(seat)))?;
@@ -217,7 +219,7 @@ fn main() -> Outcome<()> {
         primary.read_exact(&mut [0])?;
         Ok(began.elapsed())
     };
-    // The first one waits until all are connected.
+    // The first commit is not timed, because it waits until all are connected.
     commit(1)?;
     arguments.series.run("commits at the floor", |number| commit(number + 2))?;
     drop(primary);

@@ -1,5 +1,6 @@
-//! Makes the folders of four validators whose chain has a past, far sooner than a network would: `tests/hosts/bases.py` runs
-//! them. Ledger, bases and pruning are the real ones, and so are the certificates; the transactions' signatures are not.
+//! Creates the directories of four validators with a long chain, much faster than a network could.
+//! `tests/hosts/bases.py` runs them. The ledger, state snapshots, pruning and certificates are real, but the
+//! transactions' signatures are not.
 
 use clap::Parser;
 use quorate_consensus::{DurableState, Record};
@@ -25,40 +26,41 @@ use std::sync::Arc;
 
 type Outcome<T> = Result<T, Box<dyn std::error::Error>>;
 
-/// Pays for all new accounts.
+/// The account that funds all new accounts.
 const BANK: AccountId = AccountId([1; 32]);
 const TRANSFERS_A_BLOCK: usize = 2_000;
 
-/// Makes the folders of four validators; the first one gets the ledger.
+/// Creates the directories of four validators, and writes a generated ledger into the first one.
 #[derive(Parser)]
 struct Arguments {
-    /// Where.
+    /// Parent directory of the validators' directories.
     #[arg(long)]
     dir: PathBuf,
-    /// Validator I has this port + 2 I + 1 for its peers.
+    /// First port. Validator I listens for peers on this port + 2 I + 1.
     #[arg(long)]
     base_port: u16,
-    /// Accounts that are made first.
+    /// Number of accounts to create first.
     #[arg(long)]
     accounts: usize,
-    /// In so many blocks.
+    /// Number of blocks in which the accounts are created.
     #[arg(long)]
     blocks: usize,
-    /// Transfers between them afterwards.
+    /// Number of transfers between the accounts afterwards.
     #[arg(long, default_value_t = 0)]
     transfers: usize,
-    /// As a node's.
+    /// Number of recent blocks to keep when pruning, as in the node setting of this name.
     #[arg(long)]
     retain_blocks: Option<u64>,
-    /// As a node's.
+    /// Distance between state snapshots in bytes, as in the node setting of this name.
     #[arg(long)]
     base_distance_bytes: Option<u64>,
-    /// As a node's.
+    /// The ledger's index level, as in the node setting of this name.
     #[arg(long, default_value = "full")]
     index: IndexLevel,
 }
 
-/// The document, and the keys of a quorum.
+/// Creates the validators' keys and genesis document. Returns the document and the consensus keys of a
+/// quorum.
 fn found(dir: &Path, base_port: u16) -> Outcome<(Genesis, Vec<SecretKey>)> {
     let homes: Vec<_> = (0..4).map(|index| dir.join(format!("validator-{index}"))).collect();
     let (mut cards, mut keys, mut rich) = (Vec::new(), Vec::new(), vec![BANK]);
@@ -115,7 +117,8 @@ fn commit(ledger: &mut Ledger, keys: &[SecretKey], transactions: Vec<Transaction
     failed.map_or(Ok(()), |receipt| Err(format!("{receipt:?}").into()))
 }
 
-/// Whoever finds its signature in the tip and not in its record takes the record for lost (R47).
+/// Writes the tip's Commit into each validator's vote log. A validator that finds its signature in the tip
+/// but not in its log would treat the log as lost (R47).
 fn record_vote(dir: &Path, tip: &CommitCertificate) -> Outcome<()> {
     let state = DurableState { commits: [(tip.height, tip.vote())].into(), ..DurableState::default() };
     for index in 0..4 {
@@ -127,7 +130,7 @@ fn record_vote(dir: &Path, tip: &CommitCertificate) -> Outcome<()> {
     Ok(())
 }
 
-/// Of the files in a folder itself.
+/// Returns the total size in MiB of the files directly in a directory.
 fn mebibytes(folder: &Path) -> u64 {
     let files = fs::read_dir(folder).into_iter().flatten().filter_map(|file| file.ok()?.metadata().ok());
     files.map(|file| file.blocks() * 512).sum::<u64>() >> 20
@@ -148,7 +151,7 @@ fn main() -> Outcome<()> {
     let drawn = (0u64..).map(|number| PublicKey(blake3::hash(&number.to_le_bytes()).into()));
     let mut accounts: Vec<_> =
         drawn.filter(|key| check_registrable(*key).is_ok()).map(AccountId::from).take(count).collect();
-    // Many millions are made in the order of the store, which is several times as fast.
+    // Millions of accounts are created in the store's key order, which is several times faster.
     if count > 2_000_000 {
         accounts.sort_by_cached_key(|id| StateKey::Account(*id).hash());
     }

@@ -15,15 +15,15 @@ use std::error::Error;
 use std::path::PathBuf;
 use std::time::Instant;
 
-/// Sends one transfer after the other to a running devnet and reports the times.
+/// Sends one transfer at a time to a running devnet and reports the latencies.
 #[derive(Parser)]
 struct Arguments {
-    /// The devnet's description.
+    /// Path of the devnet's devnet.json.
     #[arg(long, default_value = ".quorate/devnet/devnet.json")]
     network: PathBuf,
     #[command(flatten)]
     series: latencies::Series,
-    /// The validator that is asked, by index.
+    /// Index of the validator that receives the transfers.
     #[arg(long, default_value_t = 0)]
     validator: usize,
 }

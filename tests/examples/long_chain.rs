@@ -1,4 +1,4 @@
-//! Makes the home of an observer whose ledger holds many blocks, to see how a node does that has them.
+//! Creates the directory of an observer with a long chain, for measuring how a node behaves with many blocks.
 //!
 //! ```text
 //! quorate devnet --dir /tmp/net     # until it is ready, then Ctrl-C: its keys sign the blocks
@@ -19,21 +19,21 @@ use std::error::Error;
 use std::path::PathBuf;
 use std::time::Instant;
 
-/// Makes the home of an observer whose ledger holds many blocks.
+/// Creates the directory of an observer whose ledger holds many blocks.
 #[derive(Parser)]
 struct Arguments {
-    /// Folder of a devnet that does not run.
+    /// Directory of a stopped devnet.
     #[arg(long)]
     devnet: PathBuf,
-    /// The home to make.
+    /// The node directory to create.
     #[arg(long)]
     home: PathBuf,
-    /// How many blocks, with one transaction each.
+    /// Number of blocks, each with one transaction.
     #[arg(long, default_value_t = 1_000_000)]
     blocks: u64,
 }
 
-/// Who signs.
+/// The keys that sign the generated blocks and transactions.
 struct Signers {
     validators: Vec<SecretKey>,
     accounts: [SecretKey; 2],
@@ -52,7 +52,8 @@ impl Signers {
         Ok(Self { validators, accounts: [account("demo-1.json")?, account("demo-2.json")?] })
     }
 
-    /// The accounts send each other a unit, by turns; each tenth transaction writes data.
+    /// Returns transaction `number`. The accounts take turns to send each other one unit, and every tenth
+    /// transaction writes data.
     fn transaction(&self, genesis: &Genesis, number: u64) -> Result<Transaction, Box<dyn Error>> {
         let turn = usize::from(number % 2 == 1);
         let (from, to) = (&self.accounts[turn], &self.accounts[1 - turn]);

@@ -1,8 +1,10 @@
-//! How fast a node answers reads at a fixed rate, latencies from the time at which each was due.
+//! Measures a node's read latency at a fixed request rate, counted from the time at which each request was
+//! due.
 //!
 //!     cargo run --profile dist -p quorate-tests --example reads -- --rpc URL --path '/v1/accounts/ADDRESS?prove=true' --rate 5000
 //!
-//! Each connection has a thread that sends one request after the other; who is late sends at once, and the delay counts.
+//! Each connection has a thread that sends one request at a time. A thread that is behind schedule sends at
+//! once, and the delay counts as latency.
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a tool for developers")]
 
@@ -13,19 +15,19 @@ use std::time::{Duration, Instant};
 
 #[derive(Parser)]
 struct Args {
-    /// The node, as in http://127.0.0.1:26600.
+    /// URL of the node, such as http://127.0.0.1:26600.
     #[arg(long)]
     rpc: String,
-    /// What to ask for; several take turns.
+    /// Request path. If several are given, they are used in turn.
     #[arg(long, required = true)]
     path: Vec<String>,
-    /// Requests a second.
+    /// Requests per second.
     #[arg(long, default_value_t = 5_000.0)]
     rate: f64,
-    /// Seconds.
+    /// Length of the run in seconds.
     #[arg(long, default_value_t = 8)]
     duration: u64,
-    /// Connections.
+    /// Number of concurrent connections.
     #[arg(long, default_value_t = 16)]
     connections: u32,
 }
@@ -65,7 +67,8 @@ fn main() {
     );
 }
 
-/// Latencies, bytes of answers, and how many were no success.
+/// Sends one connection's requests. Returns their latencies, the bytes received and the number of failed
+/// requests.
 fn ask(
     host: &str,
     paths: &[String],
@@ -93,7 +96,7 @@ fn ask(
     (latencies, bytes, failed)
 }
 
-/// Reads an answer; gives its status and its length.
+/// Reads an HTTP response, and returns its status and length.
 fn answer(stream: &mut BufReader<TcpStream>) -> (u16, usize) {
     let (mut status, mut length) = (0, 0);
     let mut line = String::new();

@@ -1,5 +1,5 @@
-//! Opens many streams of events at one node, has something committed, and says when the last subscriber heard of it, and
-//! what the node needs for them.
+//! Opens many event streams to one node and commits transfers. Reports when the last subscriber received each
+//! event, and the node's resource use.
 //!
 //!     cargo run --profile dist -p quorate-tests --example subscribers -- --network .quorate/devnet --count 1000
 
@@ -20,18 +20,18 @@ use std::time::Instant;
 
 #[derive(Parser)]
 struct Args {
-    /// The folder of a devnet.
+    /// Directory of a running devnet.
     #[arg(long)]
     network: PathBuf,
-    /// Streams.
+    /// Number of event streams to open.
     #[arg(long, default_value_t = 1_000)]
     count: usize,
-    /// Transfers, one after the other.
+    /// Number of transfers, which are sent one at a time.
     #[arg(long, default_value_t = 20)]
     transfers: usize,
 }
 
-/// Memory of a process, MiB.
+/// Returns the memory use of a process in MiB.
 fn memory(pid: u64) -> u64 {
     let status = std::fs::read_to_string(format!("/proc/{pid}/status")).unwrap();
     let line = status.lines().find(|line| line.starts_with("VmRSS:")).unwrap();
@@ -58,7 +58,7 @@ fn main() {
             write!(stream, "GET /v1/events HTTP/1.1\r\nHost: {host}\r\n\r\n").unwrap();
             for line in BufReader::with_capacity(2_048, stream).lines() {
                 let Ok(line) = line else { return };
-                // The first word says that the stream stands.
+                // The first line shows that the stream is established.
                 if (line.starts_with("event:") || line.starts_with(": quorate"))
                     && heard.send(Instant::now()).is_err()
                 {

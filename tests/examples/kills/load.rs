@@ -12,10 +12,11 @@ use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-/// Transfers of a client that wait for their acknowledgement: fewer than a pool takes of an account.
+/// Maximum number of a client's transfers that await acknowledgement. It is below the mempool's limit per
+/// account.
 const UNCONFIRMED_MAX: usize = 4_000;
 
-/// An account that sends.
+/// An account that sends transfers.
 pub(crate) struct Wallet {
     key: SecretKey,
 }
@@ -29,8 +30,8 @@ impl Wallet {
         self.key.public().into()
     }
 
-    /// Submits a transfer every `interval`, whatever becomes of those before, until the run is over; gives
-    /// what was acknowledged as committed.
+    /// Submits a transfer every `interval` until the run ends, without waiting for earlier ones. Returns the
+    /// transfers that were acknowledged as committed.
     pub(crate) fn send(
         &self,
         run: &Run,
@@ -65,7 +66,7 @@ impl Wallet {
                 break;
             }
             let transaction = self.transfer(chain, nonce, to)?;
-            // One that no node takes now is handed over again when its acknowledgement is waited for.
+            // If no node accepts the transfer now, `confirm` submits it again.
             let mut from_turn = nodes.iter().cycle().skip(turn % nodes.len()).take(nodes.len());
             from_turn.any(|node| node.broadcast_tx_sync(&transaction).is_ok());
             if submitted.send(transaction).is_err() {
@@ -85,8 +86,8 @@ impl Wallet {
     }
 }
 
-/// Waits for the commit of one after the other, at the node that was given it first, then at the next. Each
-/// has it, or takes it again.
+/// Waits for each queued transaction to commit, by submitting it again to the node that first received it and
+/// then to the others in turn.
 fn confirm(run: &Run, nodes: &[Client], queue: Receiver<Transaction>) -> Result<Vec<CommittedView>, Failure> {
     let mut acknowledged: Vec<CommittedView> = Vec::new();
     for transaction in queue {
@@ -110,7 +111,7 @@ fn confirm(run: &Run, nodes: &[Client], queue: Receiver<Transaction>) -> Result<
     Ok(acknowledged)
 }
 
-/// What of it a node does not have where it was.
+/// Returns the acknowledged transactions that a node lacks or has at a different position.
 pub(crate) fn missing(
     run: &Run,
     node: &Client,

@@ -1,18 +1,19 @@
-//! How long commits stand still when the primary is killed under load, on real processes.
+//! Measures how long commits pause when the primary is killed under load, on real processes.
 //!
 //! `cargo run --release -p quorate-tests --example kills -- --kills 50`
 //!
-//! Clients submit transfers open-loop to all validators. Again and again the primary is killed with SIGKILL,
-//! and started again once a surviving validator shows a commit of a later view. The next kill waits until it
-//! votes at the tip, all are connected, and the new primary commits. At the end every acknowledged transfer is looked up on every
-//! validator. Exit code 1: one is lost, or something did not come true in time.
+//! Clients submit transfers open-loop to all validators. The primary is repeatedly killed with SIGKILL, and
+//! restarted once a surviving validator reports a commit in a later view. The next kill waits until the
+//! restarted validator votes at the tip, all are connected, and the new primary commits. At the end, every
+//! acknowledged transfer is looked up on every validator. The exit code is 1 if one is lost or a wait times
+//! out.
 //!
-//! | file | what |
+//! | File | Contents |
 //! | --- | --- |
-//! | `net.rs` | the validators' folders and processes |
+//! | `net.rs` | the validators' directories and processes |
 //! | `load.rs` | clients that submit, and wait for acknowledgements |
-//! | `round.rs` | one kill: what a surviving validator shows from then on |
-//! | `report.rs` | the figures |
+//! | `round.rs` | one kill, and the fail-over as a surviving validator reports it |
+//! | `report.rs` | the report of the measurements |
 
 mod load;
 mod net;
@@ -35,32 +36,32 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 use tokio::signal::unix::{SignalKind, signal};
 
-/// How long anything may take to come true; far above what is expected.
+/// Time limit for any condition that the program waits for. It is far above the expected time.
 const DEADLINE: Duration = Duration::from_secs(120);
-/// How often it is looked at.
+/// Polling interval while waiting for a condition.
 const LOOK_EVERY: Duration = Duration::from_millis(50);
 
 type Failure = Box<dyn Error + Send + Sync>;
 
-/// Kills the primary of a network under load, again and again, and reports how long commits stand still.
+/// Repeatedly kills the primary of a network under load, and reports how long commits pause.
 #[derive(Parser)]
 struct Arguments {
-    /// How many kills, one after the other.
+    /// Number of times that the primary is killed.
     #[arg(long, default_value_t = 50, value_parser = value_parser!(u32).range(1..))]
     kills: u32,
-    /// Transfers a second, of all clients together.
+    /// Total transfers per second over all clients.
     #[arg(long, default_value_t = 300, value_parser = value_parser!(u32).range(10..))]
     rate: u32,
-    /// Clients, each with an account of its own.
+    /// Number of clients, each with its own account.
     #[arg(long, default_value_t = 6, value_parser = value_parser!(u16).range(1..=64))]
     clients: u16,
-    /// Validators, each a process.
+    /// Number of validator processes.
     #[arg(long, default_value_t = 4, value_parser = value_parser!(u16).range(4..=32))]
     validators: u16,
-    /// Where to keep the validators' folders and logs; must not be there yet [default: they are removed].
+    /// A new directory in which to keep the validators' files and logs [default: they are removed].
     #[arg(long)]
     dir: Option<PathBuf>,
-    /// The node's program [default: built from this workspace].
+    /// Path of the node binary [default: built from this workspace].
     #[arg(long, env = "QUORATE_PROGRAM")]
     program: Option<PathBuf>,
     /// Print one JSON object on one line instead of text.
@@ -68,7 +69,7 @@ struct Arguments {
     json: bool,
 }
 
-/// Whether to go on.
+/// The flags that tell all threads to finish or abort the run.
 #[derive(Debug, Default)]
 struct Run {
     halted: AtomicBool,
@@ -76,7 +77,7 @@ struct Run {
 }
 
 impl Run {
-    /// By a signal or a failure: everything gives up at once.
+    /// Aborts the run immediately, after a signal or a failure.
     fn halt(&self) {
         self.halted.store(true, Ordering::Release);
     }
@@ -85,7 +86,7 @@ impl Run {
         self.halted.load(Ordering::Acquire)
     }
 
-    /// Nothing more is submitted; what has been is still acknowledged.
+    /// Ends the run normally. Clients stop submitting, but still wait for outstanding acknowledgements.
     fn end(&self) {
         self.ended.store(true, Ordering::Release);
     }
@@ -94,7 +95,7 @@ impl Run {
         self.ended.load(Ordering::Acquire) || self.is_halted()
     }
 
-    /// Looks until there is something.
+    /// Polls `look` until it returns a value. Fails after the deadline or if the run is aborted.
     fn wait_for<T>(&self, what: &str, mut look: impl FnMut() -> Option<T>) -> Result<T, Failure> {
         let deadline = Instant::now() + DEADLINE;
         loop {
@@ -106,7 +107,7 @@ impl Run {
         }
     }
 
-    /// Whether something may still be waited for.
+    /// Fails if the run was aborted or the deadline has passed.
     fn check(&self, what: &str, deadline: Instant) -> Result<(), Failure> {
         if self.is_halted() {
             return Err("stopped".into());
@@ -136,7 +137,7 @@ fn main() -> ExitCode {
     }
 }
 
-/// Halts at what asks a program to end.
+/// Installs handlers that abort the run on a termination signal.
 fn stop_at_signals(run: Arc<Run>) -> Result<(), Failure> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_io().build()?;
     let entered = runtime.enter();
@@ -175,7 +176,7 @@ fn measure(arguments: &Arguments, run: &Run) -> Result<Report, Failure> {
     Ok(Report::new(kills, timeout_base_ms, acknowledged.len(), lost, load_averages))
 }
 
-/// Kills while the clients send; gives what was measured and what was acknowledged.
+/// Performs the kills while the clients submit. Returns the measurements and the acknowledged transfers.
 fn under_load(
     arguments: &Arguments,
     run: &Run,
@@ -204,7 +205,7 @@ fn under_load(
         let kills: Result<Vec<_>, _> = kills.collect();
         match &kills {
             Ok(_) => run.end(),
-            // Calls that wait for a commit end with the node that they wait for.
+            // Stopping the nodes also ends the calls that wait for their commits.
             Err(_) => {
                 run.halt();
                 net.kill_all();
@@ -218,7 +219,7 @@ fn under_load(
     })
 }
 
-/// How many acknowledged transfers are not where they were on every validator.
+/// Counts the acknowledged transfers that some validator lacks or has at a different position.
 fn lost(run: &Run, net: &Net, acknowledged: &[CommittedView]) -> Result<usize, Failure> {
     let nodes = net.clients()?;
     run.wait_for("all validators have the same tip", || {

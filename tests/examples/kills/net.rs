@@ -1,4 +1,4 @@
-//! The validators' folders and processes.
+//! The validators' directories and processes.
 
 use crate::{Arguments, Failure};
 use quorate_genesis::{Genesis, GenesisAccount, member};
@@ -12,27 +12,27 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-/// What each client's account starts with.
+/// Initial balance of each client's account.
 const FUNDS: Amount = Amount(1_000_000_000_000);
-/// How long an answer may take: more than a node waits for a commit.
+/// Time limit for a response. It is longer than a node waits for a commit.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(15);
-/// Where ports are looked for: below those that the system hands out by itself.
+/// The range searched for free ports. It lies below the system's ephemeral ports.
 const PORTS: std::ops::Range<u16> = 12_000..20_000;
 
-/// The validators; they end when this is dropped. If this process is killed they end too, as their standard
-/// input does.
+/// The validator processes, which stop on drop. They also stop if this process is killed, because their
+/// standard input closes.
 pub(crate) struct Net {
     program: PathBuf,
     dir: PathBuf,
     pub(crate) genesis: Genesis,
     urls: Vec<String>,
     running: Vec<Option<Child>>,
-    /// Removed when this is dropped.
+    /// The temporary directory, if one is used, which is removed on drop.
     _temporary: Option<tempfile::TempDir>,
 }
 
 impl Net {
-    /// Makes keys, genesis and folders, and starts the validators.
+    /// Creates keys, a genesis document and directories, and starts the validators.
     pub(crate) fn start(arguments: &Arguments, accounts: &[AccountId]) -> Result<Self, Failure> {
         let program = arguments.program.clone().map_or_else(build, Ok)?;
         let temporary = tempfile::tempdir()?;
@@ -68,7 +68,7 @@ impl Net {
         let log = OpenOptions::new().create(true).append(true).open(home.join("node.log"))?;
         let mut command = Command::new(&self.program);
         for (name, _) in std::env::vars_os() {
-            // How much is logged is the user's to say; the rest is for single nodes.
+            // Keep the user's log level. The other variables are meant for a single node.
             if name.to_string_lossy().starts_with("QUORATE_") && name != "QUORATE_LOG" {
                 command.env_remove(name);
             }
@@ -81,12 +81,12 @@ impl Net {
         Ok(())
     }
 
-    /// Sends one SIGKILL, without waiting for its end.
+    /// Sends SIGKILL to a validator, without waiting for it to exit.
     pub(crate) fn kill(&mut self, index: usize) -> Result<(), Failure> {
         Ok(self.running[index].as_mut().ok_or("the validator does not run")?.kill()?)
     }
 
-    /// Starts it after it was killed.
+    /// Restarts a validator that was killed.
     pub(crate) fn start_again(&mut self, index: usize) -> Result<(), Failure> {
         if let Some(mut child) = self.running[index].take() {
             child.wait()?;
@@ -95,7 +95,7 @@ impl Net {
     }
 
     /// # Errors
-    /// When one has ended by itself.
+    /// Fails if a validator has exited unexpectedly.
     pub(crate) fn check_running(&mut self) -> Result<(), Failure> {
         for (index, child) in self.running.iter_mut().enumerate() {
             if let Some(status) = child.as_mut().and_then(|child| child.try_wait().transpose()) {
@@ -116,7 +116,7 @@ impl Net {
         }
     }
 
-    /// One for each validator; their connections are shared with nobody.
+    /// Returns a client for each validator, each with its own connection.
     pub(crate) fn clients(&self) -> Result<Vec<Client>, Failure> {
         let client = |url: &String| Client::with_timeout(url, ANSWER_TIMEOUT);
         Ok(self.urls.iter().map(client).collect::<Result<_, _>>()?)
@@ -133,12 +133,13 @@ fn home(dir: &Path, index: usize) -> PathBuf {
     dir.join(format!("validator-{index}"))
 }
 
-/// Builds the node's program in the profile of this one.
+/// Builds the node binary in the same profile as this program, and returns its path.
 fn build() -> Result<PathBuf, Failure> {
     Ok(quorate_tests::artifacts::build("quorate")?.join("quorate"))
 }
 
-/// The first of so many that are all free; other runs on this machine start to look elsewhere.
+/// Finds `count` consecutive free ports and returns the first. Concurrent runs start their search at
+/// different ports.
 fn free_ports(count: u16) -> Result<u16, Failure> {
     let places = (PORTS.end - PORTS.start) / count;
     let start = u16::try_from(std::process::id() % u32::from(places))?;

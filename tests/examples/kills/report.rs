@@ -1,33 +1,34 @@
-//! The figures.
+//! The report of the fail-over measurements.
 
 use crate::Failure;
 use quorate_types::{ValidatorIndex, View};
 use serde::Serialize;
 use std::fmt;
 
-/// What a fail-over may take beyond the time-out, milliseconds.
+/// Time that a fail-over may take in addition to the view timeout, in milliseconds.
 const BEYOND_TIMEOUT_MS: u64 = 200;
 
-/// One kill. Times are milliseconds since the kill, as one surviving validator showed it.
+/// The measurements of one kill. Times are in milliseconds since the kill, as one surviving validator
+/// reported them.
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct Kill {
-    /// Who was killed, as the primary of `view`.
+    /// The killed validator, which was the primary of `view`.
     pub(crate) validator: ValidatorIndex,
     pub(crate) view: View,
     /// The view of the first commit after the fail-over.
     pub(crate) later_view: View,
-    /// The last commit of the old view; 0 if none was seen after the kill.
+    /// Time of the old view's last commit, or 0 if none was seen after the kill.
     pub(crate) last_old_commit_ms: u64,
-    /// A later view was entered.
+    /// Time at which a later view was entered.
     pub(crate) view_ms: u64,
-    /// The first commit of a later view.
+    /// Time of the first commit in a later view.
     pub(crate) commit_ms: u64,
-    /// The longest time between two commits until that one.
+    /// The longest gap between two commits, up to the first commit in a later view.
     pub(crate) gap_ms: u64,
-    /// From the killed validator's start until it voted at the tip again, connected to all others.
+    /// Time from the killed validator's restart until it was connected to all others and voted at the tip.
     pub(crate) back_ms: u64,
-    /// The longest time between two commits meanwhile. Clients submit to it as soon as it listens, so what it
-    /// keeps to itself until it has peers keeps back all that those clients send afterwards.
+    /// The longest gap between two commits while the killed validator rejoined. Clients submit to it as soon
+    /// as it listens, so transactions that it cannot yet relay hold up those clients' later nonces.
     pub(crate) back_gap_ms: u64,
 }
 
@@ -50,23 +51,24 @@ impl fmt::Display for Kill {
     }
 }
 
-/// Over all kills. Percentiles are of the time from the kill to the first commit of a later view.
+/// The summary of all kills. Percentiles refer to the time from the kill to the first commit in a later view.
 #[derive(Debug, Serialize)]
 pub(crate) struct Report {
     p50_ms: u64,
     p99_ms: u64,
     max_ms: u64,
-    /// The longest of all kills, until that commit and while the killed validator came back.
+    /// The longest gap between commits in any fail-over. `back_gap_max_ms` is the longest while a killed
+    /// validator rejoined.
     gap_max_ms: u64,
     back_gap_max_ms: u64,
     timeout_base_ms: u64,
-    /// Kills after which that commit came within the time-out and [`BEYOND_TIMEOUT_MS`].
+    /// Number of kills after which a later view committed within the view timeout plus [`BEYOND_TIMEOUT_MS`].
     within: usize,
     beyond_timeout_ms: u64,
     acknowledged: usize,
     /// Acknowledged transfers that were not found at the end.
     pub(crate) lost: usize,
-    /// Before the start and at the end.
+    /// The machine's load averages before the start and at the end.
     load_averages: [String; 2],
     kills: Vec<Kill>,
 }
@@ -125,13 +127,13 @@ impl Report {
     }
 }
 
-/// The smallest value that so many percent do not exceed; 0 of none.
+/// Returns the smallest value that `percent` percent of the values do not exceed, or 0 if there are none.
 fn percentile(sorted: &[u64], percent: usize) -> u64 {
     let rank = (sorted.len() * percent).div_ceil(100);
     sorted.get(rank.saturating_sub(1)).copied().unwrap_or(0)
 }
 
-/// The machine's, over 1, 5 and 15 minutes.
+/// Returns the machine's load averages over 1, 5 and 15 minutes.
 pub(crate) fn load_average() -> String {
     let text = std::fs::read_to_string("/proc/loadavg").unwrap_or_default();
     text.split_whitespace().take(3).collect::<Vec<_>>().join(" ")

@@ -1,4 +1,4 @@
-//! One kill of the primary: what a surviving validator shows from then on.
+//! Kills the primary once, and measures the fail-over as a surviving validator reports it.
 
 use crate::report::Kill;
 use crate::{DEADLINE, Failure, LOOK_EVERY, Net, Run};
@@ -12,11 +12,12 @@ use std::time::{Duration, Instant};
 
 /// How often the surviving validator is asked for its tip.
 const POLL_EVERY: Duration = Duration::from_millis(4);
-/// Kills come so much later each time, up to [`PHASES`] times, so that they hit all phases of a block.
+/// Each kill is delayed by this much more than the previous one, up to [`PHASES`] times, so that they hit all
+/// phases of a block.
 const PHASE_STEP: Duration = Duration::from_millis(7);
 const PHASES: u32 = 13;
 
-/// Of `commit`.
+/// The response of the API method `commit`.
 #[derive(Debug, Deserialize)]
 struct Commit {
     header: Header,
@@ -27,7 +28,7 @@ fn commit(node: &Client, height: Height) -> Option<Commit> {
     node.call("commit", &json!({ "height": height })).ok()
 }
 
-/// Follows the commits that one node shows.
+/// Tracks the commits that one node reports.
 struct Watch<'a> {
     run: &'a Run,
     node: &'a Client,
@@ -41,7 +42,7 @@ impl<'a> Watch<'a> {
         Self { run, node, height: Height::ZERO, committed_at: Instant::now(), longest_gap: Duration::ZERO }
     }
 
-    /// Where the node is, and whether that is higher than before.
+    /// Returns the node's status, and whether its height has increased since the last poll.
     fn poll(&mut self) -> Option<(Status, bool)> {
         let status = self.node.status().ok()?;
         let now = Instant::now();
@@ -53,12 +54,12 @@ impl<'a> Watch<'a> {
         Some((status, higher))
     }
 
-    /// The longest time without a commit since this was last called.
+    /// Returns the longest time without a commit since the last call, in milliseconds.
     fn take_longest_gap_ms(&mut self) -> u64 {
         milliseconds(std::mem::take(&mut self.longest_gap))
     }
 
-    /// Polls until `look` gives something.
+    /// Polls the node until `look` returns a value.
     fn wait_for<T>(
         &mut self,
         what: &str,
@@ -130,8 +131,8 @@ pub(crate) fn kill_primary(run: &Run, net: &mut Net, number: u32) -> Result<Kill
     })
 }
 
-/// Waits for a commit of a block that this primary proposed in this view, and so much longer; false if the view
-/// ends before.
+/// Waits for a commit of a block that this primary proposed in this view, and then for an extra delay.
+/// Returns false if the view ends first.
 fn commits_for_a_while(
     watch: &mut Watch<'_>,
     view: View,
@@ -151,7 +152,7 @@ fn commits_for_a_while(
     Ok(commits && watch.wait_for("the time to kill", same)?)
 }
 
-/// The view in which all vote, and its primary.
+/// Returns the current view and its primary, if all nodes vote in the same view.
 fn one_view(nodes: &[Client]) -> Option<(View, ValidatorIndex)> {
     let all: Option<Vec<Status>> = nodes.iter().map(|node| node.status().ok()).collect();
     let all = all?;
@@ -159,8 +160,8 @@ fn one_view(nodes: &[Client]) -> Option<(View, ValidatorIndex)> {
     all.iter().all(|s| s.voting && s.view == first.view).then_some((first.view, first.primary))
 }
 
-/// Whether the node is connected to all others and where another is, and the certificate of its tip has its own
-/// signature. Another quorum may have been faster; then it is looked at again.
+/// Returns whether a node is connected to all others, has caught up with `other`, and has its own signature
+/// in its tip's certificate. A quorum without it may have been faster, so callers poll this.
 fn votes_at_tip(nodes: &[Client], own: ValidatorIndex, other: &Status) -> bool {
     let node = &nodes[usize::from(own.0)];
     let Ok(status) = node.status() else { return false };

@@ -1,25 +1,25 @@
-//! One thing after the other, timed: what `lone` and `floor` have in common.
+//! Times a series of sequential operations, for the examples `lone` and `floor`.
 
 use clap::Args;
 use std::error::Error;
 use std::time::Duration;
 
-/// How often something is timed, and how that is reported.
+/// Options for the number of timed operations and the report's format.
 #[derive(Args)]
 pub(crate) struct Series {
-    /// How many are timed.
+    /// Number of operations to time.
     #[arg(long, default_value_t = 200, value_parser = clap::value_parser!(u64).range(1..))]
     count: u64,
-    /// Pause between them, milliseconds.
+    /// Pause between two operations, in milliseconds.
     #[arg(long, default_value_t = 20)]
     pause_ms: u64,
-    /// Print the figures for programs.
+    /// Print the results as JSON.
     #[arg(long)]
     json: bool,
 }
 
 impl Series {
-    /// Calls `one` with each number from 0, and reports the times that it gives.
+    /// Calls `one` with each number from 0, and reports the durations that it returns.
     pub(crate) fn run(
         &self,
         what: &str,

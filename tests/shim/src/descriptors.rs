@@ -1,4 +1,5 @@
-//! Which descriptor stands for which tracked file. No locks: a child between fork and exec may come here.
+//! Maps file descriptors to tracked files. It uses no locks, because a child process may call it between fork
+//! and exec.
 
 use std::ptr;
 use std::sync::atomic::{AtomicBool, AtomicPtr, Ordering};
@@ -7,7 +8,7 @@ use libc::c_int;
 
 use crate::tracked::Tracked;
 
-/// Descriptors above this are not followed.
+/// Size of the descriptor table. Higher descriptors are not tracked.
 const DESCRIPTORS_MAX: usize = 65_536;
 
 static FILES: [AtomicPtr<Tracked>; DESCRIPTORS_MAX] =
@@ -20,7 +21,7 @@ pub(crate) fn get(fd: c_int) -> Option<&'static Tracked> {
     unsafe { file.cast_const().as_ref() }
 }
 
-/// Whether every write through it is durable at once.
+/// Returns whether every write through this descriptor is durable at once, as with `O_SYNC` or `O_DSYNC`.
 pub(crate) fn is_synchronous(fd: c_int) -> bool {
     let index = usize::try_from(fd).unwrap_or(usize::MAX);
     SYNCHRONOUS.get(index).is_some_and(|flag| flag.load(Ordering::Acquire))
@@ -33,7 +34,7 @@ pub(crate) fn set(fd: c_int, file: Option<&'static Tracked>, synchronous: bool) 
     FILES[index].store(pointer, Ordering::Release);
 }
 
-/// `to` is a duplicate of `from`.
+/// Records that descriptor `to` is a duplicate of `from`.
 pub(crate) fn copy(from: c_int, to: c_int) {
     set(to, get(from), is_synchronous(from));
 }

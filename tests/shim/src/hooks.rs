@@ -1,4 +1,4 @@
-//! The entries of the C library that stand before the real ones.
+//! The C library functions that the shim intercepts.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -8,7 +8,7 @@ use crate::descriptors;
 use crate::kernel::{self, Pointer};
 use crate::tracked::{self, Tracked};
 
-/// Follows a new descriptor.
+/// Starts tracking a newly opened descriptor, and returns it.
 fn opened(fd: c_int, flags: c_int) -> c_int {
     if fd >= 0 {
         let synchronous = flags & (libc::O_SYNC | libc::O_DSYNC) != 0;
@@ -21,7 +21,7 @@ fn opened(fd: c_int, flags: c_int) -> c_int {
     fd
 }
 
-/// Notes a write at a known offset.
+/// Records a write at a known offset.
 fn wrote_at(fd: c_int, count: ssize_t, offset: off64_t) -> ssize_t {
     if let (Some(file), Ok(count), Ok(start)) =
         (descriptors::get(fd), u64::try_from(count), u64::try_from(offset))
@@ -31,7 +31,7 @@ fn wrote_at(fd: c_int, count: ssize_t, offset: off64_t) -> ssize_t {
     count
 }
 
-/// Notes a write that moved the descriptor's position.
+/// Records a write at the descriptor's current position.
 fn wrote_here(fd: c_int, count: ssize_t) -> ssize_t {
     if let (Some(file), Ok(bytes)) = (descriptors::get(fd), u64::try_from(count))
         && let Some(end) = kernel::position(fd)
@@ -49,7 +49,7 @@ fn wrote(file: &Tracked, fd: c_int, start: u64, end: u64) {
     }
 }
 
-/// All of a file: for calls that tell too little.
+/// Marks a whole file as unsynced, for calls whose written range is unknown.
 fn wrote_somewhere(fd: c_int) {
     if let (Some(file), Some(status)) = (descriptors::get(fd), kernel::status(fd, c"")) {
         wrote(file, fd, 0, status.bytes);
@@ -67,7 +67,7 @@ fn count_sync() {
 }
 
 fn synced(fd: c_int, real: impl FnOnce() -> c_int) -> c_int {
-    // A descriptor that came in another way, inherited perhaps, is looked up now.
+    // Look up a descriptor that no hook has seen, such as an inherited one.
     match descriptors::get(fd).or_else(|| tracked::find(fd)) {
         Some(file) => {
             count_sync();
@@ -81,19 +81,19 @@ fn synced(fd: c_int, real: impl FnOnce() -> c_int) -> c_int {
 // looked at before the kernel has accepted it. Variadic ones take their last argument like a fixed one, which is how
 // 64-bit Linux ABIs pass it; it is garbage when not given, and then the kernel doesn't look at it.
 
-/// See open(2).
+/// Intercepts open(2) to track the new descriptor.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn open(path: *const c_char, flags: c_int, mode: mode_t) -> c_int {
     unsafe { openat(libc::AT_FDCWD, path, flags, mode) }
 }
 
-/// See open(2).
+/// Intercepts the 64-bit variant of open(2) to track the new descriptor.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn open64(path: *const c_char, flags: c_int, mode: mode_t) -> c_int {
     unsafe { openat(libc::AT_FDCWD, path, flags, mode) }
 }
 
-/// See open(2).
+/// Intercepts the 64-bit variant of openat(2) to track the new descriptor.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn openat64(
     directory: c_int,
@@ -104,33 +104,33 @@ pub unsafe extern "C" fn openat64(
     unsafe { openat(directory, path, flags, mode) }
 }
 
-/// See open(2).
+/// Intercepts openat(2) to track the new descriptor.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn openat(directory: c_int, path: *const c_char, flags: c_int, mode: mode_t) -> c_int {
     let fd = unsafe { libc::syscall(libc::SYS_openat, directory, path, flags, mode) };
     opened(fd as c_int, flags)
 }
 
-/// See open(2).
+/// Intercepts creat(2) to track the new descriptor.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn creat(path: *const c_char, mode: mode_t) -> c_int {
     unsafe { openat(libc::AT_FDCWD, path, libc::O_CREAT | libc::O_WRONLY | libc::O_TRUNC, mode) }
 }
 
-/// See open(2).
+/// Intercepts the 64-bit variant of creat(2) to track the new descriptor.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn creat64(path: *const c_char, mode: mode_t) -> c_int {
     unsafe { creat(path, mode) }
 }
 
-/// See close(2).
+/// Intercepts close(2) to stop tracking the descriptor.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn close(fd: c_int) -> c_int {
     descriptors::set(fd, None, false);
     (unsafe { libc::syscall(libc::SYS_close, fd) }) as c_int
 }
 
-/// See dup(2).
+/// Intercepts dup(2) to track the duplicate descriptor.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn dup(fd: c_int) -> c_int {
     let new = unsafe { libc::syscall(libc::SYS_dup, fd) } as c_int;
@@ -138,7 +138,7 @@ pub unsafe extern "C" fn dup(fd: c_int) -> c_int {
     new
 }
 
-/// See dup(2).
+/// Intercepts dup2(2) to track the duplicate descriptor.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn dup2(fd: c_int, to: c_int) -> c_int {
     if fd == to {
@@ -149,7 +149,7 @@ pub unsafe extern "C" fn dup2(fd: c_int, to: c_int) -> c_int {
     unsafe { dup3(fd, to, 0) }
 }
 
-/// See dup(2).
+/// Intercepts dup3(2) to track the duplicate descriptor.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn dup3(fd: c_int, to: c_int, flags: c_int) -> c_int {
     let new = unsafe { libc::syscall(libc::SYS_dup3, fd, to, flags) } as c_int;
@@ -157,7 +157,7 @@ pub unsafe extern "C" fn dup3(fd: c_int, to: c_int, flags: c_int) -> c_int {
     new
 }
 
-/// See fcntl(2).
+/// Intercepts fcntl(2) to track duplicated descriptors.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn fcntl(fd: c_int, command: c_int, argument: Pointer) -> c_int {
     let result = unsafe { libc::syscall(libc::SYS_fcntl, fd, command, argument) } as c_int;
@@ -167,34 +167,34 @@ pub unsafe extern "C" fn fcntl(fd: c_int, command: c_int, argument: Pointer) -> 
     result
 }
 
-/// See fcntl(2).
+/// Intercepts the 64-bit variant of fcntl(2) to track duplicated descriptors.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn fcntl64(fd: c_int, command: c_int, argument: Pointer) -> c_int {
     unsafe { fcntl(fd, command, argument) }
 }
 
-/// See write(2).
+/// Intercepts write(2) to record the written range.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn write(fd: c_int, bytes: *const c_void, count: size_t) -> ssize_t {
     let count = unsafe { libc::syscall(libc::SYS_write, fd, bytes, count) };
     wrote_here(fd, count as ssize_t)
 }
 
-/// See write(2).
+/// Intercepts writev(2) to record the written range.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn writev(fd: c_int, parts: *const iovec, count: c_int) -> ssize_t {
     let count = unsafe { libc::syscall(libc::SYS_writev, fd, parts, count) };
     wrote_here(fd, count as ssize_t)
 }
 
-/// See pwrite(2).
+/// Intercepts pwrite(2) to record the written range.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn pwrite(fd: c_int, bytes: *const c_void, count: size_t, offset: off64_t) -> ssize_t {
     let count = unsafe { libc::syscall(libc::SYS_pwrite64, fd, bytes, count, offset) };
     wrote_at(fd, count as ssize_t, offset)
 }
 
-/// See pwrite(2).
+/// Intercepts the 64-bit variant of pwrite(2) to record the written range.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn pwrite64(
     fd: c_int,
@@ -205,20 +205,20 @@ pub unsafe extern "C" fn pwrite64(
     unsafe { pwrite(fd, bytes, count, offset) }
 }
 
-/// See pwritev(2).
+/// Intercepts pwritev(2) to record the written range.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn pwritev(fd: c_int, parts: *const iovec, count: c_int, offset: off64_t) -> ssize_t {
     let count = unsafe { libc::syscall(libc::SYS_pwritev, fd, parts, count, offset, 0) };
     wrote_at(fd, count as ssize_t, offset)
 }
 
-/// See pwritev(2).
+/// Intercepts the 64-bit variant of pwritev(2) to record the written range.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn pwritev64(fd: c_int, parts: *const iovec, count: c_int, offset: off64_t) -> ssize_t {
     unsafe { pwritev(fd, parts, count, offset) }
 }
 
-/// See copy_file_range(2).
+/// Intercepts copy_file_range(2) to record the write to the target file.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn copy_file_range(
     from: c_int,
@@ -234,7 +234,7 @@ pub unsafe extern "C" fn copy_file_range(
     count as ssize_t
 }
 
-/// See sendfile(2).
+/// Intercepts the 64-bit variant of sendfile(2) to record the write to the target file.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn sendfile64(to: c_int, from: c_int, offset: *mut off64_t, count: size_t) -> ssize_t {
     let count = unsafe { libc::syscall(libc::SYS_sendfile, to, from, offset, count) };
@@ -242,13 +242,13 @@ pub unsafe extern "C" fn sendfile64(to: c_int, from: c_int, offset: *mut off64_t
     count as ssize_t
 }
 
-/// See sendfile(2).
+/// Intercepts sendfile(2) to record the write to the target file.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn sendfile(to: c_int, from: c_int, offset: *mut off64_t, count: size_t) -> ssize_t {
     unsafe { sendfile64(to, from, offset, count) }
 }
 
-/// See ftruncate(2).
+/// Intercepts ftruncate(2) to record the removed range as changed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn ftruncate(fd: c_int, bytes: off64_t) -> c_int {
     let before = descriptors::get(fd).and_then(|_| kernel::status(fd, c""));
@@ -260,13 +260,13 @@ pub unsafe extern "C" fn ftruncate(fd: c_int, bytes: off64_t) -> c_int {
     result
 }
 
-/// See ftruncate(2).
+/// Intercepts the 64-bit variant of ftruncate(2) to record the removed range as changed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn ftruncate64(fd: c_int, bytes: off64_t) -> c_int {
     unsafe { ftruncate(fd, bytes) }
 }
 
-/// See fallocate(2).
+/// Intercepts fallocate(2) to record any change to the file's content.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn fallocate(fd: c_int, mode: c_int, offset: off64_t, count: off64_t) -> c_int {
     let result = unsafe { libc::syscall(libc::SYS_fallocate, fd, mode, offset, count) } as c_int;
@@ -276,19 +276,19 @@ pub unsafe extern "C" fn fallocate(fd: c_int, mode: c_int, offset: off64_t, coun
     result
 }
 
-/// See fallocate(2).
+/// Intercepts the 64-bit variant of fallocate(2) to record any change to the file's content.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn fallocate64(fd: c_int, mode: c_int, offset: off64_t, count: off64_t) -> c_int {
     unsafe { fallocate(fd, mode, offset, count) }
 }
 
-/// See fsync(2).
+/// Intercepts fsync(2) to copy the synced data into the shadow directory.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn fsync(fd: c_int) -> c_int {
     synced(fd, || unsafe { libc::syscall(libc::SYS_fsync, fd) } as c_int)
 }
 
-/// See fdatasync(2).
+/// Intercepts fdatasync(2) to copy the synced data into the shadow directory.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn fdatasync(fd: c_int) -> c_int {
     synced(fd, || unsafe { libc::syscall(libc::SYS_fdatasync, fd) } as c_int)

@@ -1,4 +1,4 @@
-//! System calls made directly: the shim's own file access goes past its hooks, so it can't recurse.
+//! Direct system calls for the shim's own file access. They bypass its hooks, so it cannot recurse.
 
 use std::ffi::{CStr, CString};
 
@@ -6,7 +6,7 @@ use libc::{c_int, c_long, c_void, off64_t};
 
 use crate::layout::Key;
 
-/// What `statx` says of a file.
+/// The file metadata that the shim reads with `statx`.
 pub(crate) struct Status {
     pub(crate) key: Key,
     pub(crate) bytes: u64,
@@ -14,7 +14,7 @@ pub(crate) struct Status {
     pub(crate) directory: bool,
 }
 
-/// An open file of the shim's own, closed on drop.
+/// A file that the shim opened for itself, closed on drop.
 pub(crate) struct OwnFile(pub(crate) c_int);
 
 impl Drop for OwnFile {
@@ -24,7 +24,7 @@ impl Drop for OwnFile {
     }
 }
 
-/// The tool can't do its work: better no test than a wrong one.
+/// Prints an error and ends the process, because a test must not continue with a wrong shadow.
 pub(crate) fn fatal(what: &str) -> ! {
     let message = format!("quorate-shim: {what}: {}\n", std::io::Error::last_os_error());
     // SAFETY: the buffer is valid for its length.
@@ -45,7 +45,7 @@ pub(crate) fn open(directory: c_int, path: &CStr, flags: c_int) -> Option<OwnFil
     (fd >= 0).then_some(OwnFile(fd as c_int))
 }
 
-/// Opens what a descriptor stands for once more, for reading.
+/// Opens the file behind a descriptor again, for reading.
 pub(crate) fn reopen(fd: c_int) -> Option<OwnFile> {
     open(libc::AT_FDCWD, &own_path(format!("/proc/self/fd/{fd}")), libc::O_RDONLY)
 }
@@ -73,7 +73,7 @@ pub(crate) fn status(directory: c_int, name: &CStr) -> Option<Status> {
     Some(Status { key, bytes: out.stx_size, regular, directory })
 }
 
-/// Absolute path of an open file, as the kernel tells it.
+/// Writes the absolute path of an open file into `into`, and returns its length.
 pub(crate) fn path_of(fd: c_int, into: &mut [u8]) -> Option<usize> {
     let link = own_path(format!("/proc/self/fd/{fd}"));
     // SAFETY: link is a C string, the buffer is valid for its length.
@@ -83,7 +83,7 @@ pub(crate) fn path_of(fd: c_int, into: &mut [u8]) -> Option<usize> {
     usize::try_from(count).ok().filter(|count| *count < into.len())
 }
 
-/// Bytes read; 0 at the end.
+/// Reads at an offset. Returns the number of bytes read, which is 0 at the end of the file.
 pub(crate) fn read_at(file: &OwnFile, into: &mut [u8], offset: u64) -> usize {
     loop {
         // SAFETY: the buffer is valid for its length.
@@ -160,7 +160,7 @@ pub(crate) fn list(directory: c_int, mut each: impl FnMut(&CStr)) {
     }
 }
 
-/// Where the next `write` of a descriptor goes; `None` if it has no position.
+/// Returns the descriptor's file position, or `None` if it has none.
 pub(crate) fn position(fd: c_int) -> Option<u64> {
     // SAFETY: no memory is passed.
     let at = unsafe { libc::syscall(libc::SYS_lseek, fd, 0, libc::SEEK_CUR) };

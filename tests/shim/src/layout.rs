@@ -1,22 +1,24 @@
-// How the shadow directory is laid out; compiled into the shim and into what rebuilds a tree from its shadow.
+// The layout of the shadow directory. This file is compiled into the shim and into the code that restores a
+// tree.
 //
 //   <shadow>/inodes/<key>   durable content of a regular file
 //   <shadow>/names/<key>    durable entries of a directory
 //
-// Content is filed by inode, names apart from it: that is how file systems lose them.
+// Content is stored by inode and separately from names, because file systems lose them independently.
 
 use std::fmt;
 
-/// Durable content of files.
+/// The shadow's subdirectory for the durable content of files.
 pub(crate) const INODES: &str = "inodes";
-/// Durable entries of directories.
+/// The shadow's subdirectory for the durable entries of directories.
 pub(crate) const NAMES: &str = "names";
 
-/// What tells a file from all others, also from a later one that got its inode number.
+/// A file's identity. It includes the creation time, to distinguish a later file that reuses the inode
+/// number.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Key {
     pub(crate) inode: u64,
-    /// Time of birth since 1970, 0 if the file system doesn't keep it.
+    /// Creation time in Unix seconds, or 0 if the file system does not record it.
     pub(crate) born_seconds: u64,
     pub(crate) born_nanoseconds: u32,
 }
@@ -39,7 +41,7 @@ impl Key {
     }
 }
 
-/// An entry of a directory. Symbolic links and other special files are not followed through a power loss.
+/// An entry of a directory. Symbolic links and other special files are not tracked through a power loss.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Entry {
     pub(crate) directory: bool,
@@ -47,7 +49,7 @@ pub(crate) struct Entry {
     pub(crate) name: Vec<u8>,
 }
 
-/// `d` or `f`, key, name, ended by a zero byte each.
+/// Encodes directory entries. Each consists of `d` or `f`, the key and the name, and ends with a zero byte.
 pub(crate) fn encode(entries: &[Entry]) -> Vec<u8> {
     let mut out = Vec::new();
     for entry in entries {
@@ -59,8 +61,8 @@ pub(crate) fn encode(entries: &[Entry]) -> Vec<u8> {
     out
 }
 
-/// The entries of a directory; `None` if it isn't what `encode` writes.
-// Only one of the two programs reads.
+/// Decodes the entries of a directory, or returns `None` if the bytes are not the output of `encode`.
+// Only the restoring code decodes.
 #[allow(dead_code)]
 pub(crate) fn decode(bytes: &[u8]) -> Option<Vec<Entry>> {
     let mut entries = Vec::new();

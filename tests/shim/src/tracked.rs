@@ -1,4 +1,4 @@
-//! Which files are followed, what of them is not durable yet, and what a sync does.
+//! Tracks the unsynced ranges of each file, and copies them to the shadow directory on a sync.
 
 use std::collections::{BTreeMap, HashMap};
 use std::ffi::CStr;
@@ -10,26 +10,26 @@ use libc::c_int;
 use crate::kernel::{self, fatal, own_path};
 use crate::layout::{Entry, INODES, Key, NAMES, encode};
 
-/// Dirty ranges are rounded to pages: storage never keeps half a sector.
+/// Granularity of dirty ranges. They are rounded to pages, because storage never keeps half a sector.
 const PAGE_BYTES: u64 = 4096;
-/// A file with more ranges than this counts as dirty as a whole.
+/// Maximum number of dirty ranges per file. Beyond it, the whole file counts as dirty.
 const RANGES_MAX: usize = 65_536;
 const COPY_BYTES: usize = 64 * 1024;
 const PATH_BYTES_MAX: usize = 4096;
 
 struct Config {
-    /// Absolute, links resolved, no slash at the end.
+    /// The tracked directory as an absolute path, with links resolved and no trailing slash.
     root: Vec<u8>,
     shadow: String,
 }
 
-/// A file or directory below the root. Never freed: a closed file can still be dirty.
+/// A tracked file or directory. It is never freed, because a closed file can still have unsynced data.
 pub(crate) struct Tracked {
     key: Key,
     directory: bool,
     /// Held while a sync copies, so that another sync doesn't return before it is done.
     syncing: Mutex<()>,
-    /// Start to end.
+    /// The unsynced byte ranges, as a map from start to end offset.
     dirty: Mutex<BTreeMap<u64, u64>>,
 }
 
@@ -61,7 +61,7 @@ fn config() -> Option<&'static Config> {
     config.as_ref()
 }
 
-/// The file behind a new descriptor, if it is below the root.
+/// Returns the tracked file behind a new descriptor, if it is below the root.
 pub(crate) fn find(fd: c_int) -> Option<&'static Tracked> {
     let config = config()?;
     let mut buffer = [0; PATH_BYTES_MAX];
@@ -78,7 +78,7 @@ pub(crate) fn find(fd: c_int) -> Option<&'static Tracked> {
     let tracked = files.entry(status.key).or_insert_with(|| {
         let mut dirty = BTreeMap::new();
         if status.regular && status.bytes > 0 {
-            // Written before this process looked: who knows what of it was synced.
+            // Existing content may not have been synced, so treat all of it as dirty.
             dirty.insert(0, status.bytes.next_multiple_of(PAGE_BYTES));
         }
         Box::leak(Box::new(Tracked {
@@ -119,14 +119,15 @@ impl Tracked {
         dirty.insert(start, end);
     }
 
-    /// After a write of `count` bytes that ended at `end`: through an `O_DSYNC` descriptor they are durable at once.
+    /// Makes the bytes from `start` to `end` durable at once, after a write through an `O_DSYNC` descriptor.
     pub(crate) fn wrote_through(&self, fd: c_int, start: u64, end: u64) {
         let _syncing = lock(&self.syncing);
         let start = start / PAGE_BYTES * PAGE_BYTES;
         self.copy(fd, &BTreeMap::from([(start, end.next_multiple_of(PAGE_BYTES))]));
     }
 
-    /// Runs the real sync, and if it works makes content or names durable in the shadow.
+    /// Runs the real sync and, if it succeeds, copies the file's content or the directory's entries to the
+    /// shadow.
     pub(crate) fn sync(&self, fd: c_int, real: impl FnOnce() -> c_int) -> c_int {
         let _syncing = lock(&self.syncing);
         if self.directory {
@@ -182,7 +183,7 @@ impl Tracked {
         let Some(config) = config() else { return };
         let mut entries = Vec::new();
         kernel::list(fd, |name: &CStr| {
-            // Gone since: it isn't durable then.
+            // An entry that has been removed in the meantime is not durable.
             let Some(status) = kernel::status(fd, name) else { return };
             if status.regular || status.directory {
                 let (directory, key) = (status.directory, status.key);

@@ -30,7 +30,7 @@ static ACCOUNTS: LazyLock<Vec<AccountId>> = LazyLock::new(|| {
     seeds.map(|seed| key(seed).public().into()).collect()
 });
 
-/// The key of a sender.
+/// Returns the secret key of the sender with this number.
 pub(super) fn key(number: u8) -> SecretKey {
     SecretKey::from_seed(&[number; 32])
 }

@@ -3,13 +3,13 @@
 //! ledger contents at each height.
 //!
 //! ```text
-//!  story ──► told to a ledger ──► cut off at a write ──► what the power left ──► opened ──► equals the truth
-//!                  └──► a folder ──► one place damaged ──► opened and read ──► the truth, or an error
+//!  story ──► run on a ledger ──► power lost at a write ──► surviving data ──► opened ──► equals the truth
+//!                  └──► a directory ──► one place damaged ──► opened and read ──► the truth, or an error
 //! ```
 //!
 //! | File | Contents |
 //! | --- | --- |
-//! | `story.rs` | the scripted operations: bodies, executions, commits, store writes, checkpoints, epoch changes |
+//! | `story.rs` | the operations: bodies, executions, commits, store writes, checkpoints, epoch changes |
 //! | `writer.rs` | generates a story from a seed |
 //! | `actors.rs` | accounts, assets and entries of a story |
 //! | `truth.rs` | the expected contents at each height |

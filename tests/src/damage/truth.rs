@@ -92,7 +92,7 @@ impl Truth {
         Ok(())
     }
 
-    /// The last height.
+    /// Returns the last height of the scripted chain.
     #[must_use]
     pub fn height(&self) -> Height {
         Height(self.0.len() as u64 - 1)

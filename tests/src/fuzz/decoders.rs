@@ -165,7 +165,7 @@ pub fn ethereum_transaction(data: &[u8]) {
     assert!(wrapper.is_none_or(|wrapper| wrapper.verify_signatures(genuine::CHAIN) == is_valid));
 }
 
-/// How many kinds of values [`chain_value`] knows.
+/// Number of types that [`chain_value`] can decode.
 pub const CHAIN_VALUES: u8 = 23;
 
 /// Fuzzes the chain's other types, selected by the first byte. The encoding must be canonical, and computing

@@ -16,7 +16,7 @@ impl<'a> Script<'a> {
         self.rest.is_empty()
     }
 
-    /// The next byte.
+    /// Reads the next byte, or 0 after the end of the input.
     pub(super) fn byte(&mut self) -> u8 {
         let (first, rest) = self.rest.split_first().map_or((0, self.rest), |(first, rest)| (*first, rest));
         self.rest = rest;

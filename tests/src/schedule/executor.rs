@@ -28,7 +28,7 @@ fn client() -> SecretKey {
 /// The account that receives one unit from each of the client's transactions.
 pub const PAYEE: AccountId = AccountId([9; 32]);
 
-/// A transfer by the client.
+/// Returns the client's transfer with this nonce.
 pub(super) fn transfer(chain: ChainId, nonce: u64) -> Transaction {
     let memo = Bytes::default();
     let body = TransactionBody::new(

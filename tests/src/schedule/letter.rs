@@ -30,23 +30,23 @@ pub(super) enum Content {
 /// The kind of a message in transit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
-    /// A proposal.
+    /// A primary's block proposal.
     Proposal,
-    /// A Prepare.
+    /// A Prepare vote.
     Prepare,
-    /// A Commit.
+    /// A Commit vote.
     Commit,
-    /// An Ask or its withdrawal.
+    /// A request for a view change, or its withdrawal.
     Ask,
     /// A ViewChange.
     ViewChange,
     /// A NewView.
     NewView,
-    /// A Status.
+    /// A replica's periodic report of its view and tip.
     Status,
     /// A commit certificate.
     Certificate,
-    /// A Suspect.
+    /// A message by which a replica declares that it suspects the primary.
     Suspect,
     /// A restarted replica's request for the messages that it signed earlier.
     Recall,

@@ -3,7 +3,7 @@
 //! docs/RULES.tsv lists.
 //!
 //! ```text
-//!   script ──verbs──► Stage ──► Actor: the real core + disk + executor (one a validator, none for a Byzantine)
+//!   script ──verbs──► Stage ──► Actor: the real core + disk + executor (one per honest validator)
 //!                      │  ▲                      │ signs, sends
 //!                      │  └── mail: Letters ◄────┘
 //!                      └────► Checker: all signatures that exist

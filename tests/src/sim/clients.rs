@@ -148,7 +148,7 @@ pub(super) fn parameters(window: u64) -> Parameters {
     Parameters { window, block_transactions_max: BATCH_MAX as u32, ..Parameters::default() }
 }
 
-/// The account's next nonce.
+/// Returns an account's next nonce, or `None` if the account does not exist.
 pub(super) fn next_nonce(state: &impl StateReader, account: AccountId) -> Option<Nonce> {
     state.account_entry(account).ok().flatten().map(|account| account.nonce)
 }

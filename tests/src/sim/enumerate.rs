@@ -2,8 +2,8 @@
 //! nodes, and the plans cover each of thirty ways to partition the nodes in each of three views.
 //!
 //! ```text
-//!   index ─► whose key is doubled × for each of three views: what of it is parted, and who is on which side
-//!   seed  ─► index (modulo their number), and what an index leaves open: depths, delays, transactions
+//!   index ─► the twinned validator × for each of three views: the partitioned messages and the two sides
+//!   seed  ─► index (modulo the number of plans), and the remaining choices: depths, delays, transactions
 //! ```
 //!
 //! The view number determines the primary, so leaders are enumerated through the position of the twinned
@@ -142,7 +142,7 @@ static PATHS: LazyLock<Vec<Path>> = LazyLock::new(|| {
     paths
 });
 
-/// How many plans there are.
+/// Returns the number of enumerated plans.
 fn count() -> u64 {
     (REPLICAS * PATHS.len()) as u64
 }

@@ -28,7 +28,7 @@ pub(super) enum Job {
     Validate(SealedBlock),
     /// Execute a block on its parent's state.
     Execute(SealedBlock),
-    /// Make a block final.
+    /// Commit a block with its certificate and the headers that lead to the certified block.
     Commit(SealedBlock, CommitCertificate, Vec<Header>),
     /// Choose transactions for a child of this block.
     Batch(BlockHash, Height),

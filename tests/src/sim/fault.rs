@@ -116,7 +116,7 @@ pub enum Fault {
     FullDisk {
         /// Index of the affected node.
         node: usize,
-        /// How many bytes still fit.
+        /// Number of bytes that can still be written before the disk is full.
         more_bytes: u64,
         /// Duration in milliseconds.
         for_ms: u64,

@@ -62,7 +62,8 @@ impl Geography {
     }
 }
 
-/// When a node's uplink will have sent its votes, and when all its data, in microseconds.
+/// The times in microseconds at which a node's uplink will have sent its queued votes, and all its queued
+/// data.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Uplink {
     votes_us: u64,

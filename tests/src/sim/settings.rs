@@ -61,7 +61,7 @@ pub struct Outcome {
     pub delivered: u64,
     /// Virtual time of the run, milliseconds.
     pub time_ms: u64,
-    /// How long after healing everything was committed everywhere, milliseconds.
+    /// Time from healing until every node had committed everything, in milliseconds.
     pub recovery_ms: u64,
     /// `recovery_ms` as a percentage of the permitted time.
     pub recovery_percent: u64,

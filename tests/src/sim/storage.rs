@@ -1,4 +1,4 @@
-//! What a simulated node has on its disk: its keys, the journals of the chain and of each key's votes, and the store of the state.
+//! A simulated node's storage: its keys, the chain journal, a vote log for each key, and the state store.
 
 use super::random::Random;
 use super::votes::VoteJournal;

@@ -20,7 +20,7 @@ pub(crate) struct Arguments {
     /// How long to run seeds: 30s, 10m, 1h.
     #[arg(long = "for", value_name = "TIME", value_parser = duration, conflicts_with = "seed")]
     time: Option<Duration>,
-    /// The first seed.
+    /// The first seed to run.
     #[arg(long, default_value_t = 1)]
     pub(crate) from: u64,
     /// Run only this seed, twice, and compare the two traces.
