@@ -16,7 +16,7 @@ use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 use tokio::sync::watch;
 
-/// The time between two looks at the ledger. A query wakes the thread earlier.
+/// The interval at which the indexing thread polls the ledger. A query wakes the thread earlier.
 const POLL: Duration = Duration::from_millis(100);
 /// The longest time for which indexed blocks stay in memory only. After a crash, they are indexed again.
 const FLUSH_EVERY: Duration = Duration::from_secs(60);

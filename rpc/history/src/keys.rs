@@ -8,54 +8,63 @@ use crate::error::HistoryError;
 use quorate_types::Height;
 use quorate_types::state::tree::Prefix;
 
-/// The first byte of a key. The comments give the rest of the key and the value.
+/// A table of the index, stored as the first byte of each key. Each variant's comment gives the rest of the
+/// key and the value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u8)]
 pub(crate) enum Table {
-    /// Asset id.
+    /// All assets, keyed by asset id.
     Assets = 1,
-    /// Hash of the symbol in lower case, asset id.
+    /// Assets by symbol, keyed by the hash of the lower-case symbol and the asset id.
     Symbols = 2,
-    /// Asset id, holder.
+    /// The holders of each asset, keyed by asset id and holder.
     Holders = 3,
-    /// Organisation id.
+    /// All organisations, keyed by organisation id.
     Organisations = 4,
-    /// Address.
+    /// All accounts, keyed by address.
     Accounts = 5,
-    /// Organisation id, address.
+    /// The accounts of each organisation, keyed by organisation id and address.
     Members = 6,
-    /// Namespace, key.
+    /// All data entries, keyed by namespace and data key.
     Data = 7,
-    /// Collection id.
+    /// All private data collections, keyed by collection id.
     #[cfg(feature = "v0_5")]
     Collections = 8,
-    /// Organisation id, id of a collection of which it is or was a member.
+    /// The collections of which an organisation is or was a member, keyed by organisation id and collection
+    /// id.
     #[cfg(feature = "v0_5")]
     Memberships = 9,
-    /// Hash of a contract's code as text, account that has published an ABI or sources for it.
+    /// The accounts that have published an ABI or sources for a contract, keyed by the code hash as text and
+    /// the account.
     #[cfg(feature = "v0_5")]
     Publishers = 15,
-    /// Address, id of an asset that the account has ever held.
+    /// The assets that an account has ever held, keyed by address and asset id.
     EverHeld = 16,
-    /// Key hash. The value is the entry's current value hash.
+    /// The current value hash of each state entry, keyed by its key hash.
     Current = 17,
-    /// Inverted time of a block. The value is its height and time.
+    /// Blocks by time, keyed by the inverted block time. The value is the block's height and time.
     Times = 18,
-    /// Versioned by key hash. The value is the value hash and the state value, or empty for a deleted entry.
+    /// The versions of each state entry, keyed by key hash and inverted height. The value is the value hash
+    /// and the state value, or empty for a deleted entry.
     State = 32,
-    /// Versioned by prefix. The value is the digest of a node of the Merkle tree, and whether it has children.
+    /// The versions of each Merkle tree node, keyed by prefix and inverted height. The value is the node's
+    /// digest and whether it has children.
     Nodes = 33,
-    /// Versioned by prefix. The value is the key hashes in a leaf of the Merkle tree.
+    /// The versions of each Merkle tree leaf, keyed by prefix and inverted height. The value is the key
+    /// hashes in the leaf.
     Leaves = 34,
-    /// Versioned by organisation id. The value is the number of transactions that its accounts have sent.
+    /// The number of transactions that an organisation's accounts have sent, keyed by organisation id and
+    /// inverted height.
     Activity = 35,
-    /// Versioned. The value is the block's time.
+    /// The time of each block, keyed by inverted height.
     Blocks = 36,
-    /// Versioned. The value is the block's header, which the journal can read only together with the whole block.
+    /// The header of each block, keyed by inverted height. The journal can read a header only together with
+    /// the whole block.
     Headers = 37,
-    /// Positional. The value is the transaction's summary.
+    /// The summary of each transaction, keyed by its height and index.
     Rows = 48,
-    /// Positional by search term.
+    /// The posting lists for searches, keyed by search term and the height and index of each matching
+    /// transaction.
     Postings = 49,
 }
 

@@ -8,23 +8,24 @@ const LARGEST_MEMTABLE_BYTES: usize = 64 * 1024 * 1024;
 pub(crate) struct MemoryLimit(pub(crate) usize);
 
 impl MemoryLimit {
-    /// Returns the share of the cache of page keys.
+    /// Returns the memory budget of the cache of page keys, in bytes.
     pub(crate) const fn page_keys(self) -> usize {
         self.0 / 8
     }
 
-    /// Returns the share of the cache of state entries that queries have read.
+    /// Returns the memory budget of the cache of state entries that queries have read, in bytes.
     pub(crate) const fn versions(self) -> usize {
         self.0 / 8
     }
 
-    /// Returns the share of the leaves of the Merkle tree.
+    /// Returns the memory budget of the Merkle tree's leaves, in bytes.
     pub(crate) const fn leaves(self) -> usize {
         self.0 / 16 * 9
     }
 
-    /// Returns the share of the accounts that are known to be listed. Without history, there are no leaves to make room for.
-    /// With it, the search terms of accounts take up to half as much again.
+    /// Returns the memory budget of the cache of already listed accounts, in bytes. It is larger without
+    /// history, which needs no Merkle leaves. With history, the accounts' search terms take up to half as
+    /// much again.
     pub(crate) const fn accounts(self, history: bool) -> usize {
         self.0 / if history { 24 } else { 2 }
     }

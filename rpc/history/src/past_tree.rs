@@ -14,7 +14,7 @@ use std::sync::Arc;
 const LOADED_KEY_BYTES: usize = 72;
 /// The average memory for the inner nodes, per key. They always stay in memory.
 const INNER_KEY_BYTES: usize = 8;
-/// The number of pairs that are read at a time.
+/// The number of key and value hash pairs that are read from the store at a time.
 const BATCH: usize = 4_096;
 
 /// The Merkle tree of the last indexed state.

@@ -23,22 +23,22 @@ const BATCH: usize = 128;
 pub(crate) struct Term([u8; 16]);
 
 impl Term {
-    /// The account is involved in any way.
+    /// Returns the search term for transactions that involve the account in any way.
     pub(crate) fn account(account: AccountId) -> Self {
         Self(short_hash(1, &[&account.0]))
     }
 
-    /// The account sent the transaction or was debited.
+    /// Returns the search term for transactions that the account sent or that debited it.
     pub(crate) fn sender(account: AccountId) -> Self {
         Self(short_hash(2, &[&account.0]))
     }
 
-    /// The account was credited.
+    /// Returns the search term for transactions that credited the account.
     pub(crate) fn receiver(account: AccountId) -> Self {
         Self(short_hash(3, &[&account.0]))
     }
 
-    /// The account was debited or credited in this asset.
+    /// Returns the search term for transactions that debited or credited the account in this asset.
     pub(crate) fn holding(account: AccountId, asset: AssetId) -> Self {
         Self(short_hash(4, &[&account.0, &asset.0]))
     }

@@ -28,7 +28,7 @@ pub(crate) struct Movement {
     pub(crate) memo: Option<Vec<u8>>,
 }
 
-/// A fact from which the accounts without an `account_registered` event follow.
+/// A fact from which the indexer derives the accounts that exist without an `account_registered` event.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Implicit {
     /// The chain parameter `open` was set to this value.

@@ -41,7 +41,7 @@ pub enum IndexError {
         "the {what} belongs to chain {found}, but the node serves chain {node}. Check --rpc, or use another {what}"
     )]
     OtherChain {
-        /// `database` or `genesis document`.
+        /// The item that belongs to another chain: `database` or `genesis document`.
         what: &'static str,
         /// The chain of the database or the genesis document.
         found: ChainId,

@@ -15,7 +15,8 @@ const MIGRATIONS: [&str; 4] = [
     include_str!("../migrations/postgres/0003_contracts.sql"),
     include_str!("../migrations/postgres/0004_private_data.sql"),
 ];
-/// The advisory lock's key is "quorate" in ASCII. The timeouts keep a hanging indexer from blocking another one for ever.
+/// The statements that start a write transaction. The advisory lock's key is "quorate" in ASCII. The timeouts
+/// keep a hanging indexer from blocking another one for ever.
 const BEGIN: &str = "BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL idle_in_transaction_session_timeout = '60s'; \
     SET LOCAL lock_timeout = '10s'; SET LOCAL jit = off; SELECT pg_advisory_xact_lock(31935793889113189)";
 /// Takes a lock for the session, whose key is "quor" in ASCII and the schema. The keep-alive settings make the server

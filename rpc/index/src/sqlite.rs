@@ -18,8 +18,8 @@ const MIGRATIONS: [&str; 4] = [
 ];
 /// How long a statement waits for another writer before it fails and the indexer retries.
 const LOCK_WAIT: Duration = Duration::from_secs(10);
-/// The write-ahead log lets reports read while the indexer writes. A power loss can undo the last commits, but only whole
-/// ones, and the indexer then repeats them.
+/// The SQLite settings. The write-ahead log lets reports read while the indexer writes. A power loss can undo
+/// the last commits, but only whole ones, and the indexer then repeats them.
 const SETTINGS: &str = "PRAGMA page_size = 8192; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; \
     PRAGMA cache_size = -131072; PRAGMA wal_autocheckpoint = 16384; PRAGMA journal_size_limit = 268435456";
 
@@ -91,7 +91,8 @@ fn key_condition(table: &Table) -> String {
     joined(table.keys(), " AND ", |key| format!("{key} = {}", parameter(table, key)))
 }
 
-/// `OR FAIL` spares SQLite a journal for each statement. The caller rolls back the transaction after any error.
+/// Builds the `INSERT` statement for a table. `OR FAIL` spares SQLite a journal for each statement. The
+/// caller rolls back the transaction after any error.
 fn insert(table: &Table, on_conflict: &str) -> String {
     let values = joined(table.columns, ", ", |column| parameter(table, column));
     format!(

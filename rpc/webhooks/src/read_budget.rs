@@ -3,15 +3,17 @@
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-/// Each read is followed by a pause, so that reading takes at most one part in this many of the time.
+/// Reading blocks may take at most one part in this many of the elapsed time, which a pause after each read
+/// enforces.
 const PARTS: u32 = 2;
-/// Shorter pauses are added up, because the operating system cannot sleep for a few microseconds.
+/// The shortest pause. Shorter ones are added up, because the operating system cannot sleep for a few
+/// microseconds.
 const SHORTEST_PAUSE: Duration = Duration::from_millis(5);
 
 /// The reading time that the targets of one node share.
 #[derive(Debug, Default)]
 pub(crate) struct ReadBudget {
-    /// The moment at which all reads so far are paid for.
+    /// The time at which the pauses owed for all reads so far will have elapsed.
     paid_at: Mutex<Option<Instant>>,
 }
 

@@ -61,7 +61,7 @@ pub struct Webhooks {
     saved: Option<SavedProgress>,
     saved_at: Instant,
     reminded_at: Instant,
-    /// The last problem of the node's own that was logged.
+    /// The last logged problem that was caused by the node itself and not by a receiver.
     problem: Option<String>,
 }
 

@@ -23,7 +23,7 @@ const STOPPED_PAUSE: Duration = Duration::from_secs(60);
 /// ledger open after the node has stopped.
 pub(crate) type SharedLedger = Arc<RwLock<Option<Reader>>>;
 
-/// What the ledger has for a target.
+/// The result of looking for a target's next block in the ledger.
 enum Next {
     Block(Arc<CommittedBlock>),
     /// The query excludes all heights up to and including this one.

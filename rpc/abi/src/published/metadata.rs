@@ -33,7 +33,7 @@ struct Output {
 #[derive(Debug, Deserialize)]
 struct Source {
     keccak256: Word,
-    /// Present if the contract was compiled with `useLiteralContent`.
+    /// The source text, which is present if the contract was compiled with `useLiteralContent`.
     content: Option<String>,
 }
 

@@ -8,9 +8,9 @@ pub const PATH_BYTES_MAX: usize = 1_024;
 /// A step from a value to a part of it.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Selector<'a> {
-    /// `.name`
+    /// A struct member, written `.name`.
     Member(&'a str),
-    /// `[key]`, without any quotes.
+    /// An array index or mapping key, written `[key]`. The value has no quotes.
     Key(String),
 }
 

@@ -14,7 +14,7 @@ use serde_json::{Map, Value};
 pub const SLOTS_MAX: usize = 200;
 /// The maximum nesting of structs and arrays in one variable's value.
 pub const VALUE_DEPTH_MAX: usize = 16;
-/// The cost of a part of a value, to which its name adds its length.
+/// The budget that each part of a decoded value consumes, in addition to the length of its name.
 const PART_COST: usize = 32;
 
 pub(super) struct Reader<'a> {

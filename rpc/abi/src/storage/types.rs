@@ -16,7 +16,7 @@ pub(super) struct Place<'a> {
     pub(super) offset: u8,
 }
 
-/// How the values of a type are stored.
+/// The storage encoding of a Solidity type.
 pub(super) enum Shape<'a> {
     Scalar(Scalar),
     /// A user-defined value type or a function, of which the layout gives only the size.

@@ -23,9 +23,9 @@ const EXAMINED_MAX: usize = 10_000;
 
 /// The keys of one page.
 struct Range<'a> {
-    /// The part of the keys that is not returned.
+    /// The common prefix that identifies the list, which is stripped from the returned keys.
     list: Vec<u8>,
-    /// The start of the rest of the keys.
+    /// The prefix that the keys must have after `list`.
     prefix: &'a [u8],
     cursor: Option<&'a str>,
     order: Option<Order>,

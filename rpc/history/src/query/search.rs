@@ -52,7 +52,8 @@ impl<'a> Filter<'a> {
         Ok(Self { call, words, terms })
     }
 
-    /// Checks what the terms cannot: with a receiver or a memo, all conditions on movements must hold for the same one.
+    /// Checks the condition that search terms cannot express: with a receiver or a memo, all conditions on
+    /// movements must hold for the same movement.
     fn accepts(&self, row: &TransactionRow) -> bool {
         let call = self.call;
         let matches = |movement: &Movement| {

@@ -21,7 +21,7 @@ use std::time::{Duration, Instant};
 /// The maximum size of a proof's blocks, transactions and movements in their binary encoding. As JSON they take up to
 /// three times as much, which still fits into a response.
 const EVIDENCE_BYTES_MAX: usize = 10 * 1024 * 1024;
-/// The time after which the collection of evidence is given up. It is below the time limit of a request.
+/// The time limit for collecting a statement's evidence. It is below the time limit of a request.
 const EVIDENCE_TIME: Duration = Duration::from_secs(15);
 
 fn too_large() -> HistoryError {

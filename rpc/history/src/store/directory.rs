@@ -21,7 +21,7 @@ const SECTION_PAGES: usize = 64;
 /// Recently used sections, by the numbers of the run and of the section.
 pub(super) type SectionCache = Cache<(u64, usize), Arc<Section>>;
 
-/// The items of consecutive pages.
+/// The directory items of consecutive pages of a run.
 #[derive(Debug)]
 pub(super) struct Section {
     bytes: Vec<u8>,
@@ -43,7 +43,7 @@ impl Section {
     }
 }
 
-/// The part of a section that stays in memory.
+/// The part of a section of the run's page directory that stays in memory.
 #[derive(Debug)]
 struct Summary {
     last_key: Box<[u8]>,

@@ -20,7 +20,8 @@ const LEVEL_ENTRIES: usize = 64 * 1024;
 /// The value length that marks a deletion.
 const DELETED: u32 = u32::MAX;
 
-/// An entry, whose value is in a buffer. A key that is longer than its head precedes the value there.
+/// An entry of the memtable, whose value is in a shared buffer. A key that is longer than its head precedes
+/// the value there.
 #[derive(Clone, Copy, Debug)]
 struct Slot {
     /// The start of the key, padded with zeros.
@@ -181,7 +182,7 @@ struct Level {
 
 #[derive(Debug)]
 pub(super) struct Memtable {
-    /// The long keys and the values.
+    /// The buffer that holds all values and the keys that do not fit into a slot.
     buffer: Arena<u8>,
     slots: Arena<Slot>,
     /// The levels, oldest first. They are consecutive parts of `slots`.

@@ -34,8 +34,8 @@ fn choose(sizes: &[u64]) -> Option<Range<usize>> {
     groups.min_by_key(|(_, group)| group.iter().sum::<u64>()).map(|(start, _)| start..start + FAN_IN)
 }
 
-/// Finds the oldest runs if enough of their history is below `floor`. `starts` has the first height of each run, and then
-/// the height after the last run.
+/// Selects the oldest runs for rewriting if enough of their history is below `floor`. `starts` has the first
+/// height of each run, and then the height after the last run.
 ///
 /// The estimate assumes that the blocks of a run have equal sizes. The oldest run also holds the state at its first height,
 /// which stays, so its blocks are assumed to be no larger than those of the other runs.

@@ -42,7 +42,8 @@ impl Store {
         Ok(self.version(Table::State, &key, height)?.unwrap_or_default().into())
     }
 
-    /// A version that is misread because `until` was pruned meanwhile does no harm, because it serves only pruned heights.
+    /// Loads the newest version of an entry up to height `until`. If that height is pruned meanwhile, the
+    /// result may be wrong, but it then serves only pruned heights.
     fn load_newest(&self, key: [u8; 32], until: Height) -> Result<Newest> {
         let convert = |found: &[u8], value: &[u8]| {
             let since = found.last_chunk().map_or(until, |inverted| Height(!u64::from_be_bytes(*inverted)));

@@ -9,22 +9,23 @@ use quorate_types::{Address, Instruction, Transaction, Word};
 use std::collections::BTreeSet;
 
 impl Term {
-    /// The transaction calls the address directly, creates a contract there, or has a log from it.
+    /// Returns the search term for transactions that call the address directly, create a contract there, or
+    /// have a log from it.
     pub(crate) fn contract(address: Address) -> Self {
         Self(short_hash(32, &[&address.0]))
     }
 
-    /// The transaction has a log from this address with this first topic.
+    /// Returns the search term for transactions that have a log from this address with this first topic.
     pub(crate) fn log(address: Address, topic: Word) -> Self {
         Self(short_hash(33, &[&address.0, &topic.0]))
     }
 
-    /// The block has a log from this address.
+    /// Returns the search term for blocks that have a log from this address.
     pub(crate) fn log_address(address: Address) -> Self {
         Self(short_hash(34, &[&address.0]))
     }
 
-    /// The block has a log with this first topic.
+    /// Returns the search term for blocks that have a log with this first topic.
     pub(crate) fn log_topic(topic: Word) -> Self {
         Self(short_hash(35, &[&topic.0]))
     }

@@ -6,12 +6,13 @@ use quorate_types::receipt::{Event, Receipt};
 use quorate_types::{CollectionId, Commitment};
 
 impl Term {
-    /// The transaction set the collection's terms, or committed or erased one of its records.
+    /// Returns the search term for transactions that set the collection's terms, or committed or erased one
+    /// of its records.
     pub(crate) fn collection(collection: CollectionId) -> Self {
         Self(short_hash(48, &[&collection.0]))
     }
 
-    /// The transaction committed or erased the record.
+    /// Returns the search term for transactions that committed or erased the record.
     pub(crate) fn record(commitment: Commitment) -> Self {
         Self(short_hash(49, &[&commitment.0]))
     }

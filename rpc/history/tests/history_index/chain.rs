@@ -26,7 +26,7 @@ use std::time::{Duration, Instant};
 use tempfile::TempDir;
 
 pub(crate) const CHAIN: ChainId = ChainId([7; 32]);
-/// 2026-01-01 00:00:00 UTC.
+/// The time at which the test chain starts, 2026-01-01 00:00:00 UTC, in Unix milliseconds.
 pub(crate) const START_MS: u64 = 1_767_225_600_000;
 /// The time between two blocks, which is six hours.
 pub(crate) const BLOCK_MS: u64 = 21_600_000;

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 /// The time that the program has for one signature, which allows for an approval by a person.
 pub(crate) const COMMAND_TIMEOUT: Duration = Duration::from_secs(120);
-/// More output than this cannot be a signature.
+/// Maximum output of the signing program in bytes. A longer output cannot be a signature.
 const OUTPUT_BYTES: u64 = 1024;
 
 /// Runs the program with the message on its standard input. It must print a signature in binary, hex or base64.

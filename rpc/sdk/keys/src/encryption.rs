@@ -15,7 +15,7 @@ const SALT_BYTES: usize = 16;
 const NONCE_BYTES: usize = 24;
 /// The number of random bytes that [`EncryptedKey::new`] needs.
 pub const ENCRYPTION_RANDOM_BYTES: usize = SALT_BYTES + NONCE_BYTES;
-/// The cost of new files, which is the second recommendation of RFC 9106.
+/// The Argon2id cost parameters for new key files, which are the second recommendation of RFC 9106.
 const COST: Cost = Cost { memory_kib: 64 * 1024, passes: 3, lanes: 4 };
 /// The maximum product of memory and passes that a file may demand, in KiB. It limits both the memory and the time.
 const WORK_KIB_MAX: u64 = 2 * 1024 * 1024;

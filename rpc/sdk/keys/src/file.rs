@@ -16,11 +16,11 @@ pub struct AccountKeyFile {
     /// The key's name, which also shows its kind. It is the address of the account that was created with this key. The
     /// name of an Ed25519 key is its public key.
     pub public: PublicKey,
-    /// The place of the secret key.
+    /// Where the secret key is kept.
     pub source: KeySource,
 }
 
-/// The place of a secret key.
+/// Where an account's secret key is kept: in the key file, in an HSM or behind an external command.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub enum KeySource {
@@ -59,7 +59,8 @@ impl Pkcs11Key {
 #[serde(deny_unknown_fields)]
 struct Form {
     kind: String,
-    /// Ed25519 keys omit this field. Earlier releases reject a file that has it, so they cannot misread the key.
+    /// The signature algorithm, which Ed25519 keys omit. Earlier releases reject a file that has this field,
+    /// so they cannot misread the key.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     algorithm: Option<KeyKind>,
     public: PublicKey,

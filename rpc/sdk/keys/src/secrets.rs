@@ -11,8 +11,8 @@ use zeroize::Zeroizing;
 #[derive(Clone, Default)]
 #[non_exhaustive]
 pub enum SecretSource {
-    /// The variables `QUORATE_PASSPHRASE_FILE` and `QUORATE_PASSPHRASE`, or `QUORATE_PIN_FILE` and `QUORATE_PIN` for a
-    /// token. If neither is set, the terminal is asked.
+    /// Reads the variables `QUORATE_PASSPHRASE_FILE` and `QUORATE_PASSPHRASE`, or `QUORATE_PIN_FILE` and
+    /// `QUORATE_PIN` for a token. If neither is set, prompts on the terminal.
     #[default]
     Environment,
     /// The first line of a file.

@@ -1,4 +1,4 @@
-//! An account that signs and sends transactions, and that gets past stuck nonces.
+//! An account that signs and sends transactions, and that fills the nonce gaps which would block them.
 
 use crate::client::Client;
 use crate::error::{Error, ErrorKind};

@@ -27,7 +27,7 @@ const BATCH_BYTES: usize = 512 * 1024;
 /// The time for which the node waits for the commit of a batch.
 const PATIENCE: Duration = Duration::from_secs(5);
 
-/// The result of each payment of a call, or `None` while it is open.
+/// The result of each payment of a `send_many` call, or `None` while its outcome is undecided.
 type Results = Vec<Option<Result<Receipt, Error>>>;
 
 #[derive(Deserialize)]

@@ -27,7 +27,7 @@ pub struct Settings {
     pub genesis: Option<String>,
     /// A recent validator set from a source that you trust, which protects against stolen keys of earlier epochs.
     pub trusted_checkpoint: Option<Pin>,
-    /// The time for which a call tries to learn the outcome of a transaction. The default is 60 seconds.
+    /// The time for which a call tries to determine the outcome of a transaction. The default is 60 seconds.
     pub timeout: Duration,
     /// The time limit of one request, apart from the time that the node is asked to wait. The default is 10 seconds.
     pub request_timeout: Duration,

@@ -20,13 +20,13 @@ pub trait Checkpoint: Send + 'static {
     /// Returns the stored position, or `None` if there is none yet.
     ///
     /// # Errors
-    /// An error ends the call to [`Events::next`].
+    /// Fails if the position cannot be read. The error ends the call to [`Events::next`].
     fn load(&mut self) -> Result<Option<Cursor>, Error>;
 
     /// Stores the position up to which the application has processed the events.
     ///
     /// # Errors
-    /// An error ends the call to [`Events::next`].
+    /// Fails if the position cannot be stored. The error ends the call to [`Events::next`].
     fn save(&mut self, cursor: Cursor) -> Result<(), Error>;
 }
 

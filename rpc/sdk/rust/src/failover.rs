@@ -12,7 +12,7 @@ use std::time::Duration;
 
 /// How often a read tries each node if the errors are temporary.
 const ROUNDS: usize = 3;
-/// The pause after all nodes have failed, unless one has named another.
+/// The pause after all nodes have failed, unless a node's error specifies another delay.
 pub(crate) const PAUSE: Duration = Duration::from_millis(250);
 /// The longest pause between two rounds of a read.
 pub(crate) const LONGEST_PAUSE: Duration = Duration::from_secs(2);

@@ -31,7 +31,7 @@ impl Nonces {
         self.active_at.is_none_or(|at| self.held.is_empty() && now.saturating_sub(at) > IDLE)
     }
 
-    /// Takes a node's view of the account into account.
+    /// Updates the nonce state from a node's report of the account's committed and pending nonces.
     pub(crate) fn observe(&mut self, view: &PendingNonceView, now: Duration) {
         if self.held.is_empty() {
             self.free.clear();

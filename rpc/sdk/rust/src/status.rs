@@ -1,4 +1,4 @@
-//! Asks what became of a transaction, and checks every final status against its proof.
+//! Queries the status of a transaction, and checks every final status against its proof.
 
 use crate::client::Client;
 use crate::error::Error;
@@ -78,8 +78,8 @@ fn judge(transaction: &Transaction, proof: &Proof) -> Result<Status, Error> {
 }
 
 impl Client {
-    /// Reports what became of the transaction with this id. A status of `committed` or `never` is verified if the client
-    /// has a genesis document.
+    /// Returns the status of the transaction with this id. A status of `committed` or `never` is verified if
+    /// the client has a genesis document.
     ///
     /// # Errors
     /// Fails if no node gives a valid response.

@@ -37,7 +37,7 @@ pub fn transfer(to: AccountId, amount: &AssetAmount, memo: &str) -> Result<Step,
         .into())
 }
 
-/// Creates an asset. The supplies count its smallest unit.
+/// Creates an asset. The supply arguments are in its smallest unit.
 pub fn create_asset(
     symbol: &str,
     decimals: u8,

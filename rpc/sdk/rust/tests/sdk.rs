@@ -132,6 +132,7 @@ fn builders_and_transaction_files_give_the_golden_bytes() {
     }
 }
 
+/// Checks that changing a byte of a proof makes it invalid or leaves its meaning intact.
 /// `QUORATE_BYTE_CHANGES` sets the number of changes.
 #[test]
 fn a_changed_byte_is_rejected_or_changes_no_meaning() {

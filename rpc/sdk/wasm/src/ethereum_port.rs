@@ -11,9 +11,10 @@ pub(crate) type Reply = Result<Value, Value>;
 
 #[derive(Clone, Copy)]
 struct Port {
-    /// The position in the host's list of nodes, which has the Ethereum API after the native ones.
+    /// The index of the Ethereum API in the host's list of nodes, where it follows the native ones.
     node: usize,
-    /// A URL with a path carries a token there, and must be used unchanged.
+    /// The path to append to the URL. It is empty if the URL has a path of its own, which may carry a token
+    /// and must be used unchanged.
     path: &'static str,
     timeout: Duration,
 }

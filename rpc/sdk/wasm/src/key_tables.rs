@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 
 /// The number of valid signatures after which a key gets a table. Building the first tables takes about as long as these did.
 const USES_BEFORE_TABLE: u32 = 32;
-/// The number of keys at which all are forgotten. A key's table takes 160 KiB.
+/// The number of tracked keys at which the cache is cleared. A key's table takes 160 KiB.
 const KEYS: usize = 128;
 
 /// The multiples of a point for each digit of a scalar in each position. A digit has `BITS` bits, which must divide 8.

@@ -52,7 +52,8 @@ thread_local! {
     static RESULT: Cell<Option<EffectResult>> = const { Cell::new(None) };
     /// The host's monotonic clock and wall clock, in milliseconds.
     static CLOCKS: Cell<(u64, u64)> = const { Cell::new((0, 0)) };
-    /// Each new task mixes in the host's randomness, so that forked processes do not continue alike.
+    /// The state of the random generator. Each new task mixes in the host's randomness, so that forked
+    /// processes do not produce the same numbers.
     static RANDOM: Cell<[u8; 32]> = const { Cell::new([0; 32]) };
 }
 
