@@ -1,4 +1,4 @@
-//! The binary as its users call it, without a running node.
+//! Tests the `quorate` binary as its users call it, without a running node.
 
 #![allow(clippy::unwrap_used)]
 
@@ -18,7 +18,7 @@ fn quorate(arguments: &[&str]) -> Output {
     command.args(arguments).output().unwrap()
 }
 
-/// Standard output of a call that works.
+/// Runs a command that must succeed, and returns its standard output.
 fn done(arguments: &[&str]) -> String {
     let output = quorate(arguments);
     assert!(output.status.success(), "{arguments:?}: {}", String::from_utf8_lossy(&output.stderr));
@@ -29,7 +29,7 @@ fn json(arguments: &[&str]) -> Value {
     serde_json::from_str(&done(arguments)).unwrap()
 }
 
-/// Standard error of a call that must fail with exit code 1.
+/// Runs a command that must fail with exit code 1, and returns its standard error.
 fn refused(arguments: &[&str]) -> String {
     let output = quorate(arguments);
     assert_eq!(output.status.code(), Some(1), "{arguments:?}: {}", String::from_utf8_lossy(&output.stdout));
@@ -40,7 +40,7 @@ fn text(path: &Path) -> &str {
     path.to_str().unwrap()
 }
 
-/// Makes a member; gives back what `keys new --json` said.
+/// Creates a member's keys, and returns the output of `keys new --json`.
 fn member(home: &Path, name: &str) -> Value {
     let address = format!("{name}.example:26601");
     json(&["keys", "new", "--home", text(home), "--name", name, "--address", &address, "--json"])
@@ -136,7 +136,7 @@ fn a_member_checks_a_document_against_the_cards_that_it_has() {
     let error = refused(&["genesis", "check", text(&document), text(&bank), text(&thief)]);
     assert!(error.contains("you did not supply: port") && error.contains("you supplied: thief"), "{error}");
 
-    // Who was replaced does not follow silently.
+    // A validator that was replaced must not silently continue as a follower.
     let home = dir.path().join("replaced");
     member(&home, "port");
     std::fs::copy(&document, home.join("genesis.json")).unwrap();
@@ -205,7 +205,8 @@ fn a_set_that_survives_no_fault_is_warned_of() {
     }
 }
 
-/// Execution may take a quarter of the time-out: 250 units of work a millisecond.
+/// Checks the warning for blocks whose execution may exceed a quarter of the view timeout, at 250 units of
+/// work per millisecond.
 #[test]
 fn blocks_that_are_slow_for_the_time_out_are_warned_of() {
     let dir = tempfile::tempdir().unwrap();
@@ -276,7 +277,7 @@ fn a_busy_port_is_named_before_anything_is_made() {
     let dir = tempfile::tempdir().unwrap();
     let busy = TcpListener::bind("127.0.0.1:0").unwrap();
     let port = busy.local_addr().unwrap().port();
-    // The port is the last of the devnet's, so that there is room for all whatever it is.
+    // The occupied port is the devnet's last one, so that all its other ports are valid numbers.
     let base = (port - 7).to_string();
     let devnet = ["devnet", "--dir", text(dir.path()), "--base-port", &base, "--validators", "4"];
     let error = refused(&devnet);

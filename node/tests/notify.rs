@@ -1,4 +1,4 @@
-//! A node as its service manager sees it.
+//! Tests how a node interacts with its service manager.
 
 #![allow(clippy::unwrap_used)]
 
@@ -15,7 +15,7 @@ fn quorate(home: &Path) -> Command {
     command
 }
 
-/// A node that runs, and the socket on which its manager hears of it.
+/// A running node, and the socket on which its service manager receives notifications.
 struct Managed {
     node: Child,
     manager: UnixDatagram,
@@ -44,7 +44,7 @@ impl Managed {
         String::from_utf8(bytes[..length].to_vec()).unwrap()
     }
 
-    /// Tells it to stop; whether it says that all went well.
+    /// Asks the node to stop, and returns whether it exited successfully.
     fn stop(mut self) -> bool {
         drop(self.node.stdin.take());
         while self.hear() != "STOPPING=1\n" {}
@@ -62,7 +62,8 @@ fn the_manager_hears_when_a_node_serves_how_it_is_and_when_it_stops() {
     assert!(node.stop());
 }
 
-/// As with a terminal that was stopped, or a program that does not read what it is piped.
+/// Checks that a node keeps working while its log output is blocked, as with a stopped terminal or an unread
+/// pipe.
 #[test]
 fn a_node_whose_log_nobody_reads_serves_and_stops() {
     const PIPE_BYTES: usize = 64 * 1024;

@@ -14,7 +14,7 @@ const PEER_REQUESTS_MAX: usize = 128;
 /// Maximum number of fetches of one vault that are served at a time, and of its large offers that are fetched at a time.
 const PEER_TRANSFERS_MAX: usize = 2;
 
-/// The requests that one vault may still make.
+/// The remaining request capacity of one peer vault.
 struct Allowance {
     requests: Semaphore,
     /// Fetches and large offers have separate limits, because two vaults' offers wait for each other's fetches.

@@ -67,7 +67,7 @@ pub(crate) struct Organisation {
     pub(crate) replaced_ms: Option<TimestampMs>,
 }
 
-/// A member of a collection, with a copy of what the vault knows about it.
+/// A member of a collection, with a copy of its name, status and vault descriptor.
 #[derive(Clone, Debug)]
 pub(crate) struct Contact {
     pub(crate) id: OrganisationId,
@@ -142,13 +142,15 @@ impl Directory {
         View::new(chain, terms, |member| self.descriptor(member).map(DescriptorId::from))
     }
 
-    /// Returns whether the vault has the same terms as the sender of some contents, and no older descriptor.
+    /// Returns whether this vault has the same collection terms as the sender of a record, and no older
+    /// descriptor.
     pub(crate) fn covers(&self, chain: ChainId, terms: &Terms, sender: &View) -> bool {
         (chain, terms.id()) == (sender.chain, sender.terms) && self.has_descriptors_of(sender)
     }
 
-    /// Returns whether the vault knows at least as much as the one that exported a record. Unsigned terms do not count,
-    /// because older ones can replace them. A successor chain accepts none of its predecessor's signatures.
+    /// Returns whether this vault's terms and descriptors are at least as new as those of the vault that
+    /// exported a record. Unsigned terms do not count, because older ones can replace them. A successor chain
+    /// accepts none of its predecessor's signatures.
     pub(crate) fn follows(&self, chain: ChainId, collection: &Collection, exported: &View) -> bool {
         let has_terms =
             collection.terms.version > exported.version || collection.terms.id() == exported.terms;

@@ -13,7 +13,7 @@ pub enum VaultError {
     /// The fields cannot be the contents of a record.
     #[error("{0}")]
     Contents(#[from] ContentsError),
-    /// Another parameter of the request is invalid.
+    /// A request parameter other than the record's fields is invalid.
     #[error("{0}")]
     Invalid(String),
     /// The chain has no such collection.
@@ -59,9 +59,9 @@ pub enum VaultError {
     TooFewCopies {
         /// The number of members that signed a storage receipt, including this one.
         stored: usize,
-        /// The collection's `copies`.
+        /// The number of members that must store a record, which is the collection's `copies`.
         needed: usize,
-        /// The members that did not.
+        /// The members that did not store the record.
         silent: Vec<SilentMember>,
     },
     /// The records of this writer have reached a storage limit of the vault.

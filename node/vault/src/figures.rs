@@ -26,13 +26,13 @@ pub struct Figures {
     pub missing: u64,
     /// The number of erased or expired records that the vault has yet to delete.
     pub to_delete: u64,
-    /// The time for which the oldest of those deletions has been due, in milliseconds.
+    /// The time for which the oldest outstanding deletion has been due, in milliseconds.
     pub overdue_ms: u64,
     /// The number of erased records that the vault keeps, because its organisation had been removed.
     pub retained: u64,
     /// The number of other vaults with which this one shares a collection.
     pub peers: u64,
-    /// The number of those vaults that are connected.
+    /// The number of peer vaults that are currently connected.
     pub connected: u64,
     /// The storage receipts signed since the start, including those for the organisation's own records.
     pub receipts_total: u64,

@@ -21,7 +21,8 @@ pub trait Host: StateReader + Send + Sync {
     /// Returns the node's own clock.
     fn now(&self) -> TimestampMs;
 
-    /// Returns what a committed block changed for vaults, or `None` if the node no longer has the block.
+    /// Returns a committed block's changes that concern vaults, or `None` if the node no longer has the
+    /// block.
     ///
     /// # Errors
     /// Fails if the ledger cannot be read.

@@ -149,7 +149,8 @@ impl Transport for Connections {
         })
     }
 
-    /// A member can list another member's key under a false address, so all claimed addresses are tried in turn.
+    /// Sets the vaults that may connect. A member can list another member's key under a false address, so all
+    /// claimed addresses are tried in turn.
     fn set_peers(&self, peers: &[Peer]) {
         let turn = (self.started.elapsed().as_secs() / SECONDS_PER_ADDRESS) as usize;
         let chosen = peers.chunk_by(|a, b| a.key == b.key).map(|claims| &claims[turn % claims.len()]);

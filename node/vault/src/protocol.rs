@@ -127,8 +127,8 @@ pub enum Response {
     Refused(Refusal) = 0,
     /// The storage receipt for an offer.
     Receipt(VaultSignature) = 1,
-    /// The sender's view, and the first of the requested records in order. The list ends when the response is full, or
-    /// after a large record.
+    /// The responder's terms and descriptors, and a prefix of the requested records in order. The list ends
+    /// when the response is full, or after a large record.
     Records(View, List<Fetched, 0, FETCH_RECORDS_MAX>) = 2,
     /// The next [`PART_BYTES_MAX`] bytes of a record's contents, or the rest of them.
     Part(Payload<PART_BYTES_MAX>) = 3,
@@ -154,7 +154,8 @@ pub enum Fetched {
 /// The state of a collection in one vault.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Report {
-    /// The organisation to which the vault belongs. Another one can list its key too.
+    /// The organisation to which the vault belongs. The key alone does not identify it, because another
+    /// organisation can list the same key.
     pub organisation: OrganisationId,
     /// The height of the last block that the vault has applied.
     pub height: Height,

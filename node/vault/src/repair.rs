@@ -23,17 +23,19 @@ const SETTLE: Duration = Duration::from_millis(100);
 /// The first pause after a pass that left records missing. It doubles while passes bring nothing.
 const FIRST_PAUSE: Duration = Duration::from_millis(250);
 const LONGEST_PAUSE: Duration = Duration::from_secs(8);
-/// The time after which a source gets no further request for a page.
+/// The time that one source may spend on a page of records, after which it gets no further request for that
+/// page.
 const PAGE_TIME: Duration = Duration::from_secs(4);
-/// The time for which a vault is not asked after it timed out, sent wrong data or was slow to send nothing.
+/// The time for which a peer vault is skipped after it timed out, sent wrong data, or responded slowly
+/// without any record.
 const SUSPENSION: Duration = Duration::from_secs(10);
-/// The time for which a writer's records are not fetched after one of them found no space.
+/// The time for which a writer's records are not fetched after one of them exceeded a storage limit.
 const NO_SPACE_PAUSE: Duration = Duration::from_secs(60);
 
-/// How useful a vault has been as a source.
+/// A peer vault's recent performance as a source of missing records.
 #[derive(Clone, Copy, Default)]
 struct Standing {
-    /// The time per stored record in its last response.
+    /// The time per stored record in the source's last response.
     cost: Duration,
     suspended_until: Option<Instant>,
 }
@@ -108,7 +110,8 @@ impl Repair<'_> {
         Ok(is_complete)
     }
 
-    /// Tries the missing records with numbers below `before`. Returns where to go on, unless that is pointless.
+    /// Tries to fetch the missing records with numbers below `before`. Returns the start of the next page, or
+    /// `None` if continuing is pointless.
     async fn page(&mut self, id: CollectionId, before: u64) -> Option<u64> {
         let mut wanted = self.shared.read(move |keeper| keeper.wanted(id, before)).await.ok()?;
         let oldest = wanted.records.last()?.number;

@@ -1,4 +1,4 @@
-//! The state that all tasks of a vault share: the keeper's queue, and the way to ask other vaults.
+//! The state that all tasks of a vault share: the keeper's job queue and the requests to other vaults.
 
 use crate::error::{Result, VaultError};
 use crate::keeper::{Job, Keeper, Message, Signals};
@@ -17,7 +17,7 @@ pub(crate) const RESPONSE_TIMEOUT: Duration = Duration::from_secs(8);
 /// The time for which a write retries a member that is unreachable, busy or behind. It covers a new connection.
 const PATIENCE: Duration = Duration::from_secs(4);
 
-/// The reason why another vault did not do what it was asked.
+/// The reason why a request to another vault failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum PeerError {
     #[error(transparent)]

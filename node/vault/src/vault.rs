@@ -23,7 +23,7 @@ use tokio::sync::{Semaphore, SemaphorePermit};
 
 /// Maximum number of clients' calls that are under way.
 const CALLS_MAX: usize = 1_024;
-/// Maximum number of those calls that read contents at a time. Each may hold 5 MiB.
+/// Maximum number of concurrent client calls that read contents. Each may hold 5 MiB.
 const READS_MAX: usize = 4;
 /// Maximum bytes of the records that clients are writing at a time.
 const WRITING_BYTES_MAX: usize = 4 * CONTENTS_BYTES_MAX;

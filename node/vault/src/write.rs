@@ -19,7 +19,8 @@ use tokio::time::timeout;
 
 /// The additional time that a member has for each part of a large record that it must fetch.
 const PART_TIME: Duration = Duration::from_millis(2_500);
-/// The time for which a write that has enough receipts waits for one to use in place of an unsettled member's.
+/// How long a write that has enough receipts waits for another, to replace that of a member whose descriptor
+/// has just changed.
 const PREFERENCE_TIME: Duration = Duration::from_millis(250);
 
 /// Stores a record here and in enough other vaults, and returns the step that commits it.

@@ -29,8 +29,8 @@ pub(crate) enum Consent {
 }
 
 impl Keeper {
-    /// Returns whether the chain lists a record that it has not erased. The vault's own row does not tell, because disaster
-    /// recovery can lose the block that committed or erased a record.
+    /// Returns whether the chain lists a record that it has not erased. The vault's own row cannot answer
+    /// that, because disaster recovery can lose the block that committed or erased a record.
     fn needs_erasure(&self, id: CollectionId, commitment: Commitment) -> Result<bool> {
         Ok(self.host.record_entry(id, commitment)?.is_some_and(|entry| !entry.erased))
     }
@@ -140,7 +140,8 @@ impl Keeper {
         Ok(valid.into_values().collect())
     }
 
-    /// Returns the consent that the vault has collected, with the step if it is enough.
+    /// Returns the consent to an erasure that the vault has collected, with the erasing instruction if enough
+    /// members agree.
     pub(crate) fn erasure(&self, id: CollectionId, commitment: Commitment) -> Result<PrivateEraseView> {
         let record = self.committed(id, commitment)?;
         let mut signatures = self.consents(id, &record)?;

@@ -34,7 +34,7 @@ impl Keeper {
         Ok(())
     }
 
-    /// Does a bounded part of the work of catching up. Returns whether there is more.
+    /// Does a bounded part of the work of catching up with the chain. Returns whether work remains.
     pub(super) fn follow(&mut self) -> Result<bool> {
         (self.tip, self.is_level) = (self.host.tip(), false);
         match self.height {
@@ -228,7 +228,7 @@ impl Keeper {
     /// Reads an organisation's status and descriptor. A descriptor counts only with a valid signature and a higher serial.
     pub(super) fn refresh(&mut self, id: OrganisationId) -> Result<()> {
         let is_valid = |entry: &VaultsEntry| entry.descriptor.verify_for(id, self.chain, &entry.signature);
-        // The stored one is verified too, because an intruder may have added a key to it.
+        // The stored descriptor is verified too, because an intruder may have added a key to it.
         let mut descriptor = self.store.descriptor(id)?.filter(is_valid).map(|stored| stored.descriptor);
         let mut replaced_ms = self.directory.organisations.get(&id).and_then(|known| known.replaced_ms);
         if let Some(entry) = self.host.vaults_entry(id)?

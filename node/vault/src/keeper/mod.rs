@@ -1,4 +1,4 @@
-//! The keeper, which owns the store and makes every access decision.
+//! The keeper, which is the vault's thread that owns the store and makes every access decision.
 //!
 //! [`Keeper::run`] repeats one round: it applies new blocks, runs the waiting jobs in one transaction, and then replies.
 //! The other files add the jobs, and each of those first checks that the vault has caught up with the chain.

@@ -114,8 +114,8 @@ impl Keeper {
         Ok((view, contents.filter(|_| is_served)))
     }
 
-    /// Passes the records after `after` to `visit`, which returns whether the page has room for more. Returns the start of
-    /// the next page.
+    /// Passes the records after `after` to `visit`, which returns whether the page has room for more. Returns
+    /// the start of the next page.
     fn page(
         &self,
         id: CollectionId,

@@ -15,7 +15,7 @@ pub(crate) struct Wanted {
     pub(crate) sources: Vec<PublicKey>,
 }
 
-/// The origin of a record's contents, with the view that it had.
+/// The origin of a record's contents, with the terms and descriptors that the origin knew.
 #[derive(Clone, Copy)]
 pub(crate) enum Source<'a> {
     Vault(&'a View),

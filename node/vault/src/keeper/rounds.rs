@@ -1,4 +1,4 @@
-//! The keeper's loop, and the jobs that other tasks give it.
+//! The main loop of the vault's keeper thread, and the jobs that other tasks give it.
 
 use super::Keeper;
 use crate::error::{Result, VaultError};
@@ -48,7 +48,8 @@ impl Job {
 }
 
 impl Keeper {
-    /// Runs rounds until it is told to stop. It blocks on the disk, so a node gives it a thread of its own.
+    /// Runs the keeper's rounds until it receives a stop message. It blocks on the disk, so a node gives it a
+    /// thread of its own.
     pub(crate) async fn run(mut self, mut messages: mpsc::Receiver<Message>) {
         let mut has_more = true;
         loop {
@@ -70,7 +71,8 @@ impl Keeper {
         }
     }
 
-    /// Runs one round. Returns whether there is more to do at once.
+    /// Applies new blocks, runs the jobs and does the upkeep that is due. Returns whether more work is
+    /// waiting.
     fn round(&mut self, jobs: Vec<Job>, is_second_over: bool) -> bool {
         let failed_before = self.failure.clone();
         if is_second_over && self.failure.take().is_some() {

@@ -53,7 +53,8 @@ pub(crate) struct Keeper {
     pub(super) scan: Option<CollectionScan>,
     /// The collections whose records are being compared with the state, each with the rest of its list once that has begun.
     pub(super) comparing: BTreeMap<CollectionId, Option<CollectionHead>>,
-    /// The storage error of the last round. The fields above are loaded again before the next one.
+    /// The storage error of the last round. After an error, the in-memory state is reloaded before the next
+    /// round.
     pub(super) failure: Option<VaultError>,
     pub(super) upkeep: Schedule,
 }
@@ -167,7 +168,8 @@ impl Keeper {
             && record.time_ms.is_some_and(|time| collection.terms.may_read(self.directory.own, time))
     }
 
-    /// Returns the time that both the chain and the node's clock have reached. A wrong block time alone destroys nothing.
+    /// Returns the time that both the chain and the node's clock have reached, so that a wrong block time
+    /// alone cannot cause a deletion.
     pub(super) fn settled_time(&self) -> TimestampMs {
         self.tip.time_ms.min(self.host.now())
     }

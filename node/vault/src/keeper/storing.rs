@@ -24,7 +24,8 @@ pub(crate) struct WritePlan {
     pub(crate) copies: usize,
     pub(crate) members: Vec<Contact>,
     pub(crate) view: View,
-    /// The members that have just replaced their descriptors. Doing that again would invalidate their receipts.
+    /// The members that have just replaced their vault descriptors. Another replacement would invalidate
+    /// their receipts.
     pub(crate) unsettled: Vec<OrganisationId>,
 }
 
@@ -71,7 +72,8 @@ impl Keeper {
         Ok(WritePlan { claim, copies: terms.copies.into(), members, view, unsettled })
     }
 
-    /// Accepts a pending record too, because one transaction can commit a record and its replacement.
+    /// Checks that a new record may replace this one. A pending record is accepted too, because one
+    /// transaction can commit a record and its replacement.
     fn check_replaceable(&self, id: CollectionId, commitment: Commitment) -> Result<()> {
         let record = self.describe(id, commitment)?;
         match record.state {

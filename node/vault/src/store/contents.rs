@@ -26,7 +26,8 @@ impl Store {
         self.execute("INSERT INTO contents VALUES (?, ?, ?)", params![slot, record.row, sealed])
     }
 
-    /// Every slot up to the highest one is either in use or in `free_slots`.
+    /// Allocates a slot in the key file. Every slot up to the highest one is either in use or in
+    /// `free_slots`.
     fn take_slot(&self) -> Result<i64> {
         if let Some(slot) = self.first("SELECT slot FROM free_slots LIMIT 1", [], |row| Ok(row.get(0)?))? {
             self.execute("DELETE FROM free_slots WHERE slot = ?", [slot])?;

@@ -13,7 +13,8 @@ use std::time::Duration;
 /// The version of the database's format.
 const FORMAT: i64 = 1;
 
-/// The exclusive lock keeps other processes out. Temporary data stays in memory, and the page cache has 16 MiB.
+/// The SQLite settings. The exclusive lock keeps other processes out. Temporary data stays in memory, and the
+/// page cache has 16 MiB.
 const PRAGMAS: &str = "PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL;
     PRAGMA fullfsync = ON; PRAGMA secure_delete = ON; PRAGMA temp_store = MEMORY; PRAGMA cache_size = -16384;
     PRAGMA journal_size_limit = 16777216;";
@@ -114,7 +115,8 @@ impl Store {
     }
 }
 
-/// Converts a number to an SQLite integer. Times beyond its range are as good as never.
+/// Converts a number to an SQLite integer, saturating at the maximum. A time beyond that range is never
+/// reached anyway.
 pub(super) fn integer(value: u64) -> i64 {
     i64::try_from(value).unwrap_or(i64::MAX)
 }

@@ -41,8 +41,8 @@ impl Store {
         Ok((None, TimestampMs::ZERO))
     }
 
-    /// After disaster recovery, the successor chain may lack the last blocks of its predecessor. Each record therefore counts
-    /// as pending until the new state confirms it (P14).
+    /// Moves the store to a successor chain after disaster recovery. That chain may lack the last blocks of
+    /// its predecessor, so each record counts as pending until the new state confirms it (P14).
     fn change_chain(&self, chain: ChainId, now: TimestampMs) -> Result<()> {
         self.database.execute_batch(
             "DELETE FROM descriptors; DELETE FROM consents; UPDATE collections SET comparing = 1;",

@@ -20,7 +20,7 @@ pub(crate) enum Erasure {
 /// A row of the table `records`, which `schema.sql` describes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Record {
-    /// `None` until the record is saved.
+    /// The record's row id, or `None` until the record is saved.
     pub(crate) row: Option<i64>,
     pub(crate) collection: i64,
     pub(crate) commitment: Commitment,

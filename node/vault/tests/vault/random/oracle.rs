@@ -53,7 +53,7 @@ impl Run {
         require(member.since_ms <= entry.time_ms, "record withheld because of since_ms")
     }
 
-    /// Checks the transmissions since the last call.
+    /// Checks that every record sent since the last call went to a key that may read it.
     pub(super) fn check_transmissions(&mut self) {
         let new = self.world.network.traffic().transmissions[self.checked_transmissions..].to_vec();
         for sent in &new {

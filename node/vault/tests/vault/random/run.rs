@@ -26,7 +26,7 @@ pub(super) struct Write {
     pub(super) fields: Fields,
     /// The height of the writer's node.
     pub(super) height: Height,
-    /// The value of [`Run::disks`].
+    /// Each site's count of lost or restored disks ([`Run::disks`]) when the write started.
     pub(super) disks: [u32; SITES],
 }
 

@@ -1,4 +1,4 @@
-//! What clients and other vaults ask of a vault.
+//! Helpers that send a vault the requests of clients and of other vaults.
 
 use super::{World, account, organisation, settle};
 use futures::future::join_all;

@@ -1,4 +1,5 @@
-//! What organisations and chain admins do on the chain: they publish vaults, agree on terms and freeze members.
+//! The on-chain actions of organisations and chain admins: publishing vaults, agreeing on terms and freezing
+//! members.
 
 use super::{ORGANISATIONS, World, identity, organisation};
 use quorate_types::codec::{List, Text};

@@ -28,7 +28,7 @@ pub(crate) struct Endpoint {
     network: Arc<Network>,
     key: PublicKey,
     node: Arc<Node>,
-    /// `None` once the vault has stopped.
+    /// The running vault, or `None` once it has stopped.
     vault: Mutex<Option<Vault>>,
     peers: Mutex<Vec<PublicKey>>,
 }
