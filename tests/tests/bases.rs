@@ -1,5 +1,5 @@
-//! Bases, pruning, state transfer and repair on simulated disks. `QUORATE_BASE_SEEDS` asks for a campaign, and
-//! `QUORATE_BASE_FROM` leaves its first seeds out.
+//! Tests state snapshots, pruning, state transfer and repair on simulated disks. `QUORATE_BASE_SEEDS` sets
+//! the number of seeds for a longer campaign, and `QUORATE_BASE_FROM` skips its first seeds.
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
 
@@ -16,7 +16,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 
-/// Seeds that share a chain.
+/// Number of consecutive seeds that share one generated chain.
 const SEEDS_A_CHAIN: u64 = 10;
 
 static CHAIN: LazyLock<Chain> = LazyLock::new(|| Chain::new(1, true));
@@ -36,7 +36,7 @@ fn leap(machine: &Machine<'_>, sources: &mut [Source<'_>]) -> Result<Option<(boo
     transfer(reader.shelf(), Need::Stuck(reader.tip().height), None, sources)
 }
 
-/// The first seed that fails, and what it says.
+/// Runs a range of seeds, and returns the first that fails with its failure message.
 fn play(seeds: Range<u64>, tally: &mut Tally) -> Option<(u64, String)> {
     (seeds.start - seeds.start % SEEDS_A_CHAIN..seeds.end).step_by(SEEDS_A_CHAIN as usize).find_map(|first| {
         let (chain, forged) = (Chain::new(first, true), Chain::new(!first, false));
@@ -79,7 +79,7 @@ fn planted_mistakes_are_found() {
     }
 }
 
-/// Whatever the power leaves at each write of `work`, the same work comes to its end afterwards.
+/// Cuts the power at each write of `work` in turn, and checks that the same work then completes.
 fn at_each_write(
     before: impl Fn() -> Machine<'static>,
     work: impl Fn(&mut Machine<'_>) -> Result<(), LedgerError>,
@@ -138,7 +138,8 @@ fn power_is_lost_at_each_write_of_transfer_and_rebuild() {
     at_each_write(without_store, |machine| machine.start());
 }
 
-/// The process ended when the base counted, and before the ledger was told to go on from it.
+/// Checks recovery from a crash after a downloaded snapshot became valid but before the ledger switched to
+/// it.
 #[test]
 fn a_ledger_with_nothing_else_goes_on_from_a_base_above_its_journal() {
     let (source, mut machine) = (at(100, Some(1)), at(40, Some(1)));
@@ -166,7 +167,7 @@ fn all_have_the_same_files_however_they_came_by_them() {
         machine.files(".base").iter().map(|path| machine.disk.contents(path).unwrap()).collect()
     };
     assert!(files(&late).len() == 2 && files(&late) == files(&steady) && files(&late) == files(&new));
-    // What is stored keeps its bytes for ever.
+    // The stored format must never change.
     assert_eq!(
         (heights(&late), &blake3::hash(&files(&late)[1]).to_hex()[..16]),
         (vec![95, 104], "e3cf7ca0f0453e58")
@@ -187,7 +188,7 @@ fn r56_blocks_and_what_leads_to_them_go_as_far_as_the_operator_says() {
     assert_eq!((all, fewest), (120, 121 - heights(&pruned)[0]));
     assert!(2 * pruned.files(".journal").len() < archive.files(".journal").len());
     assert!(pruned.stored(Table::Blocks) as u64 <= fewest && pruned.indexed() < archive.indexed());
-    // A block a millisecond; whichever keeps more counts.
+    // There is one block per millisecond, and the setting that keeps more blocks applies.
     for (blocks, ms) in [(Some(70), None), (None, Some(70)), (Some(70), Some(5)), (Some(5), Some(70))] {
         assert!((70..85).contains(&kept(blocks, ms).0), "{blocks:?} {ms:?}");
     }

@@ -7,7 +7,7 @@ use quorate_tests::sim::{
 };
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Runs some seeds of a scenario, which must not break a rule; gives what showed.
+/// Runs seeds of a scenario, which must violate no rule. Returns how often each kind of fault took effect.
 fn all_of(name: &str, sizes: &[(usize, u64)], seeds: u64) -> BTreeMap<&'static str, u64> {
     let scenario = Scenario::named(name).unwrap();
     let mut shown = BTreeMap::new();
@@ -30,7 +30,8 @@ fn all_of(name: &str, sizes: &[(usize, u64)], seeds: u64) -> BTreeMap<&'static s
     shown
 }
 
-/// Each kind alone, of four and of seven: nothing breaks, and it did what it is there for.
+/// Checks that each kind of Byzantine validator really misbehaves and violates no rule, with four and seven
+/// validators.
 #[test]
 fn each_kind_alone() {
     let names: Vec<_> = Scenario::all().filter(|s| s.name.starts_with("byzantine-")).collect();
@@ -47,7 +48,8 @@ fn coalitions_of_different_kinds() {
     assert!(kinds.count() >= 10, "{shown:?}");
 }
 
-/// R37: who signs two payloads for one slot is named by the honest.
+/// Checks that honest validators produce evidence against a validator that signs two payloads for one slot
+/// (R37).
 #[test]
 fn contradictions_are_named() {
     let cases: [(_, _, _, &[_]); 5] = [
@@ -55,7 +57,7 @@ fn contradictions_are_named() {
         ("byzantine-double-voter", (4, 8), 8, &["evidence of two Commits"]),
         ("byzantine-view-liar", (4, 8), 8, &["evidence of two ViewChanges", "evidence of two NewViews"]),
         ("byzantine-mutator", (4, 8), 8, &["evidence of two Prepares"]),
-        // Most twins are cut off from whoever hears the other.
+        // In most runs, no honest node receives the messages of both twins.
         ("byzantine-twins", (10, 4), 24, &["evidence of two "]),
     ];
     for (name, size, seeds, evidence) in cases {
@@ -66,8 +68,8 @@ fn contradictions_are_named() {
     }
 }
 
-/// R22, R34: who catches up takes no block, body or message that does not prove itself, in seeds without real
-/// signatures too, and gets it from somebody else.
+/// Checks that a node that is catching up rejects every block, body or message with an invalid proof and asks
+/// another peer, even in seeds without real signatures (R22, R34).
 #[test]
 fn forged_answers_are_refused() {
     let shown = all_of("byzantine-sync-liar", &[(4, 4), (7, 8)], 4);
@@ -76,7 +78,7 @@ fn forged_answers_are_refused() {
     }
 }
 
-/// The sets change under the liars too.
+/// Checks that the Byzantine scenarios include validator set changes.
 #[test]
 fn liars_see_epochs_end() {
     let scenario = Scenario::named("byzantine-coalition").unwrap();
@@ -88,7 +90,8 @@ fn liars_see_epochs_end() {
     assert!(epochs.filter(|epoch| *epoch > 0).count() >= 2, "hardly any set changed");
 }
 
-/// R19, R25: a new primary may have two NewViews to sign that start the view on different blocks.
+/// Checks that a Byzantine primary manages to sign two NewViews that start one view on different blocks (R19,
+/// R25).
 #[test]
 fn a_liar_starts_one_view_on_two_blocks() {
     let scenario = Scenario::named("byzantine-view-liar").unwrap();
@@ -108,7 +111,7 @@ fn with(byzantine: &[(usize, Byzantine)], seed: u64) -> Outcome {
     run_plan(seed, Settings::new(4, 4), &plan)
 }
 
-/// With f+1 of them the checker reports the fork: a network that lies could be told from a sound one.
+/// Checks that f+1 Byzantine validators can cause a fork, and that the checker detects it.
 #[test]
 fn one_too_many_forks_and_is_seen() {
     let pair = [(0, Byzantine::Equivocator), (2, Byzantine::DoubleVoter)];
@@ -117,7 +120,7 @@ fn one_too_many_forks_and_is_seen() {
     assert!(found.is_some_and(|(_, violation)| violation.starts_with("S1")), "no fork was seen");
 }
 
-/// With f+1 that say nothing nobody commits, and that is seen.
+/// Checks that f+1 silent validators stop all commits, and that the checker detects it.
 #[test]
 fn one_too_many_that_are_silent_stop_the_network() {
     let pair = [(1, Byzantine::Silent), (2, Byzantine::Silent)];
@@ -126,7 +129,7 @@ fn one_too_many_that_are_silent_stop_the_network() {
     assert_eq!(outcome.height, 0);
 }
 
-/// The same alone is survived.
+/// Checks that the network tolerates each single Byzantine validator from the tests with f+1.
 #[test]
 fn one_of_them_is_survived() {
     for one in [(0, Byzantine::Equivocator), (2, Byzantine::DoubleVoter), (1, Byzantine::Silent)] {

@@ -1,4 +1,4 @@
-//! A share of the campaigns of `quorate_tests::damage`, in every test run.
+//! Runs a small sample of the `quorate_tests::damage` campaigns in every test run.
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
 
@@ -6,10 +6,11 @@ use quorate_journal::CompressionBug;
 use quorate_ledger::StoreBug;
 use quorate_tests::damage::{Images, Tally};
 
-/// Spread over all write points: a prime, so that stories and places vary.
+/// Distance between the sampled crash images. It is prime, so that they vary in both chain and write
+/// operation.
 const STRIDE: u64 = 37;
 const IMAGES: u64 = 300;
-/// Places that are damaged in the folder of a node.
+/// Number of corruptions that are tested on a node's data directory.
 const PLACES: &str = "200";
 
 #[test]
@@ -35,13 +36,13 @@ fn r67_a_segment_that_is_replaced_before_its_copy_is_durable_is_found() {
     assert!(found.contains(".journal is corrupt"), "{found}");
 }
 
-/// The checks find what they are for.
+/// Checks that the crash images detect an injected bug in the store's checkpoints.
 #[test]
 fn a_checkpoint_that_is_noted_before_it_is_durable_is_found() {
     let images = Images::new().unwrap();
     let found = (0..IMAGES).map(|place| place * STRIDE).find_map(|number| images.run(number, true).err());
     let found = found.unwrap_or_else(|| panic!("{IMAGES} images did not show it"));
-    // At opening, or by the first answer that would rest on it.
+    // The bug shows at opening, or at the first read that depends on the lost data.
     assert!(found.contains("made again") || found.contains("refused"), "{found}");
 }
 
@@ -57,7 +58,7 @@ fn r64_a_run_that_is_not_synced_or_is_removed_too_early_is_found() {
     }
 }
 
-/// In processes of its own, as in the campaign.
+/// Runs a short corruption campaign in worker processes, as the full campaign does.
 #[test]
 fn rot_in_any_file_is_noticed_before_its_value_is_used() {
     let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_damage"));

@@ -1,4 +1,4 @@
-//! Tables of the documentation that follow from the code.
+//! Checks tables in the documentation against values computed from the code.
 
 #![allow(clippy::unwrap_used, reason = "a test program")]
 

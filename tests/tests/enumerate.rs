@@ -1,13 +1,13 @@
-//! A share of all partitions of three views with twins; and that they would find a mistake.
+//! Runs a sample of the enumerated Twins plans, and checks that they detect injected bugs.
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
 
 use quorate_tests::sim::{Enumeration, Mutation, Outcome, Scenario, Settings, run_scenario};
 use std::collections::BTreeMap;
 
-/// One of so many plans runs here.
+/// The test runs one out of this many plans.
 const EVERY: usize = 617;
-/// Plans in a row in which a mistake must show.
+/// Number of consecutive plans within which an injected bug must be detected.
 const SOON: u64 = 100;
 
 fn scenario() -> (Scenario, Enumeration) {
@@ -34,7 +34,8 @@ fn a_share_of_all() {
     }
     println!("{runs} of {} plans, {all_views} came to all three views: {shown:?}", all.plans);
     assert!(runs >= 100 && all_views * 10 >= runs * 9, "{all_views} of {runs} came to all three views");
-    // The twins contradict each other, but in Commits: those need a certificate, and there are not two for a slot.
+    // The twins contradict each other except in Commits, which need a certificate, and a slot cannot have
+    // two.
     for what in ["proposals", "Prepares", "ViewChanges", "NewViews"] {
         let kind = format!("evidence of two {what}");
         assert!(shown.get(kind.as_str()) >= Some(&1_u64), "{kind}: {shown:?}");
@@ -42,7 +43,8 @@ fn a_share_of_all() {
     assert!(shown.get("byzantine: twins") >= Some(&runs), "{shown:?}");
 }
 
-/// `docs/internals/simulator.md` has where each is found first.
+/// Checks that the Twins plans detect injected bugs. `docs/internals/simulator.md` lists the first plan that
+/// detects each.
 #[test]
 fn known_mistakes_are_found() {
     let names = [

@@ -6,9 +6,10 @@ use quorate_ledger::{Lack, LedgerError, LedgerOptions, Opened};
 use quorate_tests::damage::{Plan, SmallDisk, Story};
 use std::path::Path;
 
-/// The journal's first segment takes most of it.
+/// Size of the test file system. The journal's first segment takes most of it.
 const DISK_BYTES: u64 = 90 * 1024 * 1024;
-/// Times that the disk fills up while a ledger writes: how that ends depends on who of sled's threads is where.
+/// Number of times that the disk fills up while the ledger writes. The outcome depends on the timing of
+/// sled's threads.
 const ROUNDS: u64 = 12;
 
 fn story() -> Story {
@@ -24,7 +25,7 @@ fn moved_aside(data: &Path) -> bool {
     std::fs::read_dir(data).unwrap().any(|entry| entry.unwrap().path().extension().is_some())
 }
 
-/// Tells the ledger what it does not know yet, until it fails or has heard all; the height that it came to.
+/// Applies the scripted operations above the ledger's tip up to height `until`, and stops at the first error.
 fn tell(opened: &mut Opened, story: &Story, until: u64) -> Result<(), LedgerError> {
     let height = opened.ledger.tip().height;
     let steps = story.steps.iter().filter(|step| step.height() > height && step.height().0 <= until);
@@ -66,7 +67,7 @@ fn a_ledger_whose_disk_fills_up_says_so_and_comes_to_its_end() {
         disk.fill().unwrap();
         let error = tell(&mut opened, &story, 300 * round / ROUNDS).unwrap_err();
         assert_eq!(error.lack(), Some(Lack::Space), "{error}");
-        // Does not wait for what can't be written.
+        // Closing must not wait for data that cannot be written.
         drop(opened);
         disk.make_space().unwrap();
     }

@@ -16,7 +16,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-/// Longest input that mutation makes, bytes.
+/// Maximum length of a mutated input, in bytes.
 const INPUT_BYTES_MAX: usize = 8 * 1024;
 
 fn folder(target: &str) -> PathBuf {
@@ -32,10 +32,10 @@ fn corpus(target: &str) -> Vec<Vec<u8>> {
     paths.iter().map(|path| std::fs::read(path).unwrap()).collect()
 }
 
-/// Numbers that lie at the edge of something.
+/// Boundary values that mutations write into inputs.
 const EDGES: [u64; 8] = [0, 1, 0x7f, 0xff, 0x7fff_ffff, 0xffff_ffff, i64::MAX as u64, u64::MAX];
 
-/// One input from another: a few bytes changed, cut, doubled, or taken from a third.
+/// Returns a copy of `input` with a few bytes changed, removed, duplicated or taken from `other`.
 fn mutate(input: &[u8], other: &[u8], random: &mut Random) -> Vec<u8> {
     let mut bytes = input.to_vec();
     for _ in 0..=random.below(4) {
@@ -72,14 +72,14 @@ fn mutate(input: &[u8], other: &[u8], random: &mut Random) -> Vec<u8> {
     bytes
 }
 
-/// Runs a target; on a panic says by which bytes.
+/// Runs a fuzz target, and reports the input if it panics.
 fn run(name: &str, target: fn(&[u8]), input: &[u8]) {
     if catch_unwind(AssertUnwindSafe(|| target(input))).is_err() {
         panic!("{name} fails on {} bytes: {input:?}", input.len());
     }
 }
 
-/// Every input of the corpus, and `mutations` of each.
+/// Runs the named targets on every input of their corpora, and on `mutations` mutations of each.
 fn check(names: &[&str], mutations: u64) {
     for (name, target) in TARGETS.iter().filter(|(name, _)| names.contains(name)) {
         let inputs = corpus(name);
@@ -171,7 +171,8 @@ fn every_target_has_a_wrapper_and_a_corpus() {
     }
 }
 
-/// The scripts lead where faults are: views of the fourth, epochs, restarts, double signatures.
+/// Checks that the corpus reaches views led by the Byzantine replica, epoch changes, restarts and double
+/// signatures.
 #[test]
 fn the_corpus_reaches_what_matters() {
     let reached = corpus("replica_step").iter().map(|input| fuzz::replica_reach(input)).fold(
@@ -209,8 +210,8 @@ fn write_corpus() {
     }
 }
 
-/// A long search: `QUORATE_FUZZ` names the target, `QUORATE_FUZZ_RUNS` says how many executions, and
-/// `QUORATE_FUZZ_SEED` where to begin. Scripts of replicas that did something new are mutated further.
+/// Runs a long fuzz campaign. `QUORATE_FUZZ` names the target, `QUORATE_FUZZ_RUNS` sets the number of
+/// executions, and `QUORATE_FUZZ_SEED` the seed. Replica scripts that add coverage are mutated further.
 #[test]
 #[ignore = "manual: a long campaign, see the top of this file"]
 fn campaign() {
@@ -221,7 +222,7 @@ fn campaign() {
     let (mut pool, mut random, mut seen) = (corpus(&name), Random::new(seed), Novelty::default());
     let (begun, mut told) = (Instant::now(), Duration::ZERO);
     for number in 1..=runs {
-        // What was found last is tried more often.
+        // Prefer the most recently found inputs.
         let back = random.below(1 + random.clone().below(pool.len() as u64)) as usize;
         let other = &pool[random.below(pool.len() as u64) as usize];
         let input = mutate(&pool[pool.len() - 1 - back], other, &mut random);

@@ -1,10 +1,10 @@
-//! Failures known from other implementations of PBFT and its kin, as scenarios by name.
+//! Runs named scenarios that reproduce failures of other PBFT-style implementations.
 
 #![allow(clippy::unwrap_used, reason = "a test program")]
 
 use quorate_tests::sim::{NEEDED_AT_MS, Outcome, Scenario, Settings, TIMEOUT_BASE_MS, run_scenario};
 
-/// Runs some seeds of a scenario, which must not break a rule.
+/// Runs seeds of a scenario, which must violate no rule, and returns their outcomes.
 fn all_of(name: &str, replicas: usize, window: u64, seeds: u64) -> Vec<Outcome> {
     let scenario = Scenario::named(name).unwrap();
     let run = |seed| {
@@ -34,13 +34,14 @@ fn view_changes_that_arrive_after_their_heights_are_forgotten() {
     assert!(all_of("view-change-after-forgetting", 4, 4, 8).iter().all(|outcome| outcome.view > 0));
 }
 
-/// The one that was away for the change of views votes as soon as it is needed.
+/// Checks that a replica that missed a view change votes as soon as a quorum needs it.
 #[test]
 fn who_caught_up_votes_in_a_view_that_it_never_saw_start() {
     for (replicas, window) in [(4, 1), (4, 8), (7, 4)] {
         for outcome in all_of("caught-up-and-needed", replicas, window, 4) {
             let healed_ms = NEEDED_AT_MS + 4 * TIMEOUT_BASE_MS;
-            // A view change for each of those that went, were they primaries, and the commits between them.
+            // Allow a view change for each stopped validator, in case it was the primary, and the commits
+            // between them.
             let pause = outcome.longest_pause_ms(NEEDED_AT_MS, healed_ms - TIMEOUT_BASE_MS);
             assert!(pause <= 3 * TIMEOUT_BASE_MS, "{replicas} replicas: no commit for {pause} ms");
         }
@@ -52,7 +53,7 @@ fn late_echoes_of_earlier_views() {
     assert!(all_of("late-echoes", 4, 8, 8).iter().all(|outcome| outcome.view > 0));
 }
 
-/// Nobody commits for an hour, and everything within the bound after it.
+/// Checks that after an hour's partition without commits, everything commits within the liveness bound.
 #[test]
 fn two_halves_for_an_hour() {
     for replicas in [4, 6] {
@@ -62,7 +63,7 @@ fn two_halves_for_an_hour() {
     }
 }
 
-/// Those whose clocks stand still ask for nothing, but follow and vote.
+/// Checks that validators with paused clocks request no view change, but still follow the chain and vote.
 #[test]
 fn clocks_that_stand_still() {
     for (replicas, window, f) in [(4, 8, 1), (7, 1, 2), (10, 4, 3)] {

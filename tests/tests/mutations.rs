@@ -1,27 +1,28 @@
-//! Known mistakes are found. `docs/internals/simulator.md` has the table: in which guided run, and what the checker says.
+//! Checks that the simulator detects its injected bugs. The table in `docs/internals/simulator.md` gives the
+//! guided run that detects each and the checker's message.
 
 #![allow(clippy::panic, clippy::unwrap_used, reason = "a test program")]
 
 use quorate_tests::sim::{Find, Mutation, Outcome, Scenario, Settings, guided, hunt, run_scenario};
 use std::path::Path;
 
-/// Those that take no more guided runs are looked for here.
+/// These tests search only for the bugs that are detected within this many guided runs.
 const SOON: u64 = 300;
 
-/// Every one is found by so many.
+/// Every injected bug must be listed as detected within this many guided runs.
 const LATEST: u64 = 20_000;
 
-/// A row of the table.
+/// A row of the table of injected bugs in `docs/internals/simulator.md`.
 struct Row {
     mutation: Mutation,
-    /// `None` if it was not found.
+    /// The first seed that detects the bug, or `None` if none did.
     seed: Option<u64>,
     /// The invariant or rule whose breach the checker reports.
     breach: String,
     line: String,
 }
 
-/// The rows of the table, as the document has them.
+/// Parses the table of injected bugs in `docs/internals/simulator.md`.
 fn rows() -> Vec<Row> {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/internals/simulator.md");
     let text = std::fs::read_to_string(path).unwrap();
@@ -35,7 +36,7 @@ fn rows() -> Vec<Row> {
     lines.filter_map(row).collect()
 }
 
-/// The run of a seed, with a mutation or without one.
+/// Runs a seed of a bug's scenario. The bug is injected only if `made` is true.
 fn run(mutation: Mutation, seed: u64, made: bool) -> Outcome {
     let settings = guided::settings(mutation);
     run_scenario(
@@ -71,7 +72,8 @@ fn those_that_are_found_soon_are_found() {
         let Some(seed) = seed.filter(|seed| *seed <= SOON) else { continue };
         let name = mutation.name();
         let told = run(mutation, seed, true).violation.map(|violation| Find { seed, violation: violation.0 });
-        // A seed is another run once simulator or core change; so many of them must do all the same.
+        // A change to the simulator or the core changes what a seed does, but the first seeds must still
+        // detect the bug.
         let found = told.or_else(|| hunt(mutation, SOON, 2));
         let found = found.unwrap_or_else(|| panic!("{name} was not found in {SOON} runs"));
         println!("{name}: seed {}, {}", found.seed, found.violation);
@@ -83,7 +85,7 @@ fn those_that_are_found_soon_are_found() {
     assert!(count >= 20, "only {count} are found soon");
 }
 
-/// Runs a scenario with a mistake.
+/// Runs a scenario with the named bug injected, and returns the violation, if any.
 fn scripted(name: &str, seed: u64, scenario: &str) -> Option<String> {
     let mutation = Mutation::named(name);
     let scenario = Scenario::named(scenario).unwrap_or_else(|| panic!("there is no scenario {scenario}"));
@@ -103,7 +105,7 @@ fn slow_disks_find_votes_that_leave_late() {
     assert!(found.is_some_and(|violation| violation.starts_with("R13")));
 }
 
-/// The guided runs themselves are sound, for other sizes and windows too.
+/// Checks that guided runs without an injected bug find no violation, for several network sizes and windows.
 #[test]
 fn guided_runs_of_the_right_core_find_nothing() {
     for (replicas, window) in [(4, 8), (4, 1), (5, 4), (7, 8)] {

@@ -1,4 +1,5 @@
-//! Power loss under real processes. `kill -9` keeps the page cache, so only this shows a missing sync.
+//! Tests power loss with real processes. `kill -9` keeps the page cache, so only these tests detect a missing
+//! sync.
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
 
@@ -34,7 +35,8 @@ impl Machine {
         self.run_until(command, count, Duration::ZERO)
     }
 
-    /// The same of any program, which is killed so long after the last number that is waited for.
+    /// Runs any command until it has printed `count` numbers, kills it `later` after that, and returns the
+    /// last number it printed.
     fn run_until(&self, mut command: Command, count: usize, later: Duration) -> u64 {
         command.stdin(Stdio::null()).stdout(Stdio::piped());
         preload(&mut command, &self.root, &self.shadow).unwrap();
@@ -64,12 +66,13 @@ impl Machine {
     }
 }
 
-/// Losses of power that a store goes through in one test, unless `QUORATE_STORE_LOSSES` says more.
+/// Default number of power losses per store test. `QUORATE_STORE_LOSSES` overrides it.
 const LOSSES_OF_THE_STORE: u64 = 12;
 const LOSSES: [Loss; 4] =
     [Loss::Drop, Loss::Tear { seed: 1 }, Loss::Tear { seed: 2 }, Loss::Tear { seed: 3 }];
 
-/// Numbers 1 to how many are in the journal of a tree that lost its power.
+/// Checks that the journal's records are numbered consecutively from 1 after a power loss, and returns their
+/// count.
 fn journal_records(root: &Path) -> u64 {
     let options = Options { segment_bytes: 64 * 1024, record_bytes_max: 16 * 1024 };
     let (journal, recovered) =
@@ -90,7 +93,7 @@ fn journal_records(root: &Path) -> u64 {
 #[test]
 fn a_plain_sled_flush_loses_acknowledged_data() {
     let machine = Machine::new();
-    // The empty database is durable: what is lost below is lost for want of a sync of its content alone.
+    // Make the empty database durable, so that any loss below is due only to its unsynced content.
     drop(sled::open(machine.root.join("sled")).unwrap());
     let acknowledged = machine.run("sled", 200);
     machine.power_loss(Loss::Drop);
@@ -116,26 +119,28 @@ fn store_writer(machine: &Machine, keys: usize, value_bytes: usize) -> Command {
     command
 }
 
-/// sled writes over what its log does not need any more. What replaces it must be durable by then: a checkpoint is a
-/// floor, however much was written since.
+/// Checks that a store checkpoint survives any amount of later writing. sled overwrites obsolete parts of its
+/// log, so their replacements must be durable by then.
 #[test]
 fn a_checkpoint_of_the_store_is_a_floor_however_much_is_written_behind_it() {
     check_floor(6_000, 150, |seed| Loss::Tear { seed });
 }
 
-/// Nodes with such values lie in files beside sled's log.
+/// Checks that a checkpoint survives with large values, whose tree nodes sled stores in files beside its log.
 #[test]
 fn a_checkpoint_of_the_store_is_a_floor_under_large_values() {
     check_floor(300, 40_000, |seed| Loss::Tear { seed });
 }
 
-/// sled skips a record of its log whose file is missing, and applies those behind it.
+/// Checks that a checkpoint survives when files that the log refers to are lost. sled skips such a record and
+/// applies the later ones.
 #[test]
 fn a_checkpoint_of_the_store_is_a_floor_when_the_log_outlives_the_files_that_it_names() {
     check_floor(300, 40_000, |_| Loss::Names);
 }
 
-/// sled removes the old snapshot as it writes a new one, and may not find its way without either.
+/// Checks that the snapshot which sled writes on opening is durable. sled removes the old one, and may be
+/// unable to recover without either.
 #[test]
 fn the_snapshot_that_an_opening_writes_is_durable_before_any_checkpoint() {
     let machine = Machine::new();
@@ -161,7 +166,8 @@ fn check_floor(keys: usize, value_bytes: usize, loss: impl Fn(u64) -> Loss) {
     lose_power_repeatedly(keys, value_bytes, loss, "").unwrap();
 }
 
-/// Returns what the store lacks after a power loss, although a checkpoint covered it.
+/// Repeatedly cuts the power while a store is written, and reports any data that is lost although a
+/// checkpoint covered it.
 fn lose_power_repeatedly(
     keys: usize,
     value_bytes: usize,

@@ -1,5 +1,5 @@
-//! A replicated key-value service on real sockets and real files: four hosts in threads, TCP on the loopback,
-//! one of them stopped and started again from its folder, and peers that are not what they say.
+//! Tests a replicated key-value service on real sockets and files. Four hosts run in threads over loopback
+//! TCP, one is stopped and restarted from its directory, and impostor peers try to connect.
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
 
@@ -27,9 +27,9 @@ use std::time::{Duration, Instant, SystemTime};
 
 const CHAIN: ChainId = ChainId([8; 32]);
 const N: u16 = 4;
-/// How long a condition is waited for: far longer than it ever takes.
+/// Time limit for any condition that the test waits for. It is far above the expected time.
 const PATIENCE: Duration = Duration::from_secs(120);
-/// Frames that wait for a peer; more are dropped, as a network may.
+/// Maximum number of frames queued for a peer. Further ones are dropped, as a network may drop them.
 const QUEUE_MAX: usize = 1024;
 
 #[derive(BorshSerialize, BorshDeserialize)]
@@ -39,7 +39,7 @@ enum Operation {
     Delete(String),
 }
 
-/// Every operation replies with the value that the key had before.
+/// The replicated service, a map in which every operation replies with the key's previous value.
 #[derive(Clone, Default)]
 struct KeyValue(BTreeMap<String, String>);
 
@@ -63,7 +63,7 @@ impl Service for KeyValue {
     }
 }
 
-/// A folder with a file for each entry.
+/// The host's storage, a directory with one file per entry.
 struct Folder(PathBuf);
 
 impl Folder {
@@ -132,7 +132,7 @@ fn read_frame(stream: &mut TcpStream) -> io::Result<Vec<u8>> {
     Ok(bytes)
 }
 
-/// Opens a connection: whoever accepts it sends a challenge, which the other signs.
+/// Opens a connection, and authenticates by signing the challenge that the accepting side sends.
 fn connect(to: SocketAddr, seat: ValidatorIndex, key: &SecretKey) -> io::Result<TcpStream> {
     let mut stream = TcpStream::connect(to)?;
     stream.set_nodelay(true)?;
@@ -142,7 +142,7 @@ fn connect(to: SocketAddr, seat: ValidatorIndex, key: &SecretKey) -> io::Result<
     Ok(stream)
 }
 
-/// The other end of that: who it is.
+/// Challenges an incoming connection, and returns the validator that it authenticates as.
 fn accept(stream: &mut TcpStream, settings: &Settings) -> Option<ValidatorIndex> {
     static CHALLENGES: AtomicU64 = AtomicU64::new(0);
     let challenge = CHALLENGES.fetch_add(1, Ordering::Relaxed).to_be_bytes().to_vec();
@@ -152,7 +152,7 @@ fn accept(stream: &mut TcpStream, settings: &Settings) -> Option<ValidatorIndex>
     verify_strict(key, Domain::CardPossession, CHAIN, &challenge, &signature).then_some(seat)
 }
 
-/// What a host's thread is told.
+/// An event for the thread that runs a host.
 enum Event {
     Frame(ValidatorIndex, Vec<u8>, Arc<TcpStream>),
     Submit(Vec<u8>, Sender<Reply>),
@@ -199,7 +199,7 @@ impl Machine {
         Self { events, address, stopped, streams, threads: vec![accepting, hosting] }
     }
 
-    /// Ends it as a crash would.
+    /// Stops the host abruptly, as a crash would.
     fn stop(self) {
         self.events.send(Event::Stop).unwrap();
         self.stopped.store(true, Ordering::SeqCst);
@@ -216,7 +216,7 @@ impl Machine {
         replies.recv_timeout(PATIENCE).unwrap()
     }
 
-    /// Tip, digest and primary.
+    /// Returns the host's committed height, state digest and current primary.
     fn show(&self) -> (Height, [u8; 32], ValidatorIndex) {
         let (show, shown) = channel();
         self.events.send(Event::Show(show)).unwrap();
@@ -224,7 +224,7 @@ impl Machine {
     }
 }
 
-/// Passes on what one connection brings, until it is cut.
+/// Forwards the frames of one connection to the host's thread until the connection closes.
 fn receive(mut stream: TcpStream, settings: &Settings, events: &Sender<Event>) {
     if let Some(from) = accept(&mut stream, settings) {
         let handle = Arc::new(stream.try_clone().unwrap());
@@ -237,7 +237,8 @@ fn receive(mut stream: TcpStream, settings: &Settings, events: &Sender<Event>) {
     drop(stream.shutdown(Shutdown::Both));
 }
 
-/// Sends to one other host, connecting anew whenever that is needed; what cannot be sent is lost.
+/// Starts a thread that sends frames to one other host and reconnects as needed. Frames that cannot be sent
+/// are dropped.
 fn spawn_sender(seat: u16, other: u16, addresses: &Addresses) -> SyncSender<Vec<u8>> {
     let (outbox, frames) = sync_channel::<Vec<u8>>(QUEUE_MAX);
     let addresses = Arc::clone(addresses);
@@ -254,7 +255,7 @@ fn spawn_sender(seat: u16, other: u16, addresses: &Addresses) -> SyncSender<Vec<
     outbox
 }
 
-/// The thread that owns a host: the four duties of the program that embeds one.
+/// Runs a host on this thread, performing the four duties of a program that embeds one.
 fn host(
     seat: u16,
     settings: Settings,
@@ -305,7 +306,7 @@ fn host(
     }
 }
 
-/// Whether the other end has closed this connection, or does so in time.
+/// Returns whether the peer closes this connection within the time limit.
 fn is_cut(mut stream: TcpStream) -> bool {
     stream.set_read_timeout(Some(PATIENCE)).unwrap();
     match stream.read(&mut [0]) {
@@ -314,11 +315,11 @@ fn is_cut(mut stream: TcpStream) -> bool {
     }
 }
 
-/// Peers whose bytes a machine must refuse; `seat` is of a host that is down.
+/// Checks that a host disconnects impostors and invalid traffic. `seat` is the index of a host that is down.
 fn intrude(machine: &Machine, seat: u16) {
     let (me, key) = (ValidatorIndex(seat), consensus_key(seat));
     let stranger = SecretKey::from_seed(&[99; 32]);
-    // Neither a key without a seat nor another's name gets in.
+    // A key outside the validator set is rejected, and so is a false claim to be another validator.
     assert!(is_cut(connect(machine.address, me, &stranger).unwrap()));
     assert!(is_cut(connect(machine.address, ValidatorIndex(N), &stranger).unwrap()));
     let vote = |signer: u16, key: &SecretKey| {

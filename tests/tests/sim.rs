@@ -1,4 +1,4 @@
-//! A fixed share of the simulated network's seeds, and schedules by name.
+//! Runs a fixed sample of the simulator's seeds, and named scenarios.
 
 #![allow(clippy::panic)]
 
@@ -8,7 +8,7 @@ use quorate_tests::sim::{
 };
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Runs seeds that must not break a rule, and that must have had something to break it.
+/// Runs a range of seeds, and checks that they violate no rule and that their faults really took effect.
 fn sound(replicas: usize, window: u64, seeds: std::ops::Range<u64>) {
     let (mut views, mut epochs) = (0, 0);
     let count = seeds.end - seeds.start;
@@ -86,14 +86,14 @@ fn scenario(name: &str) -> Scenario {
     Scenario::named(name).unwrap_or_else(|| panic!("there is no scenario {name}"))
 }
 
-/// Runs a scenario, which must not break a rule.
+/// Runs one seed of a named scenario, which must violate no rule.
 fn scripted(seed: u64, settings: Settings, name: &str) -> Outcome {
     let outcome = run_scenario(seed, settings, scenario(name));
     assert_eq!(outcome.violation, None, "seed {seed} of {name}, {settings:?}");
     outcome
 }
 
-/// Runs some seeds of a scenario; gives how often which fault showed.
+/// Runs seeds of a named scenario, and returns how often each kind of fault took effect.
 fn all_of(name: &str, replicas: usize, seeds: u64) -> BTreeMap<&'static str, u64> {
     let mut faults = BTreeMap::new();
     for seed in 0..seeds {
@@ -122,15 +122,16 @@ fn a_crashed_primary_is_replaced() {
     }
 }
 
-/// Schedule 5: whatever was prepared by anyone can be fetched from someone.
+/// Runs schedule 5: after all validators lose power, every prepared block can still be fetched from some
+/// validator.
 #[test]
 fn power_loss_of_all() {
     let faults = all_of("power-loss-of-all", 4, 12);
     assert_eq!(faults.get("power loss of all"), Some(&(12 * 11)));
 }
 
-/// Schedule 6: a replica that heard nothing for a while has asked for a view, alone. It goes on voting, so
-/// that the others can do without a fourth.
+/// Runs schedule 6: a replica that was cut off has asked for a view change alone. It keeps voting, so the
+/// others can still tolerate a failed validator.
 #[test]
 fn a_lone_asker_keeps_voting() {
     let back_ms = 2_000 + 3 * TIMEOUT_BASE_MS;
@@ -147,7 +148,7 @@ fn a_lone_asker_keeps_voting() {
     assert!(shown >= 4, "it asked only {shown} times: the schedule does not show what it should");
 }
 
-/// Schedule 7: votes wait for slow disks while the view changes under them.
+/// Runs schedule 7: the view changes while votes are waiting for slow disks.
 #[test]
 fn the_vote_that_left_late() {
     for seed in 0..8 {
@@ -156,13 +157,14 @@ fn the_vote_that_left_late() {
     }
 }
 
-/// Schedule 13.
+/// Runs schedule 13: the clocks are an hour apart, and one validator is silent.
 #[test]
 fn clocks_an_hour_apart_and_one_silent() {
     all_of("clocks-an-hour-apart", 4, 8);
 }
 
-/// R47: whoever comes back with an old disk is told so by the others, or signs nothing that matters.
+/// Checks that a validator restored from an old disk either learns that from its peers or signs nothing
+/// harmful (R47).
 #[test]
 fn old_disks_of_f_validators() {
     let faults = all_of("old-disks", 7, 8);
@@ -178,7 +180,7 @@ fn full_and_failing_disks_stop_a_node_until_they_are_repaired() {
     assert!(faults.get("power cut in a write") >= Some(&10), "{faults:?}");
 }
 
-/// R45, R46: keys rotate, validators leave, join and come back while processes crash.
+/// Checks key rotations, removals, additions and re-additions of validators while processes crash (R45, R46).
 #[test]
 fn three_set_changes() {
     for seed in 0..8 {
@@ -187,7 +189,8 @@ fn three_set_changes() {
     }
 }
 
-/// R45–R55: all that a consortium lives through has happened in so many runs.
+/// Checks that the generated membership scenarios cover every kind of event within a fixed number of runs
+/// (R45–R55).
 #[test]
 fn years_of_changes_lost_disks_and_thefts() {
     let mut felt = BTreeSet::new();
@@ -223,7 +226,7 @@ fn r55_r58_seats_that_recover_by_the_clock_outlast_an_intruder_who_moves_on() {
     }
 }
 
-/// A validator that gets no new epoch until late is one of the last to know; it is shown the end of its epoch.
+/// Checks that a validator that misses an epoch change catches up after peers send it the end of its epoch.
 #[test]
 fn who_slept_through_an_epoch_is_brought_along() {
     let changes = vec![

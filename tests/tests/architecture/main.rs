@@ -10,7 +10,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// The packages that `package` is built from, itself left out.
+/// Returns the names of all packages that `package` depends on, directly or indirectly.
 fn dependencies(package: &str) -> BTreeSet<String> {
     let mut cargo = Command::new(env!("CARGO"));
     cargo.args(["tree", "--locked", "--edges", "normal", "--prefix", "none", "--format", "{p}"]);
@@ -24,7 +24,7 @@ fn dependencies(package: &str) -> BTreeSet<String> {
     names.into_iter().filter(|name| name != package).collect()
 }
 
-/// Those whose name is one of these, or begins with one of these and a dash.
+/// Returns the package names that equal one of `families`, or start with one followed by a dash.
 fn of_families<'a>(names: &'a BTreeSet<String>, families: &[&str]) -> Vec<&'a str> {
     let is_of = |name: &str, family: &str| {
         name.strip_prefix(family).is_some_and(|rest| rest.is_empty() || rest.starts_with('-'))
@@ -40,7 +40,7 @@ struct Row {
     must_not_know: Vec<String>,
 }
 
-/// What stands between backticks.
+/// Returns the parts of a table cell that are between backticks.
 fn quoted(cell: &str) -> Vec<String> {
     cell.split('`').skip(1).step_by(2).map(str::to_owned).collect()
 }
@@ -68,14 +68,14 @@ fn read(path: &str) -> String {
     fs::read_to_string(root().join(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
 }
 
-/// The package of a folder.
+/// Returns the name of the package in a directory.
 fn package(folder: &str) -> String {
     let manifest = read(&format!("{folder}/Cargo.toml"));
     let name = manifest.lines().find_map(|line| line.strip_prefix("name = "));
     name.unwrap().trim_matches('"').to_owned()
 }
 
-/// The crates that stand in a manifest as what the crate itself needs, not its tests.
+/// Returns the workspace crates among a manifest's regular dependencies, excluding dev-dependencies.
 fn ours_in_manifest(folder: &str) -> BTreeSet<String> {
     let manifest = read(&format!("{folder}/Cargo.toml"));
     let lines = manifest.lines().skip_while(|line| *line != "[dependencies]").skip(1);
@@ -100,7 +100,7 @@ fn each_crate_builds_on_what_the_table_says_and_knows_nothing_that_it_must_not()
         of_families(&program, &["quorate"]).into_iter().filter(|name| !listed.contains(*name)).collect();
     assert_eq!(unlisted, [""; 0], "add these crates to the table");
     assert!(!program.contains("quorate-chain"), "the facade is for other programs");
-    // The search can find something.
+    // Check that the search can find anything at all.
     assert!(of_families(&program, &["sled", "rand", "tokio", "libp2p", "axum"]).len() >= 5, "{program:?}");
 }
 
@@ -133,7 +133,8 @@ fn the_tests_see_the_network_from_outside_only() {
     assert!(!text.lines().any(|line| line.starts_with("libp2p")), "{text}");
 }
 
-/// Mistakes on purpose are switched on by the tests' crate, and by nothing that a node is built from.
+/// Checks that the features which inject bugs are enabled by the test crate, and by nothing that the node
+/// depends on.
 #[test]
 fn a_node_has_no_mistakes_on_purpose() {
     let mistakes = |package: &str| {
@@ -146,6 +147,6 @@ fn a_node_has_no_mistakes_on_purpose() {
         [of("consensus"), of("ledger")]
     };
     assert_eq!(mistakes("quorate"), [false, false]);
-    // The search can find something.
+    // Check that the search can find anything at all.
     assert_eq!(mistakes("quorate-tests"), [true, true]);
 }

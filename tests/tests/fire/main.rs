@@ -1,5 +1,6 @@
-//! Validators burn after every single step of a run with full windows, slow machines and view changes: what does the successor
-//! have (R49)? Each survivor has all that it wrote, or has lost its power too and has only what was synced.
+//! Tests disaster recovery (R49) after every step of a run with full windows, slow machines and view changes.
+//! Some validators are destroyed, and the tests check which blocks the successor chain keeps. Each survivor
+//! has either everything that it wrote or, after a power loss, only what it synced.
 //!
 //! ```text
 //! QUORATE_FIRE_SEEDS=200 cargo test -p quorate-tests --test fire -- --nocapture
@@ -17,7 +18,8 @@ use world::{Disk, SEATS, World};
 
 const STEPS: u64 = 2_000;
 
-/// Calls `look` after each step, once with what is written and once, with `true`, with what is durable.
+/// Calls `look` twice after each step: with the written disk contents, and with `true` and only the durable
+/// contents.
 fn at_every_step(mut look: impl FnMut(&World, &[Disk], bool)) {
     let seeds = std::env::var("QUORATE_FIRE_SEEDS").map_or(5, |text| text.parse().unwrap());
     let (mut blocks, mut later_views) = (0, 0);
@@ -38,12 +40,13 @@ fn at_every_step(mut look: impl FnMut(&World, &[Disk], bool)) {
     assert!(blocks > seeds && later_views > 0);
 }
 
-/// The highest block that any node has told its clients of.
+/// Returns the highest block that any node has reported to its clients as committed.
 fn told(world: &World) -> &CommittedTip {
     world.written.iter().map(|disk| &disk.tip).max_by_key(|tip| tip.height).unwrap()
 }
 
-/// The highest block that a quorum has sent Commits for, these among them: anybody may have made its certificate.
+/// Returns the highest block for which a quorum that includes `seats` has sent Commits, so that its
+/// certificate may exist.
 fn certified_with(world: &World, seats: &[u16]) -> BlockHash {
     let votes =
         world.commits.iter().filter(|(_, by)| by.len() >= 3 && seats.iter().all(|seat| by.contains(seat)));
@@ -95,13 +98,15 @@ fn r49_three_of_four_burn_and_what_the_survivor_voted_for_is_kept() {
             let ending = survivors(world, disks, &[seat], ledger).salvage().unwrap();
             let end = last(&ending, ledger);
             if !world.has(end, certified_with(world, &[seat])) {
-                // Its newest P was durable before the body, and has displaced the P before it. The members are told so.
+                // The newest prepared certificate became durable before its body and replaced the previous
+                // one. Recovery reports that.
                 assert!(power_lost && ending.given_up.is_some(), "fire {fires}");
                 bodiless += 1;
             }
             fires += 1;
             losses += u64::from(!world.has(end, told(world).block));
-            // With the ledger of an observer that told the clients, the survivor's own last words take nothing away.
+            // Adding the ledger of the observer that reported the block must keep it, despite the survivor's
+            // final statement.
             let observed = survivors(world, disks, &[seat], told(world)).salvage().unwrap();
             assert!(world.has(last(&observed, told(world)), told(world).block), "fire {fires}");
         }
@@ -112,8 +117,8 @@ fn r49_three_of_four_burn_and_what_the_survivor_voted_for_is_kept() {
     assert!(0 < losses && losses < fires);
 }
 
-/// Three are a quorum and need not wait for the fourth. Two worlds with different payments leave it the same disk, so no rule
-/// whatever makes the right successor for both of that disk.
+/// Checks that one survivor cannot recover what the other three committed as a quorum. Two runs with
+/// different payments leave it the same disk, so no rule could derive the right successor for both.
 #[test]
 fn r49_one_survivor_cannot_know_what_three_have_committed() {
     let [one, other] = [1, 1_000].map(|amount| {

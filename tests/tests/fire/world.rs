@@ -1,4 +1,5 @@
-//! Four real cores, where every arrival, every answer of an executor and every sync of either journal is a step of its own.
+//! Four real consensus cores, for which each message delivery, executor response and journal sync is a
+//! separate step.
 
 use quorate_consensus::seal::{LastWord, Seal};
 use quorate_consensus::{
@@ -20,7 +21,7 @@ use std::sync::Arc;
 const CHAIN: ChainId = ChainId([7; 32]);
 pub(crate) const SEATS: [u16; 4] = [0, 1, 2, 3];
 
-/// What a validator has written, or what of that is durable.
+/// The contents of a validator's disk, either as written or as far as they are durable.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Disk {
     record: DurableState,
@@ -46,7 +47,7 @@ impl Disk {
     }
 }
 
-/// Within one, things happen in order.
+/// A source of events for a machine. Events within one lane occur in order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Lane {
     From(u16),
@@ -55,19 +56,19 @@ enum Lane {
     Executor,
 }
 
-/// What becomes durable, and what the core is told.
+/// A simulated event: an optional write that becomes durable, and an optional input for the core.
 type Event = (Option<Write>, Option<Input>);
 
 pub(crate) struct World {
     pub(crate) context: EpochContext,
     pub(crate) written: Vec<Disk>,
     pub(crate) durable: Vec<Disk>,
-    /// Every Commit that has left a machine, with its senders.
+    /// Every Commit that was sent, with its senders.
     pub(crate) commits: BTreeMap<CommitVote, BTreeSet<u16>>,
     pub(crate) blocks: BTreeMap<BlockHash, SealedBlock>,
-    /// Nothing happens on this machine for now.
+    /// The machine that is currently paused, if any.
     pub(crate) slow: Option<u16>,
-    /// What each block pays.
+    /// The amount that each block's payment transfers.
     amount: u128,
     replicas: Vec<Replica>,
     lanes: BTreeMap<(u16, Lane), VecDeque<Event>>,
@@ -117,7 +118,7 @@ impl World {
         Now { time: Time(self.time_ms), clock: TimestampMs(self.time_ms) }
     }
 
-    /// One thing happens on one machine. Time passes a little, and more when nothing else can happen.
+    /// Processes one event on one machine. Time advances slightly, or further if no event is ready.
     pub(crate) fn step(&mut self, random: &mut Random) {
         let ready =
             self.lanes.iter().filter(|((seat, _), lane)| Some(*seat) != self.slow && !lane.is_empty());
@@ -184,7 +185,7 @@ impl World {
                     Some(Input::BodyStored(block.hash())),
                 );
             }
-            // Clients are told now, and the sync comes later (R47b).
+            // Clients are notified now, and the sync comes later (R47b).
             Effect::Commit { block, certificate, .. } => {
                 let (height, timestamp_ms, block) =
                     (block.height(), block.header().timestamp_ms, block.hash());
@@ -229,7 +230,8 @@ impl World {
         Transaction::sign(body, CHAIN, &[&key]).unwrap()
     }
 
-    /// Without a signature: there are millions of them.
+    /// Builds a validator's final statement from a disk. It is left unsigned, because the tests build
+    /// millions.
     pub(crate) fn seal(&self, seat: u16, disk: &Disk) -> Seal {
         let key = self.context.set.get(ValidatorIndex(seat)).unwrap().consensus;
         let word = LastWord::sign_by(&self.context, disk.tip.certificate.as_ref(), &disk.record, key, |_| {

@@ -1,4 +1,4 @@
-//! All validators end in the middle of the load and start again, many times in a row: killed, or with the power.
+//! Repeatedly kills all validators under load, with or without a power loss, and restarts them.
 //!
 //! As a campaign, of one validator or of four (`QUORATE_ROUNDS=200`, `QUORATE_VALIDATORS=4`):
 //! `QUORATE_ROUNDS=200 cargo test --release -p quorate-tests --test network again -- --nocapture --test-threads 1`
@@ -12,12 +12,12 @@ use quorate_rpc_client::types::block::CommittedView;
 use quorate_tests::power_loss::Loss;
 use std::time::Instant;
 
-/// Rounds in every test run.
+/// Default number of rounds.
 const ROUNDS: u64 = 10;
-/// Transfers that are acknowledged before each end, at least; a few more in some rounds, so that it comes at any
-/// moment of a block.
+/// Minimum number of transfers that are acknowledged before each kill. Some rounds wait for a few more, so
+/// that the kill hits every phase of a block.
 const ACKNOWLEDGED: usize = 12;
-/// Ways in which the moment varies.
+/// Number of different kill timings that the rounds cycle through.
 const PHASES: u64 = 9;
 
 fn number(name: &str, default: u64) -> u64 {
@@ -29,7 +29,7 @@ struct Nodes {
     wallets: Vec<Wallet>,
     load: Load,
     nodes: Vec<Node>,
-    /// Its folder, whose processes have ended.
+    /// The stopped devnet, which is kept for its directory.
     _devnet: Devnet,
 }
 
@@ -50,8 +50,9 @@ impl Nodes {
         Self { chain, wallets, load, nodes, _devnet: devnet }
     }
 
-    /// S1–S3: after each end everything that was acknowledged in the round is there and it goes on; at the last,
-    /// all that ever was, and every block of every node holds.
+    /// Runs all rounds, and checks S1–S3. After each kill, that round's acknowledged transfers must exist and
+    /// the chain must continue. At the end, all acknowledged transfers must exist and every block of every
+    /// node must verify.
     fn rounds(&mut self, mut after_end: impl FnMut(u64, &mut Node)) {
         let mut all: Vec<CommittedView> = Vec::new();
         let begun = Instant::now();

@@ -1,4 +1,4 @@
-//! Four validators, one chain, and a proof for each of its blocks.
+//! Tests that four validators agree on one chain and can prove each of its blocks.
 
 use crate::devnet::Devnet;
 use crate::program::{is_alive, succeed};
@@ -8,7 +8,7 @@ use quorate_types::{Amount, Height, TransactionId};
 use std::collections::BTreeMap;
 use std::os::unix::fs::PermissionsExt;
 
-/// Transfers that are sent.
+/// Number of transfers that the test sends.
 const TRANSFERS: usize = 20;
 
 #[test]
@@ -38,7 +38,7 @@ fn four_validators_agree_and_prove_their_blocks() {
         assert_eq!(account.balances[0].amount, Amount(1_000_000 + moved));
     }
 
-    // The check can fail.
+    // Check that verification can fail at all.
     let verifier = Verifier::new(&chain.genesis);
     let mut forged = blocks[0].clone();
     forged.result.content.state_root.0[0] ^= 1;
@@ -49,7 +49,7 @@ fn four_validators_agree_and_prove_their_blocks() {
     devnet.stop();
 }
 
-/// What scripts rely on.
+/// Checks the contents of `devnet.json` that scripts rely on.
 fn check_manifest(devnet: &Devnet) {
     let manifest = devnet.manifest();
     assert_eq!(manifest.chain_id, devnet.chain().genesis.chain_id());
@@ -76,7 +76,7 @@ fn check_manifest(devnet: &Devnet) {
     assert!(output.contains("tx transfer --key"), "{output}");
 }
 
-/// As a person does it.
+/// Makes a transfer with the command line, as a user would.
 fn transfer_by_command(devnet: &Devnet) -> CommittedView {
     let manifest = devnet.manifest();
     let key = manifest.accounts[0].key_file.to_str().unwrap().to_owned();

@@ -1,4 +1,4 @@
-//! Every method and every route, over sockets, of a network of four.
+//! Tests every API method and REST route over real sockets, on a network of four validators.
 
 use crate::chain::{Chain, client};
 use crate::devnet::Devnet;
@@ -18,7 +18,7 @@ use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Instant;
 
-/// A call that works, and how it fails: parameters and reason.
+/// The parameters of a successful call of one method, and of failing calls with their expected error reasons.
 struct Case {
     good: Value,
     bad: Value,
@@ -29,7 +29,7 @@ const fn case(good: Value, bad: Value, reason: &'static str) -> Case {
     Case { good, bad, reason }
 }
 
-/// Sends what the chain is asked for afterwards: an asset, a data entry, a document, a folder.
+/// Commits the data that the cases query: an asset, a data entry, a document and a shared folder.
 fn fill(node: &Client, wallet: &mut Wallet) -> Transaction {
     let mut instructions = vec![
         Instruction::CreateAsset {
@@ -63,7 +63,7 @@ fn by_nonce(address: AccountId, nonce: u64) -> Value {
     json!({ "address": address, "nonce": nonce })
 }
 
-/// Of every method.
+/// Returns the test cases of every API method.
 fn cases(
     node: &Client,
     wallet: &mut Wallet,
@@ -205,7 +205,7 @@ fn of_lists(node: &Client, address: AccountId) -> [(&'static str, Case); 13] {
     ]
 }
 
-/// Of the methods that a folder's relay calls.
+/// Returns the cases of the methods that a shared folder's relay calls.
 fn of_folders(address: AccountId) -> [(&'static str, Case); 3] {
     let keys = |keys: &[&str]| json!({ "namespace": address, "keys": keys });
     [
@@ -215,7 +215,7 @@ fn of_folders(address: AccountId) -> [(&'static str, Case); 3] {
     ]
 }
 
-/// Of the methods about members and their seats.
+/// Returns the cases of the methods about members and validators.
 fn of_members(node: &Client) -> [(&'static str, Case); 4] {
     let first = node.ask(&Validators::default()).unwrap().value.validators.remove(0).validator;
     let nothing = "ee".repeat(32);
@@ -227,7 +227,7 @@ fn of_members(node: &Client) -> [(&'static str, Case); 4] {
     ]
 }
 
-/// Two Prepares of one validator for one view and height.
+/// Returns evidence of a double signature: two Prepares of one validator for one view and height.
 fn evidence(devnet: &Devnet, chain: ChainId) -> String {
     use quorate_consensus::Evidence;
     use quorate_consensus::message::Signed;
@@ -245,7 +245,7 @@ fn evidence(devnet: &Devnet, chain: ChainId) -> String {
     hex::encode(encode(&evidence))
 }
 
-/// The same call as REST, as the OpenAPI document says; gives the answer, or the reason of its refusal.
+/// Makes a call through its REST route in the OpenAPI document. Returns the result or the error's reason.
 pub(crate) fn by_rest(url: &str, api: &Value, method: &str, params: &Value) -> Result<Value, String> {
     let paths = api["paths"].as_object().unwrap().iter();
     let operations = paths.flat_map(|(path, verbs)| {
@@ -315,7 +315,7 @@ fn every_method_and_every_route_answers_and_refuses() {
         assert!(!answer.is_null(), "{method}");
         let refused = node.call::<Value>(method, bad).unwrap_err();
         assert_eq!(refused.reason(), Some(*reason), "{method}: {refused}");
-        // What was handed over before is answered as such.
+        // A transaction that was submitted before is reported as a duplicate.
         match by_rest(&url, &api, method, good) {
             Ok(answer) => assert!(!answer.is_null(), "{method}"),
             Err(reason) => assert!(method.starts_with("broadcast_tx"), "{method}: {reason}"),
@@ -339,7 +339,7 @@ fn every_method_and_every_route_answers_and_refuses() {
     devnet.stop();
 }
 
-/// Each validator signs where it is, for the one who asks.
+/// Checks that each validator signs an attestation of its position in the chain for the requesting client.
 fn attestations(chain: &Chain) {
     let genesis = chain.genesis.to_state();
     for (index, node) in chain.nodes.iter().enumerate() {

@@ -1,4 +1,5 @@
-//! Nodes that prune: what they answer, and how they come back from a lost disk, a damaged one, and a backup.
+//! Tests pruning nodes: their API responses, and their recovery from a lost disk, a damaged disk and a
+//! backup.
 
 use crate::devnet::Devnet;
 use crate::nodes::Node;
@@ -12,11 +13,11 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// A base every eight blocks or so.
+/// Node settings that prune aggressively and make a state snapshot about every eight blocks.
 pub(crate) const PRUNING: &str = "retain_blocks = 1\nbase_distance_bytes = 10000\n";
 
 impl Devnet {
-    /// Stops it, and adds to the settings of all four.
+    /// Stops the devnet, and appends settings to the configuration of all four validators.
     pub(crate) fn configure(&mut self, more: &str) {
         self.stop();
         for file in (0..4).map(|index| self.home(index).join("config.toml")) {
@@ -32,7 +33,7 @@ impl Devnet {
         devnet
     }
 
-    /// Pays until so many validators keep no block up to this height.
+    /// Makes payments until `validators` validators have pruned all blocks up to `height`.
     fn prune_above(&self, height: Height, validators: u16) {
         (0..20).for_each(|_| self.pay());
         let is_done = |sync: SyncView| {
@@ -169,7 +170,8 @@ fn r57_a_wiped_validator_takes_the_state_and_an_archive_only_if_it_is_told() {
     devnet.pay();
 }
 
-/// All lose their stores. Validator 2 has one base left, and validator 3 none.
+/// Checks recovery when all validators lose their stores, validator 2 has one snapshot left and validator 3
+/// has none.
 #[test]
 fn damaged_stores_and_bases_are_mended() {
     let mut devnet = Devnet::pruned();
@@ -190,7 +192,8 @@ fn damaged_stores_and_bases_are_mended() {
     devnet.pay();
 }
 
-/// Opening does not look at the place of an old block.
+/// Checks that a running node repairs damage that only the scrub can find, because opening does not read old
+/// blocks.
 #[test]
 fn damage_that_the_scrub_finds_is_mended_by_the_same_process() {
     let mut devnet = Devnet::pruned();
@@ -205,9 +208,10 @@ fn damage_that_the_scrub_finds_is_mended_by_the_same_process() {
     devnet.pay();
 }
 
-/// Has sled merge two nodes, and takes from its log the record that the merge is done.
+/// Makes sled merge two tree nodes, and removes the record that completes the merge from its log.
 fn leave_a_merge_unfinished(sled: &Path) {
-    /// Behind its checksum: a link of one byte, then segment, node and that byte.
+    /// The start of that record after its checksum: a link of one byte. The segment, the node and that byte
+    /// follow.
     const LINK: [u8; 2] = [10, 1];
     const MERGE_IS_DONE: u8 = 3;
     const NODE_IS_MERGED: u8 = 4;

@@ -1,14 +1,15 @@
-//! `quorate bench` on real nodes, and what many transactions at once show of them.
+//! Tests `quorate bench` on real nodes, and their behaviour under load.
 
 use crate::devnet::Devnet;
 use crate::program::{fail, succeed};
 use serde_json::Value;
 use std::fs;
 
-/// Due each second: enough for blocks of more transactions than are sent with their proposal.
+/// Transactions per second. It is high enough that blocks have more transactions than a proposal carries in
+/// full.
 const RATE: &str = "600";
 
-/// What a node's metrics say of one name with its labels.
+/// Returns the value of a node's metric, given its name and labels.
 fn metric(base: &str, name: &str) -> u64 {
     let mut answer = ureq::get(&format!("{base}/metrics")).call().unwrap();
     let text = answer.body_mut().read_to_string().unwrap();
@@ -16,7 +17,8 @@ fn metric(base: &str, name: &str) -> u64 {
     value.unwrap_or(0)
 }
 
-/// Each transaction is committed or refused, the report says so, and blocks were filled from the pools.
+/// Checks that the report accounts for each transaction as committed or rejected, and that backups rebuilt
+/// blocks from their mempools.
 #[test]
 fn a_load_is_accounted_for_and_proposals_name_its_transactions() {
     let mut devnet = Devnet::start(4);
@@ -32,7 +34,7 @@ fn a_load_is_accounted_for_and_proposals_name_its_transactions() {
         assert_eq!(number("lost"), 0, "{said}");
         assert_eq!(number("committed") + number("rejected"), number("submitted"), "{said}");
         assert!(number("committed") > 0 && said["p50_ms"].as_f64() <= said["p99_ms"].as_f64(), "{said}");
-        // Clients that mean harm are heard, and cost the others nothing but time.
+        // The hostile clients' requests are processed and rejected, and only cost the other clients time.
         assert!(said["hostile"]["refused"].as_u64() > Some(0), "{said}");
         let page = fs::read_to_string(report).unwrap();
         assert!(page.contains("<svg") && !page.contains("http"), "it needs nothing else");

@@ -10,7 +10,7 @@ use std::process::{Child, Command, Stdio};
 use std::time::Instant;
 use tokio::runtime::Runtime;
 
-/// What a browser looks like to a page.
+/// The window size and display settings that the browser presents to a page.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Look {
     pub(crate) name: &'static str,
@@ -23,10 +23,10 @@ pub(crate) const DARK: Look = Look { name: "dark", width: 1280, dark: true };
 pub(crate) const PHONE: Look = Look { name: "phone", width: 390, dark: false };
 const HEIGHT: u32 = 1_000;
 
-/// A browser with one window; it ends when this is dropped.
+/// A browser with one window, which is closed on drop.
 pub(crate) struct Browser {
     driver: Child,
-    /// Where WebDriver's own commands and Chromium's are sent.
+    /// The URL of the WebDriver session, which takes WebDriver and Chromium commands.
     session: String,
     client: Client,
     runtime: Runtime,
@@ -71,7 +71,7 @@ impl Browser {
         answer.into_body().read_json::<Value>().unwrap()["value"].take()
     }
 
-    /// A command of Chromium's own protocol.
+    /// Sends a command of the Chrome DevTools Protocol.
     fn chromium(&self, name: &str, parameters: &Value) {
         self.command("goog/cdp/execute", &json!({ "cmd": name, "params": parameters }));
     }
@@ -103,7 +103,7 @@ impl Browser {
             .unwrap_or_else(|error| panic!("{css}: {error}"))
     }
 
-    /// What people read in the first element that fits; `None`: there is none.
+    /// Returns the visible text of the first element that matches a CSS selector, if there is one.
     pub(crate) fn text(&self, css: &str) -> Option<String> {
         self.runtime.block_on(async {
             // A live page may have renewed the element by now.
@@ -131,7 +131,7 @@ impl Browser {
         self.runtime.block_on(self.find(css).send_keys(text)).unwrap();
     }
 
-    /// Clicks on a link to a file of this name; gives its path once it is there.
+    /// Clicks a download link, waits for the file `name`, and returns its path.
     pub(crate) fn download(&self, css: &str, name: &str) -> String {
         self.chromium(
             "Browser.setDownloadBehavior",
@@ -143,7 +143,7 @@ impl Browser {
         file.display().to_string()
     }
 
-    /// Runs a script in the page; gives what it returns.
+    /// Runs a script in the page, and returns its result.
     pub(crate) fn run(&self, script: &str) -> Value {
         self.runtime.block_on(self.client.execute(script, Vec::new())).unwrap()
     }
@@ -153,7 +153,8 @@ impl Browser {
         self.runtime.block_on(self.client.execute_async(script, Vec::new())).unwrap()
     }
 
-    /// What the browser has complained of since the last call: errors of scripts, refusals by the page's policy.
+    /// Returns the browser's errors since the last call, such as script errors and content security policy
+    /// violations.
     pub(crate) fn complaints(&self) -> Vec<String> {
         let log = self.command("se/log", &json!({ "type": "browser" }));
         let all = log.as_array().unwrap().iter();
@@ -162,7 +163,7 @@ impl Browser {
             .collect()
     }
 
-    /// Keeps a picture of the window, if `QUORATE_SCREENSHOTS` names a folder.
+    /// Saves a screenshot, if `QUORATE_SCREENSHOTS` names a directory.
     pub(crate) fn keep_screenshot(&self, name: &str) {
         let Some(folder) = std::env::var_os("QUORATE_SCREENSHOTS").map(PathBuf::from) else { return };
         fs::create_dir_all(&folder).unwrap();

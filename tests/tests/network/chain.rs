@@ -1,4 +1,4 @@
-//! What several nodes say of one chain.
+//! Queries several nodes of one chain, and compares and verifies their responses.
 
 use crate::program::wait_until;
 use crate::proof::{Answer, Verifier};
@@ -12,12 +12,12 @@ use quorate_types::{AccountId, Height, Transaction};
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
 
-/// How long an answer may take: more than a node waits for a commit.
+/// Time limit for a response. It is longer than a node waits for a commit.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long a transfer may take to be committed, all attempts together.
 const COMMIT_DEADLINE: Duration = Duration::from_secs(60);
 
-/// The genesis document, and the nodes.
+/// A chain's genesis document and a client for each of its nodes.
 pub(crate) struct Chain {
     pub(crate) genesis: Genesis,
     pub(crate) nodes: Vec<Client>,
@@ -52,7 +52,7 @@ impl Chain {
         }
     }
 
-    /// The tip that all nodes have come to.
+    /// Waits until all nodes have the same tip, and returns a status with that tip.
     pub(crate) fn wait_for_agreement(&self) -> Status {
         let mut tips = Vec::new();
         wait_until("all nodes are at the same height", || {
@@ -67,7 +67,8 @@ impl Chain {
         tips.swap_remove(0)
     }
 
-    /// Checks every block of every node offline, and that all nodes have the same; gives the first node's.
+    /// Verifies every block of every node offline and checks that all nodes agree. Returns the first node's
+    /// blocks.
     pub(crate) fn check_all_blocks(&self) -> Vec<Answer> {
         let tip = self.wait_for_agreement();
         let mut chains = self.nodes.iter().map(|node| {
@@ -94,7 +95,7 @@ impl Chain {
         first
     }
 
-    /// Hands a transfer to a node and waits until it is committed; asked again when the node can't say.
+    /// Submits a transfer to a node and waits for its commit, resubmitting while the outcome is unknown.
     pub(crate) fn transfer(
         &self,
         node: usize,
@@ -129,7 +130,7 @@ impl Chain {
         demo.map(|account| account.balance.0).sum()
     }
 
-    /// What the accounts of one node hold together, all at one height.
+    /// Returns the sum of the accounts' balances on one node, all read at the same height.
     pub(crate) fn sum_of_balances(&self, node: usize, accounts: &[AccountId]) -> u128 {
         let mut sum = 0;
         wait_until("all accounts were read at one height", || {
@@ -143,7 +144,7 @@ impl Chain {
     }
 }
 
-/// A block as the node answers it, nothing left out.
+/// Returns a node's complete JSON response for the block at `height`.
 pub(crate) fn block(node: &Client, height: u64) -> Value {
     node.call("block", &json!({ "height": height })).unwrap()
 }

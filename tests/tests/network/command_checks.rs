@@ -17,11 +17,11 @@ use std::process::{Child, Command};
 
 /// Parameters under which a spent quota never refills, so that no account might be able to submit the next change.
 const NO_REFILL: &str = r#"{"account_work_per_second": 0}"#;
-/// The error about [`NO_REFILL`].
+/// The error message expected for [`NO_REFILL`].
 const NO_REFILL_ERROR: &str = "invalid chain parameter account_work_per_second = 0";
 /// Parameters whose longest time-out may be too short for a real network.
 const SHORT_TIMEOUT: &str = r#"{"timeout_max_ms": 20000}"#;
-/// The error about [`SHORT_TIMEOUT`].
+/// The error message expected for [`SHORT_TIMEOUT`].
 const SHORT_TIMEOUT_ERROR: &str = "invalid chain parameter timeout_max_ms = 20000";
 
 /// Splits a command line into arguments. `@NAME` stands for a file beside the devnet, whose own directory is `@net`.
@@ -123,7 +123,8 @@ fn check_approvals(devnet: &Devnet) {
     }
 }
 
-/// The validator has a public address, because a chain on loopback addresses may have any time-outs.
+/// Checks the creation of a first genesis document. The validator has a public address, because a chain on
+/// loopback addresses may have any timeouts.
 fn check_first_genesis(devnet: &Devnet) {
     succeed(&command_line(devnet, "keys new --home @bank --name bank --address bank.example:26601"));
     let merge = "genesis merge @bank/card.json --parameters @parameters.json --out @bank/genesis.json";

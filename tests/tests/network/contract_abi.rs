@@ -77,7 +77,7 @@ impl Session {
     }
 }
 
-/// The checks share one devnet, because starting it takes longer than they do.
+/// Runs all checks of contract calls and proofs on one devnet, because starting it takes longer than they do.
 #[test]
 fn contracts_are_called_and_proven_with_an_abi_and_a_layout() {
     let session = Session::start();

@@ -105,7 +105,8 @@ fn commit_all(chain: &Chain, transactions: &[Transaction]) -> u64 {
     transactions.iter().map(|transaction| gas_used(&chain.commit(1, transaction))).sum()
 }
 
-/// One account fills `blocks` blocks with each burner and calls it on every node without a pause, while four others pay.
+/// Checks that payments continue under expensive calls. One account fills `blocks` blocks with each
+/// gas-burning contract and calls it on every node without a pause, while four others pay.
 fn withstand(burners: &[Burner], blocks: usize) {
     let devnet = Devnet::start_with(program(), 4, "--ethereum-port PORT");
     let (chain, mut sender) = (devnet.chain(), EthereumWallet::funded(&devnet, 0));
@@ -159,7 +160,8 @@ fn payments_commit_in_the_same_view_under_every_kind_of_expensive_block() {
     withstand(&Burner::all(), 4);
 }
 
-/// Three calls reserve a block, so the others wait through many blocks that are nearly empty in bytes (R38).
+/// Checks that calls with high gas limits cause no view change. Three such calls reserve a whole block, so
+/// the others wait through many blocks that are nearly empty in bytes (R38).
 #[test]
 fn generous_gas_limits_are_served_in_turn_and_cause_no_view_change() {
     let devnet = Devnet::start(4);
@@ -176,7 +178,8 @@ fn generous_gas_limits_are_served_in_turn_and_cause_no_view_change() {
     assert!(metric(&chain, 1, "quorate_contract_steps_total{outcome=\"Succeeded\"}") >= calls.len() as f64);
 }
 
-/// The writer's calls use up the write allowance as soon as it covers one of them, which is long before it covers the other call.
+/// Checks that small calls cannot starve a large one. They could use up the write allowance as soon as it
+/// covers one of them, long before it covers the large call.
 #[test]
 fn a_stream_of_logs_does_not_starve_a_call_with_a_high_gas_limit() {
     let devnet = Devnet::start(1);

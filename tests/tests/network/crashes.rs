@@ -1,4 +1,4 @@
-//! `kill -9`: of the primary, of all, of the only one.
+//! Tests recovery after `kill -9` of the primary, of all validators, and of a single-validator network.
 
 use crate::chain::block;
 use crate::devnet::Devnet;
@@ -9,9 +9,10 @@ use quorate_types::ValidatorIndex;
 use rustix::process::Signal;
 use std::time::Instant;
 
-/// Primaries that are killed one after the other. The times are printed, not asserted: the machine may be busy.
+/// Number of primaries that are killed in turn. The fail-over times are printed but not asserted, because the
+/// machine may be busy.
 const ROUNDS: usize = 2;
-/// Commits in each view.
+/// Number of commits in each view.
 const COMMITS: usize = 12;
 
 #[test]
@@ -58,7 +59,7 @@ fn a_killed_primary_is_replaced_and_catches_up() {
     let height = chain.transfer(killed, &mut wallets[0], receiver, 1).height;
     devnet.signal(stopped, Signal::CONT);
     chain.check_all_blocks();
-    // Its own certificate: the one that was stopped makes another afterwards, with a late vote.
+    // Read its own certificate, because the stopped validator later assembles another with a late vote.
     let block: Answer = serde_json::from_value(block(&chain.nodes[killed], height.0)).unwrap();
     let voter = ValidatorIndex(u16::try_from(killed).unwrap());
     assert!(block.signers().contains(&voter), "{:?}", block.commit);
@@ -72,7 +73,8 @@ fn a_killed_primary_is_replaced_and_catches_up() {
     assert!(refused.contains("no devnet is running"), "{refused}");
 }
 
-/// S1, S4: when it goes on, its votes of the old view are of no use to anybody, and it signs nothing twice.
+/// Checks that a paused primary is replaced, and that after resuming it signs nothing twice and its old votes
+/// have no effect (S1, S4).
 #[test]
 fn a_paused_primary_is_replaced_and_goes_on() {
     let mut devnet = Devnet::start(4);

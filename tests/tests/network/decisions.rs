@@ -1,4 +1,5 @@
-//! What the members decide together: each approves with its own key, and anybody applies what a quorum has approved.
+//! Tests governance proposals: each member approves with its own key, and anybody can apply a proposal that a
+//! quorum has approved.
 
 use crate::devnet::Devnet;
 use crate::program::{run, succeed, text, wait_until};
@@ -7,7 +8,8 @@ use quorate_types::AccountId;
 use serde_json::{Value, json};
 use std::fs;
 
-/// A member approves something, given by an option or another member's file; gives its own file.
+/// Has a member approve a proposal, given by options or by another member's file. Returns the path of its
+/// approval file.
 fn approve(devnet: &Devnet, member: usize, what: &[&str]) -> String {
     let file = devnet.beside(&format!("{member}.yes")).to_str().unwrap().to_owned();
     let (home, rpc) = (devnet.home(member), &devnet.manifest().validators[member].rpc);
@@ -17,7 +19,7 @@ fn approve(devnet: &Devnet, member: usize, what: &[&str]) -> String {
     file
 }
 
-/// All that a command says that fails.
+/// Runs a command that must fail, and returns all its output.
 fn refused(arguments: &[String]) -> String {
     let output = run(arguments);
     assert!(!output.status.success());
@@ -52,20 +54,20 @@ fn a_quorum_of_the_members_sets_parameters_and_names_an_admin() {
     for word in ["window: 8 becomes 4", "validator-0, validator-2", "1 more of validator-1, validator-3"] {
         assert!(said.contains(word), "{word:?} is not in: {said}");
     }
-    // Looking is no failure.
+    // Only inspecting an incomplete set of approvals is not an error.
     let looked = succeed(&["validator", "apply", "--rpc", &rpc, &files[0]]);
     assert!(looked.contains("2 more must approve"), "{looked}");
     files.push(approve(&devnet, 3, &[&files[0]]));
     succeed(&apply(&files));
     let parameters = call(&node, "consensus_params");
     assert_eq!((&parameters["max_idle_ms"], &parameters["window"]), (&json!(500), &json!(4)));
-    // Running nodes go by them at once: there are empty blocks now.
+    // Running nodes apply the new parameters at once, so there are empty blocks now.
     let height = node.status().unwrap().height;
     wait_until("blocks without transactions", || node.status().unwrap().height.0 > height.0 + 2);
     let said = refused(&apply(&files));
     assert!(said.contains("too old"), "what was decided is not decided again: {said}");
 
-    // Others must not slip in what nobody has approved.
+    // A change without approvals must be rejected.
     let member: AccountId = devnet.wallets()[1].address();
     let admin = ["--admin", &member.to_string()];
     let files: Vec<_> = (0..3).map(|member| approve(&devnet, member, &admin)).collect();

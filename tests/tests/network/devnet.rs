@@ -1,4 +1,4 @@
-//! A devnet in a temporary folder.
+//! A devnet in a temporary directory.
 
 use crate::chain::{Chain, client};
 use crate::program::{command_of, is_alive, program, send, show_log, signal_node, wait_for, wait_until};
@@ -18,13 +18,13 @@ use std::time::{Duration, Instant};
 /// The ports that devnets use. The scripts in `tests/` use ports from 20,000, and the system assigns those from 32,768.
 /// `QUORATE_PORTS=FIRST-LAST` selects other ones.
 const PORTS: std::ops::Range<u16> = 12_000..20_000;
-/// Ports that belong to one devnet, its observers included.
+/// Number of ports that belong to one devnet, including its observers.
 const PORTS_EACH: u16 = 20;
 
 /// Allows one devnet at a time in this process.
 static TURN: Mutex<()> = Mutex::new(());
 
-/// Of `devnet.json`; another field, or one less, is a change of its form.
+/// The contents of `devnet.json`. Parsing is strict, so an added or removed field fails the tests.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Manifest {
@@ -55,7 +55,7 @@ pub(crate) struct Account {
     pub(crate) key_file: PathBuf,
 }
 
-/// A devnet and its folder; everything ends when it is dropped.
+/// A devnet and its directory. Dropping it stops all its processes and removes its files.
 pub(crate) struct Devnet {
     folder: tempfile::TempDir,
     pub(crate) base_port: u16,
@@ -69,7 +69,7 @@ pub(crate) struct Devnet {
 }
 
 impl Devnet {
-    /// Starts one and waits until every validator votes.
+    /// Starts a devnet and waits until every validator votes.
     pub(crate) fn start(validators: u16) -> Self {
         Self::start_with(program(), validators, "")
     }
@@ -96,7 +96,7 @@ impl Devnet {
         devnet
     }
 
-    /// Starts it on the folder as it is, after it was stopped or killed.
+    /// Restarts the devnet on its existing directory, after it was stopped or killed.
     pub(crate) fn start_again(&mut self) {
         assert!(self.running.is_none());
         let output = File::create(self.output_path()).unwrap();
@@ -116,12 +116,12 @@ impl Devnet {
         self.chain().wait_until_voting();
     }
 
-    /// The devnet's folder, with all links of its path followed.
+    /// Returns the devnet's directory, with all symbolic links resolved.
     pub(crate) fn dir(&self) -> PathBuf {
         self.folder.path().canonicalize().unwrap().join("net")
     }
 
-    /// A place for other files.
+    /// Returns the path of a scratch file next to the devnet's directory.
     pub(crate) fn beside(&self, name: &str) -> PathBuf {
         self.folder.path().canonicalize().unwrap().join(name)
     }
@@ -130,7 +130,7 @@ impl Devnet {
         self.folder.path().join("output")
     }
 
-    /// What the command has printed.
+    /// Returns the output of the `quorate devnet` command so far.
     pub(crate) fn output(&self) -> String {
         fs::read_to_string(self.output_path()).unwrap()
     }
@@ -150,7 +150,7 @@ impl Devnet {
         serde_json::from_str(&fs::read_to_string(self.dir().join("devnet.json")).unwrap()).unwrap()
     }
 
-    /// The validators as a client sees them.
+    /// Returns the genesis document and a client for each validator.
     pub(crate) fn chain(&self) -> Chain {
         let ports = (0..self.validators).map(|index| self.base_port + 2 * index);
         let genesis = Genesis::load(&self.dir().join("genesis.json")).unwrap();
@@ -177,8 +177,8 @@ impl Devnet {
         wait_until("the validator is dead", || !is_alive(pid));
     }
 
-    /// Kills all validators at once, and then the devnet's own process: were that first, they would stop by
-    /// themselves.
+    /// Kills all validators at once, and then the devnet's own process. In the opposite order, they would
+    /// shut down cleanly.
     pub(crate) fn kill_all(&mut self) {
         let seats = self.manifest().validators;
         for seat in &seats {
@@ -193,7 +193,7 @@ impl Devnet {
         }
     }
 
-    /// Stops it as Ctrl-C does.
+    /// Stops the devnet as Ctrl-C does.
     pub(crate) fn stop(&mut self) {
         let Some(mut child) = self.running.take() else { return };
         send(child.id(), Signal::TERM);

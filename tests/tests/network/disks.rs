@@ -1,5 +1,5 @@
-//! Disks that are full: a node waits for space, and goes on by itself in the same process. And what else a system may refuse:
-//! whatever that is, nothing is damaged.
+//! Tests full disks, on which a node waits for space and continues in the same process. Also tests other
+//! failures of the operating system, none of which may damage data.
 
 use crate::chain::Chain;
 use crate::devnet::Devnet;
@@ -12,12 +12,12 @@ use std::os::unix::fs::{PermissionsExt, chown, symlink};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
-/// The journals' first segments take half of it.
+/// Size of the small file system. The journals' first segments take half of it.
 const DISK_BYTES: u64 = 140 * 1024 * 1024;
-/// The validator whose disk is small.
+/// Index of the validator whose data is on the small file system.
 const SMALL: usize = 3;
 
-/// Four validators, of which the last has its data on a small disk and this much reserved.
+/// Four validators, the last of which has its data on a small file system with a configurable reserve.
 struct Network {
     devnet: Devnet,
     chain: Chain,
@@ -49,7 +49,8 @@ impl Network {
         self.chain.transfer(0, &mut self.wallets[0], receiver, 1);
     }
 
-    /// Fills the disk, and waits until the node says so: the checkpoint after the last block needs some space.
+    /// Fills the disk, and waits until the node reports it. The checkpoint after the last block triggers
+    /// that, because it needs space.
     fn fill(&mut self) {
         self.disk.fill().unwrap();
         self.pay();
@@ -60,7 +61,7 @@ impl Network {
     }
 }
 
-/// With a reserve and without: another program fills the disk faster than anybody looks.
+/// Checks recovery from a disk that another program fills suddenly, both with and without a reserve.
 #[test]
 #[ignore = "needs root, to mount a small file system"]
 fn a_validator_whose_disk_was_full_goes_on_by_itself() {
@@ -84,7 +85,7 @@ fn a_validator_whose_disk_was_full_goes_on_by_itself() {
         net.chain.check_all_blocks();
         let log = fs::read_to_string(net.home.join("node.log")).unwrap();
         assert!(!log.contains("is being rebuilt"), "the store was as good as before");
-        // The process that was started first is still there, and ends as it is told.
+        // The original process is still running, and stops when asked.
         nodes.iter_mut().for_each(Node::stop);
     }
 }
@@ -111,12 +112,12 @@ fn a_node_on_a_full_disk_waits_for_space_and_ends_when_it_is_told() {
     wait_until("it waits again", || waits(2));
     net.disk.make_space().unwrap();
     net.chain.wait_until_voting();
-    // One that stands still ends as well.
+    // A node that is waiting for space can be stopped too.
     net.fill();
     nodes.iter_mut().for_each(Node::stop);
 }
 
-/// The only validator of a chain with some blocks, stopped.
+/// Returns a stopped single-validator devnet with some blocks, and the validator's directory.
 fn lone() -> (Devnet, PathBuf) {
     let mut devnet = Devnet::start(1);
     let (chain, mut wallets) = (devnet.chain(), devnet.wallets());
@@ -127,7 +128,8 @@ fn lone() -> (Devnet, PathBuf) {
     (devnet, home)
 }
 
-/// Starts a node by a command that stands before its own; gives its end, or `None` once it serves.
+/// Starts a node through the wrapper command `before`. Returns its output if it exits, or `None` once it
+/// serves requests.
 fn try_start(devnet: &Devnet, home: &Path, before: &[&str]) -> Option<String> {
     let log = home.join("refused.log");
     let mut command = Command::new(before[0]);
@@ -164,7 +166,7 @@ fn a_node_that_may_open_too_few_files_says_so_and_damages_nothing() {
     assert_eq!(try_start(&devnet, &home, &["env"]), None);
 }
 
-/// A tool that ran as another user leaves files that the node can't use.
+/// Checks that a node does not treat files as damaged that it cannot use because a tool ran as another user.
 #[test]
 #[ignore = "needs root, to run the node as another user"]
 fn a_store_of_another_user_is_not_taken_for_damaged() {

@@ -1,4 +1,4 @@
-//! A subscriber hears of everything once, whatever falls over meanwhile.
+//! Tests that a subscriber receives every event exactly once, even if its node is killed.
 
 use crate::devnet::Devnet;
 use crate::program::{command, succeed, wait_until};
@@ -10,16 +10,17 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-/// Transactions of the run; `QUORATE_EVENTS` asks for more.
+/// Default number of transactions. `QUORATE_EVENTS` overrides it.
 const EVENTS: u64 = 4_000;
-/// Due each second.
+/// Transactions per second.
 const RATE: u64 = 1_000;
-/// The node that is followed, and killed.
+/// Index of the node that the subscriber follows and the test kills.
 const FOLLOWED: usize = 1;
-/// Notices after which the subscriber begins anew, from its last cursor.
+/// Number of events after which the subscriber reconnects from its last cursor.
 const ANEW_EVERY: usize = 700;
 
-/// Follows one node until it is at this height, and gives what it heard.
+/// Subscribes to one node until the run has ended and its last event has arrived. Returns the received
+/// events.
 fn follow(url: &str, end: &AtomicBool, last: impl Fn() -> Cursor) -> Vec<(Cursor, TransactionId)> {
     let client = quorate_rpc_client::Client::new(url).unwrap();
     let mut heard: Vec<(Cursor, TransactionId)> = Vec::new();
@@ -56,7 +57,7 @@ fn a_subscriber_hears_everything_once_while_its_node_is_killed_again_and_again()
         let last = move || {
             let tip = other.block(None).unwrap();
             let count = tip.block.header.transaction_count;
-            // The last block may be a heartbeat: then the test is to be changed.
+            // If the last block is ever an empty heartbeat block, this test must be changed.
             Cursor { height: tip.block.header.height, index: Some(count - 1) }
         };
         std::thread::spawn(move || follow(&url, &end, last))
@@ -68,13 +69,13 @@ fn a_subscriber_hears_everything_once_while_its_node_is_killed_again_and_again()
             std::thread::sleep(Duration::from_millis(300));
             succeed(&["devnet", "--dir", devnet.dir().to_str().unwrap(), "--restart", &FOLLOWED.to_string()]);
             kills += 1;
-            // Never two at the same moment of what the node does.
+            // Vary the interval, so that kills hit different phases of the node's work.
             again = Instant::now() + Duration::from_millis(1_500 + 777 * (kills % 5));
         }
         std::thread::sleep(Duration::from_millis(20));
     }
     assert!(kills > 0);
-    // Nothing comes any more, and everybody has everything; the last notice tells the follower to end.
+    // The load has ended and all nodes are level. One more event tells the subscriber to stop.
     let mut wallet = devnet.wallets().remove(1);
     wait_until("the chain is at rest", || {
         other.status().is_ok_and(|status| status.mempool_transactions == 0)

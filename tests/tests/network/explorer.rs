@@ -1,4 +1,4 @@
-//! The explorer as people see it: a real browser on a real network. `tests/run browser` brings what that needs.
+//! Tests the explorer with a real browser on a real network. `tests/run browser` provides the prerequisites.
 
 mod contract_proofs;
 mod disclosures;
@@ -22,7 +22,7 @@ use std::time::Instant;
 
 const NAUGHTY: &[u8] = b"<script>document.title='taken'</script>";
 
-/// A network, a browser, and what there is to be seen.
+/// A devnet with test data, and a browser that shows its explorer.
 struct Scene {
     browser: Browser,
     devnet: Devnet,
@@ -56,7 +56,7 @@ impl Scene {
         self.commit(vec![Instruction::Transfer { to, asset: AssetId::NATIVE, amount: Amount(5), memo }])
     }
 
-    /// One of each page that there is.
+    /// Returns the name and path of one example of each kind of explorer page.
     fn pages(&mut self) -> Vec<(&'static str, String)> {
         let (alice, symbol) = (self.wallets[0].address(), Text::new("EUR").unwrap());
         let asset = asset_id(alice, &symbol);
@@ -100,7 +100,8 @@ impl Scene {
         ]
     }
 
-    /// No complaint of the browser, no serious finding of axe, nothing that sticks out of the window.
+    /// Checks that the current page has no browser errors, no serious accessibility findings and no content
+    /// that overflows the window.
     fn check(&self, name: &str, look: Look) {
         let complaints = self.browser.complaints();
         let expected = |text: &String| name == "not-found" && text.contains("404");
@@ -114,7 +115,7 @@ impl Scene {
     }
 }
 
-/// Serious findings of axe-core, each with where it is.
+/// Runs the accessibility checker axe-core, and returns its serious findings with their locations.
 fn axe(browser: &Browser) -> Vec<String> {
     let path = std::env::var_os("QUORATE_AXE").unwrap_or_else(|| panic!("QUORATE_AXE must name axe.min.js"));
     // Scripts that the driver runs are not bound by the page's policy.
@@ -195,7 +196,7 @@ fn pages_are_live_and_can_be_read_without_scripts() {
     scene.browser.wait_for_text("#now .figure", "0");
     let first = scene.transfer(NAUGHTY);
     let shown = first.id().to_string();
-    // Nothing is loaded again.
+    // The page updates without a reload.
     scene.browser.wait_for_text("#transactions", &shown[..8]);
     scene.browser.wait_for_text("#blocks time + .age", "ago");
     for _ in 0..30 {
@@ -244,7 +245,7 @@ fn the_overview_says_who_is_missing_and_recovers_by_itself() {
     scene.devnet.signal(3, Signal::CONT);
     scene.browser.wait_for_text("#health", "Healthy");
     println!("both back: said after {:.1} s", since.elapsed().as_secs_f64());
-    // The node that serves the page goes and comes.
+    // The node that serves the page stops and restarts.
     scene.devnet.stop();
     wait_for("the page says that its node is gone", || scene.browser.text("[role=status]"));
     scene.devnet.start_again();
@@ -280,7 +281,7 @@ fn a_visitor_verifies_in_the_browser_and_from_a_file_of_their_own() {
     scene.browser.keep_screenshot("verified");
     assert!(scene.browser.complaints().is_empty());
 
-    // The same from the visitor's own disk, by files.
+    // Verify the same proof from files on the visitor's own disk.
     let fetch = |path: &str, name: &str| {
         let mut body = ureq::get(format!("{}{path}", scene.root)).call().unwrap().into_body();
         let file = scene.devnet.beside(name);

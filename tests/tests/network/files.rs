@@ -1,4 +1,4 @@
-//! Shared folders on a real network, by the relay as a library. `tests/files/` has the ways in.
+//! Tests shared folders on a real network, using the relay as a library. `tests/files/` tests its front ends.
 
 use crate::devnet::Devnet;
 use crate::program::{assert_says, fail, succeed, wait_until};
@@ -87,8 +87,8 @@ fn noise(seed: u64, length: usize) -> Vec<u8> {
     bytes
 }
 
-/// Stands before a node, and answers JSON-RPC as `answer` does, which is given a request and a way to ask the node. It has
-/// no events.
+/// Starts a JSON-RPC proxy in front of a node. `answer` receives each request and a function that forwards
+/// it. The proxy serves no event streams.
 fn proxy(
     port: u16,
     node: &str,
@@ -127,7 +127,7 @@ fn a_flipped_bit_in_a_proof_or_a_chunk_never_reaches_a_reader() {
     let writer = shared.relay(&[0]);
     put(&writer, writer.make_directory(ROOT, &name("d"), 0o755).unwrap().number, "f", &bytes).unwrap();
     devnet.chain().wait_for_agreement();
-    // Answers until the one that is changed, and by which random number.
+    // The number of responses before the one that is altered, and the random number that alters it.
     let armed = Arc::new(Mutex::new((u64::MAX, 0u64)));
     let flip = Arc::clone(&armed);
     let url = [proxy(devnet.spare_port(0), &shared.urls[0], move |request, ask| {

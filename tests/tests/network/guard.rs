@@ -1,4 +1,4 @@
-//! The double-sign guard on real disks (R47), and a primary that dies while nothing happens.
+//! Tests double-sign protection on real disks (R47), and the failure of an idle network's primary.
 
 use crate::devnet::Devnet;
 use crate::program::{succeed, wait_until};
@@ -20,10 +20,12 @@ fn copy_folder(from: &Path, to: &Path) {
     }
 }
 
-/// Blocks of which a validator that votes signs one: three others are enough for each.
+/// Number of blocks within which a voting validator must appear in a certificate. The other three suffice for
+/// any one block.
 const SIGNED_WITHIN: usize = 100;
 
-/// A validator whose disk is an older copy finds that out from the others, follows, and never votes again.
+/// Checks that a validator restored from an old disk learns that from its peers, follows the chain, and never
+/// votes with that key again.
 #[test]
 fn an_old_disk_is_noticed_and_its_key_votes_no_more() {
     const OLD: usize = 3;
@@ -57,7 +59,7 @@ fn an_old_disk_is_noticed_and_its_key_votes_no_more() {
         });
         let status = chain.nodes[OLD].status().unwrap();
         assert!(!status.voting && status.validator.is_none(), "start {start}: {status:?}");
-        // While it catches up its health says that first.
+        // While it catches up, its health report shows that first.
         wait_until("its health says so", || {
             chain.nodes[OLD].health().is_ok_and(|health| health.status == HealthStatus::RecordLost)
         });
@@ -71,7 +73,8 @@ fn an_old_disk_is_noticed_and_its_key_votes_no_more() {
     devnet.stop();
 }
 
-/// Nobody waits for anything, so only its silence shows that the primary is gone.
+/// Checks that a dead primary is replaced even if no transaction is pending, so that only its silence reveals
+/// the failure.
 #[test]
 fn a_dead_primary_of_an_idle_network_is_replaced() {
     let mut devnet = Devnet::start(4);

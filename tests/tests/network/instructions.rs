@@ -1,4 +1,4 @@
-//! Assets, exchanges, several signers, on a network of one validator, by the commands that people use.
+//! Tests assets, exchanges and multi-party signing through the command line, on a network of one validator.
 
 use crate::devnet::Devnet;
 use crate::program::{fail, succeed};
@@ -25,7 +25,7 @@ impl Town {
         Self { devnet, rpc, keys, addresses }
     }
 
-    /// Sends and waits; what the command says of the receipt.
+    /// Sends a transaction with `quorate tx`, waits for its commit, and returns the printed receipt.
     fn tx(&self, signer: usize, arguments: &[&str]) -> Value {
         let tail = ["--key", &self.keys[signer], "--rpc", &self.rpc, "--wait", "--json"];
         let done: Value = serde_json::from_str(&succeed(&[&["tx"], arguments, &tail[..]].concat())).unwrap();
@@ -38,7 +38,7 @@ impl Town {
         serde_json::from_str(&succeed(&asked)).unwrap()
     }
 
-    /// What an account holds, native first.
+    /// Returns an account's balances, starting with the native asset.
     fn held(&self, who: usize) -> Vec<String> {
         let account = self.account(who);
         let balances = account["balances"].as_array().unwrap();
@@ -66,12 +66,12 @@ fn an_asset_is_exchanged_by_two_who_both_sign() {
     let file = town.devnet.beside("steps.json");
     fs::write(&file, steps("7").to_string()).unwrap();
     let file = text(&file);
-    // One who has not signed gives nothing.
+    // An account that has not signed cannot be debited.
     let alone = ["tx", "steps", &file, "--key", &town.keys[0], "--rpc", &town.rpc, "--wait"];
     assert!(fail(&alone).contains("unauthorised"));
     town.tx(0, &["steps", &file, "--account", &town.addresses[0], "--key", &town.keys[1]]);
     assert_eq!([town.held(0), town.held(1)], [["1000007", "600"], ["999993", "400"]]);
-    // What the second can't give, the first doesn't either.
+    // If the second step fails, the first is undone too.
     fs::write(&file, steps("9999999").to_string()).unwrap();
     let both = [&alone[..5], &["--key", &town.keys[1], "--rpc", &town.rpc, "--wait"]].concat();
     assert!(fail(&both).contains("insufficient_balance"));

@@ -1,11 +1,11 @@
-//! What waits in a pool is there after a restart.
+//! Tests that pending transactions in the mempool survive a restart.
 
 use crate::devnet::Devnet;
 use crate::nodes::Node;
 use crate::program::{wait_for, wait_until};
 use std::fs;
 
-/// One of four alone commits nothing, so what it is given waits.
+/// Runs only one of four validators, so that its transactions stay pending until the restart.
 #[test]
 fn what_waits_when_a_node_is_stopped_is_committed_after_its_next_start() {
     let mut devnet = Devnet::start(4);

@@ -1,4 +1,5 @@
-//! Ends of a chain that a fire seldom hits, made with well-known keys: the last blocks are only prepared, and change a seat.
+//! Tests rare cases of disaster recovery, constructed with well-known keys: the old chain's last blocks are
+//! only prepared, and change the validator set.
 //!
 //! The old chain is a successor itself, with `QUORATE_ACCOUNTS` accounts.
 
@@ -63,7 +64,8 @@ fn old_chain(home: &Path, accounts: impl Iterator<Item = AccountId>) -> GenesisS
     genesis.inherit(inheritance).unwrap()
 }
 
-/// `ahead` commits a payment, and then that 4 replaces 1. The seals of 0, 1 and 4 know both blocks as prepared at most.
+/// Builds the old chain's end. The node `ahead` commits a payment, and then the replacement of validator 1
+/// by 4. The final statements of validators 0, 1 and 4 know both blocks as prepared at most.
 fn seal_too_late(folder: &Path, state: &GenesisState, payer: &mut Wallet) {
     let (chain, mut ledger) = (state.chain, Ledger::open(&folder.join("ahead/data"), state).unwrap().ledger);
     let tip = ledger.tip().clone();
@@ -102,7 +104,7 @@ fn seal_too_late(folder: &Path, state: &GenesisState, payer: &mut Wallet) {
 
 #[test]
 fn r49_a_change_that_only_the_dead_saw_needs_seals_of_the_next_set() {
-    // For its folder and ports.
+    // The devnet only provides a directory and ports.
     let mut devnet = Devnet::start(1);
     devnet.stop();
     let (folder, rpc, p2p) = (devnet.beside(""), devnet.spare_port(0), devnet.spare_port(1));
@@ -125,7 +127,8 @@ fn r49_a_change_that_only_the_dead_saw_needs_seals_of_the_next_set() {
     let make = "genesis succeed new/card.json --old old --out new/genesis.json 0.seal 1.seal";
     run(make, false, "1 of the 4 validators of epoch 1 provided one");
     run(&format!("{make} 4.seal"), true, &format!("{accounts}, holding"));
-    // Whoever has the certificates comes to the same document, and needs no seals of the epoch that they end.
+    // A member with the certificates derives the same document, without final statements from the epoch that
+    // they end.
     run("genesis check new/genesis.json 0.seal 4.seal ahead --old old", true, "validator-0, validator-4");
 
     let config = format!("rpc_listen = \"127.0.0.1:{rpc}\"\np2p_listen = \"127.0.0.1:{p2p}\"\n");

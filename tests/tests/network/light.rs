@@ -1,4 +1,5 @@
-//! A seat changes on a real network, and then somebody signs with the keys of the epoch that has ended.
+//! Tests light clients against a long-range attack: the validator set changes on a real network, and an
+//! attacker then signs with the old epoch's keys.
 
 use crate::devnet::Devnet;
 use crate::program::{assert_says, command, fail, succeed};
@@ -15,20 +16,20 @@ use quorate_types::validator::{SeatChange, Validator};
 use quorate_types::{ChainId, Height, TransactionBody, ValidatorIndex};
 use serde_json::{Value, json};
 
-/// Paths of files, and the pin of epoch 1.
+/// The paths of genuine and forged proof files, and the trusted checkpoint of epoch 1.
 pub(crate) struct Theft {
     pub(crate) genesis: String,
-    /// A true proof of epoch 0.
+    /// Path of a genuine proof from epoch 0.
     pub(crate) old: String,
-    /// A true proof of epoch 1.
+    /// Path of a genuine proof from epoch 1.
     pub(crate) new: String,
-    /// A block 1,000 by keys of epoch 0.
+    /// Path of a proof of a block at height 1,000, forged with the keys of epoch 0.
     pub(crate) forged: String,
     pub(crate) pin: String,
 }
 
 impl Theft {
-    /// Takes the seat of validator 1 of a new devnet of four.
+    /// Removes validator 1 from a new devnet of four, and writes the proofs.
     pub(crate) fn on(devnet: &Devnet) -> Self {
         let (chain, mut wallet) = (devnet.chain(), devnet.wallets().remove(0));
         let (node, set, id) = (&chain.nodes[0], chain.genesis.validator_set(), chain.genesis.chain_id());

@@ -1,4 +1,4 @@
-//! Clients that send until the nodes are killed, and what must be there afterwards.
+//! Clients that send transfers until the nodes are killed, and the checks that none was lost.
 
 use crate::chain::Chain;
 use crate::wallet::Wallet;
@@ -13,20 +13,20 @@ use std::time::{Duration, Instant};
 
 use crate::program::wait_until;
 
-/// Accounts that send at the same time.
+/// Number of accounts that send concurrently.
 const SENDERS: usize = 4;
-/// What each of them starts with.
+/// Initial balance of each sending account.
 const FUNDS: u128 = 100_000;
-/// Transfers that are acknowledged before the nodes are killed.
+/// Number of transfers that are acknowledged before the nodes are killed.
 pub(crate) const ACKNOWLEDGED: usize = 60;
 
-/// The senders' accounts.
+/// The accounts that generate the load.
 pub(crate) struct Load {
     senders: Vec<Wallet>,
 }
 
 impl Load {
-    /// New accounts, with funds from the demo accounts.
+    /// Creates the sending accounts, and funds them from the demo accounts.
     pub(crate) fn fund(chain: &Chain, demo: &mut [Wallet]) -> Self {
         let sender = |_| Wallet::new(SecretKey::generate(), chain.genesis.chain_id());
         let senders: Vec<Wallet> = (0..SENDERS).map(sender).collect();
@@ -72,8 +72,8 @@ impl Load {
         latencies
     }
 
-    /// Sends from all accounts, one transfer after the other from each, until so many are acknowledged; then
-    /// `kill` ends the nodes in the middle of it. Gives all that was acknowledged.
+    /// Sends transfers from all accounts, one at a time from each, until enough are acknowledged. Then calls
+    /// `kill` while they continue. Returns all acknowledged transfers.
     pub(crate) fn run(
         &mut self,
         chain: &Chain,
@@ -93,7 +93,7 @@ impl Load {
             let waited = catch_unwind(AssertUnwindSafe(|| {
                 wait_until("enough transfers are acknowledged", || count() >= acknowledged);
             }));
-            // The senders end with the nodes, so that a failure is one too.
+            // The senders stop only when the nodes do, so the nodes are killed after a failure too.
             killing.store(true, Ordering::Release);
             kill();
             waited.unwrap_or_else(|panic| resume_unwind(panic));
@@ -126,7 +126,8 @@ fn send(
     }
 }
 
-/// Every acknowledged transfer is on every node where it was, nothing was made or lost, and it goes on.
+/// Checks that every node has each acknowledged transfer at its original position, that the total balance is
+/// unchanged, and that the chain continues.
 pub(crate) fn check_nothing_lost(
     chain: &Chain,
     acknowledged: &[CommittedView],

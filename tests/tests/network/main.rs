@@ -1,18 +1,19 @@
-//! Real processes: validators of the real binary on this machine, killed, stopped, robbed of their disks' caches.
+//! Tests with real processes: validators run the real binary on this machine, and are killed, paused, or lose
+//! their unsynced writes.
 //!
-//! | file | what |
+//! | File | Contents |
 //! | --- | --- |
 //! | `program.rs` | finds the binary, runs it, waits for conditions |
-//! | `devnet.rs` | a devnet in a temporary folder; all that it started ends with it |
-//! | `nodes.rs` | single `quorate node` processes, if wanted under the power-loss shim |
+//! | `devnet.rs` | a devnet in a temporary directory, which stops its processes on drop |
+//! | `nodes.rs` | single `quorate node` processes, optionally under the power-loss shim |
 //! | `wallet.rs` | accounts that sign |
 //! | `evm.rs` | Ethereum wallets and handwritten contracts |
-//! | `proof.rs` | checks blocks offline: the genesis document and `quorate-chain`, nothing else |
-//! | `chain.rs` | what several nodes say of one chain, compared and checked |
+//! | `proof.rs` | verifies blocks offline, with only the genesis document and `quorate-chain` |
+//! | `chain.rs` | compares and verifies the responses of several nodes |
 //! | `browser.rs` | headless Chromium, for `explorer.rs` |
-//! | `light.rs` | proofs of before and after a change of seats, true and forged, and the commands that check them |
+//! | `light.rs` | genuine and forged proofs around a validator set change, and the commands that check them |
 //! | `private_data/` | the acceptance checks of private data, on observers with vaults |
-//! | `load.rs` | clients that send until the nodes are killed, and what must be there afterwards |
+//! | `load.rs` | clients that send until the nodes are killed, and the checks that nothing was lost |
 //! | `agreement.rs` `api.rs` `events.rs` `again.rs` `bases.rs` `bench.rs` `outages.rs` `command_checks.rs` `contract_load.rs` `contract_setup.rs` `contract_upgrade.rs` `crashes.rs` `decisions.rs` `disclosures.rs` `disks.rs` `ethereum_limits.rs` `explorer.rs` `files.rs` `power.rs` `rejections.rs` `refusals.rs` `recovery.rs` `reload.rs` `observer.rs` `guard.rs` `health_reports.rs` `instructions.rs` `keep.rs` `monitoring.rs` `payments.rs` `private_api.rs` `private_commands.rs` `seats.rs` `signer.rs` `statements.rs` `succession.rs` `last_blocks.rs` `tools.rs` `way.rs` | the tests |
 //!
 //! Within one test process the devnets run one at a time. `tests/run` starts a process for each test, and runs a few of

@@ -1,4 +1,4 @@
-//! What alerts and dashboards ask for is what a node tells.
+//! Checks that a node exports every metric that the alerts and dashboards use.
 
 use crate::devnet::Devnet;
 #[cfg(target_os = "linux")]
@@ -7,15 +7,16 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-/// Names of metrics in a text; a histogram's buckets stand for the histogram.
+/// Returns the metric names in a text. A histogram's bucket series count as the histogram.
 fn metrics(text: &str) -> BTreeSet<&str> {
     let words = text.split(|letter: char| !letter.is_ascii_alphanumeric() && letter != '_');
     let metrics = words.filter(|word| word.starts_with("quorate_"));
     metrics.map(|word| word.strip_suffix("_bucket").unwrap_or(word)).collect()
 }
 
-/// A node shows some metrics only once there was something to count. So they are looked for in docs/reference/metrics.md, whose last
-/// table is checked against the program; what stands before it a node shows always.
+/// Looks the metrics up in docs/reference/metrics.md, because a node exports some only after their first
+/// event. That page's last table is checked against the program, and a node always exports the metrics before
+/// it.
 #[test]
 fn every_metric_of_alerts_and_dashboards_is_there() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();

@@ -6,11 +6,11 @@ use std::fs::{self, OpenOptions};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Stdio};
 
-/// A node's process; it ends when this is dropped, or when the test process does.
+/// A node's process, which stops on drop or when the test process exits.
 pub(crate) struct Node {
     home: PathBuf,
     program: PathBuf,
-    /// Follows what of the data folder is durable.
+    /// The shim's shadow directory, which records the durable contents of the data directory.
     shadow: Option<PathBuf>,
     running: Option<Child>,
 }
@@ -50,7 +50,7 @@ impl Node {
         self.home.join("data")
     }
 
-    /// Starts it after it was killed.
+    /// Restarts the node after it was stopped or killed.
     pub(crate) fn start_again(&mut self) {
         assert!(self.running.is_none());
         let log = OpenOptions::new().create(true).append(true).open(self.home.join("node.log")).unwrap();
@@ -63,7 +63,7 @@ impl Node {
         self.running = Some(command.spawn().unwrap());
     }
 
-    /// Stops it as an operator would, and waits for its end.
+    /// Stops the node as an operator would, and waits for it to exit.
     pub(crate) fn stop(&mut self) {
         if let Some(mut child) = self.running.take() {
             drop(child.stdin.take());
@@ -71,21 +71,22 @@ impl Node {
         }
     }
 
-    /// Sends the process to its end, without waiting for that.
+    /// Kills the node's process, without waiting for it to exit.
     pub(crate) fn kill(&mut self) {
         if let Some(child) = &mut self.running {
             child.kill().unwrap();
         }
     }
 
-    /// Waits for the end of the process that was killed.
+    /// Waits for the killed process to exit.
     pub(crate) fn wait(&mut self) {
         if let Some(mut child) = self.running.take() {
             child.wait().unwrap();
         }
     }
 
-    /// Takes the power from its data folder. Without the shim nothing would count as durable since the first start.
+    /// Simulates a power loss on the stopped node's data directory. The node must have run under the shim, or
+    /// nothing since its first start would count as durable.
     pub(crate) fn lose_power(&mut self, loss: Loss) {
         assert!(self.running.is_none());
         restore(&self.data(), self.shadow.as_ref().unwrap(), loss).unwrap();
@@ -104,7 +105,8 @@ impl Drop for Node {
     }
 }
 
-/// How it has ended, or where its threads wait: the log of a node that hangs or is killed says neither.
+/// Describes a process's exit status or where its threads are blocked, because the log of a hung or killed
+/// node shows neither.
 fn doing(child: &mut Child) -> String {
     if let Ok(Some(status)) = child.try_wait() {
         return status.to_string();

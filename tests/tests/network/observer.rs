@@ -1,4 +1,4 @@
-//! A node without a vote.
+//! Tests an observer, which is a node that follows the chain without voting.
 
 use crate::chain::client;
 use crate::devnet::Devnet;
@@ -24,7 +24,7 @@ fn an_observer_follows() {
     }
     devnet.stop();
 
-    // Its key is made known to the validators, who never need to know where it is.
+    // The validators are given the observer's key, but never need its address.
     let home = devnet.beside("observer");
     let made = succeed(&["keys", "new", "--observer", "--home", home.to_str().unwrap(), "--json"]);
     let Keys { network } = serde_json::from_str(&made).unwrap();
@@ -42,7 +42,7 @@ fn an_observer_follows() {
     let mut observer = Node::start(&home);
     let validators = chain.nodes.len();
     chain.nodes.push(client(rpc));
-    // What was committed before it came, and what is committed from now on.
+    // The observer gets the blocks from before it joined, and all later ones.
     let tip = chain.status(0).height;
     chain.wait_for_height(tip);
     wallets[0].ask_nonce(&chain.nodes[0]);
@@ -57,7 +57,7 @@ fn an_observer_follows() {
     assert_eq!((status.validator, status.voting), (None, false));
     wait_until("it is connected to all validators", || chain.status(validators).peers == validators);
 
-    // It goes on where it was.
+    // After a restart, it continues from its stored height.
     observer.kill();
     observer.wait();
     chain.transfer(0, &mut wallets[0], receiver, 1);

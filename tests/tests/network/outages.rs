@@ -1,5 +1,6 @@
-//! All four are killed, or lose their power, while they make bases and prune. As a campaign: `QUORATE_OUTAGES` times each, beside
-//! `QUORATE_OUTAGE_RATE` transfers a second.
+//! Kills all four validators, with or without a power loss, while they make state snapshots and prune. For a
+//! longer campaign, `QUORATE_OUTAGES` sets the number of outages of each kind and `QUORATE_OUTAGE_RATE` the
+//! transfers per second.
 
 use crate::chain::Chain;
 use crate::devnet::Devnet;
@@ -15,7 +16,7 @@ fn setting(name: &str, default: u64) -> u64 {
     std::env::var(name).map_or(default, |text| text.parse().unwrap())
 }
 
-/// Ends with the test.
+/// A running `quorate bench` process, which is killed on drop.
 struct Bench(Child);
 
 impl Drop for Bench {
@@ -24,7 +25,8 @@ impl Drop for Bench {
     }
 }
 
-/// What each node has said last of its tip, after so long under load. A block binds all that was acknowledged before it.
+/// Runs a load for `lasts`, and returns the load process and each node's latest status. A tip's hash covers
+/// everything that was acknowledged before it.
 fn load(devnet: &Devnet, chain: &Chain, rate: u64, lasts: Duration) -> (Bench, Vec<Status>) {
     let (mut bench, from) = (command(), chain.wait_for_agreement().height.0);
     bench.arg("bench").arg("--network").arg(devnet.dir()).args([

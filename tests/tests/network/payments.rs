@@ -1,4 +1,5 @@
-//! Payments as people and scripts make them: by the command, several at once, through whichever node.
+//! Tests payments through the command line as people and scripts make them, concurrently and through
+//! different nodes.
 
 use crate::devnet::Devnet;
 use crate::program::{command, fail, run, succeed, text, wait_until};
@@ -8,7 +9,7 @@ use serde_json::Value;
 use std::collections::BTreeSet;
 use std::process::Stdio;
 
-/// Payments that are started at once, and what each pays.
+/// Number of payments that are started concurrently.
 const AT_ONCE: usize = 20;
 const AMOUNT: u128 = 7;
 
@@ -17,7 +18,8 @@ fn native(node: &Client, account: AccountId) -> u128 {
     balances.iter().find(|balance| balance.asset == AssetId::NATIVE).map_or(0, |balance| balance.amount.0)
 }
 
-/// `QUORATE_ROUNDS` says how often; 100 take a minute with an optimised program.
+/// Checks that concurrent payment commands each make exactly the payment that they report. `QUORATE_ROUNDS`
+/// sets the number of rounds, and 100 take a minute with an optimised build.
 #[test]
 fn as_many_payments_are_made_as_are_reported_each_with_its_own_id() {
     let rounds = std::env::var("QUORATE_ROUNDS").map_or(2, |text| text.parse().unwrap());
@@ -65,7 +67,7 @@ fn a_reader_that_has_read_enough_makes_no_payment_fail() {
     drop(child.stdout.take());
     assert!(child.wait().unwrap().success());
     assert_eq!(devnet.chain().status(0).height.0, 1, "it is committed");
-    // One that goes on for ever ends with its reader, also while nothing happens.
+    // A command that follows events exits when its output is closed, even while there are no events.
     let mut following = command();
     following.args(["events", "follow", "--rpc", rpc]);
     let mut child = following.stdout(Stdio::piped()).stderr(Stdio::null()).spawn().unwrap();
@@ -87,7 +89,7 @@ fn amounts_are_typed_and_shown_with_their_unit() {
         let payment = ["tx", "transfer", "--to", &to, "--amount", amount];
         run(&[&payment[..], &signed, more].concat())
     };
-    // What assets are counted in is proven before it is believed.
+    // An asset's decimals are verified with a proof before they are used.
     let output = pay("5.25 EUR", &["--wait", "--genesis", genesis.to_str().unwrap()]);
     assert!(
         output.status.success() && text(&output).contains("transferring 5.25 EUR (525 units"),
@@ -104,7 +106,7 @@ fn amounts_are_typed_and_shown_with_their_unit() {
         let output = pay(amount, &[]);
         assert!(!output.status.success() && text(&output).contains(words), "{}", text(&output));
     }
-    // A whole number is what it was, and says so.
+    // A plain integer still counts the smallest unit, and the output says so.
     let account: Value =
         serde_json::from_str(&succeed(&["query", "account", &to, "--rpc", rpc, "--json"])).unwrap();
     let euro = account["balances"][1]["asset"].as_str().unwrap();

@@ -1,11 +1,12 @@
-//! The power goes off for all four: what was written and not synced is gone, or torn.
+//! Tests a power loss of all four validators, in which unsynced writes are lost or partially written.
 
 use crate::devnet::Devnet;
 use crate::load::{Load, check_nothing_lost};
 use crate::nodes::Node;
 use quorate_tests::power_loss::Loss;
 
-/// Transfers that are acknowledged before each loss: the shim makes each write slower.
+/// Number of transfers that are acknowledged before each power loss. It is small because the shim slows every
+/// write.
 const ACKNOWLEDGED: usize = 24;
 
 #[test]
@@ -13,7 +14,7 @@ fn power_loss_under_load_loses_nothing_acknowledged() {
     let mut devnet = Devnet::start(4);
     let chain = devnet.chain();
     let mut wallets = devnet.wallets();
-    // The folder is made; from here on the nodes run without the devnet.
+    // The devnet has created the directories. From here on, the nodes run without it.
     devnet.stop();
     let start =
         |index| Node::start_with_shadow(&devnet.home(index), &devnet.beside(&format!("shadow-{index}")));

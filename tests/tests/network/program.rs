@@ -1,4 +1,4 @@
-//! The binary: finding it, running it, ending what was started, waiting for what it does.
+//! Helpers that locate, run and stop the `quorate` binary, and wait for conditions.
 
 use quorate_tests::artifacts;
 use rustix::process::{Pid, Signal, kill_process};
@@ -9,21 +9,21 @@ use std::process::{Command, Output, Stdio};
 use std::sync::OnceLock;
 use std::time::{Duration, Instant, SystemTime};
 
-/// How long a condition may take to come true. Far above what is expected: it is for a machine that is busy.
+/// Time limit for any condition that a test waits for. It is generous, to allow for a busy machine.
 pub(crate) const DEADLINE: Duration = Duration::from_secs(60);
-/// How often it is looked at.
+/// Polling interval while waiting for a condition.
 const LOOK_EVERY: Duration = Duration::from_millis(20);
-/// How much of a log is shown when a test fails, bytes.
+/// Number of bytes from the end of a log that are shown when a test fails.
 const LOG_TAIL_BYTES: usize = 4_000;
 /// The directories whose crates, at any depth, are compiled into the binary.
 const SOURCES: [&str; 6] = ["chain", "consensus", "p2p", "rpc", "genesis", "node"];
 
-/// Waits until `look` gives something.
+/// Polls `look` until it returns a value, and fails the test after the deadline.
 pub(crate) fn wait_for<T>(what: &str, look: impl FnMut() -> Option<T>) -> T {
     wait_for_within(DEADLINE, what, look)
 }
 
-/// Waits up to `limit` until `look` gives something.
+/// Polls `look` until it returns a value, and fails the test after `limit`.
 pub(crate) fn wait_for_within<T>(limit: Duration, what: &str, mut look: impl FnMut() -> Option<T>) -> T {
     let deadline = Instant::now() + limit;
     loop {
@@ -35,12 +35,13 @@ pub(crate) fn wait_for_within<T>(limit: Duration, what: &str, mut look: impl FnM
     }
 }
 
-/// Waits until `look` gives true.
+/// Polls `look` until it returns true, and fails the test after the deadline.
 pub(crate) fn wait_until(what: &str, mut look: impl FnMut() -> bool) {
     wait_for(what, || look().then_some(()));
 }
 
-/// The binary, of the target folder and profile of this test; built if it is missing or older than its code.
+/// Returns the path of the binary in this test's target directory and profile. Builds it if it is missing or
+/// outdated.
 pub(crate) fn program() -> &'static Path {
     static PROGRAM: OnceLock<PathBuf> = OnceLock::new();
     PROGRAM.get_or_init(|| std::env::var_os("QUORATE_PROGRAM").map_or_else(find_or_build, PathBuf::from))
@@ -70,7 +71,7 @@ fn newest(folder: &Path) -> Option<SystemTime> {
     times.max()
 }
 
-/// The binary with nothing of this process's `QUORATE_…` environment.
+/// Returns a command for the binary, without this process's `QUORATE_…` environment.
 pub(crate) fn command() -> Command {
     command_of(program())
 }
@@ -87,7 +88,7 @@ pub(crate) fn command_of(program: &Path) -> Command {
     command
 }
 
-/// Runs the binary until it ends by itself; one that does not is killed, and the test fails.
+/// Runs the binary until it exits. If it does not exit in time, it is killed and the test fails.
 pub(crate) fn run<S: AsRef<OsStr>>(arguments: &[S]) -> Output {
     let mut command = command();
     command.args(arguments).stdout(Stdio::piped()).stderr(Stdio::piped());
@@ -104,14 +105,14 @@ pub(crate) fn run<S: AsRef<OsStr>>(arguments: &[S]) -> Output {
     child.wait_with_output().unwrap()
 }
 
-/// Runs the binary, which must succeed; gives what it printed.
+/// Runs the binary, which must succeed, and returns its standard output.
 pub(crate) fn succeed<S: AsRef<OsStr>>(arguments: &[S]) -> String {
     let output = run(arguments);
     assert!(output.status.success(), "{}", text(&output));
     String::from_utf8(output.stdout).unwrap()
 }
 
-/// Runs the binary, which must say why it fails; gives what it said.
+/// Runs the binary, which must fail with an error message, and returns that message.
 pub(crate) fn fail<S: AsRef<OsStr>>(arguments: &[S]) -> String {
     let output = run(arguments);
     assert_eq!(output.status.code(), Some(1), "{}", text(&output));
@@ -137,7 +138,7 @@ pub(crate) fn show_log(path: &Path) {
     eprintln!("--- the end of {}:\n{}", path.display(), String::from_utf8_lossy(tail));
 }
 
-/// Whether the process runs; one that nobody has waited for does not.
+/// Returns whether a process is running. A zombie does not count.
 pub(crate) fn is_alive(pid: u32) -> bool {
     // The main thread can be a zombie while another one, for example in a sync, still holds the process's file locks.
     let threads = fs::read_dir(format!("/proc/{pid}/task")).into_iter().flatten().flatten();
@@ -147,7 +148,7 @@ pub(crate) fn is_alive(pid: u32) -> bool {
     })
 }
 
-/// Sends a signal to a node's process, if that still is one with this home.
+/// Sends a signal to a process, provided that it is still a node with this directory.
 pub(crate) fn signal_node(pid: u32, home: &Path, signal: Signal) {
     let arguments = fs::read(format!("/proc/{pid}/cmdline")).unwrap_or_default();
     let home = home.as_os_str().as_encoded_bytes();

@@ -1,4 +1,4 @@
-//! Checks a block with nothing but the genesis document and `quorate-chain`: no node is believed.
+//! Verifies blocks with only the genesis document and `quorate-chain`, without trusting any node.
 
 use quorate_genesis::Genesis;
 use quorate_types::certificate::{CertificateError, CertifiedHeader, PATH_HEADERS_MAX};
@@ -11,7 +11,7 @@ use serde::Deserialize;
 use serde_json::Value;
 use std::collections::BTreeSet;
 
-/// A block as `block` answers it.
+/// The response of the API method `block`.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub(crate) struct Answer {
     pub(crate) hash: BlockHash,
@@ -23,13 +23,13 @@ pub(crate) struct Answer {
     pub(crate) path: List<Header, 0, PATH_HEADERS_MAX>,
 }
 
-/// Of a transaction in it, the id.
+/// A transaction in a `block` response, of which only the id is read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 pub(crate) struct Listed {
     pub(crate) id: TransactionId,
 }
 
-/// What it did.
+/// The execution result in a `block` response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 pub(crate) struct ResultAnswer {
     pub(crate) hash: ResultHash,
@@ -37,7 +37,7 @@ pub(crate) struct ResultAnswer {
     pub(crate) content: BlockResult,
 }
 
-/// Where a chain of proven blocks has come to.
+/// Verifies consecutive blocks, starting from genesis.
 #[derive(Clone, Debug)]
 pub(crate) struct Verifier<'a> {
     genesis: &'a Genesis,
@@ -48,14 +48,14 @@ pub(crate) struct Verifier<'a> {
 }
 
 impl<'a> Verifier<'a> {
-    /// At height 0.
+    /// Creates a verifier at height 0.
     pub(crate) fn new(genesis: &'a Genesis) -> Self {
         let chain = genesis.chain_id();
         let result = genesis.to_state().result().unwrap().hash();
         Self { genesis, chain, height: Height::ZERO, block: chain.genesis_block(), result }
     }
 
-    /// Proves the next block.
+    /// Verifies the next block of the chain, and returns it parsed.
     pub(crate) fn next(&mut self, answer: &Value) -> Answer {
         let answer: Answer = serde_json::from_value(answer.clone()).unwrap();
         let Answer { hash, header, transactions, result, commit, .. } = &answer;
@@ -73,7 +73,7 @@ impl<'a> Verifier<'a> {
         answer
     }
 
-    /// Header and result, by the signatures of the genesis document's validators.
+    /// Verifies a block's header and result against the signatures of the genesis validators.
     pub(crate) fn verify(&self, answer: &Answer) -> Result<(), CertificateError> {
         let certified = CertifiedHeader {
             header: answer.header.clone(),
@@ -86,7 +86,7 @@ impl<'a> Verifier<'a> {
 }
 
 impl Answer {
-    /// Who signed the certificate that proves it.
+    /// Returns the validators that signed the block's commit certificate.
     pub(crate) fn signers(&self) -> Vec<ValidatorIndex> {
         self.commit.signatures.iter().map(|signature| signature.validator).collect()
     }

@@ -1,4 +1,5 @@
-//! `quorate supervise` as an operator uses it. `tests/hosts/recovery.py` has the stories with a clock and thieves.
+//! Tests `quorate supervise` as an operator uses it. `tests/hosts/recovery.py` has the scenarios with a
+//! schedule and attackers.
 
 use crate::devnet::Devnet;
 use crate::program::{assert_says, command, fail, is_alive, program, send, succeed, wait_for, wait_until};
@@ -14,7 +15,7 @@ use std::process::{Child, Command};
 
 const WARNING: &str = "proactive recovery gives no protection against an intruder";
 
-/// Of validator 3.
+/// A `quorate supervise` process that runs validator 3.
 struct Supervisor {
     child: Child,
     log: PathBuf,
@@ -69,7 +70,8 @@ impl Drop for Supervisor {
     }
 }
 
-/// A devnet without validator 3, and where that one's identity key was taken.
+/// Starts a devnet and stops validator 3. Also returns the path to which that validator's identity key was
+/// moved.
 fn devnet() -> (Devnet, String) {
     let devnet = Devnet::start(4);
     devnet.pay();
@@ -91,7 +93,7 @@ fn r54_a_node_that_will_not_stop_is_recovered_and_all_are_told() {
     devnet.wait_until_it_votes(3, 0);
     fs::write(&node, "#!/bin/sh\nexit 1\n").unwrap();
     fs::write(home.join("config.toml"), "rpc_listen = '127.0.0.1:1'").unwrap();
-    // Without this one, the change needs the old key's vote, and the next block the new one's.
+    // With validator 2 down, the rotation needs the old key's vote, and the next block the new key's.
     devnet.kill(2);
     send(supervisor.node(), Signal::STOP);
 
@@ -182,7 +184,8 @@ fn r54_the_node_has_its_own_session_and_changes_apply_only_once_they_are_accepte
     wait_until("the token is required", || !is_served(port, None) && is_served(port, Some(&token)));
 }
 
-/// Its peers have other keys than genesis says, and nobody admits it: only another member's node can help.
+/// Checks that a validator with an emptied directory recovers through another member's node. Its peers' keys
+/// differ from those in genesis, and no peer admits it (R54).
 #[test]
 fn r54_a_folder_that_was_emptied_comes_back_once_the_identity_key_is_plugged_in() {
     let (devnet, vault) = devnet();
@@ -261,7 +264,8 @@ fn recover_as_another_user(more_options: &[&str]) {
     devnet.wait_until_it_votes(3, 1);
 }
 
-/// Nothing waits, so no timer runs while the primary is heard: it has seen the next view only if it has handed over.
+/// Checks that a stopping primary hands over its view (R58). No transaction is pending, so no timer runs, and
+/// only a handover can explain the next view.
 #[test]
 fn r58_a_primary_that_is_stopped_hands_its_view_over() {
     let devnet = Devnet::start(4);
@@ -277,7 +281,8 @@ fn r58_a_primary_that_is_stopped_hands_its_view_over() {
     );
 }
 
-/// One validator: there is nobody to hand the view over to, as when all are stopped together.
+/// Checks a single validator, which has no peer to hand its view to, as when all validators are stopped
+/// together (R10, R58).
 #[test]
 fn r10_r58_a_primary_goes_on_after_a_stop_and_gives_its_view_up_after_a_crash() {
     let mut devnet = Devnet::start(1);
@@ -288,7 +293,7 @@ fn r10_r58_a_primary_goes_on_after_a_stop_and_gives_its_view_up_after_a_crash() 
     devnet.start_again();
     devnet.pay();
     assert!(!has_given_up());
-    // Again, if a slow machine has let it time out into a view without a lease.
+    // Repeat if a slow machine made it time out into a view without a lease.
     wait_until("it gives its view up", || {
         devnet.kill_all();
         devnet.start_again();

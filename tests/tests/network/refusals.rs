@@ -1,4 +1,4 @@
-//! Folders that a node must not run on.
+//! Tests that a node refuses to start on a directory that is in use or belongs to another chain or key.
 
 use crate::devnet::Devnet;
 use crate::program::{assert_says, fail};
@@ -7,7 +7,7 @@ use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
-/// What a node says that does not start; its ports are others than those of the one that runs.
+/// Starts a node that must refuse to run, and returns its error. It uses other ports than the running node.
 fn refused(home: &Path) -> String {
     let home = home.to_str().unwrap();
     fail(&["node", "--home", home, "--rpc-listen", "127.0.0.1:0", "--p2p-listen", "127.0.0.1:0"])
@@ -25,7 +25,7 @@ fn a_second_process_on_a_folder_and_a_folder_of_another_chain_are_refused() {
     assert_says(&refused(&home), &["in use by another process", home.to_str().unwrap()]);
     let dir = devnet.dir();
     assert_says(&fail(&["devnet", "--dir", dir.to_str().unwrap()]), &["a devnet is running"]);
-    // The one that runs did not notice.
+    // The running node is unaffected.
     chain.transfer(0, &mut wallets[0], receiver, 1);
     devnet.stop();
 
@@ -52,12 +52,12 @@ fn a_second_process_on_a_folder_and_a_folder_of_another_chain_are_refused() {
     let (record, away) = (home.join("data/journal/votes/RECORD"), devnet.beside("RECORD"));
     fs::rename(&record, &away).unwrap();
     assert_says(&refused(&home), &["vote log", "is missing", "must not vote"]);
-    // A record of another key is none.
+    // The vote log of another key is rejected.
     fs::copy(devnet.home(1).join("data/journal/votes/RECORD"), &record).unwrap();
     assert_says(&refused(&home), &["does not belong to this consensus key"]);
     fs::rename(&away, &record).unwrap();
 
-    // Nor is a journal of another purpose or of another node's votes.
+    // So is a journal of another kind, or with another node's votes.
     let segment = |node, kind| devnet.home(node).join(format!("data/journal/{kind}/0000000001.journal"));
     let (blocks, votes) = (segment(0, "chain"), segment(0, "votes"));
     let swap = |one: &Path, other: &Path| {

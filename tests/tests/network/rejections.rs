@@ -1,4 +1,5 @@
-//! Transactions and requests that are refused: each for its own documented reason, and without a trace.
+//! Tests that invalid transactions and requests are each rejected for their documented reason and leave no
+//! trace.
 
 use crate::chain::Chain;
 use crate::devnet::Devnet;
@@ -19,7 +20,7 @@ use std::net::TcpStream;
 use std::path::Path;
 use std::time::Duration;
 
-/// What each node shows of the chain, and of the accounts.
+/// Each node's height, block hash and state root, and the accounts' nonces and balances.
 type Seen = Vec<(Height, BlockHash, StateRoot, Vec<(Nonce, Amount)>)>;
 
 #[test]
@@ -41,7 +42,7 @@ fn bad_transactions_get_distinct_errors_and_change_nothing() {
         assert!(errors.insert(refusal(refused, reason)), "{reason} has the code of another");
         let refused = chain.nodes[1].broadcast_tx_sync(transaction).map(drop);
         refusal(refused, reason);
-        // Nobody waits for the answer of this one: it must be refused all the same.
+        // An asynchronous submission returns no error, but the transaction must still be rejected.
         chain.nodes[2].broadcast_tx_async(transaction).unwrap();
     }
     for garbage in ["c0ffee", "no hex at all", ""] {
@@ -65,7 +66,8 @@ fn bad_transactions_get_distinct_errors_and_change_nothing() {
     devnet.stop();
 }
 
-/// One account sends as much as it can behind a nonce that never comes. It is told so soon, and nobody else notices.
+/// Checks that an account that floods a node behind a nonce gap is soon rejected, and that other accounts are
+/// unaffected.
 #[test]
 fn what_waits_behind_a_gap_keeps_nobody_out() {
     const TOGETHER: u64 = 32;
@@ -87,7 +89,7 @@ fn what_waits_behind_a_gap_keeps_nobody_out() {
     devnet.stop();
 }
 
-/// Nearly as long as a transaction may be.
+/// Returns a transaction that is close to the maximum size.
 fn long(wallet: &Wallet, nonce: Nonce) -> Transaction {
     let namespace = wallet.address();
     let put = |name| Instruction::PutData {
@@ -98,7 +100,7 @@ fn long(wallet: &Wallet, nonce: Nonce) -> Transaction {
     wallet.sign(TransactionBody::new(wallet.chain, namespace, nonce, vec![put(1), put(2)]).unwrap())
 }
 
-/// Each with the reason for which it is to be refused.
+/// Returns invalid transactions, each with its expected error reason.
 fn bad_transactions(
     wallet: &Wallet,
     first: TransactionBody,
@@ -119,7 +121,7 @@ fn bad_transactions(
     ]
 }
 
-/// The code of a refusal that must have this reason.
+/// Asserts that a call was rejected with this reason, and returns the error's code and reason.
 fn refusal(answer: Result<(), ClientError>, reason: &str) -> (i32, String) {
     match answer {
         Err(ClientError::Rpc(error)) => {
@@ -143,7 +145,7 @@ fn seen(chain: &Chain, wallets: &[Wallet]) -> Seen {
     chain.nodes.iter().map(look).collect()
 }
 
-/// Announces 100 MB and sends what the node takes of them.
+/// Checks that a node rejects a request body of 100 MB. Returns the error's code and reason.
 fn refuses_100_megabytes(port: u16) -> (i32, String) {
     const BODY_BYTES: usize = 100 * 1024 * 1024;
     let mut stream = TcpStream::connect(("127.0.0.1", port)).unwrap();
@@ -153,7 +155,7 @@ fn refuses_100_megabytes(port: u16) -> (i32, String) {
          Content-Length: {BODY_BYTES}\r\n\r\n"
     );
     stream.write_all(head.as_bytes()).unwrap();
-    // Refused by the head alone.
+    // The request is rejected on its headers alone.
     let mut answer = Vec::new();
     let mut part = [0; 1024];
     let body = loop {
@@ -167,7 +169,7 @@ fn refuses_100_megabytes(port: u16) -> (i32, String) {
             break body;
         }
     };
-    // Whoever sends the body all the same does not get rid of it.
+    // A client that sends the body anyway cannot finish sending it.
     stream.set_write_timeout(Some(Duration::from_secs(30))).unwrap();
     let zeros = vec![b'0'; 1024 * 1024];
     let taken = (0..BODY_BYTES / zeros.len()).take_while(|_| stream.write_all(&zeros).is_ok()).count();
@@ -179,7 +181,7 @@ fn refuses_100_megabytes(port: u16) -> (i32, String) {
     (code, "body_too_large".to_owned())
 }
 
-/// Every code stands with its reason in the table of errors.
+/// Checks that each error code is listed with its reason in `docs/reference/errors.md`.
 fn check_documented(errors: &BTreeSet<(i32, String)>) {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap().join("docs/reference/errors.md");
     let table = std::fs::read_to_string(path).unwrap();
@@ -189,7 +191,7 @@ fn check_documented(errors: &BTreeSet<(i32, String)>) {
     }
 }
 
-/// An overdraft is committed as failed: it costs the nonce and moves nothing.
+/// Checks that an overdraft is committed as failed, so that it uses its nonce and moves no funds.
 fn check_overdraft(chain: &Chain, wallets: &mut [Wallet]) {
     let before = seen(chain, wallets);
     let receiver = wallets[1].address();

@@ -1,4 +1,4 @@
-//! Seats change while the chain runs, by the commands that members use.
+//! Tests validator set changes on a running chain, through the commands that members use.
 
 use crate::chain::client;
 use crate::devnet::Devnet;
@@ -17,23 +17,24 @@ pub(crate) fn path(path: impl AsRef<Path>) -> String {
 }
 
 impl Devnet {
-    /// The validator of this index, or a newcomer on the ports that it would have.
+    /// Returns a client for the validator with this index, or for a new node on the ports of that index.
     pub(crate) fn node(&self, index: u16) -> Client {
         client(self.base_port + 2 * index)
     }
 
-    /// `quorate validator …`, asking a node.
+    /// Returns the arguments of a `quorate validator` command that connects to the node `asked`.
     fn validator(&self, asked: u16, words: &[&str]) -> Vec<String> {
         let rpc = format!("http://127.0.0.1:{}", self.base_port + 2 * asked);
         [&["validator"], words, &["--rpc", &rpc]].concat().into_iter().map(str::to_owned).collect()
     }
 
-    /// The same for a command that sends.
+    /// Returns the arguments of a `quorate validator` command that sends a transaction, including the paying
+    /// account's key.
     pub(crate) fn change(&self, asked: u16, words: &[&str]) -> Vec<String> {
         self.validator(asked, &[words, &["--key", &path(&self.manifest().accounts[1].key_file)]].concat())
     }
 
-    /// Gives the member's file.
+    /// Has a member approve a proposal, and returns the path of its approval file.
     fn approve(&self, member: u16, name: &str, what: &[&str]) -> String {
         let (home, out) =
             (path(self.home(member.into())), path(self.beside(&format!("{name}-{member}.yes"))));
@@ -53,7 +54,7 @@ impl Devnet {
         succeed(&[&["devnet", "--dir", &path(self.dir())], words].concat())
     }
 
-    /// A payment through validator 0 is committed.
+    /// Commits a payment through validator 0.
     pub(crate) fn pay(&self) {
         let (chain, mut wallets) = (self.chain(), self.wallets());
         let to = wallets[1].address();
@@ -67,7 +68,7 @@ impl Devnet {
         });
     }
 
-    /// A folder with the genesis document, for a node on the ports of this index.
+    /// Writes the genesis document and a configuration into `home`, for a node on the ports of this index.
     pub(crate) fn furnish(&self, home: &Path, index: u16, more: &str) {
         let (rpc, p2p) = (self.base_port + 2 * index, self.base_port + 2 * index + 1);
         fs::create_dir_all(home).unwrap();
@@ -77,7 +78,7 @@ impl Devnet {
     }
 }
 
-/// The consensus key's secret, as its file has it.
+/// Returns a node's secret consensus key in the form in which its key file stores it.
 pub(crate) fn secret(home: &Path) -> String {
     let secret = hex::encode(*HotKeys::all(home).unwrap()[0].consensus().secret().seed());
     assert!(is_in(&home.join("keys"), &secret));
@@ -108,7 +109,8 @@ fn r46_a_fifth_joins_two_leave_and_their_keys_are_erased() {
     assert_says(&succeed(&remove("validator-1", &all)), &["can now be shut down", "3 of 4"]);
     wait_until("the leaver's key is erased", || !is_in(&devnet.home(1).join("keys"), &old));
     devnet.kill(1);
-    // These were signed before the seats closed up. Without validator 2 the newcomer's vote is needed.
+    // These approvals were signed before the validators were renumbered. Without validator 2, the new one's
+    // vote is needed.
     devnet.kill(2);
     succeed(&remove("validator-2", &all));
     devnet.stop();
@@ -117,7 +119,8 @@ fn r46_a_fifth_joins_two_leave_and_their_keys_are_erased() {
     devnet.pay();
 }
 
-/// Each waits for the other: the first certificate of the epoch needs the new key's vote, over a new connection.
+/// Checks a key rotation while another validator is down (R46). The epoch's first certificate then needs the
+/// new key's vote, over a new connection.
 #[test]
 fn r46_keys_are_renewed_while_another_validator_is_silent() {
     let devnet = Devnet::start(4);
@@ -137,7 +140,7 @@ fn r46_keys_are_renewed_while_another_validator_is_silent() {
     wait_until("the old key is erased", || !is_in(&home.join("keys"), &old));
     devnet.pay();
     assert_says(&fail(&renew), &["ten minutes"]);
-    // Who was away comes back to other keys, and the renewed one starts from its new record.
+    // The absent validator returns to changed keys, and the rotated one restarts from its new vote log.
     devnet.kill(3);
     devnet.ask(&["--restart", "2"]);
     devnet.ask(&["--restart", "3"]);
@@ -165,7 +168,8 @@ fn r47_a_wiped_validator_comes_back_with_new_keys() {
     devnet.pay();
 }
 
-/// Two epochs in a moment, and the one whose keys are renewed has seen neither: only its old network key is let in.
+/// Checks that a validator that missed two epochs, including its own key rotation, is still admitted with its
+/// old network key (R50).
 #[test]
 fn r50_who_was_behind_at_its_own_renewal_is_still_let_in() {
     let devnet = Devnet::start(4);
@@ -194,7 +198,8 @@ fn r46b_a_newcomer_must_be_heard_and_refuses_another_chain_than_it_was_told() {
     assert_says(&fail(&wrong), &["--trust is 1:abab"]);
     let status: Value = serde_json::from_str(&succeed(&devnet.validator(0, &["status", "--json"]))).unwrap();
     devnet.furnish(&home, 4, &format!("trust = {}", status["trust"]));
-    // It begins with a network key that nobody admits, as does one that was away for its renewal, and tries the other.
+    // It starts with a network key that nobody admits, like a node that missed its rotation, and then tries
+    // its other key.
     HotKeys::make(&home).unwrap();
     let _node = Node::start(&home);
     wait_until("three admit it", || {

@@ -1,4 +1,4 @@
-//! A validator whose keys are in another process, and two nodes that want them.
+//! Tests a validator whose keys are in a remote signer, with two nodes that both use that signer.
 
 use crate::devnet::Devnet;
 use crate::nodes::Node;
@@ -38,7 +38,8 @@ fn wait_for_log(home: &Path, words: &str) {
     wait_until(words, || fs::read_to_string(home.join("node.log")).unwrap().contains(words));
 }
 
-/// Validator 2 is dead throughout, so each payment has the signer's signature.
+/// Checks that two nodes with one signer never double-sign (R47). Validator 2 is down throughout, so each
+/// payment needs the signer's signature.
 #[test]
 fn r47_two_nodes_with_one_signer_sign_nothing_twice() {
     let devnet = Devnet::start(4);
@@ -58,7 +59,7 @@ fn r47_two_nodes_with_one_signer_sign_nothing_twice() {
     wait_for_log(&other, "serves another node");
     devnet.pay();
 
-    // The second one goes on from what the first has signed.
+    // The second node continues from the votes that the first has signed.
     drop(first);
     devnet.pay();
     drop(signer);

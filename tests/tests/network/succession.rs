@@ -1,6 +1,7 @@
-//! Validators are killed under load and their folders burn; the survivors seal, and a successor goes on (R49).
+//! Tests disaster recovery (R49): validators are killed under load and their directories destroyed, the
+//! survivors write final signed statements, and a successor chain continues.
 //!
-//! `QUORATE_FIRES=20` repeats each test so often, with other survivors and at other moments.
+//! `QUORATE_FIRES=20` repeats each test 20 times, with different survivors and timings.
 
 use crate::chain::{Chain, client};
 use crate::devnet::Devnet;
@@ -26,16 +27,17 @@ fn answer(arguments: &[String]) -> Value {
     serde_json::from_str(&succeed(&[arguments, &["--json".to_owned()]].concat())).unwrap()
 }
 
-/// A devnet that has ended, and the folders of its successor's validators.
+/// A devnet that a disaster has ended, and the directories of its successor's validators.
 struct Ashes {
     devnet: Devnet,
     told: Vec<CommittedView>,
-    /// All that hold something.
+    /// All accounts that have a balance.
     accounts: Vec<AccountId>,
 }
 
 impl Ashes {
-    /// Kills all validators in the middle of payments, `first` before the others, which go on as far as they can.
+    /// Kills all validators during payments. Those in `first` are killed before the others, which continue as
+    /// far as they can.
     fn of(mut devnet: Devnet, chain: &Chain, round: usize, first: &[usize]) -> Self {
         let mut demo = devnet.wallets();
         let mut load = Load::fund(chain, &mut demo);
@@ -61,7 +63,8 @@ impl Ashes {
         self.devnet.spare_port(2 * index)
     }
 
-    /// A command line, in which `@NAME` is a file beside the devnet and `CARDS` are the new members' cards.
+    /// Expands a command line, in which `@NAME` is a file beside the devnet and `CARDS` are the new validator
+    /// descriptors.
     fn line(&self, text: &str) -> Vec<String> {
         let text =
             text.replace("CARDS", "@new-0/card.json @new-1/card.json @new-2/card.json @new-3/card.json");
@@ -71,7 +74,7 @@ impl Ashes {
         text.split_whitespace().map(word).collect()
     }
 
-    /// Moves these validators' folders to `@a` and `@b`, and destroys the others.
+    /// Moves the surviving validators' directories to `@a` and `@b`, and destroys the others.
     fn spare(&self, survivors: &[usize]) {
         for (index, to) in survivors.iter().zip(["a", "b"]) {
             fs::rename(self.devnet.home(*index), self.devnet.beside(to)).unwrap();
@@ -81,7 +84,7 @@ impl Ashes {
             .for_each(|index| fs::remove_dir_all(self.devnet.home(index)).unwrap());
     }
 
-    /// Gives the height of its ledger.
+    /// Writes a survivor's final signed statement, and returns the height of its ledger.
     fn seal(&self, home: &str) -> u64 {
         answer(&self.line(&format!("validator seal --home @{home} --out @{home}.seal")))["height"]
             .as_u64()
@@ -99,7 +102,8 @@ impl Ashes {
             .read_to_string()
     }
 
-    /// Starts the successor. It has every payment up to the old chain's last height, and all the money, and it commits.
+    /// Starts the successor chain. Checks that it has every payment up to the old chain's last height and the
+    /// full supply, and that it commits.
     fn go_on(&self) -> (Vec<Node>, u64) {
         let start = |index| {
             let home = self.devnet.beside(&format!("new-{index}"));
@@ -227,7 +231,8 @@ fn false_files_are_refused(ashes: &Ashes) {
     assert!(ashes.page("/before/blocks/1").is_ok(), "without a restart");
 }
 
-/// What is lost is above the height that the document names.
+/// Checks that when three of four validators are destroyed, all lost blocks are above the height that the
+/// genesis document names (R49).
 #[test]
 fn r49_three_of_four_burn_and_the_document_says_what_may_be_missing() {
     for round in rounds() {
@@ -265,7 +270,7 @@ fn r49_what_the_survivor_never_saw_is_lost_unless_another_ledger_is_left() {
     devnet.kill(3);
     chain.nodes.pop();
     let ashes = Ashes::of(devnet, &chain, 0, &[]);
-    // Ledgers without their vote records are as good as observers'.
+    // Ledgers without their vote logs count only as observers' ledgers.
     (0..3).for_each(|index| fs::remove_dir_all(ashes.devnet.home(index).join("data/journal/votes")).unwrap());
     assert!(
         fail(&ashes.line("validator seal --home @net/validator-0 --out @lost.seal"))
@@ -290,7 +295,7 @@ fn r49_a_folder_has_the_key_or_its_seal_wherever_sealing_is_interrupted() {
     let ashes = Ashes::of(devnet, &chain, 0, &[]);
     let path = |file: &str| ashes.devnet.beside(file);
     fs::rename(ashes.devnet.home(0), path("a")).unwrap();
-    // As a signer has them.
+    // Lay the files out as a remote signer has them.
     fs::create_dir_all(path("signer/data/journal")).unwrap();
     fs::create_dir(path("signer/keys")).unwrap();
     for part in ["keys/consensus.json", "data/journal/votes"] {
@@ -309,7 +314,7 @@ fn r49_a_folder_has_the_key_or_its_seal_wherever_sealing_is_interrupted() {
     assert_eq!(fs::read_to_string(path("bytes")).unwrap().trim(), "", "overwritten");
     assert_eq!(succeed(&seal("@a.seal")), succeed(&seal("@a.seal")));
 
-    // Between the two renames.
+    // Simulate a crash between the two renames.
     fs::rename(key.with_extension("seal"), path("a/keys/consensus.json")).unwrap();
     assert!(fail(&ashes.line("node --home @a")).contains("consensus.json"));
     succeed(&ashes.line("validator seal --home @a --out @again.seal"));

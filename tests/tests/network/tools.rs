@@ -1,4 +1,4 @@
-//! `quorate ledger …` on the folders of real nodes.
+//! Tests the `quorate ledger` commands on the directories of real nodes.
 
 use crate::devnet::Devnet;
 use crate::program::{DEADLINE, command, fail, run, send, succeed, wait_until};
@@ -17,7 +17,7 @@ fn text(path: &Path) -> &str {
     path.to_str().unwrap()
 }
 
-/// A folder with the genesis document and nothing else.
+/// Creates a node directory that contains only the genesis document.
 fn new_home(devnet: &Devnet, name: &str) -> std::path::PathBuf {
     let home = devnet.beside(name);
     fs::create_dir(&home).unwrap();
@@ -25,7 +25,7 @@ fn new_home(devnet: &Devnet, name: &str) -> std::path::PathBuf {
     home
 }
 
-/// Whoever reads no further makes it no failure.
+/// Returns whether a command succeeds even though its output pipe is closed.
 fn ends_well_unread(args: &[&str]) -> bool {
     let (reader, writer) = std::io::pipe().unwrap();
     drop(reader);
@@ -85,7 +85,7 @@ fn a_stopped_node_is_verified_exported_imported_and_repaired() {
         "{again}"
     );
 
-    // One bit of the journal: found, named, and nothing is given up for it.
+    // A flipped bit in the journal is detected and located, and no data is discarded because of it.
     let journal = other.join("data/journal/chain/0000000001.journal");
     let mut bytes = fs::read(&journal).unwrap();
     bytes[1000] ^= 1;
@@ -135,7 +135,7 @@ fn an_import_that_is_interrupted_goes_on() {
     while !said.contains("importing") {
         assert!(lines.read_line(&mut said).unwrap() > 0, "{said}");
     }
-    // It waits for its input: the first one can't stop it, the second one ends it.
+    // The command is blocked on its input, so the first signal cannot stop it, but the second ends it.
     wait_until("it ends", || {
         send(import.id(), Signal::INT);
         import.try_wait().unwrap().is_some()

@@ -1,4 +1,4 @@
-//! Accounts that sign.
+//! Test accounts that sign transactions.
 
 use quorate_genesis::{KeyFile, KeyKind};
 use quorate_rpc_client::Client;
@@ -17,7 +17,7 @@ pub(crate) struct Wallet {
 }
 
 impl Wallet {
-    /// Of an account that has not acted yet.
+    /// Creates a wallet for an account that has sent no transaction yet.
     pub(crate) fn new(key: SecretKey, chain: ChainId) -> Self {
         Self { key, chain, nonce: Nonce::ZERO }
     }
@@ -30,7 +30,7 @@ impl Wallet {
         self.key.public().into()
     }
 
-    /// A transfer with the next nonce, which stays the next one.
+    /// Returns an unsigned transfer with the next nonce, without using that nonce up.
     pub(crate) fn body(&self, to: AccountId, amount: u128) -> TransactionBody {
         let transfer = Instruction::Transfer {
             to,
@@ -45,14 +45,14 @@ impl Wallet {
         Transaction::sign(body, self.chain, &[&self.key]).unwrap()
     }
 
-    /// A signed transfer; the nonce is used.
+    /// Signs a transfer, and uses up its nonce.
     pub(crate) fn transfer(&mut self, to: AccountId, amount: u128) -> Transaction {
         let transaction = self.sign(self.body(to, amount));
         self.nonce = self.nonce.next();
         transaction
     }
 
-    /// Goes on with the nonce that the chain expects.
+    /// Sets the wallet's next nonce to the one that a node expects.
     pub(crate) fn ask_nonce(&mut self, node: &Client) {
         self.nonce = node.account(self.address()).unwrap().nonce;
     }

@@ -1,4 +1,4 @@
-//! What is logged changes while a node runs, and a transaction's way can be followed.
+//! Tests changing a running node's log level, and tracing a transaction through the logs.
 
 use crate::devnet::Devnet;
 use crate::program::wait_until;

@@ -1,7 +1,8 @@
-//! A chain fetched again (R8, R14).
+//! Schedule: a validator loses its chain and fetches it again (R8, R14).
 //!
-//! In view 0 A, D and Z commit more blocks than a short journal of votes remembers; B hears of none. D's disk with
-//! the chain is lost, its vote record is not. Z, still the primary, offers B and D another first block.
+//! In view 0, validators A, D and Z commit more blocks than a compacted vote log remembers, and B receives
+//! none. D loses its chain but keeps its vote log. The Byzantine Z, still the primary, then offers B and D a
+//! different first block.
 
 use quorate_consensus::Mistake;
 use quorate_tests::schedule::{Kind, Setup, Stage, all, of};
@@ -11,7 +12,7 @@ const A: usize = 1;
 const B: usize = 2;
 const D: usize = 3;
 
-/// More than the votes that are kept below the last Commit.
+/// Number of blocks to commit. It exceeds the number of votes that the log keeps below the last Commit.
 const BLOCKS: u64 = 131;
 
 fn schedule(mistakes: &[Mistake]) -> Stage {

@@ -1,8 +1,9 @@
-//! An epoch entered again (R14, R45).
+//! Schedule: a validator enters an epoch for the second time (R14, R45).
 //!
-//! In epoch 1 D prepares and commits b2 with A and Z. D's disk with the chain is lost, its vote record is not; it
-//! fetches the chain again and so enters epoch 1 a second time, with or without the record of epoch 0. It must
-//! still know what it signed in epoch 1, at once and after one more restart: Z offers it another b2.
+//! In epoch 1, validator D prepares and commits block b2 with A and Z. D loses its chain but keeps its vote
+//! log. It fetches the chain again and so re-enters epoch 1, with or without the records of epoch 0. When the
+//! Byzantine Z offers it a different b2, it must still know what it signed in epoch 1, both at once and after
+//! another restart.
 
 use quorate_consensus::Effect;
 use quorate_tests::schedule::{EpochEnd, Kind, Setup, Slip, Stage, all, of};
@@ -21,7 +22,8 @@ fn comes_back(stage: &mut Stage) {
     remembers(stage);
 }
 
-/// B and Z tell D of nothing that it signed; A, who knows, is not heard.
+/// Completes D's startup check with responses from B and Z only, which report none of its votes. A knows them
+/// but is unreachable.
 fn remembers(stage: &mut Stage) {
     stage.recall(D, &[B]);
     let newest = stage.forge_newest(Z, D);
@@ -31,7 +33,7 @@ fn remembers(stage: &mut Stage) {
 fn schedule(old_record_kept: bool, restarts_again: bool, slips: &[Slip]) -> Stage {
     let end = EpochEnd { height: Height(1), next: validator_set(4) };
     let mut stage = Stage::new(Setup::of(4).byzantine(Z).epoch_ends(end).slips(slips));
-    // b1 ends epoch 0; whoever commits a block of epoch 1 lets go of what it kept.
+    // b1 ends epoch 0. A validator that commits a block of epoch 1 discards what it kept from epoch 0.
     stage.submit(&[A]);
     stage.run(&of(&[Kind::Proposal, Kind::Prepare, Kind::Commit, Kind::Recall, Kind::Newest]));
     let mut parent = stage.proposed(0, 1);

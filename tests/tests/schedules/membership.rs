@@ -1,5 +1,5 @@
-//! Thirteen schedules of seats that change, the sixth in two parts. They run in the simulator, with the real ledger and real
-//! changes; `tests/src/sim/membership/schedules.rs` tells them.
+//! Thirteen schedules of validator set changes, the sixth in two parts. They run in the simulator with the
+//! real ledger and real changes, and are defined in `tests/src/sim/membership/schedules.rs`.
 
 use quorate_tests::sim::{Mutation, Scenario, Settings, run_scenario};
 
@@ -7,10 +7,12 @@ const STALLS: &str = "L: it never happens";
 const LOCKED_OUT: &str = "has a seat and is locked out";
 const UNWANTED: &str = "S7: ";
 
-/// Seeds of which one must show a mistake. A checkpoint or a crash that the seed throws in may hide it.
+/// Number of seeds, one of which must detect an injected bug. A random checkpoint or crash can hide it in any
+/// one seed.
 const SEEDS: u64 = 4;
 
-/// With 4 to 10 validators a schedule passes; and the same run does this harm with each of these mistakes.
+/// Checks that a schedule passes with 4 to 10 validators, and that each of the injected bugs causes the
+/// violation `harm`.
 fn play(schedule: &str, mistakes: &[&str], harm: &str) {
     let scenario = Scenario::named(schedule).expect("a schedule");
     for n in 4..=10 {

@@ -1,13 +1,16 @@
-//! 1. Late commits (R19).
+//! Schedule 1: Commits of an old view arrive late (R19).
 //!
-//! b1 is committed in view 0; A, B and Z prepare b2 to b4 there, and their Commits are delayed. View 1 starts
-//! from P(0,4); A, B and Z prepare and commit it, D gets only the C of b2. A now gets the late Commits of view 0
-//! for b2 to b4 and, if P is lowered at commit, forgets its P(1,4). Z, primary of view 2, makes a NewView of
-//! {A: C(0,4); Z: nothing; D: C(1,2)}: by key the highest is C(1,2), and b3 and b4, of which a C(1,…) exists,
-//! are lost.
+//! Block b1 is committed in view 0. Validators A, B and the Byzantine Z prepare b2 to b4 there, and their
+//! Commits are delayed. View 1 starts from P(0,4), the prepared certificate of view 0 and height 4. A, B and
+//! Z prepare and commit it, while D gets only the commit certificate C of b2.
 //!
-//! Two more guards must be down in this core: the anchor may lie below the highest C by height, and B, which
-//! adopts that C from the NewView, is just executing b3 again after a restart.
+//! A now gets the late Commits of view 0 for b2 to b4. If a commit lowers the highest prepared certificate, A
+//! forgets its P(1,4). Z, the primary of view 2, builds a NewView from {A: C(0,4); Z: nothing; D: C(1,2)}.
+//! Ordered by view, the highest is C(1,2), so b3 and b4 are lost although they are certified in view 1.
+//!
+//! The fork needs two more conditions in this core. The anchor must be allowed to lie below the highest
+//! commit certificate by height. And B, which adopts that certificate from the NewView, must be re-executing
+//! b3 after a restart.
 
 use quorate_consensus::Mistake;
 use quorate_tests::schedule::{Kind, Setup, Stage, all, of};
@@ -42,7 +45,8 @@ fn schedule(mistakes: &[Mistake]) -> Stage {
     stage
 }
 
-/// A proposes b2 to b4; A, B and Z prepare them; A and B commit them, and nobody hears it.
+/// Has A propose b2 to b4 in view 0. A, B and Z prepare them, and A and B send Commits that are not
+/// delivered.
 fn prepare_in_view_0(stage: &mut Stage) {
     for _ in 2..=4 {
         stage.submit(&[A]);
@@ -57,7 +61,7 @@ fn prepare_in_view_0(stage: &mut Stage) {
     stage.lose(&all().to(&[D]));
 }
 
-/// View 1 starts from P(0,4), and its Commits stay in the mail.
+/// Starts view 1 from the prepared certificate of view 0 and height 4, and holds back its Commits.
 fn commit_in_view_1(stage: &mut Stage) {
     let change = of(&[Kind::Ask, Kind::ViewChange, Kind::NewView]);
     assert!(stage.flow_until(5_000, &change, |s| [A, B, D].iter().all(|seat| s.view(*seat) == 1)));
@@ -80,7 +84,7 @@ fn commit_in_view_1(stage: &mut Stage) {
     stage.lose(&of(&[Kind::Body]));
 }
 
-/// Z makes a NewView of view 2 without B, and proposes another b3.
+/// Has the Byzantine Z build a NewView for view 2 without B, and propose a different b3.
 fn fork_in_view_2(stage: &mut Stage) {
     let ask = stage.forge_ask(Z, 2, 0);
     stage.tell(&[A, D], Z, &ask);

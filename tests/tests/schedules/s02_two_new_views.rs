@@ -1,8 +1,9 @@
-//! 2. Two NewViews and a restart (R12).
+//! Schedule 2: two NewViews and a restart (R12).
 //!
-//! b2 is prepared in view 0 by B alone. Z, primary of view 1, signs two NewViews: one of {A, Z, D}, which knows
-//! nothing of that, and one of {Z, B, D}. Under the first A, D and Z certify another b2. D restarts and, if it
-//! forgot which NewView it entered by, enters by the second: with it and Z, B certifies b2.
+//! Only validator B prepares block b2 in view 0. The Byzantine Z, the primary of view 1, signs two NewViews:
+//! one from {A, Z, D}, which omits b2, and one from {Z, B, D}. Under the first, A, D and Z certify a
+//! different b2. D restarts. If it has forgotten which NewView it used, it enters the view by the second, and
+//! B then certifies the original b2 with D and Z.
 
 use quorate_consensus::{Effect, Evidence, Mistake};
 use quorate_tests::schedule::{Kind, Setup, Slip, Stage, all, of};

@@ -1,11 +1,11 @@
-//! 3. Hoarded ViewChange (R47).
+//! Schedule 3: a Byzantine validator withholds a ViewChange and uses it later (R47).
 //!
-//! D asks for view 1 once and signs a ViewChange that only Z keeps. It loses its disk and waits until the tip is
-//! beyond everything that it could have voted on. If it votes again, b4 is certified by A, Z and it; and Z,
-//! primary of view 1, makes a NewView of {Z: nothing; B: C(0,3); D: the old ViewChange}, under which B, Z and D
-//! certify another b4.
+//! Validator D asks for view 1 once, and signs a ViewChange that only the Byzantine Z keeps. D loses its
+//! disk, and waits until the tip is beyond everything that it could have voted on. If it votes again, A, Z
+//! and D certify block b4. Z, the primary of view 1, then builds a NewView from {Z: nothing; B: the commit
+//! certificate of b3; D: the old ViewChange}, under which B, Z and D certify a different b4.
 //!
-//! D counts among the f from then on, and Z is another: nothing is said of liveness here.
+//! After losing its disk, D is a second faulty validator besides Z, so this schedule does not check liveness.
 
 use quorate_consensus::{Effect, Mistake};
 use quorate_tests::schedule::{Kind, Setup, Stage, all, of};

@@ -1,8 +1,8 @@
-//! 4. Three views (R28).
+//! Schedule 4: validators are spread over three views (R28).
 //!
-//! Z is primary of view 1 and silent. All change to view 1; A's timer alone expires, and with one ask of Z it
-//! goes on to view 2. B and D stay at 1. If only ViewChanges for exactly the own view were counted, A would see
-//! one and B and D two: no timer runs ever again.
+//! The Byzantine Z is the primary of view 1 and is silent. All change to view 1. Only A's timer expires, and
+//! with one Ask from Z it moves on to view 2, while B and D stay at 1. If replicas counted only ViewChanges
+//! for exactly their own view, A would see one and B and D two, so no timer would ever run again.
 
 use quorate_consensus::Mistake;
 use quorate_tests::schedule::{Kind, Setup, Stage, all, of};

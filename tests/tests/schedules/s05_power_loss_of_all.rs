@@ -1,7 +1,8 @@
-//! 5. Power loss of all (R10).
+//! Schedule 5: all validators lose power (R10).
 //!
-//! b1 is prepared by all; each holds its P durably. The power fails for all before a Commit arrives. Every view
-//! from now on starts from P(0,1); if only hashes were durable before Prepare, nobody has the body.
+//! All validators prepare block b1 and store its prepared certificate durably. They all lose power before a
+//! Commit arrives. Every later view must start from b1, so if only its hash had been durable before the
+//! Prepare, no validator would have the body.
 
 use quorate_tests::schedule::{Kind, Setup, Slip, Stage, all, of};
 

@@ -1,8 +1,9 @@
-//! 6. The lone asker (R26).
+//! Schedule 6: a single validator asks for a view change (R26).
 //!
-//! D hears nothing for a while and its timer expires; Z is silent. Then everybody hears everything again, and A
-//! proposes. If an expired timer alone silences a replica, A and B are two of the three that a quorum needs, and
-//! nothing is committed before they have waited for a time-out too and left a good primary.
+//! Validator D receives nothing for a while and its timer expires. The Byzantine Z is silent. The network
+//! then heals, and A proposes. If an expired timer alone stopped a replica from voting, A and B would be only
+//! two of the three that a quorum needs. Nothing would commit until they too had timed out and left a good
+//! primary.
 
 use quorate_consensus::Mistake;
 use quorate_tests::schedule::{Setup, Stage, all};

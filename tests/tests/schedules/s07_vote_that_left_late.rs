@@ -1,11 +1,12 @@
-//! 7. The vote that left late (R13, R11).
+//! Schedule 7: a vote is sent after its validator has left the view (R13, R11).
 //!
-//! A proposes b1 in view 0; A, Z and D prepare it. D's Commit waits for the disk when D falls silent for view 1.
-//! It must not go out after the ViewChange.
+//! Validator A proposes block b1 in view 0, and A, Z and D prepare it. D's Commit is still waiting for the
+//! disk when D leaves for view 1. That Commit must not be sent after the ViewChange.
 //!
-//! In this core a ViewChange names every P that the replica holds, durable or not. The mistake keeps the vote and
-//! names only what is durable: B, Z and D certify another b1 in view 1, and then the Commits of view 0 arrive. It
-//! forks just so when a vote leaves before its record is durable and the power fails: D knows of no P any more.
+//! In this core, a ViewChange names every prepared certificate that the replica holds, durable or not. The
+//! injected bug keeps the vote and names only durable certificates. B, Z and D then certify a different b1 in
+//! view 1, after which the Commits of view 0 arrive. The same fork occurs if a vote is sent before its record
+//! is durable and the power fails, because D then forgets its prepared certificate.
 
 use quorate_consensus::Mistake;
 use quorate_tests::schedule::{Kind, Setup, Slip, Stage, Violation, all, of};
@@ -15,7 +16,7 @@ const Z: usize = 1;
 const B: usize = 2;
 const D: usize = 3;
 
-/// b1 is prepared by A, Z and D; the disk of D is busy when it commits.
+/// Returns a network in which A, Z and D have prepared b1, and D's Commit is waiting for its disk.
 fn prepared(mistakes: &[Mistake], slips: &[Slip]) -> Stage {
     let mut stage = Stage::new(Setup::of(4).byzantine(Z).mistakes(mistakes).slips(slips));
     stage.submit(&[A]);
@@ -54,7 +55,7 @@ fn loses_power(slips: &[Slip]) -> Stage {
     stage
 }
 
-/// View 1 starts without A, and B, Z and D certify another b1 there.
+/// Starts view 1 without A, where B, Z and D certify a different b1.
 fn without_a(stage: &mut Stage) {
     let ask = stage.forge_ask(Z, 1, 0);
     stage.tell(&[B, D], Z, &ask);

@@ -1,8 +1,9 @@
-//! 8. Old epoch, higher view (R18).
+//! Schedule 8: a certificate of an old epoch has a higher view number (R18).
 //!
-//! b1 ends epoch 0 and is committed in view 1. In view 0 of epoch 1 A, B and Z prepare and commit b2; D hears
-//! nothing. Z, primary of view 1, makes a NewView of {A, Z, D}. If the C of b1 counted with its own view, its key
-//! (1, 1) would beat the P of b2, (0, 2), and b2 would be lost.
+//! Block b1 ends epoch 0 and is committed in view 1. In view 0 of epoch 1, validators A, B and the Byzantine
+//! Z prepare and commit b2, while D receives nothing. Z, the primary of view 1, builds a NewView from {A, Z,
+//! D}. If b1's commit certificate were ranked by its own view, its (view, height) of (1, 1) would beat the
+//! (0, 2) of b2's prepared certificate, and b2 would be lost.
 
 use quorate_consensus::Mistake;
 use quorate_tests::schedule::{EpochEnd, Kind, Setup, Slip, Stage, all, of};

@@ -1,8 +1,9 @@
-//! 9. A cap too low, a base too short (R31).
+//! Schedule 9: the maximum timeout is too low, or the initial timeout is too short (R31).
 //!
-//! Messages take 500 ms. With a cap of 400 ms every view is left before its Prepares have arrived, so that nobody
-//! sends a Commit; those would still count after the view (R35). A base of 20 ms does no harm, because the time-out doubles and then stays above four times
-//! the commit latency; if it never grew, nothing would ever be committed.
+//! Messages take 500 ms. With a maximum timeout of 400 ms, every view ends before its Prepares arrive, so no
+//! validator sends a Commit. Commits would still count after the view (R35). An initial timeout of 20 ms does
+//! no harm, because the timeout doubles and then stays above four times the commit latency. If it never grew,
+//! nothing would ever commit.
 
 use quorate_consensus::Mistake;
 use quorate_tests::schedule::{Setup, Stage};

@@ -1,8 +1,8 @@
-//! 10. Stuffing (R6), on the real ledger.
+//! Schedule 10: a primary includes an already committed transaction again (R6), on the real ledger.
 //!
-//! Z is primary. Block 5 holds a client's transaction; Z puts it into block 9 again. Were that block valid, the
-//! index would say that the transaction is in block 9, and its receipt there would be the one that counts; in
-//! this ledger, whose execution leaves nonces to R6, the client would even have paid twice.
+//! Block 5 holds a client's transaction, and the Byzantine primary Z includes it again in block 9. If that
+//! block were valid, the index would locate the transaction in block 9 and return that receipt. The client
+//! would even pay twice, because execution leaves the nonce check to block validation (R6).
 
 use quorate_consensus::SealedBlock;
 use quorate_tests::schedule::{PAYEE, Setup, Slip, Stage, all};
@@ -37,7 +37,7 @@ fn schedule(slips: &[Slip]) -> Stage {
     stage
 }
 
-/// Where the index says that the transaction is, and how much was paid in all.
+/// Returns the height at which a validator's index locates the transaction, and the total amount paid.
 fn recorded(stage: &Stage, seat: usize) -> (Height, Amount) {
     let reader = stage.reader(seat).expect("a ledger");
     let transaction = stage.transaction(NONCE);

@@ -1,7 +1,8 @@
-//! 11. The stale ask (R26).
+//! Schedule 11: an old request for a view change is never withdrawn (R26).
 //!
-//! D hears nothing for a while and asks for view 1, then recovers. Much later one Ask of Z makes f+1, if D never
-//! took its own back, and a healthy view is left.
+//! Validator D receives nothing for a while, asks for view 1, and then recovers. If D never withdrew its Ask,
+//! a single Ask from the Byzantine Z much later would make f+1, and the validators would leave a healthy
+//! view.
 
 use quorate_consensus::Mistake;
 use quorate_tests::schedule::{Setup, Stage, all};

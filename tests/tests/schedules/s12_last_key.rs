@@ -1,8 +1,9 @@
-//! 12. The last key (R46).
+//! Schedule 12: a rotated key is still needed to end its epoch (R46).
 //!
-//! b1 ends epoch 0, and with it D changes its key. Only D gets the C; it enters epoch 1. Z is silent. D's disk
-//! with the chain is lost; its keys are on another, each with the record of what it signed. If the old key goes
-//! as soon as the new epoch starts, A and B are two of the three that can still end epoch 0, for ever.
+//! Block b1 ends epoch 0 and rotates validator D's key. Only D gets the commit certificate and enters
+//! epoch 1. The Byzantine Z is silent. D then loses its chain, but keeps its keys and their vote logs on
+//! another disk. If D had erased the old key as soon as the new epoch started, only A and B could vote in
+//! epoch 0, which could then never end.
 
 use quorate_consensus::{Effect, OldEpoch};
 use quorate_tests::schedule::{EpochEnd, Kind, Setup, Slip, Stage, all, of};
@@ -14,14 +15,14 @@ const B: usize = 1;
 const Z: usize = 2;
 const D: usize = 3;
 
-/// D's seat has a new key.
+/// Returns the validator set of epoch 1, in which D has a new key.
 fn next() -> ValidatorSet {
     let mut seats = validator_set(4).validators().to_vec();
     seats[D].consensus = consensus_key(7).public();
     ValidatorSet::new(seats).expect("distinct keys")
 }
 
-/// Only D has entered epoch 1.
+/// Returns a network in which only D has entered epoch 1.
 fn entered(slips: &[Slip]) -> Stage {
     let end = EpochEnd { height: Height(1), next: next() };
     let mut stage = Stage::new(Setup::of(4).byzantine(Z).epoch_ends(end).slips(slips));

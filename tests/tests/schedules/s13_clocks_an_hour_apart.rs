@@ -1,11 +1,13 @@
-//! 13. Clocks an hour apart (R6).
+//! Schedule 13: the validators' clocks are an hour apart (R6).
 //!
-//! A's and D's clocks are an hour ahead of B's. With Z's vote they commit b1, of their time. Then Z is silent
-//! and B is needed: whatever A or D propose by their clocks lies an hour ahead for B. As primary, B proposes
-//! 1 ms after b1; without the clause that this is always acceptable it would refuse even that.
+//! The clocks of validators A and D are an hour ahead of B's. With the Byzantine Z's vote, they commit block
+//! b1 with their time. Z then falls silent, so B is needed, but it sees every proposal of A or D as an hour
+//! ahead. As the primary, B proposes a time 1 ms after b1. Without the rule that this is always acceptable, B
+//! would reject even its own block.
 //!
-//! Before there is any block, what B proposes is an hour behind for A and D; two hours if B's clock is an hour slow. They must
-//! accept it: without B there is no quorum. A liar may date a block back by no more than that.
+//! Before the first block, B's proposal is an hour behind for A and D, or two hours if B's clock is an hour
+//! slow. They must accept it, because there is no quorum without B. A Byzantine primary may backdate a block
+//! by no more than that.
 
 use quorate_consensus::Mistake;
 use quorate_tests::schedule::{Kind, Setup, Stage, all, of};
@@ -56,7 +58,8 @@ fn r6_a_block_may_be_as_old_as_clocks_are_apart() {
     assert!(stage(&[Mistake::OldestTimeTooLate]).heal(60).is_err(), "nobody takes B's first block");
 }
 
-/// A month after the chain's start its first primary dates a block to that day. Whether it is committed.
+/// Has the first primary backdate a block to the chain's start, a month earlier. Returns whether the block is
+/// committed.
 fn dates_back(mistakes: &[Mistake]) -> bool {
     let liar = 0;
     let mut stage = Stage::new(Setup::of(4).byzantine(liar).clocks_ahead(&[MONTH_MS; 4]).mistakes(mistakes));

@@ -1,7 +1,8 @@
-//! 14. Two against two (R36, R37).
+//! Schedule 14: execution diverges, two validators against two (R36, R37).
 //!
-//! All are honest, and two execute b1 to another result than the other two. No certificate can form, and all
-//! know who says what. Whoever counted Commits without comparing results would certify b1.
+//! All validators are honest, but two compute a different result for block b1 than the other two. No
+//! certificate can form, and each validator can report who voted for which result. A replica that counted
+//! Commits without comparing results would certify b1.
 
 use quorate_consensus::Effect;
 use quorate_tests::schedule::{Setup, Stage, all};
@@ -18,7 +19,8 @@ fn schedule(wrong: &[usize]) -> Stage {
     stage
 }
 
-/// Who committed to which result, as an alarm names them.
+/// Returns the groups of validators that voted for each result, as a validator's divergence alarm reports
+/// them.
 fn named(stage: &Stage, seat: usize) -> Option<Vec<Vec<ValidatorIndex>>> {
     stage.alarms(seat).iter().find_map(|alarm| {
         let Effect::ResultsDiffer(votes) = alarm else { return None };

@@ -1,9 +1,9 @@
-//! 15. The picky client (R38–R41), and primaries that are none too eager.
+//! Schedule 15: censoring and slow primaries (R38–R41).
 //!
-//! Others' transactions are committed all the time, so no timer ever expires. A transaction that only D holds is
-//! in no block of the first primary: D sends it to all, they suspect the primary, and the next one takes it. One that
-//! nobody takes costs f+1 views and no more. A primary whose blocks come just before the time is up commits much
-//! less than the one before, and is replaced.
+//! Other clients' transactions commit continuously, so no timer ever expires. The first primary leaves out a
+//! transaction that only validator D holds. D relays it to all, they suspect the primary, and the next
+//! primary includes it. A transaction that no primary includes costs f+1 views and no more. A primary that
+//! proposes just before each timeout commits much less than its predecessor, and is replaced.
 
 use quorate_consensus::Mistake;
 use quorate_tests::schedule::{Setup, Stage, all};
@@ -17,7 +17,8 @@ fn stage(mistakes: &[Mistake]) -> Stage {
     Stage::new(Setup::of(4).timeouts(TIMEOUT_MS, 64 * TIMEOUT_MS).mistakes(mistakes))
 }
 
-/// Others' transactions come for so many time-outs, or until this one is committed; gives whether it is.
+/// Submits other clients' transactions for `timeouts` timeouts, or until the transaction `until` is
+/// committed. Returns whether it was.
 fn others_go_on(stage: &mut Stage, timeouts: u64, until: Option<&Transaction>) -> bool {
     const EVERY_MS: u64 = 5;
     for _ in 0..timeouts * TIMEOUT_MS / EVERY_MS {
@@ -34,7 +35,7 @@ fn views(stage: &Stage) -> [u64; 4] {
     ALL.map(|seat| stage.view(seat))
 }
 
-/// A transaction that only D holds and that the first primary leaves out.
+/// Returns a network and a transaction that only D holds and the first primary leaves out.
 fn censored(mistakes: &[Mistake]) -> (Stage, Transaction) {
     let mut stage = stage(mistakes);
     others_go_on(&mut stage, 2, None);
@@ -61,7 +62,7 @@ fn r38_is_never_taken_if_only_timers_suspect() {
     assert_eq!(views(&stage), [0; 4]);
 }
 
-/// A transaction that all hold and nobody puts into a block.
+/// Returns a network with a transaction that all validators hold and none includes in a block.
 fn unwanted(mistakes: &[Mistake]) -> Stage {
     let mut stage = stage(mistakes);
     let unwanted = stage.fresh_transaction();
@@ -87,7 +88,8 @@ fn r40_goes_on_for_ever_if_nothing_is_excused() {
     assert!(views(&stage).iter().all(|view| *view > 4), "{:?}", views(&stage));
 }
 
-/// More waits all the time than the first primary commits; then its blocks come just before the time is up.
+/// Returns a network with a constant backlog, whose first primary then starts to propose just before each
+/// timeout.
 fn slow(mistakes: &[Mistake]) -> Stage {
     let mut stage = stage(mistakes);
     for _ in 0..2_500 {

@@ -1,9 +1,10 @@
-//! 16. One ask, two suspects (R39).
+//! Schedule 16: one Ask and two Suspects must together end a view (R39).
 //!
-//! Z, primary of view 0, sends a good proposal to D only, and to A and B one that nobody can accept, so that D's
-//! relay of the good one comes too late. It goes on sending its Status and is silent otherwise. D waits for a
-//! block and asks: one of the two that are needed. A and B wait for transactions and suspect: two of three.
-//! Counted together they are three.
+//! The Byzantine Z, the primary of view 0, sends a valid proposal only to D. It sends A and B an unacceptable
+//! one, so D's relay of the valid one comes too late. After that, Z sends only its Status. D is waiting for a
+//! block and asks for a view change, which is one of the two Asks needed. A and B are waiting for
+//! transactions and suspect the primary, which is two of the three Suspects needed. Counted together, they
+//! are three.
 
 use quorate_consensus::Mistake;
 use quorate_tests::schedule::{Setup, Stage};

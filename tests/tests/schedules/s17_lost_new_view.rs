@@ -1,8 +1,8 @@
-//! 17. The lost NewView (R12).
+//! Schedule 17: a validator misses the NewView (R12).
 //!
-//! Z is primary of view 1. A and B enter it by a NewView that D, changing to view 1 too, does not get; all get
-//! Z's proposal. Then Z is silent, and A and B lose power. If they kept only the NewView's hash, D can never
-//! enter view 1 and cannot vote there, and without it there is no quorum.
+//! The Byzantine Z is the primary of view 1. Validators A and B enter that view by a NewView that D does not
+//! receive, although all get Z's proposal. Z then falls silent, and A and B lose power. If they had stored
+//! only the NewView's hash, D could never enter view 1 and vote there, and there is no quorum without it.
 
 use quorate_tests::schedule::{Kind, Setup, Slip, Stage, all, of};
 

@@ -1,17 +1,17 @@
-//! 18. Counters (R26, R27).
+//! Schedule 18: the counters that order a validator's Asks (R26, R27).
 //!
-//! *Restart.* D asks for view 1 and takes it back. After a restart it is the one whose Ask is needed, as in
-//! schedule 16; if it counts from zero again, its new Ask loses to its old withdrawal.
+//! *Restart.* Validator D asks for view 1 and withdraws the request. After a restart, its Ask is needed, as
+//! in schedule 16. If its counter restarted at zero, the old withdrawal would override the new Ask.
 //!
-//! *ViewChange without a rank.* All change to view 1, where nothing comes of it. A and B ask for view 2, whose
-//! primary Z is silent; D follows them by a ViewChange, having asked for view 1 last. If that Ask counts before
-//! the ViewChange, only two validators are seen at view 2, and no timer runs any more.
+//! *ViewChange without a counter.* All change to view 1, which makes no progress. A and B ask for view 2,
+//! whose primary Z is silent. D follows them with a ViewChange, but its last Ask was for view 1. If that Ask
+//! overrode the ViewChange, only two validators would be seen at view 2, and no timer would run again.
 
 use quorate_consensus::Mistake;
 use quorate_tests::schedule::{Kind, Setup, Stage, all, of};
 use quorate_types::ResultHash;
 
-/// Z is primary of view 0.
+/// Runs the restart case, in which the Byzantine Z is the primary of view 0.
 fn restarted(mistakes: &[Mistake]) -> Stage {
     const Z: usize = 0;
     const D: usize = 3;
@@ -43,7 +43,7 @@ fn restarted(mistakes: &[Mistake]) -> Stage {
     stage
 }
 
-/// Z is primary of view 2.
+/// Runs the case of a ViewChange after an older Ask, in which the Byzantine Z is the primary of view 2.
 fn outranked(mistakes: &[Mistake]) -> Stage {
     const A: usize = 0;
     const B: usize = 1;

@@ -1,8 +1,8 @@
-//! 19. The mute relay (R33).
+//! Schedule 19: a validator that has stopped voting must still relay transactions (R33).
 //!
-//! D falls silent for view 1 with one ask of Z, which is silent from then on; its timer is off, because nobody
-//! else asks. A client's transaction comes to D alone. A and B have nothing to do and no timer that runs; if D
-//! relays nothing while it is mute, that stays so.
+//! Validator D leaves for view 1 after one Ask from the Byzantine Z, which then falls silent. D's timer is
+//! off, because no other validator asks. A client's transaction reaches only D. A and B have no work and no
+//! running timer, so if D relayed nothing while it does not vote, the transaction would never commit.
 
 use quorate_consensus::Mistake;
 use quorate_tests::schedule::{Setup, Stage, all};

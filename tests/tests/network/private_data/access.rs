@@ -1,4 +1,5 @@
-//! Checks 5, 6 and 8: who can read, write and erase, and how vaults find each other.
+//! Acceptance checks 5, 6 and 8 of private data: who can read, write and erase, and how vaults find each
+//! other.
 
 use super::consortium::{commit, now, send};
 use super::member::{fields, new_vault_key, patiently, payment, prepare};

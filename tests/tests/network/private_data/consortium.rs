@@ -22,7 +22,7 @@ use std::time::UNIX_EPOCH;
 /// The number of consecutive ports of each node.
 const NODE_PORTS: u16 = 5;
 
-/// The shape of a network.
+/// The layout of a test network: its nodes, validators and vaults.
 pub(crate) struct Layout {
     /// The number of nodes. Those after the validators are observers.
     pub(crate) nodes: usize,

@@ -1,4 +1,4 @@
-//! Checks 2 and 9: offline members, lost disks, old backups, time-outs and exports.
+//! Acceptance checks 2 and 9 of private data: offline members, lost disks, old backups, timeouts and exports.
 
 use super::member::{fields, patiently};
 use super::scenario::{A, B, C, Scenario, three_observers};

@@ -1,4 +1,5 @@
-//! Check 7: killed processes lose no committed record, and a wiped member recovers although a peer sends wrong bytes.
+//! Acceptance check 7 of private data: killed processes lose no committed record, and a wiped member recovers
+//! although a peer sends wrong bytes.
 
 use super::consortium::{Consortium, commit};
 use super::member::{fields, patiently, payment};

@@ -1,4 +1,5 @@
-//! Check 4: the contents of a record appear in no file, log, backup, metric or connection.
+//! Acceptance check 4 of private data: the contents of a record appear in no file, log, backup, metric or
+//! connection.
 
 use super::consortium::Layout;
 use super::member::{fields, patiently, payment};
