@@ -30,7 +30,7 @@ TABLES = {
     name: (re.findall(r"`(\w+)`", columns), re.findall(r"\*\*`(\w+)`", columns))
     for name, columns in re.findall(r"^\| `(\w+)` \| [^|]+ \| (\*\*.*) \|$", MANUAL, re.MULTILINE)
 }
-#: The workload has no private data. `rpc/tests/native_api_v3/private_sql.rs` checks these tables and steps.
+#: The workload has no private data. `rpc/tests/integration/native_api_v3/private_sql.rs` checks these tables and steps.
 PRIVATE_TABLES = {"collections", "private_records"}
 PRIVATE_STEPS = {"require_private", "set_vaults", "set_collection", "put_private", "erase_private"}
 LAST_MS = 4 * 10**12

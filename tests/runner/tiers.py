@@ -45,33 +45,33 @@ FULL_ONLY = [
     "tests:network:succession::r49_what_the_survivor_never_saw_*",
     # Storage faults at many positions.
     "chain/ledger:lib:tests::damage::runs_are_whole_after_every_crash_*",
-    "tests:bases:r56_r57_machines_come_back_*",
-    "tests:damage:crash_images_open_*",
-    "tests:damage:rot_in_any_file_*",
-    "tests:power_loss:a_checkpoint_of_the_store_is_a_floor_*",
-    "tests:store_migration:r66_a_power_loss_*",
+    "tests:integration:bases::r56_r57_machines_come_back_*",
+    "tests:integration:damage::crash_images_open_*",
+    "tests:integration:damage::rot_in_any_file_*",
+    "tests:integration:power_loss::a_checkpoint_of_the_store_is_a_floor_*",
+    "tests:integration:store_migration::r66_a_power_loss_*",
     # Long simulations.
-    "tests:byzantine:contradictions_are_named",
-    "tests:byzantine:each_kind_alone",
-    "tests:enumerate:a_share_of_all",
-    "tests:sim:six_to_ten_replicas_eight_heights_in_flight",
-    "tests:known:two_halves_for_an_hour",
-    "tests:mutations:those_that_are_found_soon_are_found",
-    "tests:schedules:s15_picky_client::r4*",
+    "tests:integration:byzantine::contradictions_are_named",
+    "tests:integration:byzantine::each_kind_alone",
+    "tests:integration:enumerate::a_share_of_all",
+    "tests:integration:sim::six_to_ten_replicas_eight_heights_in_flight",
+    "tests:integration:known::two_halves_for_an_hour",
+    "tests:integration:mutations::those_that_are_found_soon_are_found",
+    "tests:integration:schedules::s15_picky_client::r4*",
     "tests:sim:shrink::tests::a_planted_mistake_needs_few_faults",
     # Many mutations of one input.
-    "rpc/verifier:lies:*",
-    "rpc:http:proofs::every_flipped_byte_*",
-    "tests:fuzz:files",
+    "rpc/verifier:integration:lies::*",
+    "rpc:integration:http::proofs::every_flipped_byte_*",
+    "tests:integration:fuzz::files",
     # A cache that is filled to its limit.
     "node/engine:lib:mempool::transaction_cache::verified::tests::so_many_of_each_*",
 ]
 
 #: Tests that start a network of real nodes. Fewer of them run at once, because they depend on time-outs.
-CLUSTERS = ["tests:network:*", "tests:service:*", "node*:cluster::*"]
+CLUSTERS = ["tests:network:*", "tests:integration:service::*", "node*:cluster::*"]
 
 #: Tests that run the compiler, and so get a longer deadline.
-COMPILING = ["rpc/verifier:artefact:*_byte_for_byte"]
+COMPILING = ["rpc/verifier:integration:artefact::*_byte_for_byte"]
 
 #: Tests that the `release` step repeats against the release binary.
 RELEASE_SMOKE = [

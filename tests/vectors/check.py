@@ -309,7 +309,7 @@ def load(name):
 
 
 GROUPS = (own_parts, keys, taming, transactions, receipts, blocks, certificates, state, proofs, genesis, messages, stored, records)
-ELSEWHERE = {"taming": FOLDER.parents[1] / "chain/tests/signatures/taming.json"}
+ELSEWHERE = {"taming": FOLDER.parents[1] / "chain/tests/integration/signatures/taming.json"}
 
 
 def main():

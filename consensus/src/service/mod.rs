@@ -93,7 +93,7 @@
 //! ```
 //!
 //! `examples/kv.rs` replicates a key-value store on a simulated network whose primary fails.
-//! `tests/tests/service.rs` in the repository runs hosts over TCP.
+//! `tests/tests/integration/service.rs` in the repository runs hosts over TCP.
 //!
 //! # Guarantees
 //!

@@ -1,9 +1,9 @@
 //! Golden vectors of the consensus messages, in `tests/vectors/messages.json`, and of the vote log.
-//! See `chain/tests/vectors/main.rs`.
+//! See `chain/tests/integration/vectors/mod.rs`.
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
 
-#[path = "../../../chain/tests/vectors/file.rs"]
+#[path = "../../../chain/tests/integration/vectors/file.rs"]
 mod file;
 mod records;
 

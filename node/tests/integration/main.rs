@@ -1,0 +1,8 @@
+//! Tests that run the `quorate` binary. Those with a network of nodes are in `tests/tests/network/`.
+
+#![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, reason = "a test program")]
+
+mod cli;
+mod input;
+mod interruption;
+mod notify;

@@ -1,0 +1,6 @@
+//! Tests of the Rust SDK through its public API.
+
+#![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, reason = "a test program")]
+
+mod private_guards;
+mod sdk;

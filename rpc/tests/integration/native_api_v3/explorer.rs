@@ -1,0 +1,54 @@
+//! The explorer shows contract calls, and finds Ethereum addresses and hashes.
+
+use crate::native_api_v3::chain::{Chain, call, id, payments};
+use quorate_types::contracts::account_address;
+use quorate_types::{Address, Word};
+
+#[track_caller]
+pub(crate) fn assert_has(page: &str, parts: &[&str]) {
+    for part in parts {
+        assert!(page.contains(part), "{part} is missing from {page}");
+    }
+}
+
+#[test]
+fn the_search_finds_addresses_and_hashes() {
+    let (mut chain, payer) = Chain::with_payer();
+    let sent = chain.ethereum(Some(payer), 0, b"<b>");
+    let hash = Word::keccak(sent.ethereum_raw().unwrap()).to_string();
+    chain.commit(sent.clone());
+    for path in [format!("search?q={hash}"), format!("transactions/{hash}"), format!("tx/{hash}")] {
+        let parts = [
+            &*sent.id().to_string(),
+            &hash,
+            "the contract reverted",
+            "Revert data",
+            "0x3c623e",
+            "(Ethereum key)",
+        ];
+        assert_has(&chain.page(&format!("/explorer/{path}")), &parts);
+    }
+    assert_has(&chain.page(&format!("/explorer/search?q={}", payer.checksummed())), &["<h1>Contract</h1>"]);
+    assert_has(
+        &chain.page(&format!("/explorer/accounts/{payer}")),
+        &["this is a contract", "/explorer/contracts/"],
+    );
+    assert_has(&chain.page(&format!("/explorer/accounts/{}", id(0))), &[">not linked<"]);
+    chain.send(0, call(payer, 0, &[]));
+    let page = chain.page(&format!("/explorer/search?q={}", account_address(id(0))));
+    assert_has(&page, &[&id(0).bech32m(), ">linked<"]);
+    assert_has(&chain.page("/explorer/parameters"), &["<strong>open</strong>", "<strong>1337</strong>"]);
+}
+
+#[test]
+fn a_long_call_is_shown_in_part() {
+    let (mut chain, payer) = Chain::with_payer();
+    let payees: Vec<_> = (1..=53).map(|number| (Address([number; 20]), 1)).collect();
+    let sent = chain.send(0, call(payer, 1, &payments(&payees))).transaction;
+    let page = chain.page(&format!("/explorer/transactions/{sent}"));
+    assert_has(
+        &page,
+        &["Amounts moved", ">Contract call<", "Log of", "and 2368 more bytes", "5 more balance changes"],
+    );
+    assert!(!page.contains("Minted") && !page.contains("Burned"));
+}
