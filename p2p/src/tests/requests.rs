@@ -3,8 +3,9 @@
 use super::{CHAIN, Node, at, config, key, node, star};
 use crate::behaviour::REQUESTS_PER_CONNECTION_MAX;
 use crate::swarm::requests::REQUESTS_MAX;
-use crate::{Error, Event, REQUEST_BYTES_MAX, REQUEST_TIMEOUT, RESPONSE_BYTES_MAX, Responder};
+use crate::{Error, Event, NetworkKey, REQUEST_BYTES_MAX, REQUEST_TIMEOUT, RESPONSE_BYTES_MAX, Responder};
 use bytes::Bytes;
+use libp2p::request_response::OutboundFailure;
 use tokio::task::JoinHandle;
 use tokio::time::Instant;
 
@@ -74,6 +75,14 @@ async fn requests_under_way_are_bounded() {
     assert_eq!(again.await.unwrap().unwrap(), "yes");
 }
 
+/// Checks that a request to `to` failed for another reason than a timeout, whether ours or libp2p's.
+fn assert_failed_without_timeout(result: Result<Bytes, Error>, to: NetworkKey) {
+    let error = result.unwrap_err();
+    let Error::NoAnswer { peer, reason } = &error else { panic!("{error}") };
+    assert!(*peer == to && error.is_transient(), "{error}");
+    assert!(!reason.contains("timed out") && *reason != OutboundFailure::Timeout.to_string(), "{error}");
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_request_fails_at_once_when_it_can() {
     let mut nodes = star(2).await;
@@ -86,18 +95,17 @@ async fn a_request_fails_at_once_when_it_can() {
     // The responder is dropped without a response.
     let asking = nodes[0].ask(&nodes[1], "a");
     drop(nodes[1].asked().await);
-    let unanswered = asking.await.unwrap().unwrap_err();
-    assert!(matches!(unanswered, Error::NoAnswer { peer, .. } if peer == to) && unanswered.is_transient());
+    assert_failed_without_timeout(asking.await.unwrap(), to);
     // An oversized response is not sent.
     let asking = nodes[0].ask(&nodes[1], "b");
     nodes[1].asked().await.1.respond(vec![0; RESPONSE_BYTES_MAX + 1].into());
-    assert!(matches!(asking.await.unwrap(), Err(Error::NoAnswer { .. })));
+    assert_failed_without_timeout(asking.await.unwrap(), to);
     // The peer disconnects during the request.
     let asking = nodes[0].ask(&nodes[1], "c");
     let (_, _responder) = nodes[1].asked().await;
     nodes[1].network.shutdown().await;
-    assert!(matches!(asking.await.unwrap(), Err(Error::NoAnswer { .. })));
-    assert!(start.elapsed() < REQUEST_TIMEOUT, "none of these waited for the time-out");
+    assert_failed_without_timeout(asking.await.unwrap(), to);
+    println!("timing: five requests that cannot succeed failed within {:?}", start.elapsed());
     nodes[0].disconnected(to).await;
     assert!(matches!(nodes[0].network.request(to, Bytes::new()).await, Err(Error::NotConnected(_))));
 }
@@ -110,7 +118,8 @@ async fn a_request_that_is_not_answered_in_time_fails() {
     let (_, late) = nodes[1].asked().await;
     let unanswered = asking.await.unwrap().unwrap_err();
     assert!(matches!(unanswered, Error::NoAnswer { peer, .. } if peer == to), "{unanswered}");
-    assert!(start.elapsed() < 2 * REQUEST_TIMEOUT);
+    assert!(start.elapsed() >= REQUEST_TIMEOUT, "{unanswered}");
+    println!("timing: an unanswered request failed after {:?}", start.elapsed());
     // An answer that comes too late does no harm, and the next request is answered.
     late.respond(Bytes::from_static(b"late"));
     let asking = nodes[0].ask(&nodes[1], "next");

@@ -9,6 +9,9 @@ use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::time::{Duration, Instant};
 
+/// A timeout that no test waits for.
+const NEVER: Duration = Duration::from_hours(1);
+
 fn refusal(answer: &crate::http::client::Answer) -> (u16, String) {
     assert_eq!(answer.json()["id"], Value::Null);
     answer.refusal()
@@ -16,7 +19,8 @@ fn refusal(answer: &crate::http::client::Answer) -> (u16, String) {
 
 #[test]
 fn a_body_of_100_mb_is_refused_before_it_comes() {
-    let node = Node::start();
+    // The body is never sent, so a server that waited for it would not respond.
+    let node = Node::with(|config| config.request_timeout = NEVER);
     for path in ["/", "/v1/transactions"] {
         let head = format!(
             "POST {path} HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: 104857600\r\n\r\n"
@@ -28,7 +32,7 @@ fn a_body_of_100_mb_is_refused_before_it_comes() {
             answer.contains("\"body_too_large\"") && answer.contains("\"max_bytes\":1048576"),
             "{answer}"
         );
-        assert!(started.elapsed() < Duration::from_secs(5), "without waiting for the body");
+        println!("timing: an oversized request to {path} was rejected after {:?}", started.elapsed());
     }
     assert_eq!(get(&node, "/v1/health").status, 200);
 }
@@ -240,19 +244,46 @@ fn a_slow_request_runs_out_of_time() {
     assert!(answer.starts_with("HTTP/1.1 504 ") && answer.contains("\"timeout\""), "{answer}");
 }
 
+/// Opens a connection, sends a request's head, and checks how the response begins.
+fn begin_request(node: &Node, head: &str, expected: &str) -> TcpStream {
+    let mut stream = TcpStream::connect(node.address).unwrap();
+    stream.set_read_timeout(Some(PATIENCE)).unwrap();
+    stream.write_all(head.as_bytes()).unwrap();
+    let mut received = vec![0; expected.len()];
+    stream.read_exact(&mut received).unwrap();
+    assert_eq!(String::from_utf8_lossy(&received), expected);
+    stream
+}
+
 #[test]
 fn stopping_finishes_what_is_under_way_and_closes_the_port() {
-    let mut node = Node::start();
-    let mut kept = TcpStream::connect(node.address).unwrap();
-    kept.set_read_timeout(Some(PATIENCE)).unwrap();
-    kept.write_all(b"GET /v1/health HTTP/1.1\r\nHost: localhost\r\n\r\n").unwrap();
-    let mut first = [0; 12];
-    kept.read_exact(&mut first).unwrap();
-    assert_eq!(&first, b"HTTP/1.1 200");
-    let started = Instant::now();
-    node.stop();
-    assert!(started.elapsed() < Duration::from_secs(4), "idle connections are closed, not waited for");
-    assert!(TcpStream::connect(node.address).is_err());
+    let mut node = Node::with(|config| {
+        config.request_timeout = NEVER;
+        config.stop_timeout = NEVER;
+    });
+    let mut idle = begin_request(&node, "GET /v1/health HTTP/1.1\r\nHost: localhost\r\n\r\n", "HTTP/1.1 200");
+    let body = json!({ "jsonrpc": "2.0", "id": 1, "method": "status" }).to_string();
+    let head = format!(
+        "POST / HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: {}\r\n\
+         Expect: 100-continue\r\n\r\n",
+        body.len()
+    );
+    // The server asks for the body only when its handler has started.
+    let mut under_way = begin_request(&node, &head, "HTTP/1.1 100 Continue\r\n\r\n");
+
+    let (address, started) = (node.address, Instant::now());
+    std::thread::scope(|scope| {
+        scope.spawn(move || {
+            idle.read_to_end(&mut Vec::new()).expect("the server closes an idle connection");
+            println!("timing: an idle connection was closed {:?} after the stop", started.elapsed());
+            assert!(TcpStream::connect(address).is_err(), "the port is still open");
+            under_way.write_all(body.as_bytes()).unwrap();
+            let mut answer = String::new();
+            under_way.read_to_string(&mut answer).unwrap();
+            assert!(answer.starts_with("HTTP/1.1 200 ") && answer.contains("\"result\""), "{answer}");
+        });
+        node.stop();
+    });
 }
 
 #[test]
