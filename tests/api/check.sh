@@ -19,7 +19,7 @@ if ! "$venv/bin/schemathesis" --version >/dev/null 2>&1; then
 fi
 
 folder=$(mktemp -d)
-port=$((20000 + RANDOM % 5000 * 2))
+port=${QUORATE_TEST_PORT:-20000}
 "$program" devnet --dir "$folder/net" --base-port "$port" >"$folder/output" 2>&1 &
 devnet=$!
 trap 'kill -INT "$devnet" 2>/dev/null; wait "$devnet" 2>/dev/null; rm -rf "$folder"' EXIT

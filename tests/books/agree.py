@@ -29,7 +29,7 @@ from compare import (
     same,
 )
 from databases import Database, Sqlite, postgres_server
-from devnet import free_ports, started
+from devnet import FIRST_PORT, free_ports, started
 from index_failures import check_failures, check_migrated_parameter, fails, index
 from kills import Indexer, kill_repeatedly
 from workload import Workload
@@ -69,7 +69,7 @@ def main() -> None:
     parser.add_argument("--long", action="store_true")
     parser.add_argument("--kills", type=int, help="the number of kills of each process")
     parser.add_argument("--seed", type=int, default=random.randrange(10**6))
-    parser.add_argument("--port", type=int, default=21100, help="the first port to try")
+    parser.add_argument("--port", type=int, default=FIRST_PORT, help="the first port to try")
     options = parser.parse_args()
     validators, rounds, kills, periods = (4, 100, 50, 2) if options.long else (1, 25, 4, 1)
     report(f"seed {options.seed}")

@@ -14,6 +14,8 @@ from pathlib import Path
 from typing import Any
 
 NATIVE = "00" * 32
+#: The first port to try. `tests/run` gives each script a range of its own.
+FIRST_PORT = int(os.environ.get("QUORATE_TEST_PORT", "20000"))
 #: The environment of all child processes, without the caller's settings for Quorate and PostgreSQL.
 ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith(("QUORATE_", "PG"))}
 

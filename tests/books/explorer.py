@@ -20,7 +20,7 @@ from html.parser import HTMLParser
 from pathlib import Path
 from urllib.parse import quote, urlencode
 
-from devnet import NATIVE, Devnet, free_ports, started, until
+from devnet import FIRST_PORT, NATIVE, Devnet, free_ports, started, until
 from ethereum import account_of
 from workload import COMPANIES, Workload, step
 
@@ -275,7 +275,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("program", type=Path)
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--port", type=int, default=23100, help="the first port to try")
+    parser.add_argument("--port", type=int, default=FIRST_PORT, help="the first port to try")
     options = parser.parse_args()
     program = options.program.resolve()
     with tempfile.TemporaryDirectory() as directory:

@@ -5,9 +5,9 @@
 #   tests/ethereum-api/check.sh PROGRAM --schemas [CHECKOUT]   validates responses against ethereum/execution-apis
 #   tests/ethereum-api/check.sh PROGRAM --foundry [OPTIONS]    compares traces with anvil, and forks with anvil and cast
 #
-# --foundry installs anvil and cast with npm, uses port 21510 too, and reads SEED and TRANSACTIONS (default 1 and 1000).
-# CHECKOUT is a clone of https://github.com/ethereum/execution-apis, and defaults to $EXECUTION_APIS. The tests use the
-# ports 21500 to 21502. Exits with 77 if Python, its packages or OpenSSL are not available.
+# --foundry installs anvil and cast with npm, and reads SEED and TRANSACTIONS (default 1 and 1000).
+# CHECKOUT is a clone of https://github.com/ethereum/execution-apis, and defaults to $EXECUTION_APIS. The tests use 11 ports
+# from $QUORATE_TEST_PORT (default 20000). Exits with 77 if Python, its packages or OpenSSL are not available.
 set -uo pipefail
 QUORATE_PROGRAM=$(realpath "$1")
 export QUORATE_PROGRAM

@@ -28,7 +28,7 @@ from harness import (
 from programs import Generator
 from wallet import CHAIN_ID, data, encode_call, word
 
-ANVIL_PORT = 21510
+ANVIL_PORT = ETHEREUM_PORT + 8
 NODE_URL = f"http://127.0.0.1:{ETHEREUM_PORT}"
 TRACER = {"tracer": "callTracer", "tracerConfig": {"withLog": True}}
 SEED, TRANSACTIONS = int(os.environ.get("SEED", "1")), int(os.environ.get("TRANSACTIONS", "1000"))

@@ -17,7 +17,8 @@ from typing import Any
 from wallet import Wallet
 
 PROGRAM = os.environ["QUORATE_PROGRAM"]
-NATIVE_PORT, ETHEREUM_PORT = 21500, 21502
+NATIVE_PORT = int(os.environ.get("QUORATE_TEST_PORT", "20000"))
+ETHEREUM_PORT = NATIVE_PORT + 2
 PATIENCE_SECONDS = 60
 
 

@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
 export const PROGRAM = process.env.QUORATE_PROGRAM;
-const FIRST_PORT = 25_000;
+const FIRST_PORT = Number(process.env.QUORATE_TEST_PORT ?? 20_000);
 const PORTS_PER_DEVNET = 20;
 
 // Only a regular exit runs the handlers that stop child processes.

@@ -35,7 +35,8 @@ FAILURES = ["kill relay", "cut relay", "kill validator", "pause validator", "pau
 FAULTS = ["listings", "moves", "conflicts", "renames", "appends"]
 #: This is short, so that writes time out and their outcome is unknown.
 PATIENCE_SECONDS = 2
-NFS_PORTS = itertools.cycle(range(28400, 28700))
+FIRST_PORT = int(os.environ.get("QUORATE_TEST_PORT", "20000"))
+NFS_PORTS = itertools.cycle(range(FIRST_PORT + 100, FIRST_PORT + 400))
 
 
 class Member:

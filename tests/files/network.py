@@ -30,7 +30,7 @@ def detach(place):
 
 
 class Network:
-    def __init__(self, program, port=28300):
+    def __init__(self, program, port=int(os.environ.get("QUORATE_TEST_PORT", "20000"))):
         signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
         self.program, self.port, self.processes, self.places = Path(program).resolve(), port, [], set()
         self.dir = Path(tempfile.mkdtemp(prefix="quorate-files-"))

@@ -2,6 +2,7 @@
 
 import contextlib
 import http.client
+import itertools
 import json
 import os
 import shutil
@@ -23,8 +24,10 @@ PROGRAM = Path(os.environ["QUORATE_PROGRAM"])
 WORK = Path(os.environ["QUORATE_SDK_WORK"])
 TYPESCRIPT = ROOT / "rpc/sdk/typescript"
 VAULT = ROOT / "tests/sdk/contracts/Vault.json"
-#: The other tests use ports from 11,000 upwards.
-_ports = iter(range(9_000, 11_000, 20))
+#: `tests/run` gives each script a range of ports.
+_FIRST_PORT = int(os.environ.get("QUORATE_TEST_PORT", "20000"))
+_RANGES = range(_FIRST_PORT, _FIRST_PORT + 480, 20)
+_ports = itertools.cycle(_RANGES)
 
 
 def needs(*programs):
@@ -35,7 +38,7 @@ def needs(*programs):
 
 def free_ports():
     """Returns the first of 20 ports on which nobody listens."""
-    for first in _ports:
+    for first in itertools.islice(_ports, len(_RANGES)):
         with contextlib.suppress(OSError):
             for port in range(first, first + 20):
                 socket.create_server(("127.0.0.1", port)).close()

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Opens CSV statements in LibreOffice in an English and a German locale, and checks the type and value of each cell.
 
-    tests/statements/spreadsheet.py PROGRAM [--port 21500]
+    tests/statements/spreadsheet.py PROGRAM [--port PORT]
 
 The import uses the defaults of LibreOffice's dialog, which splits at commas, semicolons and tabs, and evaluates formulas.
 A file for the other locale must show its amounts as text or correctly, and never as other numbers.
@@ -22,7 +22,7 @@ from typing import Any
 from xml.etree import ElementTree
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "books"))
-from devnet import free_ports, run, started  # type: ignore[import-not-found]
+from devnet import FIRST_PORT, free_ports, run, started  # type: ignore[import-not-found]
 
 MEMOS = [
     "=1+1", "+1+1", "-1+1", "@SUM(1;2)", "\t=1+1", " =1+1", '=HYPERLINK("#A1";"x")', '"=1+1"', 'a","=1+1', 'a";=1+1;"',
@@ -144,7 +144,7 @@ def main() -> int:
     """Runs the check, and returns the exit status."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("program", type=Path, help="the quorate binary")
-    parser.add_argument("--port", type=int, default=21_500, help="the first port to try for the devnet")
+    parser.add_argument("--port", type=int, default=FIRST_PORT, help="the first port to try for the devnet")
     options = parser.parse_args()
     if not shutil.which("soffice"):
         print("skipped: LibreOffice is needed (Debian: apt-get install libreoffice-calc-nogui)")

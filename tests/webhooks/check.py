@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 import json
+import os
 import random
 import shutil
 import socket
@@ -349,7 +350,7 @@ def main() -> None:
     parser.add_argument("program")
     parser.add_argument("directory", type=Path)
     parser.add_argument("--long", action="store_true", help="outages of a minute, more kills and more scenarios")
-    parser.add_argument("--port", type=int, default=8940, help="the first of 8 free ports")
+    parser.add_argument("--port", type=int, default=os.environ.get("QUORATE_TEST_PORT", "20000"), help="the first of 8 free ports")
     options = parser.parse_args()
     node = Node.create(options.program, options.directory, options.port)
     checks = Checks(node, options.directory, options.long)
