@@ -215,13 +215,46 @@ fn every_bound_has_its_value_and_a_test_that_fills_it() {
 
 const CONDITIONS: [&str; 3] = ["condition", "where", "why nothing finds it"];
 
-/// A condition that was changed has to be looked at again.
+/// Counts how often a condition is a whole operand in the code of a source file, outside its comments and tests.
+fn operand_count(source: &str, condition: &str) -> usize {
+    let bare = |text: &str| text.split_whitespace().collect::<String>();
+    let code = source.split("#[cfg(test)]\nmod tests {").next().unwrap().lines();
+    let code = bare(&code.map(|line| line.split("//").next().unwrap()).collect::<String>());
+    let is_whole = |(at, found): &(usize, &str)| {
+        let (before, after) = (&code[..*at], &code[at + found.len()..]);
+        ["if", "while", "&&", "|", "!", "(", "{", ";", "=", "=>"].iter().any(|start| before.ends_with(start))
+            && ["&&", "||", "{", "}", ")", ";", ",", "=>"].iter().any(|end| after.starts_with(end))
+    };
+    code.match_indices(&bare(condition)).filter(is_whole).count()
+}
+
+/// A row's reason holds only for the condition that was examined, so a changed condition needs a new look.
 #[test]
 fn the_conditions_that_nothing_finds_are_those_of_the_core() {
     let table = Table::load("docs/CONDITIONS.tsv", &CONDITIONS);
-    let bare = |text: &str| text.split_whitespace().collect::<String>();
+    let core = sources("consensus/src");
+    let mut listed = BTreeMap::new();
     for row in &table.rows {
-        assert!(bare(&read(&row[1])).contains(&bare(&row[0])), "{}: no longer there: {}", row[1], row[0]);
+        *listed.entry((&row[1], &row[0])).or_insert(0) += 1;
+    }
+    assert!(!listed.is_empty());
+    for ((path, condition), rows) in listed {
+        assert!(core.contains(path) && !path.contains("/tests"), "{path} is not part of the consensus core");
+        let found = operand_count(&read(path), condition);
+        assert!(
+            found >= rows,
+            "{path} has the condition `{condition}` {found} times, but the table {rows} times"
+        );
+    }
+}
+
+#[test]
+fn a_condition_counts_only_as_a_whole_operand_in_code() {
+    assert_eq!(operand_count("if a < b && c {} else if d || a <\n b {}", "a < b"), 2);
+    for changed in
+        ["if a < b + 1 {}", "if data < b {}", "// if a < b {}", "#[cfg(test)]\nmod tests { if a < b {} }"]
+    {
+        assert_eq!(operand_count(changed, "a < b"), 0, "{changed}");
     }
 }
 
@@ -242,7 +275,11 @@ fn the_tables_can_be_wrong() {
     assert!(error("a\tb\nx\ty\nx\ty\n", &["x"]).contains("twice"));
     assert!(error("a\tb\nx\ty\n", &["x", "z"]).contains("missing"));
     assert!(error("a\tb\nx\ty\n", &["z"]).contains("not there at all"));
-    for named in ["tests/tests/integration/tables.rs::pars", "tests/tests/table.rs::parse", "tests/tests/integration/tables.rs"] {
+    for named in [
+        "tests/tests/integration/tables.rs::pars",
+        "tests/tests/table.rs::parse",
+        "tests/tests/integration/tables.rs",
+    ] {
         let table = parse(&format!("a\tb\nx\t{named}\n")).unwrap();
         assert!(table.names_what_is_there(&[1]).is_err(), "{named}");
     }
