@@ -30,14 +30,9 @@ PORTS = range(11_000, 12_000)
 PORTS_PER_DEVNET = 20
 #: These commands keep running, so they are started in the background and their output is read up to `ready`.
 DEVNET_COMMANDS = ("quorate devnet", "quorate devnet --private", "cargo run -- devnet")
-#: These commands only read, and a node may need a moment to reflect the previous command. They are repeated.
-QUERY = re.compile(r"quorate (why|query|validator status)\b|\w+ private (get|list)\b")
-QUERY_SECONDS = 15
 COMMAND_SECONDS = 90
 STOP_SECONDS = 30
 POLL_SECONDS = 0.2
-#: On a busy machine, a view change can alter the heights and proposers that a page shows. A wrong page always fails.
-ATTEMPTS = 3
 
 
 class ExampleError(Exception):
@@ -95,14 +90,9 @@ class Terminal:
 
     def check(self, example: Example) -> None:
         """Runs an example. Raises ExampleError unless it succeeds with the expected output."""
-        deadline = time.monotonic() + (QUERY_SECONDS if QUERY.match(example.command) else 0)
-        while True:
-            status, output = self._start_devnet(example) if example.command in DEVNET_COMMANDS else self._run(example)
-            if status == 0 and example.matches(output):
-                return
-            if time.monotonic() >= deadline:
-                raise ExampleError(example, f"exit status {status}" if status else "the output differs", output)
-            time.sleep(POLL_SECONDS)
+        status, output = self._start_devnet(example) if example.command in DEVNET_COMMANDS else self._run(example)
+        if status != 0 or not example.matches(output):
+            raise ExampleError(example, f"exit status {status}" if status else "the output differs", output)
 
     def _run(self, example: Example) -> tuple[int, str]:
         assert self.shell.stdin and self.shell.stdout
@@ -170,18 +160,16 @@ def open_terminal(program: Path) -> Iterator[Terminal]:
 
 def check_page(program: Path, page: Path, examples: list[Example]) -> bool:
     """Runs the examples of one page, prints the result and returns whether they passed."""
-    for attempt in range(1, ATTEMPTS + 1):
-        began = time.monotonic()
-        try:
-            with open_terminal(program) as terminal:
-                for example in examples:
-                    terminal.check(example)
-        except ExampleError as error:
-            print(f"attempt {attempt} of {ATTEMPTS} failed at {page}:{error}", flush=True)
-        else:
-            print(f"{page}: {len(examples)} commands passed in {time.monotonic() - began:.0f} s", flush=True)
-            return True
-    return False
+    began = time.monotonic()
+    try:
+        with open_terminal(program) as terminal:
+            for example in examples:
+                terminal.check(example)
+    except ExampleError as error:
+        print(f"FAILED at {page}:{error}", flush=True)
+        return False
+    print(f"{page}: {len(examples)} commands passed in {time.monotonic() - began:.0f} s", flush=True)
+    return True
 
 
 def main() -> int:
