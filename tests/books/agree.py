@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
 """Checks that statements, the SQL index and proven balances agree after a random workload with every kind of instruction.
 
-    tests/books/agree.py PROGRAM           SQLite, one validator and 4 kills of the indexer
-    tests/books/agree.py PROGRAM --long    also PostgreSQL, four validators, and 50 kills of each indexer and of PostgreSQL
+    tests/books/agree.py PROGRAM           one validator, and 4 kills of each indexer and of PostgreSQL
+    tests/books/agree.py PROGRAM --long    four validators, and 50 kills
 
-It also runs the queries of docs/building/sql-index.md, and checks the indexer's errors. It needs the `sqlite3` shell, and
-with --long the PostgreSQL server, which it starts itself (Debian: apt-get install sqlite3 postgresql).
+It indexes into SQLite and PostgreSQL, runs the queries of docs/building/sql-index.md, and checks the indexer's errors. It
+needs the `sqlite3` shell and the PostgreSQL server, which it starts itself (Debian: apt-get install sqlite3 postgresql).
 """
 
 from __future__ import annotations
@@ -68,20 +68,19 @@ def main() -> None:
     parser.add_argument("program", type=Path)
     parser.add_argument("--long", action="store_true")
     parser.add_argument("--kills", type=int, help="the number of kills of each process")
-    parser.add_argument("--seed", type=int, default=random.randrange(10**6))
+    parser.add_argument("--seed", type=int, help="the workload's seed [default: 1, or a random one with --long]")
     parser.add_argument("--port", type=int, default=FIRST_PORT, help="the first port to try")
     options = parser.parse_args()
     validators, rounds, kills, periods = (4, 100, 50, 2) if options.long else (1, 25, 4, 1)
+    if options.seed is None:
+        options.seed = random.randrange(10**6) if options.long else 1
     report(f"seed {options.seed}")
     with contextlib.ExitStack() as stack:
         directory = Path(stack.enter_context(tempfile.TemporaryDirectory()))
         net = stack.enter_context(started(options.program.resolve(), directory / "net", validators, free_ports(options.port, 8)))
-        databases: list[Database] = [Sqlite(directory / "index.sqlite")]
-        server = None
-        if options.long:
-            # With asynchronous commits, a kill also loses transactions that the indexer has seen succeed.
-            server = stack.enter_context(postgres_server(free_ports(options.port + 10, 1), "synchronous_commit=off", "wal_writer_delay=10s"))
-            databases.append(server.create("books"))
+        # With asynchronous commits, a kill also loses transactions that the indexer has seen succeed.
+        server = stack.enter_context(postgres_server(free_ports(options.port + 10, 1), "synchronous_commit=off", "wal_writer_delay=10s"))
+        databases: list[Database] = [Sqlite(directory / "index.sqlite"), server.create("books")]
         indexers = [Indexer(net, database, directory / f"{database.name}.log") for database in databases]
         for indexer in indexers:
             stack.callback(indexer.kill)

@@ -107,7 +107,7 @@ def check_schemas(net: Devnet, database: Database) -> None:
     assert database.rows("SELECT line FROM postings")
 
 
-def check_unusable_databases(net: Devnet, directory: Path, server: Server | None, port: int) -> None:
+def check_unusable_databases(net: Devnet, directory: Path, server: Server, port: int) -> None:
     """Checks the errors for databases that cannot be opened."""
     fails(index(net, str(directory / "missing/index.sqlite")), "Check that its directory exists")
     fails(index(net, str(net.genesis)), "not a database")
@@ -115,13 +115,12 @@ def check_unusable_databases(net: Devnet, directory: Path, server: Server | None
     fails(index(net, f"postgres://indexer:{PASSWORD}@127.0.0.1:{closed}/books"), "Check that the server is running")
     fails(index(net, str(directory / "unused.sqlite"), "--rpc", f"http://127.0.0.1:{closed}"), f"127.0.0.1:{closed}")
     assert not (directory / "unused.sqlite").exists()
-    if server:
-        missing = server.connect("missing").location
-        fails(index(net, missing), "createdb")
-        fails(index(net, missing.replace(PASSWORD, PASSWORD + "-not")), "Check the user, the password")
-        fails(index(net, missing.replace(f":{PASSWORD}", "")), "Set PGPASSWORD")
-        fails(index(net, missing + "?sslmode=require"), "TLS")
-        fails(index(net, server.create("latin", "ENCODING LATIN1 TEMPLATE template0").location), "its encoding is LATIN1")
+    missing = server.connect("missing").location
+    fails(index(net, missing), "createdb")
+    fails(index(net, missing.replace(PASSWORD, PASSWORD + "-not")), "Check the user, the password")
+    fails(index(net, missing.replace(f":{PASSWORD}", "")), "Set PGPASSWORD")
+    fails(index(net, missing + "?sslmode=require"), "TLS")
+    fails(index(net, server.create("latin", "ENCODING LATIN1 TEMPLATE template0").location), "its encoding is LATIN1")
 
 
 def check_removed_files(net: Devnet, directory: Path, other: Path) -> None:
@@ -173,9 +172,9 @@ def check_pruned_node(stopped: Devnet, directory: Path) -> None:
         node.wait(60)
 
 
-def check_failures(net: Devnet, directory: Path, server: Server | None, port: int) -> list[Database]:
-    """Runs the checks, including the slow one if there is a server. Returns the databases that they used, caught up."""
-    databases: list[Database] = [Sqlite(directory / "failures.sqlite"), *([server.create("failures")] if server else [])]
+def check_failures(net: Devnet, directory: Path, server: Server, port: int) -> list[Database]:
+    """Runs the checks. Returns the databases that they used, caught up."""
+    databases: list[Database] = [Sqlite(directory / "failures.sqlite"), server.create("failures")]
     for database in databases:
         check_false_blocks(net, database, port)
         with altering(net, port, "sync", None, lambda result: result.update(first_block=6)) as url:
@@ -186,6 +185,5 @@ def check_failures(net: Devnet, directory: Path, server: Server | None, port: in
     check_removed_files(net, directory, directory / "failures.sqlite")
     check_unusable_databases(net, directory, server, port)
     other = check_other_chain(net, databases, directory, port)
-    if server:
-        check_pruned_node(other, directory)
+    check_pruned_node(other, directory)
     return databases
