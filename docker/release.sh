@@ -10,19 +10,13 @@ out=$(realpath -m "$1") without=${2:-}
 cd "$(dirname "$0")/.."
 [ -z "$(git status --porcelain)" ] || { echo "the checkout has uncommitted changes. See git status." >&2; exit 1; }
 [ ! -e "$out" ] || { echo "$out already exists" >&2; exit 1; }
-tools=$(realpath -m "${CARGO_TARGET_DIR:-target}/tools")
-export PATH="$PATH:$tools/bin"
-tool() { command -v "$1" >/dev/null 2>&1 || { echo "== building $1"; cargo install -q --locked --root "$tools" --version "$2" "$1"; }; }
-tool cargo-deny 0.22.2
-tool cargo-cyclonedx 0.5.10
+cargo_cyclonedx=$(tests/runner/cargo-tool.sh cargo-cyclonedx 0.5.10)
 
 echo "== checking the licences, versions, sources and known vulnerabilities of the dependencies"
-deny() { cargo deny --config .cargo/deny.toml "$@"; }
-deny check licenses bans sources
-if [ -z "$without" ]; then
-    deny fetch db || { echo "cannot fetch the vulnerability database. Pass --without-advisories to skip this check." >&2; exit 1; }
-    deny check advisories
-fi
+tests/dependencies/check.sh "$without" || {
+    [ $? != 77 ] || echo "cannot fetch the vulnerability database. Pass --without-advisories to skip this check." >&2
+    exit 1
+}
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -49,7 +43,7 @@ tar -c -C "$made" --transform "s|^|$archive/|" --owner 0 --group 0 --numeric-own
     --mtime "@$(git log -1 --format=%ct)" quorate LICENSE THIRD-PARTY-NOTICES.txt RUST-STANDARD-LIBRARY.html |
     gzip -n >"$made/$archive.tar.gz"
 docker/package.sh "$made/quorate" "$made/quorate_$version-1_$(dpkg --print-architecture).deb"
-SOURCE_DATE_EPOCH=0 cargo cyclonedx -q --manifest-path "$work/one/node/Cargo.toml" -f json --spec-version 1.5 --no-build-deps
+SOURCE_DATE_EPOCH=0 "$cargo_cyclonedx" cyclonedx -q --manifest-path "$work/one/node/Cargo.toml" -f json --spec-version 1.5 --no-build-deps
 sed "s|$work/one|/quorate|g" "$work/one/node/quorate.cdx.json" >"$made/quorate.cdx.json"
 (cd "$made" && sha256sum quorate* LICENSE THIRD-PARTY-NOTICES.txt RUST-STANDARD-LIBRARY.html | tee SHA256SUMS)
 mkdir -p "$(dirname "$out")"

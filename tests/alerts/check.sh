@@ -10,7 +10,6 @@ PATH=$PATH:$tools/usr/bin
 if ! command -v promtool >/dev/null 2>&1; then
     echo "== unpacking promtool from Debian's prometheus package, because installing it would start a server"
     mkdir -p "$tools"
-    [ "$(id -u)" != 0 ] || apt-get update -qq || true
     if ! (cd "$tools" && apt-get download -qq prometheus && dpkg -x prometheus_*.deb .); then
         echo "skipped: promtool is needed (Debian: apt-get install prometheus)"
         exit 77

@@ -8,12 +8,8 @@ set -uo pipefail
 cd "$(dirname "$0")/../.."
 skip() { echo "skipped: $1"; exit 77; }
 
-if ! command -v chromedriver >/dev/null 2>&1; then
-    need="Chromium and its driver are needed (Debian: apt-get install chromium chromium-driver)"
-    { command -v apt-get >/dev/null 2>&1 && [ "$(id -u)" = 0 ]; } || skip "$need"
-    echo "== installing chromium and chromium-driver"
-    { apt-get update -qq && apt-get install -y -qq chromium chromium-driver fonts-dejavu-core >/dev/null; } || skip "$need"
-fi
+command -v chromedriver >/dev/null 2>&1 ||
+    skip "Chromium and its driver are needed (Debian: apt-get install chromium chromium-driver)"
 # The package for Python carries axe-core as its authors publish it.
 folder=$(realpath -m "${CARGO_TARGET_DIR:-target}")/axe
 if ! [ -s "$folder/axe.min.js" ]; then

@@ -12,16 +12,10 @@ missing=()
 for pair in python3:python3 litmus:litmus fusermount3:fuse3 rclone:rclone age:age ip:iproute2 insmod:kmod; do
     PATH=$PATH:/usr/sbin command -v "${pair%:*}" >/dev/null 2>&1 || missing+=("${pair#*:}")
 done
-if [ ${#missing[@]} -gt 0 ]; then
-    need="these are needed (Debian: apt-get install ${missing[*]})"
-    { command -v apt-get >/dev/null 2>&1 && [ "$(id -u)" = 0 ]; } || skip "$need"
-    echo "== installing ${missing[*]}"
-    { apt-get update -qq && apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null; } || skip "$need"
-fi
+[ ${#missing[@]} = 0 ] || skip "these are needed (Debian: apt-get install ${missing[*]})"
 guest=$(realpath -m "${CARGO_TARGET_DIR:-target}/tools/uml")
 if ! [ -x "$guest/usr/bin/linux.uml" ]; then
     mkdir -p "$guest"
-    [ "$(id -u)" != 0 ] || apt-get update -qq
     (cd "$guest" && apt-get download -qq user-mode-linux 2>/dev/null && dpkg -x user-mode-linux_*.deb .) || guest=
 fi
 QUORATE_UML=$guest exec python3 tests/files/check.py "$@"

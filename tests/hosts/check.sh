@@ -20,18 +20,14 @@ command -v python3 >/dev/null 2>&1 || missing+=(python3)
 command -v ip >/dev/null 2>&1 || missing+=(iproute2)
 ls /usr/lib/*/faketime/libfaketime.so.1 >/dev/null 2>&1 || missing+=(libfaketime)
 docker=no
-if docker info >/dev/null 2>&1; then
+if [[ " $* " != *" --namespaces "* ]] && docker info >/dev/null 2>&1; then
     docker=yes
     docker compose version >/dev/null 2>&1 || command -v docker-compose >/dev/null 2>&1 || missing+=(docker-compose)
     command -v debootstrap >/dev/null 2>&1 || missing+=(debootstrap)
 fi
-if [ ${#missing[@]} -gt 0 ]; then
-    command -v apt-get >/dev/null 2>&1 || skip "these are needed: ${missing[*]}"
-    echo "== installing ${missing[*]}"
-    apt-get update -qq && apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null || skip "they can't be installed"
-fi
+[ ${#missing[@]} = 0 ] || skip "these are needed (Debian: apt-get install ${missing[*]})"
 if [ "$docker" = yes ] && ! { tests/hosts/images.sh debian && docker run --rm debian:bookworm-slim true; }; then
-    echo "without Docker, as it can't start a Debian"
+    echo "Docker is skipped: it cannot start a Debian, so the hosts are network namespaces"
     set -- --namespaces "$@"
 fi
 exec python3 tests/hosts/scenarios.py --program "$program" "$@"

@@ -4,8 +4,9 @@
 # The package must also contain the shell completions, the man pages and the manual.
 #
 #   tests/package/check.sh [BINARY]     BINARY: what is packaged [default: the release build]
+#   tests/package/check.sh --notices    only checks that the notices can be generated
 #
-# Without a Docker engine it only checks that the notices can be generated, and then exits with 77.
+# Exits with 77 without a Docker engine.
 set -uo pipefail
 cd "$(dirname "$0")/../.."
 skip() { echo "skipped: $1"; exit 77; }
@@ -17,6 +18,7 @@ trap finish EXIT
 
 docker/notices.py "$folder/notices" && tests/package/notices.sh "$folder/notices" || exit 1
 echo "every dependency has a licence notice"
+[ "$binary" != --notices ] || exit 0
 docker info >/dev/null 2>&1 || skip "no Docker engine"
 
 docker/package.sh "$binary" "$folder/quorate.deb" || exit
@@ -24,7 +26,6 @@ dpkg-deb -x "$folder/quorate.deb" "$folder/unpacked" && tests/package/notices.sh
 tests/package/help.sh "$folder/unpacked" || exit 1
 echo "the package has $(($(stat -c %s "$folder/quorate.deb") / 1000000)) MB"
 
-command -v debootstrap >/dev/null 2>&1 || apt-get install -y -qq debootstrap >/dev/null 2>&1
 tests/hosts/images.sh debian || skip "there is no image of Debian, and none can be made"
 tests/hosts/node_image.sh "$binary" "$debian" || exit 1
 docker run --rm -i --network none --entrypoint sh "$debian" -s /usr/local/share/doc/quorate <tests/package/notices.sh || exit 1

@@ -14,7 +14,6 @@ PATH=$PATH:$tools/usr/sbin
 if ! command -v nginx >/dev/null 2>&1; then
     echo "== fetching nginx from Debian's package, which is not installed: it would start"
     mkdir -p "$tools"
-    [ "$(id -u)" != 0 ] || apt-get update -qq
     (cd "$tools" && apt-get download -qq nginx && dpkg -x nginx_*.deb .) ||
         skip "nginx is needed (Debian: apt-get install nginx)"
 fi

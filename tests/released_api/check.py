@@ -60,7 +60,7 @@ def main() -> int:
         environment = {
             **os.environ,
             "CARGO_PROFILE_DEV_DEBUG": "false",
-            "CARGO_TARGET_DIR": str(ROOT / "target" / "released-api"),
+            "CARGO_TARGET_DIR": str(ROOT / os.environ.get("CARGO_TARGET_DIR", "target") / "released-api"),
             "RUSTFLAGS": "-D warnings",
         }
         return subprocess.run(["cargo", "check", "--keep-going"], cwd=project, env=environment, check=False).returncode

@@ -13,7 +13,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from steps import ROOT, TARGET
+from step import ROOT, TARGET
 from verdicts import SKIPPED_STATUS
 
 HERE = Path(__file__).resolve().parent

@@ -7,7 +7,7 @@ from collections import Counter, defaultdict
 from pathlib import Path
 
 from scheduler import Finished, Scheduler
-from verdicts import Verdict
+from verdicts import Verdict, reject_unlisted_skip
 
 PROGRESS_EVERY_SECONDS = 60
 FAILURE_LINES_MAX = 200
@@ -17,21 +17,23 @@ SLOWEST_SHOWN = 5
 class Report:
     """The verdicts and times of a run, by step."""
 
-    def __init__(self) -> None:
+    def __init__(self, is_strict: bool) -> None:
+        self.is_strict = is_strict
         self.started = time.monotonic()
         self.last_progress = self.started
         self.verdicts: dict[str, list[Verdict]] = defaultdict(list)
         self.finished: list[Finished] = []
 
-    def add(self, step: str, verdict: Verdict) -> None:
-        """Records a verdict that no job produced, such as that of a test that was not started."""
-        self.verdicts[step].append(verdict)
+    def add(self, step: str, verdict: Verdict) -> Verdict:
+        """Records a verdict, and returns it. In a strict run, a skip that is not listed becomes a failure."""
+        self.verdicts[step].append(reject_unlisted_skip(verdict) if self.is_strict else verdict)
+        return self.verdicts[step][-1]
 
     def add_job(self, finished: Finished, verdicts: list[Verdict]) -> None:
         """Records a job's verdicts. Prints the end of its log if it failed."""
         self.finished.append(finished)
-        self.verdicts[finished.job.step] += verdicts
-        first = verdicts[0]
+        verdicts = [self.add(finished.job.step, verdict) for verdict in verdicts]
+        first = next((verdict for verdict in verdicts if verdict.outcome == "failed"), verdicts[0])
         if first.outcome == "failed":
             lines = [line for line in finished.output().splitlines() if not line.startswith('{"reason":')]
             self._print(f"FAILED {first.name}: {first.reason}. The whole log is in {finished.log}.")

@@ -12,6 +12,8 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 
+import ports
+
 POLL_SECONDS = 0.01
 #: Time between SIGTERM and SIGKILL. Scripts use it to remove their mounts, namespaces and containers.
 GRACE_SECONDS = 60
@@ -24,14 +26,16 @@ class Job:
     name: str
     step: str
     command: list[str]
-    #: Each lane limits how many of its jobs run at once.
-    lane: str
+    #: Each lane limits how many of its jobs run at once. A job starts when all its lanes have room.
+    lanes: tuple[str, ...]
     deadline_seconds: float
     nice: int = 0
     #: Names of jobs that must end first. Names that are not part of the run are ignored.
     after: tuple[str, ...] = ()
     environment: Mapping[str, str] = field(default_factory=dict)
     directory: Path | None = None
+    #: Whether the job gets a range of free ports, whose first is in `QUORATE_TEST_PORT`.
+    has_ports: bool = False
 
 
 @dataclass
@@ -59,11 +63,16 @@ class Running:
         self.log = log
         self.started = time.monotonic()
         self.stopped_at: float | None = None
+        environment = {**os.environ, **job.environment}
+        self.reservation = None
+        if job.has_ports:
+            first_port, self.reservation = ports.reserve()
+            environment["QUORATE_TEST_PORT"] = str(first_port)
         with log.open("wb") as output:
             self.process = subprocess.Popen(
                 job.command,
                 cwd=job.directory,
-                env={**os.environ, **job.environment},
+                env=environment,
                 stdin=subprocess.DEVNULL,
                 stdout=output,
                 stderr=subprocess.STDOUT,
@@ -98,6 +107,8 @@ class Running:
             return None
         self.process.returncode = os.waitstatus_to_exitcode(status)
         self.send(signal.SIGKILL)  # Ends the processes that the job left behind.
+        if self.reservation:
+            self.reservation.close()
         return Finished(
             job=self.job,
             status=self.process.returncode,
@@ -123,7 +134,6 @@ class Scheduler:
     def add(self, jobs: Iterable[Job]) -> None:
         """Adds jobs. The callback of `run` may call this too."""
         self.pending.extend(jobs)
-        self._start_ready_jobs()
 
     def interrupt(self) -> None:
         """Makes `run` stop all jobs and return. A second call kills them at once. A signal handler may call this."""
@@ -135,6 +145,7 @@ class Scheduler:
     def run(self, on_finished: Callable[[Finished], None], on_tick: Callable[[], None]) -> None:
         """Runs until no job is left. No job outlives this call, even if a callback raises an exception."""
         try:
+            self._start_ready_jobs()
             while self.running and not self.interrupted:
                 time.sleep(POLL_SECONDS)
                 ended = self._collect()
@@ -157,13 +168,13 @@ class Scheduler:
 
     def _start_ready_jobs(self) -> None:
         unfinished = {job.name for job in self.pending} | {running.job.name for running in self.running}
-        busy = Counter(running.job.lane for running in self.running)
+        busy = Counter(lane for running in self.running for lane in running.job.lanes)
         waiting = []
         for job in self.pending:
-            if busy[job.lane] < self.lanes[job.lane] and unfinished.isdisjoint(job.after):
+            if all(busy[lane] < self.lanes.get(lane, 1) for lane in job.lanes) and unfinished.isdisjoint(job.after):
                 self.started_count += 1
                 self.running.append(Running(job, self.logs / f"{self.started_count}-{job.step}.log"))
-                busy[job.lane] += 1
+                busy.update(job.lanes)
             else:
                 waiting.append(job)
         self.pending = waiting

@@ -70,18 +70,14 @@ FULL_ONLY = [
 #: Tests that start a network of real nodes. Fewer of them run at once, because they depend on time-outs.
 CLUSTERS = ["tests:network:*", "tests:integration:service::*", "node*:cluster::*"]
 
-#: Tests that run the compiler, and so get a longer deadline.
-COMPILING = ["rpc/verifier:integration:artefact::*_byte_for_byte"]
-
-#: Tests that the `release` step repeats against the release binary.
-RELEASE_SMOKE = [
-    "tests:network:agreement::four_validators_agree_and_prove_their_blocks",
-    "tests:network:crashes::a_killed_primary_is_replaced_and_catches_up",
-    "tests:network:tools::a_stopped_node_is_verified_exported_imported_and_repaired",
-]
-
 #: Ignored tests that the `browser` step runs.
 BROWSER = ["tests:network:explorer::*"]
+
+#: A run fails if one of these patterns matches no test, because a renamed test would silently change its tier or lane.
+PATTERNS = (*FULL_ONLY, *CLUSTERS, *BROWSER)
+
+#: The Debian packages for the tests that are ignored because they need another program.
+TEST_PACKAGES = ["age", "bubblewrap", "openssl"]
 
 
 class Tier(Enum):
@@ -89,7 +85,7 @@ class Tier(Enum):
 
     QUICK = auto()
     FULL = auto()
-    #: The test is run by the `browser` step, or it is a command for manual use, such as a long campaign.
+    #: The test belongs to another step, such as `browser`, or it is a command for manual use, such as a long campaign.
     ELSEWHERE = auto()
     #: The test is ignored for another reason. Every run reports it as skipped.
     DISABLED = auto()

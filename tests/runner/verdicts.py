@@ -4,12 +4,16 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
+from fnmatch import fnmatchcase
+from pathlib import Path
 from typing import Literal
 
 from scheduler import Finished
 
 #: The exit status with which a script reports that it cannot run here.
 SKIPPED_STATUS = 77
+#: Each row has patterns for the name and the reason of a skip that a strict run accepts, and an explanation.
+ACCEPTED_SKIPS = Path(__file__).with_name("skips.tsv")
 
 
 @dataclass(frozen=True)
@@ -51,8 +55,22 @@ def judge_check(finished: Finished) -> list[Verdict]:
         return [Verdict(name, "failed", "the compiler printed warnings")]
     tests = re.findall(r"^test result: ok\. (\d+) passed", output, re.MULTILINE)
     passed = [Verdict(name, "passed")] * max(1, sum(map(int, tests)))
-    parts = re.findall(r"^(\w+) is skipped: (.*)", output, re.MULTILINE)
+    parts = re.findall(r"^(\S+) is skipped: (.*)", output, re.MULTILINE)
+    # Python's unittest and Node.js only count their skipped tests.
+    counts = re.findall(r"^(?:OK \(.*skipped=|[ℹ#] skipped )([1-9]\d*)", output, re.MULTILINE)
+    parts += [("tests", f"the test framework skipped {count}") for count in counts]
     return passed + [Verdict(f"{name}: {part}", "skipped", reason) for part, reason in parts]
+
+
+def reject_unlisted_skip(verdict: Verdict) -> Verdict:
+    """Turns a skip into a failure unless `skips.tsv` lists it with its reason."""
+    if verdict.outcome != "skipped":
+        return verdict
+    for row in ACCEPTED_SKIPS.read_text(encoding="utf-8").splitlines()[1:]:
+        name, reason, _ = row.split("\t")
+        if fnmatchcase(verdict.name, name) and fnmatchcase(verdict.reason, reason):
+            return verdict
+    return Verdict(verdict.name, "failed", f"skipped, which tests/runner/skips.tsv does not allow: {verdict.reason}")
 
 
 def _skip_reason(output: str) -> str | None:

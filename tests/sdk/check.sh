@@ -13,15 +13,6 @@ skip() { echo "skipped: $1"; exit 77; }
 
 python3 -c 'import sys; sys.exit(sys.version_info < (3, 10))' || skip "the Python SDK needs Python 3.10 or later"
 command -v npm >/dev/null 2>&1 || skip "the TypeScript SDK needs Node.js 20 or later with npm"
-packages=()
-for tool in softhsm2-util:softhsm2 pkcs11-tool:opensc jq:jq xxd:xxd openssl:openssl chromium:chromium chromedriver:chromium-driver; do
-    command -v "${tool%:*}" >/dev/null 2>&1 || packages+=("${tool#*:}")
-done
-if [ ${#packages[@]} -gt 0 ] && [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null 2>&1; then
-    echo "== installing ${packages[*]}"
-    # The tests that need a missing program report that they are skipped.
-    { apt-get update -qq && apt-get install -y -qq --no-install-recommends "${packages[@]}" >/dev/null; } || true
-fi
 
 echo "== Python package"
 [ -x "$work/venv/bin/pip" ] || python3 -m venv "$work/venv" || skip "python3 has no venv (Debian: apt-get install python3-venv)"

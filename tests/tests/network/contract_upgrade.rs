@@ -8,6 +8,7 @@ use crate::evm::{COUNTER, EthereumWallet, init_code};
 use crate::load::Load;
 use crate::nodes::Node;
 use crate::program::{assert_says, fail, program, run, succeed, text, wait_until};
+use crate::release_upgrade::previous_program;
 use crate::seats::path;
 use quorate_genesis::Genesis;
 use quorate_types::codec::Bytes;
@@ -36,13 +37,9 @@ fn a_chain_of_version_2_enables_contracts_and_keeps_their_state() {
 }
 
 #[test]
-#[ignore = "manual: needs QUORATE_PREVIOUS_PROGRAM, so `tests/run upgrade` runs it"]
+#[ignore = "manual: needs QUORATE_PREVIOUS_PROGRAM, so `tests/run upgrade-0.4.0` runs it"]
 fn a_chain_of_the_previous_release_is_upgraded_under_load_and_runs_a_contract() {
-    let previous = std::env::var_os("QUORATE_PREVIOUS_PROGRAM").map(fs::canonicalize);
-    let Some(Ok(previous)) = previous else {
-        panic!("set QUORATE_PREVIOUS_PROGRAM to the path of a binary of release 0.4.0")
-    };
-    Consortium::start(&previous, "").upgrade(true);
+    Consortium::start(&previous_program(), "").upgrade(true);
 }
 
 impl Consortium {

@@ -64,6 +64,7 @@ mod proof;
 mod recovery;
 mod refusals;
 mod rejections;
+mod release_upgrade;
 mod reload;
 mod seats;
 mod signer;

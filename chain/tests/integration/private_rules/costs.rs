@@ -1,7 +1,9 @@
 //! Tests of the work, storage quotas, signature limit and activation of the steps for private data (P12).
 
 use crate::private_rules::chain::{Chain, account, organisation, vault_key};
-use crate::private_rules::steps::{Put, chain_with, chain_with_collection, id_of, set_collection, set_vaults, terms};
+use crate::private_rules::steps::{
+    Put, chain_with, chain_with_collection, id_of, set_collection, set_vaults, terms,
+};
 use quorate_types::codec::{List, encode};
 use quorate_types::execution::{
     InvalidTransaction, Rules, TRANSACTION_WORK_MAX, excess, execute_block, instruction_work,

@@ -1,6 +1,8 @@
 //! Transactions, settings, addresses, code and slots can be read and proven.
 
-use crate::native_api_v3::chain::{CHAIN, Chain, PAYER, call, id, pay, payments, verify, verify_saved, wallet};
+use crate::native_api_v3::chain::{
+    CHAIN, Chain, PAYER, call, id, pay, payments, verify, verify_saved, wallet,
+};
 use quorate_rpc_types::fetched_response::to_saved;
 use quorate_types::codec::{Text, encode};
 use quorate_types::contracts::{LinkKind, account_address, asset_address};

@@ -28,7 +28,8 @@ fn sections(module: &[u8]) -> Vec<u8> {
 fn it_is_small_and_imports_nothing() {
     const IMPORTS: u8 = 2;
     const EXPORTS: u8 = 7;
-    let module = std::fs::read(concat!(env!("CARGO_MANIFEST_DIR"), "/../explorer/assets/verifier.wasm")).unwrap();
+    let module =
+        std::fs::read(concat!(env!("CARGO_MANIFEST_DIR"), "/../explorer/assets/verifier.wasm")).unwrap();
     assert!(module.len() <= ARTEFACT_BYTES_MAX, "{} bytes", module.len());
     let sections = sections(&module);
     assert!(!sections.contains(&IMPORTS) && sections.contains(&EXPORTS), "{sections:?}");

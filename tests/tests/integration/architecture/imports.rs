@@ -197,9 +197,18 @@ fn cycles_are_found_at_every_depth_and_in_every_form() {
             "mod a { mod x { use crate::architecture::b::x::X; } mod y {} } mod b { mod x {} mod y { use crate::architecture::a::y; } }",
             "a>b b>a",
         ),
-        ("pub use a::A; mod a { use crate::architecture::b::B; } mod b { use crate::architecture::A; }", "a>b b>a"),
-        ("mod a { use crate::architecture::b::B; } mod b { #[cfg(test)] mod tests { use crate::architecture::a::A; } }", ""),
-        ("mod a { use crate::architecture::b::B; } mod b { /** crate::architecture::a */ const B: &str = \"crate::architecture::a::A\"; }", ""),
+        (
+            "pub use a::A; mod a { use crate::architecture::b::B; } mod b { use crate::architecture::A; }",
+            "a>b b>a",
+        ),
+        (
+            "mod a { use crate::architecture::b::B; } mod b { #[cfg(test)] mod tests { use crate::architecture::a::A; } }",
+            "",
+        ),
+        (
+            "mod a { use crate::architecture::b::B; } mod b { /** crate::architecture::a */ const B: &str = \"crate::architecture::a::A\"; }",
+            "",
+        ),
         ("mod p { use c::C; mod c { pub(super) struct C; } }", ""),
     ];
     for (text, expected) in cases {

@@ -1,0 +1,49 @@
+"""Records which jobs have passed, so that `--resume` can continue an interrupted or failed run."""
+
+from __future__ import annotations
+
+import hashlib
+import subprocess
+from pathlib import Path
+
+
+def checkout_state() -> str:
+    """Returns the commit, followed by a digest of the uncommitted changes if there are any."""
+
+    def git(*arguments: str) -> bytes:
+        return subprocess.run(["git", *arguments], capture_output=True, check=False).stdout
+
+    commit = git("rev-parse", "--short", "HEAD").decode().strip() or "an unknown commit"
+    changes = git("status", "--porcelain") + git("diff", "HEAD")
+    return f"{commit}+{hashlib.sha256(changes).hexdigest()[:7]}" if changes else commit
+
+
+class Progress:
+    """A file with one line for each job that has passed, which names the job and the state of the checkout."""
+
+    def __init__(self, path: Path, state: str) -> None:
+        self.path, self.state = path, state
+        lines = path.read_text().splitlines() if path.exists() else []
+        #: The jobs that passed before this run, each with the state of the checkout at that time.
+        self.earlier = {name: state for name, _, state in (line.partition("\t") for line in lines)}
+        self.reused: list[str] = []
+
+    def record(self, name: str) -> None:
+        """Records that a job has passed."""
+        with self.path.open("a") as file:
+            file.write(f"{name}\t{self.state}\n")
+
+    def reuse(self, name: str) -> bool:
+        """Checks whether a job passed before this run, and if so counts it for `note`."""
+        if name in self.earlier:
+            self.reused.append(name)
+        return name in self.earlier
+
+    def note(self) -> str:
+        """Returns a sentence for the summary about the results that were taken from earlier runs."""
+        if not self.reused:
+            return ""
+        text = f" It did not repeat {len(self.reused)} steps and tests that had passed"
+        if others := sorted({self.earlier[name] for name in self.reused} - {self.state}):
+            return f"{text}. THE CHECKOUT HAS CHANGED since some of them ran at {', '.join(others)}."
+        return f"{text} with the same checkout."

@@ -1,0 +1,181 @@
+"""Lists the steps that `tests/run all` adds to the full tier. They take too long for CI."""
+
+from __future__ import annotations
+
+from step import LINTED, SDK_PACKAGES, Step
+
+HOURS = 3600
+DOCKER = "debootstrap docker-compose docker.io"
+#: The releases with their commits. Add a new one to `ARTIFACTS` in `step.py` too.
+RELEASES = {"0.1.0": "8c8dc32", "0.4.0": "994d5b9", "0.5.0": "e858b2a"}
+
+
+def compiling(summary: str, command: str, environment: dict[str, str] | None = None) -> Step:
+    """Returns a step that mostly compiles. Such steps take turns, and yield the cores to tests with timeouts."""
+    return Step("all", summary, command, lanes=("cargo",), nice=10, deadline_seconds=3 * HOURS, environment=environment or {})
+
+
+def upgrade_steps(version: str, commit: str) -> dict[str, Step]:
+    """Returns the steps that build a release and upgrade a network from it."""
+    tests = ["tests:network:release_upgrade::*"]
+    if version == "0.4.0":
+        tests.append("tests:network:contract_upgrade::a_chain_of_the_previous_release_*")
+    placeholder = "previous-" + "_".join(version.split(".")[:2])
+    return {
+        f"build-{version}": compiling(f"builds release {version}", f"tests/releases/build.sh {version} {commit}"),
+        f"upgrade-{version}": Step(
+            "all",
+            f"a network of release {version} is upgraded under load",
+            tests=tuple(tests),
+            environment={"QUORATE_PREVIOUS_PROGRAM": f"{{{placeholder}}}"},
+        ),
+    }
+
+
+SLOW_STEPS = {
+    **{name: step for release in RELEASES.items() for name, step in upgrade_steps(*release).items()},
+    "features": compiling(
+        "Clippy's lints with all optional features", "cargo check --locked --workspace --all-features", LINTED
+    ),
+    "doc": compiling(
+        "rustdoc without warnings",
+        "cargo doc --locked --workspace --no-deps --all-features",
+        {**LINTED, "RUSTDOCFLAGS": "-D warnings"},
+    ),
+    "otel": compiling(
+        "lints of the node alone, with OpenTelemetry", "cargo clippy --locked -p quorate --features otel -- -D warnings"
+    ),
+    "wasm-reproduced": compiling("the WebAssembly modules, rebuilt byte for byte", "rpc/wasm_modules.py reproduce"),
+    "deny": compiling("licences, duplicates, sources and advisories of the dependencies", "tests/dependencies/check.sh"),
+    "semver": compiling(
+        "the public Rust items, compared with the last release",
+        f"tests/releases/semver.sh {[*RELEASES.values()][-1]}",
+    ),
+    "platforms": compiling("compilation for macOS and ARM Linux", "tests/platforms/check.sh"),
+    "package": Step(
+        "all",
+        "the Debian package under systemd, in a container",
+        "tests/hosts/with_docker.sh tests/package/check.sh {optimised}",
+        lanes=("scripts", "hosts"),
+        packages=DOCKER,
+        deadline_seconds=HOURS,
+    ),
+    "containers": Step(
+        "all",
+        "all scenarios with hosts that fail under load, in containers",
+        "tests/hosts/with_docker.sh tests/hosts/check.sh {optimised}",
+        lanes=("scripts", "hosts"),
+        packages=f"{DOCKER} iproute2 libfaketime",
+        deadline_seconds=HOURS,
+    ),
+    "compose": Step(
+        "all",
+        "the container images and the Compose network, built from the source",
+        "tests/hosts/with_docker.sh tests/hosts/compose.sh",
+        lanes=("cargo", "hosts"),
+        packages=f"{DOCKER} curl",
+        nice=10,
+        deadline_seconds=3 * HOURS,
+    ),
+    "recovery": Step(
+        "all",
+        "intrusions into each validator in turn, with and without recovery",
+        """sh -c 'tests/hosts/recovery.py "$0" intruded && tests/hosts/recovery.py "$0" unguarded' {debug}""",
+        lanes=("scripts", "hosts"),
+        packages="libfaketime",
+    ),
+    "outside": Step(
+        "all",
+        "the SDKs installed from git and used with viem, ethers and web3.py, and clients generated from OpenAPI",
+        "tests/sdk/check.sh {debug} -m outside",
+        lanes=("scripts", "sdk"),
+        packages=SDK_PACKAGES,
+        deadline_seconds=HOURS,
+    ),
+    "ethereum-clients": Step(
+        "all",
+        "ethers, viem, web3.py, web3j, go-ethereum, Ignition and forge script with default settings, under load",
+        "tests/ethereum/check.sh clients {optimised}",
+        lanes=("scripts", "ethereum"),
+    ),
+    "explorer-contracts": Step(
+        "all",
+        "publishing and verifying the output of Hardhat, Foundry and solc, and the explorer's pages about it",
+        "tests/ethereum/check.sh explorer {optimised}",
+        lanes=("scripts", "ethereum"),
+    ),
+    "ethereum-third-party": Step(
+        "all",
+        "native assets with Uniswap, Safe, ERC-4337, MetaMask and Blockscout's requests, and after disaster recovery",
+        "tests/ethereum/check.sh third-party {optimised}",
+        lanes=("scripts", "ethereum"),
+    ),
+    "ethereum-foundry": Step(
+        "all",
+        "callTracer against anvil for 1,000 random transactions, and forks with anvil and cast under load",
+        "tests/ethereum-api/check.sh {optimised} --foundry",
+        lanes=("scripts", "ethereum-api"),
+    ),
+    "get-execution-apis": Step(
+        "all",
+        "downloads ethereum/execution-apis",
+        "tests/runner/checkout.sh ethereum/execution-apis 033ca6e69da000445840d2060ff47e5e56172a86",
+        lanes=("checks",),
+    ),
+    "ethereum-schemas": Step(
+        "all",
+        "the Ethereum API against the schemas of ethereum/execution-apis",
+        "tests/ethereum-api/check.sh {optimised} --schemas {execution-apis}",
+        lanes=("scripts", "ethereum-api"),
+    ),
+    "get-wycheproof": Step(
+        "all",
+        "downloads C2SP/wycheproof",
+        "tests/runner/checkout.sh C2SP/wycheproof dac1dd4729fd1f8dd9e1e9f3dce51d783da6c166",
+        lanes=("checks",),
+    ),
+    "wycheproof": Step(
+        "all",
+        "Wycheproof's ECDSA vectors",
+        tests=("rpc/sdk/keys:key_kinds:wycheproof::*",),
+        environment={"QUORATE_WYCHEPROOF": "{wycheproof}/testvectors_v1"},
+    ),
+    "folder-model": Step(
+        "all",
+        "random operations of three members in a shared folder, under failures",
+        "python3 -B tests/files/model.py {optimised} --operations 2500",
+        packages="fuse3",
+    ),
+    "webhooks-long": Step(
+        "all",
+        "webhooks through outages of a minute, 22 kills, state sync and proactive recovery",
+        "tests/webhooks/check.sh {optimised} --long",
+        lanes=("scripts", "webhooks"),
+        packages="openssl python3-venv",
+    ),
+    "spreadsheet": Step(
+        "all",
+        "CSV statements in LibreOffice, in an English and a German locale",
+        "python3 -B tests/statements/spreadsheet.py {optimised}",
+        packages="libreoffice-calc-nogui",
+    ),
+    "books-long": Step(
+        "all",
+        "the step `books` with four validators, and 50 kills of each indexer and of PostgreSQL",
+        "python3 -B tests/books/agree.py {optimised} --long",
+        packages="postgresql procps sqlite3",
+    ),
+    "heavy-contracts": Step(
+        "all",
+        "payments beside the most expensive blocks and calls",
+        tests=("tests:network:contract_load::*_under_every_kind_of_expensive_block",),
+        environment={"QUORATE_PROGRAM": "{optimised}"},
+    ),
+    "private-recovery": Step(
+        "all",
+        "a wiped vault recovers 100,000 records beside a lying peer",
+        tests=("tests:network:private_data::recovery::check_7_a_wiped_member*",),
+        deadline_seconds=HOURS,
+        environment={"QUORATE_PROGRAM": "{optimised}", "QUORATE_PRIVATE_RECORDS": "100000"},
+    ),
+}
