@@ -43,7 +43,7 @@ impl QueryServer {
         let (ask, asked) = mpsc::channel(WAITING_MAX);
         let (pages, readers) = mpsc::channel(READERS_MAX);
         tokio::spawn(mempool_pages::run(readers, self.mempool.clone()));
-        tokio::spawn(fatal.task("questions", self.run(asked, pages)));
+        tokio::spawn(fatal.task("queries", self.run(asked, pages)));
         ask
     }
 

@@ -48,7 +48,7 @@ impl Votes {
         fatal: &Fatal,
     ) -> Result<Self, EngineError> {
         let ((jobs, queue), failed) = (mpsc::unbounded_channel(), fatal.clone());
-        fatal.thread("votes", move || thread.run(queue, &failed))?;
+        fatal.thread("vote-log", move || thread.run(queue, &failed))?;
         Ok(Self { chain, jobs, key: watch::Sender::new(voter.map(|voter| (voter.key, voter.secret))) })
     }
 

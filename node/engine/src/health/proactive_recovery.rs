@@ -67,7 +67,7 @@ impl Recovery {
             .send_modify(|shown| shown.check = Some(Check { mended: rebuilt.collect(), ..Check::default() }));
         let (reader, (running, mut rest)) = (opened.reader.clone(), Rest::new());
         let genesis = config.genesis_state()?;
-        let thread = fatal.thread("check", move || {
+        let thread = fatal.thread("ledger-audit", move || {
             check(&reader, genesis, &shown, &mut rest);
             // A thread that ends early would stop the node, so wait here.
             let _ = rest.sleep(Duration::MAX);

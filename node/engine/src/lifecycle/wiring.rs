@@ -290,7 +290,7 @@ impl Tasks {
         fatal: &Fatal,
     ) {
         let (network, context, failed) = (self.network.clone(), self.core.context.clone(), fatal.clone());
-        tokio::spawn(fatal.task("admission", admission.run(network.clone(), context.clone())));
+        tokio::spawn(fatal.task("allowlist", admission.run(network.clone(), context.clone())));
         let changer = KeyChanger {
             network,
             context,

@@ -99,7 +99,7 @@ impl Forwarder {
         let (alone, mut sent) = mpsc::channel::<Alone>(ALONE_MAX);
         let (load, reserved) = Default::default();
         let this = Self { outlet: outlet.clone(), core, known: known.clone(), tempo, load, alone, reserved };
-        tokio::spawn(fatal.task("courier", async move {
+        tokio::spawn(fatal.task("forwarder", async move {
             while let Some((until, transactions)) = sent.recv().await {
                 sleep_until(until).await;
                 outlet.publish(known.uncommitted(transactions));

@@ -177,7 +177,7 @@ impl Intake {
     ) -> Result<mpsc::Sender<Incoming>, EngineError> {
         let (incoming, queue) = mpsc::channel(WAITING_MAX);
         let workers = WorkerPool::start("signatures", self.workers, fatal)?;
-        fatal.thread("ingest", move || self.run(workers, queue, clients))?;
+        fatal.thread("tx-intake", move || self.run(workers, queue, clients))?;
         Ok(incoming)
     }
 

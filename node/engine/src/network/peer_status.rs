@@ -37,7 +37,7 @@ pub(crate) fn start(
 ) -> (watch::Receiver<PeerStatuses>, watch::Receiver<Reports>) {
     let (said, neighbours) = watch::channel(PeerStatuses::new());
     let (reported, reports) = watch::channel(Reports::new());
-    tokio::spawn(fatal.task("neighbours", run(network, said, reported)));
+    tokio::spawn(fatal.task("peer-status", run(network, said, reported)));
     (neighbours, reports)
 }
 

@@ -110,7 +110,7 @@ impl SnapshotService {
             stuck: None,
             failed: None,
         };
-        Ok(SnapshotThread(stop, fatal.thread("bases", move || thread.run(&told))?))
+        Ok(SnapshotThread(stop, fatal.thread("snapshots", move || thread.run(&told))?))
     }
 }
 

@@ -149,7 +149,7 @@ fn tell_later(text: String, output: Output) -> Result<mpsc::Sender<()>, CliError
             output.progress(&text);
         }
     };
-    let spawned = std::thread::Builder::new().name("waiting".into()).spawn(tell);
+    let spawned = std::thread::Builder::new().name("progress".into()).spawn(tell);
     spawned.map(|_| done).map_err(CliError::system("cannot start a thread"))
 }
 

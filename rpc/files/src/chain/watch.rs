@@ -25,7 +25,7 @@ pub(super) fn start(chain: &Arc<Chain>, height: Height) -> std::io::Result<()> {
         // While no node responds, the cache is used as it is.
         looker.upgrade().map(|chain| chain.look())
     };
-    Builder::new().name("look".into()).spawn(move || while look().is_some() {}).map(drop)
+    Builder::new().name("status-poll".into()).spawn(move || while look().is_some() {}).map(drop)
 }
 
 fn listen(chain: &Weak<Chain>, mut height: Height) {

@@ -134,7 +134,7 @@ impl ByzantineValidator {
         (manner, misdeeds, seed): (ResponseMode, &[Attack], u64),
     ) -> Self {
         let threads =
-            Builder::new_multi_thread().worker_threads(1).thread_name("traitor").enable_all().build();
+            Builder::new_multi_thread().worker_threads(1).thread_name("byzantine").enable_all().build();
         let runtime = threads.unwrap();
         let config = NodeConfig::load(home, None, &Default::default()).unwrap();
         let (wires, doors, misdeeds) = (wires.clone(), doors.clone(), misdeeds.to_vec());
