@@ -1,7 +1,5 @@
 //! Tests that the proofs from a small ledger verify, and that altered proofs are rejected.
 
-#![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
-
 use quorate_chain::codec::{List, Text};
 use quorate_chain::crypto::SecretKey;
 use quorate_chain::instruction::Instruction;

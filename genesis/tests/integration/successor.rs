@@ -1,7 +1,5 @@
 //! Tests of the genesis document and the initial state of a successor chain.
 
-#![allow(clippy::unwrap_used, reason = "a test program")]
-
 use quorate_genesis::{Genesis, GenesisAccount, Inheritance, Predecessor};
 use quorate_types::codec::{Bytes, List, Text, encode};
 use quorate_types::crypto::{Domain, hash};

@@ -1,7 +1,5 @@
 //! The golden vector of the genesis document: `tests/vectors/genesis.json`. See `chain/tests/integration/vectors/mod.rs`.
 
-#![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
-
 #[path = "../../../chain/tests/integration/vectors/file.rs"]
 mod file;
 

@@ -1,7 +1,5 @@
 //! Tests the `quorate` binary as its users call it, without a running node.
 
-#![allow(clippy::unwrap_used)]
-
 use serde_json::Value;
 use std::net::TcpListener;
 use std::os::unix::fs::PermissionsExt;

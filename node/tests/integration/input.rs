@@ -1,7 +1,5 @@
 //! How the program treats files that are too large, malformed or ambiguous. No test needs a running node.
 
-#![allow(clippy::unwrap_used)]
-
 use serde_json::{Value, json};
 use std::fs::{self, File};
 use std::os::unix::fs::PermissionsExt;

@@ -1,7 +1,5 @@
 //! Commands that are interrupted or fail halfway leave no files behind, and succeed when they are run again.
 
-#![allow(clippy::unwrap_used)]
-
 use rustix::process::{Pid, Signal, kill_process};
 use std::collections::BTreeSet;
 use std::fs;

@@ -1,7 +1,5 @@
 //! Tests how a node interacts with its service manager.
 
-#![allow(clippy::unwrap_used)]
-
 use std::io::Write;
 use std::os::unix::net::UnixDatagram;
 use std::path::Path;

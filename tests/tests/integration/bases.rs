@@ -1,8 +1,6 @@
 //! Tests state snapshots, pruning, state transfer and repair on simulated disks. `QUORATE_BASE_SEEDS` sets
 //! the number of seeds for a longer campaign, and `QUORATE_BASE_FROM` skips its first seeds.
 
-#![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
-
 use quorate_journal::PowerLoss;
 use quorate_ledger::transfer::{Ask, Need, Transfer, choose};
 use quorate_ledger::{IndexLevel, Lack, LedgerError, Table};

@@ -1,7 +1,5 @@
 //! Byzantine validators in the simulated network: each kind alone, coalitions of f, and one too many.
 
-#![allow(clippy::unwrap_used, reason = "a test program")]
-
 use quorate_tests::sim::{
     Byzantine, Outcome, Plan, RESUMED_TIMEOUTS, Scenario, Settings, TIMEOUT_BASE_MS, run_plan, run_scenario,
 };

@@ -1,7 +1,5 @@
 //! Runs a small sample of the `quorate_tests::damage` campaigns in every test run.
 
-#![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
-
 use quorate_journal::CompressionBug;
 use quorate_ledger::StoreBug;
 use quorate_tests::damage::{Images, Tally};

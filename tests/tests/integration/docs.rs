@@ -1,7 +1,5 @@
 //! Checks tables in the documentation against values computed from the code.
 
-#![allow(clippy::unwrap_used, reason = "a test program")]
-
 use quorate_consensus::message::{
     Ask, AskCounter, CommitClaim, KeyCertificate, NewView, NewViewContents, Newest, NewestSigned,
     PrepareClaim, Proposal, ProposalClaim, Recall, Signed, Status, Suspect, ViewChange, ViewChangeClaims,

@@ -1,7 +1,5 @@
 //! Runs a sample of the enumerated Twins plans, and checks that they detect injected bugs.
 
-#![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
-
 use quorate_tests::sim::{Enumeration, Mutation, Outcome, Scenario, Settings, run_scenario};
 use std::collections::BTreeMap;
 

@@ -1,7 +1,5 @@
 //! A ledger on a real disk that is full, and has space again.
 
-#![allow(clippy::unwrap_used, reason = "a test program")]
-
 use quorate_ledger::{Lack, LedgerError, LedgerOptions, Opened};
 use quorate_tests::damage::{Plan, SmallDisk, Story};
 use std::path::Path;

@@ -7,8 +7,6 @@
 //!     cargo test --release -p quorate-tests --test integration fuzz::campaign -- --ignored --nocapture
 //! ```
 
-#![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, reason = "a test program")]
-
 use quorate_tests::fuzz::{self, CORPUS_BYTES_MAX, CORPUS_FILES_MAX, Novelty, Reach, TARGETS};
 use quorate_tests::sim::Random;
 use std::collections::BTreeSet;

@@ -1,7 +1,5 @@
 //! Runs named scenarios that reproduce failures of other PBFT-style implementations.
 
-#![allow(clippy::unwrap_used, reason = "a test program")]
-
 use quorate_tests::sim::{NEEDED_AT_MS, Outcome, Scenario, Settings, TIMEOUT_BASE_MS, run_scenario};
 
 /// Runs seeds of a scenario, which must violate no rule, and returns their outcomes.

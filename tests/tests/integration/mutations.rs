@@ -1,8 +1,6 @@
 //! Checks that the simulator detects its injected bugs. The table in `docs/internals/simulator.md` gives the
 //! guided run that detects each and the checker's message.
 
-#![allow(clippy::panic, clippy::unwrap_used, reason = "a test program")]
-
 use quorate_tests::sim::{Find, Mutation, Outcome, Scenario, Settings, guided, hunt, run_scenario};
 use std::path::Path;
 

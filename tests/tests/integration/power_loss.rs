@@ -1,8 +1,6 @@
 //! Tests power loss with real processes. `kill -9` keeps the page cache, so only these tests detect a missing
 //! sync.
 
-#![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
-
 use std::fs;
 use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};

@@ -1,8 +1,6 @@
 //! Tests a replicated key-value service on real sockets and files. Four hosts run in threads over loopback
 //! TCP, one is stopped and restarted from its directory, and impostor peers try to connect.
 
-#![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
-
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_consensus::service::storage::{Key, initialise};
 use quorate_consensus::service::{

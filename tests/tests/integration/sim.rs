@@ -1,7 +1,5 @@
 //! Runs a fixed sample of the simulator's seeds, and named scenarios.
 
-#![allow(clippy::panic)]
-
 use quorate_tests::sim::{
     Fault, Outcome, Plan, Random, Scenario, SetChangePlan, Settings, TIMEOUT_BASE_MS, run, run_plan,
     run_scenario,

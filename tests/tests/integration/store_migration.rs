@@ -1,7 +1,5 @@
 //! The migration of a store from before release 0.5, in a real process that loses power before each of its syncs.
 
-#![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
-
 use quorate_ledger::tools::{self, VerifyOptions};
 use quorate_ledger::{SledStore, Store, Table, move_runs_to_table};
 use quorate_tests::damage::{Folder, Story, small_ledger};

@@ -7,8 +7,6 @@
 //! | `BOUNDS.tsv` | constant `…_MAX` and public field `…_max` | the constant, its value, tests |
 //! | `CONDITIONS.tsv` | condition of the core that no test notices when it is left out | the condition |
 
-#![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
-
 use quorate_tests::sim::Mutation;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};

@@ -1,7 +1,5 @@
 //! Tests of the chain's rules for private data, P1 to P14, written from `docs/internals/private-data.md`.
 
-#![allow(clippy::unwrap_used, reason = "a test program")]
-
 mod chain;
 mod collections;
 mod contents;

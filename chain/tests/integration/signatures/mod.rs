@@ -7,8 +7,6 @@
 //! | `taming.json` | The twelve vectors of "Taming the many EdDSAs", with the results from its table |
 //! | `forged.rs` | ZIP-215's 14 × 14 small-order points, and signatures that need the cofactor |
 
-#![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
-
 mod batches;
 mod blocks;
 mod forged;

@@ -16,8 +16,6 @@
 //! | `proofs.rs` | Proofs of entries, absences and list elements |
 //! | `stored.rs` | The journal, store and archive of a short chain |
 
-#![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
-
 mod blocks;
 mod certificates;
 mod document;

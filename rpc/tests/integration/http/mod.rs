@@ -7,9 +7,6 @@
 //! | `client.rs` | helpers that send requests |
 //! | `reads.rs`, `proofs.rs`, `light.rs`, `seats.rs`, `events.rs`, `submissions.rs`, `limits.rs`, `manners.rs`, `explorer.rs`, `tls.rs`, `documents.rs` | the tests |
 
-// Test helpers may panic, like the tests themselves.
-#![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic)]
-
 mod bulk;
 mod client;
 mod documents;

@@ -1,7 +1,5 @@
 //! Protocol version 3 in the native API, the explorer and statements, over a real socket and with a real EVM.
 
-#![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
-
 mod asset_tokens;
 mod chain;
 mod explorer;

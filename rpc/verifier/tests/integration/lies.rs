@@ -2,8 +2,6 @@
 //! taken from another height, account or call, and the readable part is made to match. Everything that the
 //! client, the command line or the browser's verifier accepts as proven must be true.
 
-#![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, reason = "a test program")]
-
 use quorate_genesis::{Genesis, GenesisAccount};
 use quorate_ledger::fixture::{block_by, commit, next_block};
 use quorate_ledger::{Ledger, Reader};

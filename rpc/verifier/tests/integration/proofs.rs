@@ -1,7 +1,5 @@
 //! Tests of the saved proofs of a small chain. They check the proven values, and that any change is detected.
 
-#![allow(clippy::unwrap_used, reason = "a test program")]
-
 use quorate_genesis::{Genesis, GenesisAccount};
 use quorate_ledger::fixture::{block_by, commit, next_block};
 use quorate_ledger::{Ledger, Reader};

@@ -1,7 +1,5 @@
 //! Checks the dependencies between crates against the table in `docs/internals/architecture.md`, and that modules form no import cycle.
 
-#![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
-
 mod imports;
 
 use imports::Crate;

@@ -6,8 +6,6 @@
 //! QUORATE_FIRE_SEEDS=200 cargo test -p quorate-tests --test integration fire:: -- --nocapture
 //! ```
 
-#![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
-
 mod world;
 
 use quorate_consensus::CommittedTip;

@@ -34,8 +34,6 @@
 //! certificate of view v and height h. A stall is asserted over at least as many timeouts as the correct
 //! variant is allowed, and mostly three times as many.
 
-#![allow(clippy::expect_used, reason = "a test program")]
-
 mod chain_fetched_again;
 mod epoch_entered_again;
 mod membership;

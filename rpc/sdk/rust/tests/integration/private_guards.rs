@@ -1,8 +1,6 @@
 //! The rules that keep private calls on one node, and signatures on descriptors and terms. `tests/sdk` runs the calls
 //! themselves against a devnet.
 
-#![allow(clippy::unwrap_used, reason = "a test program")]
-
 use quorate_sdk::api::private::PrivateStatus;
 use quorate_sdk::private::{sign_terms, sign_vaults};
 use quorate_sdk::types::codec::{List, Text};

@@ -1,7 +1,5 @@
 //! The golden vectors through the builders, altered proofs, and the limits of the Tokio host.
 
-#![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
-
 use quorate_genesis::Genesis;
 use quorate_sdk::api::SavedProof;
 use quorate_sdk::api::node::StatusOf;
