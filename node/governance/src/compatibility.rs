@@ -3,6 +3,7 @@
 /// Returns whether a program of the given version can decode transactions of the generation `since`, as returned by
 /// [`quorate_types::Instruction::readable_since`].
 pub fn can_decode(program: &str, since: u16) -> bool {
+    // Generations 2 and 3 were first released in 0.4.0. Development builds before it had the lower numbers.
     let first: [u64; 3] = match since {
         0 | 1 => return true,
         2 => [0, 2, 0],

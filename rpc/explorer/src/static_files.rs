@@ -28,7 +28,7 @@ pub(crate) static VERIFY: LazyLock<Asset> =
 /// The JavaScript wrapper through which the verification page calls the WebAssembly verifier.
 pub(crate) static VERIFIER: LazyLock<Asset> =
     LazyLock::new(|| Asset::new("verifier.js", SCRIPTS, include_bytes!("../assets/verifier.js")));
-/// The WebAssembly verifier, which `rpc/verifier/build.sh` compiles.
+/// The WebAssembly verifier, which `rpc/wasm_modules.py` compiles.
 pub(crate) static MODULE: LazyLock<Asset> = LazyLock::new(|| {
     Asset::new("verifier.wasm", "application/wasm", include_bytes!("../assets/verifier.wasm"))
 });
