@@ -27,6 +27,7 @@ export interface SendOptions {
 
 /** One transaction of {@link Account.sendMany}. */
 export interface Payment extends SendOptions {
+  /** The steps, which take effect together or not at all. */
   steps: api.StepInput[];
 }
 
@@ -36,17 +37,21 @@ function argumentsOf(steps: api.StepInput[], options: SendOptions): object {
   return { steps, idempotency_key: idempotencyKey, valid_until: validUntil, sponsor, co_signers: coSigners?.map((one) => one.publicKey) };
 }
 
-/** An account whose keys the application has. It manages the nonces, and any number of calls can be under way at once. */
+/**
+ * An account whose keys the application has. Get one from {@link Client.account}. It manages the nonces, and any number of calls
+ * can be under way at once.
+ */
 export class Account {
   readonly #client: Client;
   readonly #driver: Driver;
   readonly #signers: Signer[];
 
-  /** Use {@link Client.account} instead. */
+  /** @internal */
   constructor(
     client: Client,
     driver: Driver,
     signers: Signer[],
+    /** The account's address. */
     readonly address: Address,
   ) {
     this.#client = client;

@@ -13,8 +13,10 @@ export interface Checkpoint {
 
 /** A checkpoint in a text file, which is replaced atomically. Use one file for each stream. */
 export class FileCheckpoint implements Checkpoint {
+  /** Uses the file at `path`, which need not exist yet. Files need Node.js. */
   constructor(private readonly path: string) {}
 
+  /** Returns the stored cursor, or `undefined` if the file does not exist. */
   load(): string | undefined {
     if (!files().exists(this.path)) return undefined;
     const cursor = decoder.decode(files().read(this.path, 4096)).trim();
@@ -22,6 +24,7 @@ export class FileCheckpoint implements Checkpoint {
     return cursor;
   }
 
+  /** Replaces the file with one that holds this cursor. */
   save(cursor: string): void {
     files().replace(this.path, `${cursor}\n`);
   }

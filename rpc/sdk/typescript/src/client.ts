@@ -17,6 +17,7 @@ import { Description, type TransactionFile } from "./transaction-file.js";
 import { Address, type AddressLike, Amount, Asset, type AssetJson, assetId } from "./values.js";
 import { Vault, type VaultOptions } from "./vault.js";
 
+/** The settings of a {@link Client}. */
 export interface ClientOptions {
   /** With the genesis document, the client verifies responses. Without it, it trusts the nodes. */
   genesis?: GenesisSource;
@@ -28,12 +29,13 @@ export interface ClientOptions {
   token?: string;
   /** The TLS settings for the nodes that are given only by their URL. */
   tls?: TlsOptions;
-  /** The time for which a call tries to learn the outcome of a transaction. The default is 60,000. */
+  /** The time in milliseconds for which a call tries to learn the outcome of a transaction. The default is 60,000. */
   timeoutMs?: number;
-  /** The time limit of one request. The default is 10,000. */
+  /** The time limit of one request, in milliseconds. The default is 10,000. */
   requestTimeoutMs?: number;
 }
 
+/** The options of a stream of events or blocks. */
 export interface StreamOptions {
   /** The cursor after which the stream starts if the checkpoint has none. */
   since?: string;
@@ -43,6 +45,7 @@ export interface StreamOptions {
   signal?: AbortSignal;
 }
 
+/** The options of {@link Client.events}. */
 export interface EventOptions extends StreamOptions {
   /** Only the transactions that involve this account. */
   account?: AddressLike;
@@ -64,6 +67,7 @@ export class Client {
   readonly #core = new Core();
   readonly #driver: Driver;
 
+  /** Creates a client of the nodes with these URLs. It uses the first one until that fails. */
   constructor(nodes: string | (string | NodeOptions)[], options: ClientOptions = {}) {
     checkNames(options, ["genesis", "trustedCheckpoint", "ethereum", "token", "tls", "timeoutMs", "requestTimeoutMs"]);
     const complete = (node: string | NodeOptions): NodeOptions => (typeof node === "string" ? { url: node, token: options.token, tls: options.tls } : node);
@@ -220,6 +224,8 @@ export class Client {
    * The stream starts after the checkpoint's cursor, or else after `since`. Without either, it starts at the first block if
    * there is a checkpoint, and otherwise at the block that is the latest when you ask for the first event. An event's cursor
    * is stored when you ask for the next event, so the last event can come again after a crash or a `break`.
+   *
+   * @param options
    */
   async *events({ account, query, ...options }: EventOptions = {}): AsyncGenerator<TransactionEvent, never> {
     const conditions = ["type = transaction", query, account === undefined ? "" : `account = ${new Address(account)}`];

@@ -40,6 +40,7 @@ export class Contract {
   readonly #layout?: string;
   readonly #driver: Driver;
 
+  /** @internal */
   constructor(driver: Driver, address: string | Asset, abi?: CompilerOutput, layout?: CompilerOutput) {
     const opened = shared().run("open_contract", { contract: toCore(address), abi: compilerText(abi), layout: compilerText(layout) });
     ({ address: this.address, abi: this.abi, layout: this.#layout } = opened as { address: string; abi: string; layout?: string });

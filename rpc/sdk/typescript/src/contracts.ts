@@ -6,7 +6,9 @@ import { type AddressLike, makeStep } from "./values.js";
 
 /** A contract's init code with its constructor's arguments, and a salt of 32 bytes. The default salt is 0. */
 export interface Deployment {
+  /** The init code with the constructor's arguments, as bytes or in hexadecimal. */
   initCode: string | Uint8Array;
+  /** A number or 32 bytes. The default is 0. */
   salt?: bigint | Uint8Array;
 }
 

@@ -2,6 +2,7 @@
 
 /** A decoded event or error. Integers are bigints, and addresses and bytes are `0x…` strings. */
 export interface Decoded {
+  /** The name of the event or error, such as `Transfer`. */
   name: string;
   /** The name with the types, such as `Transfer(address,address,uint256)`. */
   signature: string;
@@ -13,6 +14,7 @@ export interface Decoded {
 
 /** A decoded log, with the address of the contract that emitted it. */
 export interface DecodedLog extends Decoded {
+  /** The Ethereum address of the contract that emitted the log. */
   address: string;
 }
 

@@ -3,7 +3,7 @@ import type { ReceiptView, TransactionAnswer } from "./api.js";
 import { fromHex } from "./bytes.js";
 import { type Decoded, fromCore } from "./decoded.js";
 
-/** An error as the WebAssembly core reports it. */
+/** An error as the WebAssembly core reports it. @internal */
 export interface ErrorDetails {
   kind: string;
   message: string;
@@ -41,6 +41,7 @@ export class QuorateError extends Error {
   /** The decoded error with which a contract reverted in `Account.call` or `Contract.read`. */
   readonly revert?: Decoded;
 
+  /** @internal */
   constructor(message: string, details: Partial<ErrorDetails> = {}) {
     super(message);
     this.name = new.target.name;
@@ -58,7 +59,7 @@ export class QuorateError extends Error {
     this.revert = details.revert ? (fromCore(details.revert) as Decoded) : undefined;
   }
 
-  /** Converts an error of the WebAssembly core. */
+  /** Converts an error of the WebAssembly core. @internal */
   static fromCore(details: ErrorDetails): QuorateError {
     return new (KINDS[details.kind] ?? QuorateError)(details.message, details);
   }

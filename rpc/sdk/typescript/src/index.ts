@@ -3,13 +3,24 @@ export { Account, type Payment, type SendOptions } from "./account.js";
 export type * as api from "./api.js";
 export { Client, type ClientOptions, type EventOptions, type StreamOptions } from "./client.js";
 export { type CallOptions, Contract, type DeployOptions } from "./contract.js";
+export type { Deployment } from "./contracts.js";
 export type { Decoded, DecodedLog } from "./decoded.js";
 export * as encoding from "./encoding.js";
 export * from "./errors.js";
 export { type Checkpoint, FileCheckpoint } from "./checkpoints.js";
-export type { NodeOptions, TlsOptions } from "./platform.js";
-export { DisclosedRecord, Disclosure, type Erasure, type Fields, PrivateRecord, type StoredRecord, UnexaminedRecord } from "./private-records.js";
-export { type ContractTrust, Proof, type ProvenCode, type ProvenLogs, type ProvenResponse } from "./proof.js";
+export type { NodeOptions, Sign, TlsOptions } from "./platform.js";
+export {
+  type CommittingTransaction,
+  DisclosedRecord,
+  Disclosure,
+  type Erasure,
+  type Fields,
+  PrivateRecord,
+  type RecordFields,
+  type StoredRecord,
+  UnexaminedRecord,
+} from "./private-records.js";
+export { type ContractTrust, type GenesisSource, Proof, type ProvenCode, type ProvenLogs, type ProvenResponse } from "./proof.js";
 export { NativeProvider, ProviderRpcError } from "./provider.js";
 export { Committed, Receipt, TransactionEvent, type Transfer } from "./records.js";
 export { Assertion, type KeyKind } from "./signatures.js";
@@ -18,6 +29,6 @@ export type { CompilerOutput, SolidityArgument, Variable } from "./solidity.js";
 export { type Movement, Statement, type StatementOptions } from "./statement.js";
 export * as steps from "./steps.js";
 export { Description, TransactionFile } from "./transaction-file.js";
-export { Address, type AddressLike, Amount, Asset } from "./values.js";
+export { Address, type AddressLike, Amount, Asset, type AssetJson } from "./values.js";
 export { Collection, type PutOptions, type RecordListOptions, Vault, type VaultOptions } from "./vault.js";
 export { type Eip1193Provider, type Passkey, PasskeySigner, WalletSigner } from "./wallets.js";

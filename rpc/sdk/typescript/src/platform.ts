@@ -16,8 +16,11 @@ export interface TlsOptions {
 
 /** A node with credentials of its own. */
 export interface NodeOptions {
+  /** The URL of the node's API. */
   url: string;
+  /** The API token, if the node requires one. */
   token?: string;
+  /** The certificate authorities and the client certificate for `https`. */
   tls?: TlsOptions;
 }
 
@@ -47,6 +50,7 @@ export interface Pkcs11Key {
   label: string;
 }
 
+/** A function that returns the signature of a message. */
 export type Sign = (message: Uint8Array) => Promise<Uint8Array>;
 
 export interface Keys {

@@ -23,7 +23,9 @@ export function fieldsJson(fields: Fields): FieldsJson {
 export class RecordFields {
   readonly #fields?: Fields;
 
+  /** @internal */
   constructor(
+    /** The salted hash that identifies the record on the chain, in hexadecimal. */
     readonly commitment: string,
     fields?: FieldsJson | null,
   ) {
@@ -55,6 +57,7 @@ export class RecordFields {
 
 /** A private record as your vault knows it. It has fields if its state is `pending` or `available`. */
 export class PrivateRecord extends RecordFields {
+  /** The record's state in your vault. */
   readonly state: api.RecordState;
   /** Whether the record is committed, and neither replaced, erased nor expired. */
   readonly current: boolean;
@@ -73,6 +76,7 @@ export class PrivateRecord extends RecordFields {
   /** The members whose consent to erase the record your vault has received. */
   readonly erasureSigners: string[];
 
+  /** Converts a response of `private_get`. */
   constructor(record: api.PrivateRecord) {
     super(record.commitment, record.fields as FieldsJson | undefined);
     this.state = record.state;
@@ -89,11 +93,14 @@ export class PrivateRecord extends RecordFields {
 
 /** A committed record whose fields your vault cannot read, and that may therefore match a search. */
 export class UnexaminedRecord {
+  /** The position of the record in its collection, starting at 1. */
   readonly number: number;
+  /** The salted hash that identifies the record on the chain, in hexadecimal. */
   readonly commitment: string;
   /** The reason why the vault cannot read the fields. */
   readonly state: api.RecordState;
 
+  /** @internal */
   constructor(record: api.UnexaminedRecord) {
     this.number = record.number;
     this.commitment = record.commitment;
@@ -103,6 +110,7 @@ export class UnexaminedRecord {
 
 /** A record that enough members have stored, but that is not committed yet. */
 export interface StoredRecord {
+  /** The salted hash that identifies the record on the chain, in hexadecimal. */
   commitment: string;
   /** The step that commits the record. Only the requested actor can use it. */
   step: api.StepInput;
@@ -116,7 +124,9 @@ export interface Erasure extends Omit<api.PrivateEraseView, "step"> {
 
 /** The proven transaction that committed a record. */
 export interface CommittingTransaction {
+  /** The transaction's id, in hexadecimal. */
   id: string;
+  /** The height of the block that contains the transaction. */
   height: number;
   /** The account for which the `put_private` step acted. */
   actor: string;
@@ -140,6 +150,7 @@ export class DisclosedRecord extends RecordFields {
   /** The transaction that committed the record, if the file proves it. */
   readonly transaction?: CommittingTransaction;
 
+  /** @internal */
   constructor({ entry, fields, hidden, transaction }: DisclosureJson["records"][number]) {
     super(entry.commitment, fields.length > 0 ? Object.fromEntries(fields.map(({ name, value }) => [name, value])) : undefined);
     this.entry = entry;
@@ -154,10 +165,12 @@ export class Disclosure {
   readonly records: DisclosedRecord[];
   /** Whether `records` lists every record that the collection had at `height`. */
   readonly complete: boolean;
+  /** The height of the block whose state is proven. */
   readonly height: number;
   /** The time of the block at `height`, in Unix milliseconds. */
   readonly timestampMs: number;
 
+  /** @internal */
   constructor(disclosed: DisclosureJson) {
     this.records = disclosed.records.map((record) => new DisclosedRecord(record));
     this.complete = disclosed.complete;

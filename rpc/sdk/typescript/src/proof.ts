@@ -22,11 +22,15 @@ export function genesisHex(genesis: GenesisSource): string {
 
 /** A verified response. Check that `method` and `params` are the request that you expect. */
 export interface ProvenResponse {
+  /** The API method that was called. */
   method: string;
+  /** The parameters of the call. */
   params: Record<string, unknown>;
   /** The proven data, or `null` if the item is proven not to exist. */
   value: unknown;
+  /** The height of the block that the proof refers to. */
   height: number;
+  /** The timestamp of the block at `height`, in Unix milliseconds. */
   timestamp_ms: number;
 }
 
@@ -34,23 +38,33 @@ export interface ProvenResponse {
 export interface ContractTrust {
   /** The contract or linked asset that the proof must be about. */
   address: string | Asset | { readonly address: string };
+  /** A recent validator set (`EPOCH:HASH`) from a source that you trust. */
   trustedCheckpoint?: string;
 }
 
 /** The code at an address. Without a contract, `code` is `0x` and `codeHash` is `null`. */
 export interface ProvenCode {
+  /** The Ethereum address that the proof is about. */
   address: string;
+  /** The deployed bytecode. */
   code: string;
+  /** The Keccak-256 hash of the code. */
   codeHash: string | null;
+  /** The height of the block whose state is proven. */
   height: number;
+  /** The timestamp of the block at `height`, in Unix milliseconds. */
   timestampMs: number;
 }
 
 /** The decoded logs that one contract emitted in a transaction. */
 export interface ProvenLogs {
+  /** The id of the transaction. */
   transactionId: string;
+  /** The logs, in the order in which the contract emitted them. */
   logs: DecodedLog[];
+  /** The height of the block that contains the transaction. */
   height: number;
+  /** The timestamp of the block at `height`, in Unix milliseconds. */
   timestampMs: number;
 }
 
@@ -64,6 +78,7 @@ export function resultFromCore(result: unknown): unknown {
 export class Proof {
   readonly #content: Uint8Array;
 
+  /** Wraps the content of a proof file, without verifying it. */
   constructor(content: string | Uint8Array) {
     this.#content = toBytes(content);
   }
@@ -128,6 +143,7 @@ export class Proof {
     return this.#verifyContract("verify_logs", genesis, options, { abi: compilerText(options.abi) }) as ProvenLogs;
   }
 
+  /** Returns the text of the file. */
   toString(): string {
     return decoder.decode(this.content);
   }

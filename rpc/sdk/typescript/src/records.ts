@@ -6,7 +6,9 @@ import { Address } from "./values.js";
 
 /** A transfer that has taken effect. */
 export interface Transfer {
+  /** The account that paid the amount. */
   sender: Address;
+  /** The account that received the amount. */
   to: Address;
   /** The asset's id. Compare it with `Asset.id`. */
   asset: string;
@@ -18,17 +20,22 @@ export interface Transfer {
 
 /** A committed transaction with its outcome. */
 export class Committed {
+  /** The transaction's id, in hexadecimal. */
   readonly id: string;
+  /** The height of the block that contains the transaction. */
   readonly height: number;
   /** The transaction's position in its block. */
   readonly index: number;
   /** The timestamp of the block, in Unix milliseconds. */
   readonly timestampMs: number;
+  /** Whether all steps succeeded. Otherwise none took effect. */
   readonly succeeded: boolean;
+  /** The events in the transaction's receipt. */
   readonly events: api.Event[];
   /** The transaction as it was committed, including the steps that an SDK has added. */
   readonly transaction: api.TransactionView;
 
+  /** Converts a transaction as the method `tx` returns it. */
   constructor(answer: api.TransactionAnswer) {
     this.id = answer.id;
     this.height = answer.height;
@@ -64,6 +71,7 @@ export class TransactionEvent extends Committed {
   /** The position in the chain, which is the same on all nodes. */
   readonly cursor: string;
 
+  /** Converts a notice of the API's event stream. */
   constructor(notice: api.TransactionNotice) {
     super(notice);
     this.cursor = notice.cursor;
@@ -80,6 +88,7 @@ export class Receipt extends Committed {
   readonly repeated: boolean;
   readonly #client: ProofSource;
 
+  /** @internal */
   constructor(client: ProofSource, result: unknown) {
     const answer = result as api.TransactionAnswer & { repeated: boolean };
     super(answer);

@@ -8,16 +8,19 @@ export type KeyKind = "ed25519" | "secp256k1" | "p256" | "passkey";
 
 /** A passkey's signature, with the other parts of its WebAuthn assertion. */
 export class Assertion extends Uint8Array {
+  /** The assertion's `authenticatorData`. */
   readonly authenticatorData: Uint8Array;
+  /** The assertion's `clientDataJSON`. */
   readonly clientData: Uint8Array;
 
+  /** Combines the parts of an `AuthenticatorAssertionResponse`. */
   constructor(signature: ArrayBuffer | Uint8Array, authenticatorData: ArrayBuffer | Uint8Array, clientData: ArrayBuffer | Uint8Array) {
     super(new Uint8Array(signature));
     this.authenticatorData = new Uint8Array(authenticatorData);
     this.clientData = new Uint8Array(clientData);
   }
 
-  /** Makes methods such as `slice` return plain bytes. */
+  /** Makes methods such as `slice` return plain bytes. @internal */
   static get [Symbol.species](): Uint8ArrayConstructor {
     return Uint8Array;
   }

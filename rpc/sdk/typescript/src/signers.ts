@@ -33,11 +33,13 @@ export class Signer {
   readonly address: Address;
   /** The key's name, as 64 hexadecimal digits. For Ed25519, it is the public key. */
   readonly publicKey: string;
+  /** The kind of the key. */
   readonly kind: KeyKind;
 
   /** Creates a signer of your own. `sign` must return the signature of `encoding.signingInput(kind, message)`. */
   constructor(
     publicKey: string,
+    /** Signs one message. */
     readonly sign: Sign,
   ) {
     this.address = new Address(publicKey);
@@ -52,7 +54,7 @@ export class Signer {
     return signatures;
   }
 
-  /** Creates a new key in memory. */
+  /** Creates a new key in memory. The default kind is `ed25519`. */
   static generate(kind: KeyKind = "ed25519"): LocalSigner {
     return new LocalSigner(randomBytes(32), kind);
   }
@@ -77,7 +79,11 @@ export class Signer {
     return signer;
   }
 
-  /** Uses an Ed25519 or P-256 key pair of WebCrypto, whose private key need not be extractable. */
+  /**
+   * Uses an Ed25519 or P-256 key pair of WebCrypto, whose private key need not be extractable.
+   *
+   * @param keyPair
+   */
   static async fromCryptoKeyPair({ publicKey, privateKey }: CryptoKeyPair): Promise<Signer> {
     const algorithm = privateKey.algorithm.name === "ECDSA" ? { name: "ECDSA", hash: "SHA-256" } : "Ed25519";
     const sign: Sign = async (message) => new Uint8Array(await crypto.subtle.sign(algorithm, privateKey, message as BufferSource));
@@ -113,11 +119,13 @@ export class Signer {
 export class LocalSigner extends Signer {
   readonly #seed: string;
 
+  /** Uses a secret key of 32 bytes. The default kind is `ed25519`. */
   constructor(seed: Uint8Array, kind: KeyKind = "ed25519") {
     super(shared().run("public_key", { kind, seed: toHex(seed) }) as string, async (message) => (await this.signMany([message]))[0]);
     this.#seed = toHex(seed);
   }
 
+  /** Signs several messages at once. */
   override async signMany(messages: Uint8Array[]): Promise<Uint8Array[]> {
     return (shared().run("sign", { kind: this.kind, seed: this.#seed, messages: messages.map(toHex) }) as string[]).map(fromHex);
   }

@@ -20,11 +20,15 @@ export interface Variable {
   path: string;
   /** The Solidity type. */
   type: string;
+  /** The storage slot that holds the value. */
   slot: string;
+  /** The value, decoded according to its Solidity type. */
   value: unknown;
   /** The contract's address. */
   address: string;
+  /** The height of the block whose state was read. */
   height: number;
+  /** The timestamp of the block at `height`, in Unix milliseconds. */
   timestampMs: number;
 }
 

@@ -3,6 +3,7 @@ import type * as api from "./api.js";
 import { decoder, fromHex } from "./bytes.js";
 import { Address, type Amount, Asset } from "./values.js";
 
+/** The asset and the period of a statement. */
 export interface StatementOptions {
   /** The default is the native asset. */
   asset?: Asset;
@@ -19,6 +20,7 @@ export type StatementJson = api.StatementAnswer & { verified: boolean; unproven:
 export interface Movement {
   /** The timestamp of the block, in Unix milliseconds. */
   timestampMs: number;
+  /** The height of the block that contains the transaction. */
   height: number;
   /** The id of the transaction. */
   transaction: string;
@@ -26,6 +28,7 @@ export interface Movement {
   credit: boolean;
   /** The other account of a transfer, or `null` if the amount was minted or burned, or a contract call has no single counterparty. */
   counterparty: Address | null;
+  /** The amount that was added or subtracted. It is never negative. */
   amount: Amount;
   /** The balance after the movement. */
   balance: Amount;
@@ -37,7 +40,9 @@ export interface Movement {
 
 /** The balances and movements of one asset on one account in a period. */
 export class Statement {
+  /** The account that the statement is about. */
   readonly account: Address;
+  /** The asset that the statement is about. */
   readonly asset: Asset;
   /** The first millisecond of the period, or `null` if it starts at genesis. */
   readonly fromMs: number | null;
@@ -45,7 +50,9 @@ export class Statement {
   readonly toMs: number | null;
   /** Whether the chain has a block after the period. If not, the statement is provisional. */
   readonly periodEnded: boolean;
+  /** The balance at the start of the period. */
   readonly opening: Amount;
+  /** The balance at the end of the period. */
   readonly closing: Amount;
   /** The movements, oldest first. */
   readonly movements: Movement[];
@@ -54,6 +61,7 @@ export class Statement {
   /** A sentence for each claim that is not proven. Show these wherever you show the statement. */
   readonly unproven: string[];
 
+  /** @internal */
   constructor(whole: StatementJson) {
     this.account = new Address(whole.account);
     this.asset = new Asset({ ...whole, id: whole.asset });

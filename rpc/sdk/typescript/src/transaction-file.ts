@@ -10,14 +10,18 @@ import { Address, type AddressLike } from "./values.js";
 
 /** An explanation of a transaction for a signer. Convert it to a string to show both the lines and the warnings. */
 export class Description {
+  /** The lines of text that describe the transaction. */
   readonly lines: string[];
+  /** The warnings that a signer should read before signing. */
   readonly warnings: string[];
 
+  /** @internal */
   constructor({ lines, warnings }: api.Description) {
     this.lines = lines;
     this.warnings = warnings;
   }
 
+  /** Returns the lines, followed by the warnings. */
   toString(): string {
     return [...this.lines, ...this.warnings.map((warning) => `Warning: ${warning}`)].join("\n");
   }
@@ -66,6 +70,7 @@ export class TransactionFile {
     return new TransactionFile((shared().run("attach_signature", args) as { text: string }).text);
   }
 
+  /** Returns the text of the file. */
   toString(): string {
     return this.#text;
   }

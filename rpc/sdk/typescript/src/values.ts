@@ -12,12 +12,14 @@ export type AddressLike = string | { readonly address: Address };
 export class Address {
   /** The form in which the API returns addresses. */
   readonly hex: string;
+  /** The form `quorate1…`, which has a checksum. */
   readonly bech32m: string;
   /** The Ethereum address under which contracts see the account. */
   readonly evm: string;
   /** The kind of the key with which the account was created. */
   readonly kind: KeyKind;
 
+  /** Parses an address, or throws `InvalidInput`. */
   constructor(address: AddressLike) {
     const forms = shared().run("address", { address: addressText(address) }) as { hex: string; bech32m: string; evm: string; kind: KeyKind };
     this.hex = forms.hex;
@@ -26,18 +28,22 @@ export class Address {
     this.kind = forms.kind;
   }
 
+  /** The address itself, so that it is an {@link AddressLike}. */
   get address(): this {
     return this;
   }
 
+  /** Checks whether `other` is the same address, in whichever form. */
   equals(other: AddressLike): boolean {
     return this.hex === new Address(other).hex;
   }
 
+  /** Returns the form `quorate1…`. */
   toString(): string {
     return this.bech32m;
   }
 
+  /** Returns the form `quorate1…`, for `JSON.stringify`. */
   toJSON(): string {
     return this.bech32m;
   }
@@ -51,21 +57,28 @@ function addressText(value: unknown): unknown {
 
 /** An asset as the API returns it. */
 export interface AssetJson {
+  /** The asset's id, in hexadecimal. */
   id: string;
+  /** The asset's symbol, such as `EUR`. */
   symbol: string;
+  /** The account that created the asset, or `null` for the native asset. */
   issuer: string | null;
+  /** The number of decimal places. */
   decimals: number;
 }
 
 /** An asset, which makes exact amounts of itself. */
 export class Asset {
+  /** The asset's id, in hexadecimal. */
   readonly id: string;
   /** Different issuers can use the same symbol, so compare ids and not symbols. */
   readonly symbol: string;
   /** The account that created the asset, or `null` for the native asset. */
   readonly issuer: Address | null;
+  /** The number of decimal places. With 2, an amount of 5.25 has 525 units. */
   readonly decimals: number;
 
+  /** Converts an asset as the API returns it. */
   constructor(asset: AssetJson) {
     this.id = asset.id;
     this.symbol = asset.symbol;
@@ -88,7 +101,9 @@ export class Asset {
 
 /** An exact amount of one asset. */
 export class Amount {
+  /** Wraps a number of units without checking it. Prefer {@link Asset.amount} or {@link Asset.units}. */
   constructor(
+    /** The asset of which this is an amount. */
     readonly asset: Asset,
     /** The amount in the asset's smallest unit. */
     readonly units: bigint,
@@ -104,12 +119,13 @@ export class Amount {
     return shared().run("show_amount", { asset: this.asset, units: this.units.toString() }) as string;
   }
 
-  /** Without this, JavaScript would compare two amounts as strings, so that 9 would exceed 10. */
+  /** Throws `InvalidInput` if the amount is used as a number. JavaScript would otherwise compare amounts as strings. */
   [Symbol.toPrimitive](hint: string): string {
     if (hint === "number") throw new InvalidInput("amounts are not numbers. Compare and calculate with their `units`");
     return this.toString();
   }
 
+  /** Returns the asset's id and the units as text, for `JSON.stringify`. */
   toJSON(): { asset: string; units: string } {
     return { asset: this.asset.id, units: this.units.toString() };
   }

@@ -11,10 +11,11 @@ import type { AddressLike } from "./values.js";
 
 /** The node of your own organisation that receives private calls. Its URL must use `https`, unless it is loopback. */
 export interface VaultOptions extends NodeOptions {
-  /** The time for which a call waits for the vault. The default is 60,000. */
+  /** The time in milliseconds for which a call waits for the vault. The default is 60,000. */
   timeoutMs?: number;
 }
 
+/** The options of {@link Collection.put}. */
 export interface PutOptions {
   /** The only account that can commit the record. */
   actor: AddressLike;
@@ -24,6 +25,7 @@ export interface PutOptions {
   untilMs?: number;
 }
 
+/** The options of {@link Collection.list} and {@link Collection.search}. */
 export interface RecordListOptions {
   /** Whether to leave out replaced, erased and expired records. */
   current?: boolean;
@@ -38,11 +40,11 @@ interface Page {
   next: number | null;
 }
 
-/** The vault of one node of your own organisation. Its calls never fail over. */
+/** The vault of one node of your own organisation. Get one from `Client.vault`. Its calls never fail over. */
 export class Vault {
   readonly #run: Run;
 
-  /** Use {@link Client.vault} instead. */
+  /** @internal */
   constructor(driver: Driver, settings: object) {
     this.#run = (operation, args) => driver.run(operation, { vault: settings, ...args });
   }
@@ -58,14 +60,18 @@ export class Vault {
   }
 }
 
-/** A collection as your own vault serves it. Its calls about records see every transaction whose receipt the client has returned. */
+/**
+ * A collection as your own vault serves it. Get one from {@link Vault.collection}. Its calls about records see every transaction
+ * whose receipt the client has returned.
+ */
 export class Collection {
   readonly #vault: Run;
   readonly #minHeight: number;
 
-  /** Use {@link Vault.collection} instead. */
+  /** @internal */
   constructor(
     vault: Run,
+    /** The collection's id. */
     readonly id: string,
     minHeight: number,
   ) {

@@ -36,7 +36,10 @@ async function assert({ credentialId, rpId }: Passkey, message: Uint8Array): Pro
 /** A passkey, which asks its user to confirm each signature. Its prompt does not show the transaction. */
 export class PasskeySigner extends Signer {
   /** Uses an existing passkey. */
-  constructor(readonly passkey: Passkey) {
+  constructor(
+    /** The facts that identify the passkey. Store them to use it again. */
+    readonly passkey: Passkey,
+  ) {
     checkNames(passkey, ["publicKey", "credentialId", "rpId"]);
     super(keyName(passkey.publicKey, "passkey"), (message) => assert(passkey, message));
   }
@@ -65,6 +68,7 @@ export class PasskeySigner extends Signer {
 
 /** An Ethereum wallet with the interface of EIP-1193, such as `window.ethereum`. */
 export interface Eip1193Provider {
+  /** Sends one JSON-RPC request, and returns its result. */
   request(request: { method: string; params?: unknown[] }): Promise<unknown>;
 }
 

@@ -49,8 +49,14 @@ class AsyncClient:
         """Creates a client, which connects on its first request.
 
         With `genesis`, which is the path or the bytes of the genesis document, the client verifies responses. Without it, it
-        trusts the nodes. `timeout` is the time in seconds for which a call tries to learn the outcome of a transaction.
-        `ethereum` is the URL of a node's Ethereum API, which only the providers for web3.py need.
+        trusts the nodes. `trusted_checkpoint` is a recent validator set (`EPOCH:HASH`) from a source that you trust, which
+        protects against stolen keys of earlier epochs.
+
+        `token` and `tls` apply to the nodes that are given only by their URL. `ethereum` is the URL of a node's Ethereum API,
+        which only the providers for web3.py need.
+
+        `timeout` is the time in seconds for which a call tries to learn the outcome of a transaction. `request_timeout` is
+        the time limit of one request, in seconds.
         """
         native = [nodes] if isinstance(nodes, (str, Node)) else list(nodes)
         listed = native if ethereum is None else [*native, ethereum]
@@ -70,11 +76,12 @@ class AsyncClient:
         self._core, self._driver = core, AsyncDriver(core, known)
         self._vault_drivers: dict[Node, AsyncDriver] = {}
         #: The typed methods of the node's API.
-        self.api = AsyncMethods(self._driver)
+        self.api: AsyncMethods = AsyncMethods(self._driver)
         #: The chain's native asset.
-        self.native = Asset.from_json(core.run("native"))
+        self.native: Asset = Asset.from_json(core.run("native"))
 
     async def __aenter__(self) -> Self:
+        """Returns the client, which is closed at the end of the `with` block."""
         return self
 
     async def __aexit__(self, *_: object) -> None:
@@ -249,11 +256,12 @@ class AsyncReceipt(Committed):
 
 
 class AsyncAccount:
-    """An account whose keys the application has. It manages the nonces, and is safe for concurrent use."""
+    """An account whose keys the application has. Get one from `Client.account`. It manages the nonces, and is safe for concurrent use."""
 
     def __init__(self, client: AsyncClient, address: Address, signers: list[Signer]) -> None:
         self._client, self._signers = client, signers
-        self.address = address
+        #: The account's address.
+        self.address: Address = address
 
     async def _run(self, operation: str, arguments: dict[str, Any], co_signers: Sequence[Signer] = ()) -> Any:
         keys = {"signers": [one.public_key for one in self._signers], "co_signers": [one.public_key for one in co_signers]}

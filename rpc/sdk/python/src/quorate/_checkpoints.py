@@ -24,6 +24,7 @@ class FileCheckpoint:
     """A checkpoint in a text file, which is replaced atomically. Use one file for each stream."""
 
     def __init__(self, path: _files.PathLike) -> None:
+        """Uses the file at `path`, which need not exist yet."""
         self._path = path
 
     def load(self) -> str | None:
@@ -36,5 +37,5 @@ class FileCheckpoint:
         return cursor
 
     def save(self, cursor: str) -> None:
-        """Replaces the file."""
+        """Replaces the file with one that holds this cursor."""
         _files.replace(self._path, cursor + "\n")

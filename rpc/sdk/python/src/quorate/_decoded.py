@@ -23,6 +23,7 @@ def from_core(value: Any) -> Any:
 class Decoded:
     """A decoded event or error. Addresses are `0x…` strings with their checksum."""
 
+    #: The name of the event or error, such as `Transfer`.
     name: str
     #: The name with the types, such as `Transfer(address,address,uint256)`.
     signature: str
@@ -39,6 +40,7 @@ class Decoded:
 class DecodedLog(Decoded):
     """A decoded log, with the address of the contract that emitted it."""
 
+    #: The Ethereum address of the contract that emitted the log.
     address: str
 
 
@@ -52,9 +54,13 @@ class Variable:
     path: str
     #: The Solidity type.
     type: str
+    #: The storage slot that holds the value.
     slot: str
+    #: The value, decoded according to its Solidity type.
     value: Any
+    #: The height of the block whose state was read.
     height: int
+    #: The timestamp of the block at `height`, in Unix milliseconds.
     timestamp_ms: int
 
 
@@ -62,10 +68,15 @@ class Variable:
 class ProvenCode:
     """The code at an address after the block at `height`. Without a contract, `code` is empty and `code_hash` is `None`."""
 
+    #: The Ethereum address that the proof is about.
     address: str
+    #: The deployed bytecode.
     code: bytes
+    #: The Keccak-256 hash of the code.
     code_hash: str | None
+    #: The height of the block whose state is proven.
     height: int
+    #: The timestamp of the block at `height`, in Unix milliseconds.
     timestamp_ms: int
 
 
@@ -73,7 +84,11 @@ class ProvenCode:
 class ProvenLogs:
     """The decoded logs that one contract emitted in a transaction."""
 
+    #: The id of the transaction.
     transaction_id: str
+    #: The logs, in the order in which the contract emitted them.
     logs: list[DecodedLog]
+    #: The height of the block that contains the transaction.
     height: int
+    #: The timestamp of the block at `height`, in Unix milliseconds.
     timestamp_ms: int

@@ -7,6 +7,7 @@ from pathlib import Path
 
 from .errors import InvalidInput
 
+#: The path of a file.
 PathLike = str | os.PathLike[str]
 
 MIB = 1024 * 1024

@@ -25,7 +25,9 @@ IDLE_CONNECTIONS = 64
 class Node:
     """A node that needs other credentials than the client's own."""
 
+    #: The URL of the node's API.
     url: str
+    #: The API token, if the node requires one.
     token: str | None = field(default=None, repr=False)
     #: The certificate authorities and the client certificate for `https`.
     tls: ssl.SSLContext | None = None

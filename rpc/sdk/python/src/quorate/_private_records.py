@@ -35,6 +35,7 @@ def fields_from_json(fields: dict[str, Any] | None) -> dict[str, str | bytes] | 
 class RecordFields:
     """A record's commitment with the fields that are known."""
 
+    #: The salted hash that identifies the record on the chain, in hexadecimal.
     commitment: str
     #: The fields, or `None`. The type of a value is not stored, so it is `str` whenever it is printable UTF-8.
     fields: dict[str, str | builtins.bytes] | None = field(repr=False)
@@ -61,6 +62,7 @@ class RecordFields:
 class PrivateRecord(RecordFields):
     """A private record as your vault knows it. It has fields if its state is `pending` or `available`."""
 
+    #: The record's state in your vault.
     state: api.RecordState
     #: Whether the record is committed, and neither replaced, erased nor expired.
     current: bool
@@ -91,7 +93,9 @@ class PrivateRecord(RecordFields):
 class UnexaminedRecord:
     """A committed record whose fields your vault cannot read, and that may therefore match a search."""
 
+    #: The position of the record in its collection, starting at 1.
     number: int
+    #: The salted hash that identifies the record on the chain, in hexadecimal.
     commitment: str
     #: The reason why the vault cannot read the fields.
     state: api.RecordState
@@ -101,6 +105,7 @@ class UnexaminedRecord:
 class StoredRecord:
     """A record that enough members have stored, but that is not committed yet."""
 
+    #: The salted hash that identifies the record on the chain, in hexadecimal.
     commitment: str
     #: The step that commits the record. Only the requested actor can use it.
     step: api.StepInput
@@ -150,6 +155,7 @@ class Disclosure:
     records: list[DisclosedRecord]
     #: Whether `records` lists every record that the collection had at `height`.
     complete: bool
+    #: The height of the block whose state is proven.
     height: int
     #: The time of the block at `height`, in Unix milliseconds.
     timestamp_ms: int

@@ -14,10 +14,14 @@ from ._values import Address, AddressLike
 class Payment:
     """One transaction of `Account.send_many`. The options are those of `Account.send`."""
 
+    #: The steps, which take effect together or not at all.
     steps: Sequence[api.StepInput]
     _: KW_ONLY
+    #: A name for the payment. Of all transactions of the account with this key, at most one succeeds.
     idempotency_key: str | None = None
+    #: The last height at which the transaction can be committed. By default, it never expires.
     valid_until: int | None = None
+    #: An account whose quota pays for the transaction. It must sign too.
     sponsor: AddressLike | None = None
 
 
@@ -25,7 +29,9 @@ class Payment:
 class Transfer:
     """A transfer that has taken effect."""
 
+    #: The account that paid the amount.
     sender: Address
+    #: The account that received the amount.
     to: Address
     #: The asset's id. Compare it with `Asset.id`.
     asset: str
@@ -39,13 +45,17 @@ class Committed:
     """A committed transaction with its outcome."""
 
     def __init__(self, answer: dict[str, Any]) -> None:
+        #: The transaction's id, in hexadecimal.
         self.id: str = answer["id"]
+        #: The height of the block that contains the transaction.
         self.height: int = answer["height"]
         #: The transaction's position in its block.
         self.index: int = answer["index"]
         #: The timestamp of the block, in Unix milliseconds.
         self.timestamp_ms: int = answer["timestamp_ms"]
+        #: Whether all steps succeeded. Otherwise none took effect.
         self.succeeded: bool = answer["receipt"]["status"] == "success"
+        #: The events in the transaction's receipt.
         self.events: list[api.Event] = answer["receipt"]["events"]
         #: The transaction as it was committed, including the steps that an SDK has added.
         self.transaction: api.TransactionView = answer["transaction"]

@@ -16,10 +16,13 @@ KeyKind: TypeAlias = Literal["ed25519", "secp256k1", "p256", "passkey"]
 class Assertion(bytes):
     """A passkey's signature, with the other parts of its WebAuthn assertion."""
 
+    #: The assertion's `authenticatorData`.
     authenticator_data: bytes
+    #: The assertion's `clientDataJSON`.
     client_data: bytes
 
     def __new__(cls, signature: bytes, authenticator_data: bytes, client_data: bytes) -> Self:
+        """Combines the parts of a WebAuthn assertion."""
         assertion = super().__new__(cls, signature)
         assertion.authenticator_data, assertion.client_data = bytes(authenticator_data), bytes(client_data)
         return assertion

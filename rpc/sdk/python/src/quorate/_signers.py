@@ -27,12 +27,13 @@ class Signer(ABC):
     """A key that signs transactions. To keep the key in a service of your own, use `CallbackSigner` or implement `sign`."""
 
     def __init__(self, public_key: str) -> None:
+        """Initialises a subclass with the key's name, which `encoding.key_name` returns."""
         #: The address of the account that was created with this key.
-        self.address = Address(public_key)
+        self.address: Address = Address(public_key)
         #: The key's name, as 64 hexadecimal digits. For Ed25519, it is the public key.
-        self.public_key = self.address.hex
+        self.public_key: str = self.address.hex
         #: The kind of the key.
-        self.kind = self.address.kind
+        self.kind: KeyKind = self.address.kind
 
     @abstractmethod
     def sign(self, message: bytes) -> bytes:
@@ -108,6 +109,7 @@ class LocalSigner(Signer):
     """A key in this process's memory."""
 
     def __init__(self, seed: bytes, kind: KeyKind = "ed25519") -> None:
+        """Uses a secret key of 32 bytes."""
         self._seed = seed.hex()
         super().__init__(shared().run("public_key", kind=kind, seed=self._seed))
 
@@ -157,6 +159,7 @@ class CommandSigner(Signer):
     """A program that reads a message or an ECDSA digest from standard input, and prints its signature in binary, hex or base64."""
 
     def __init__(self, public_key: str, command: Sequence[str]) -> None:
+        """Uses `command`, which is the program with its arguments, for the key with the name `public_key`."""
         super().__init__(public_key)
         self._command = list(command)
 
@@ -174,6 +177,10 @@ class Pkcs11Signer(Signer):
     """A key that stays in a PKCS#11 token. It needs the extra `quorate[pkcs11]`."""
 
     def __init__(self, public_key: str, *, module: str, token: str, label: str, pin: str | None = None) -> None:
+        """Opens the key `label` in the token with the label `token`, through the PKCS#11 library at the path `module`.
+
+        A missing PIN comes from `QUORATE_PIN_FILE`, `QUORATE_PIN` or the terminal.
+        """
         super().__init__(public_key)
         try:
             pkcs11: Any = importlib.import_module("pkcs11")

@@ -15,6 +15,7 @@ class Movement:
 
     #: The timestamp of the block, in Unix milliseconds.
     timestamp_ms: int
+    #: The height of the block that contains the transaction.
     height: int
     #: The id of the transaction.
     transaction: str
@@ -22,6 +23,7 @@ class Movement:
     credit: bool
     #: The other account of a transfer, or `None` if the amount was minted or burned, or a contract call has no single counterparty.
     counterparty: Address | None
+    #: The amount that was added or subtracted. It is never negative.
     amount: Amount
     #: The balance after the movement.
     balance: Amount
@@ -50,7 +52,9 @@ class Movement:
 class Statement:
     """The balances and movements of one asset on one account in a period."""
 
+    #: The account that the statement is about.
     account: Address
+    #: The asset that the statement is about.
     asset: Asset
     #: The first millisecond of the period, or `None` if it starts at genesis.
     from_ms: int | None
@@ -58,7 +62,9 @@ class Statement:
     to_ms: int | None
     #: Whether the chain has a block after the period. If not, the statement is provisional.
     period_ended: bool
+    #: The balance at the start of the period.
     opening: Amount
+    #: The balance at the end of the period.
     closing: Amount
     #: The movements, oldest first.
     movements: list[Movement]

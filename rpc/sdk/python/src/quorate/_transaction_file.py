@@ -17,7 +17,9 @@ from ._values import Address, AddressLike
 class Description:
     """An explanation of a transaction for a signer. Print it to show both the lines and the warnings."""
 
+    #: The lines of text that describe the transaction.
     lines: list[str]
+    #: The warnings that a signer should read before signing.
     warnings: list[str]
 
     def __str__(self) -> str:
@@ -30,7 +32,7 @@ class TransactionFile:
     def __init__(self, text: str | bytes) -> None:
         """Parses the content of a transaction file."""
         #: The content of the file.
-        self.data = text.encode() if isinstance(text, str) else text
+        self.data: bytes = text.encode() if isinstance(text, str) else text
         parsed: dict[str, Any] = shared().run("read_transaction_file", file=self.data.hex())
         self._text: str = parsed["text"]
         #: The transaction as it is signed. Its `signers` are the keys whose signatures are valid.

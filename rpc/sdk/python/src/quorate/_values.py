@@ -20,6 +20,7 @@ class HasAddress(Protocol):
         """The address."""
 
 
+#: An address in any form, or an account or a signer that has one.
 AddressLike = HasAddress | str
 
 
@@ -29,6 +30,7 @@ class Address:
     __slots__ = ("_bech32m", "evm", "hex", "kind")
 
     def __init__(self, address: AddressLike) -> None:
+        """Parses an address, or raises `InvalidInput`."""
         forms = shared().run("address", address=address)
         #: The form in which the API returns addresses.
         self.hex: str = forms["hex"]
@@ -60,11 +62,13 @@ class Address:
 class Asset:
     """An asset. Call it to make an amount, as in `eur("5.25")`."""
 
+    #: The asset's id, in hexadecimal.
     id: str
     #: Different issuers can use the same symbol, so compare assets and not symbols.
     symbol: str
     #: The account that created the asset, or `None` for the native asset.
     issuer: Address | None
+    #: The number of decimal places. With 2, an amount of 5.25 has 525 units.
     decimals: int
 
     @staticmethod
@@ -89,6 +93,7 @@ class Asset:
 class Amount:
     """An exact amount of one asset."""
 
+    #: The asset of which this is an amount.
     asset: Asset
     #: The amount in the asset's smallest unit.
     units: int

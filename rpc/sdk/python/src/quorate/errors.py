@@ -29,7 +29,7 @@ class QuorateError(Exception):
         #: The first 1,024 bytes of the data with which a contract reverted, or `None` if no contract call failed.
         self.revert_data: bytes | None = bytes.fromhex(reverts[0]) if reverts else None
         #: The decoded error with which a contract reverted in `Account.call` or `Contract.read`.
-        self.revert = _decoded.Decoded(**_decoded.from_core(details["revert"])) if details.get("revert") else None
+        self.revert: _decoded.Decoded | None = _decoded.Decoded(**_decoded.from_core(details["revert"])) if details.get("revert") else None
         #: The id of the transaction that the error is about.
         self.transaction_id: str | None = transaction.get("id") or receipt.get("id")
         #: The nonce of a transaction that has no receipt.

@@ -19,6 +19,7 @@ class NativeProvider(JSONBaseProvider):  # type: ignore[misc,unused-ignore]
     """Turns `eth_sendTransaction` into a native contract call, and passes reads to the client's `ethereum` URL."""
 
     def __init__(self, account: Account) -> None:
+        """Creates a provider that sends as this account."""
         super().__init__()
         if not isinstance(account, Account):
             raise InvalidInput("NativeProvider needs an account of a Client. For an AsyncClient, use AsyncNativeProvider")
@@ -40,6 +41,7 @@ class AsyncNativeProvider(AsyncJSONBaseProvider):  # type: ignore[misc,unused-ig
     """The counterpart of `NativeProvider` for `AsyncWeb3`."""
 
     def __init__(self, account: AsyncAccount) -> None:
+        """Creates a provider that sends as this account."""
         super().__init__()
         if not isinstance(account, AsyncAccount):
             raise InvalidInput("AsyncNativeProvider needs an account of an AsyncClient. For a Client, use NativeProvider")
