@@ -33,5 +33,6 @@ echo "== TypeScript package"
     # Packing compiles the sources in strict mode.
     npm pack --loglevel warn --pack-destination "$work/packages" >/dev/null
 )
+python rpc/sdk/reference.py --check
 
 QUORATE_PROGRAM=$program QUORATE_SDK_WORK=$work pytest tests/sdk --quiet --durations 5 "$@"
