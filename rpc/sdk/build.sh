@@ -7,4 +7,5 @@ cd "$(dirname "$0")"
 cargo run --quiet --locked --package quorate-rpc --features v0_5 --example tables openapi > openapi.json.new
 mv openapi.json.new openapi.json
 python3 -B generator/main.py
+python3 -B reference.py
 ../wasm_modules.py build

@@ -53,12 +53,12 @@ fn link(page: &str) -> String {
 
 /// Converts help to Markdown. Options become code, paths below `docs/` become links, and markup is escaped.
 fn markdown(text: &str) -> String {
-    let word = |word: &str| match word.trim_end_matches(['.', ',', ':', ')', ']']) {
+    let word = |word: &str| match word.trim_end_matches(['.', ',', ':', ')', ']', ' ', '\n']) {
         option if option.starts_with("--") => format!("`{option}`{}", &word[option.len()..]),
         _ => word.replace('<', "\\<").replace('[', "\\[").replace('*', "\\*"),
     };
     let part = |(index, part): (usize, &str)| match (index % 2, part.strip_prefix("docs/")) {
-        (0, _) => part.split(' ').map(word).collect::<Vec<_>>().join(" "),
+        (0, _) => part.split_inclusive([' ', '\n']).map(word).collect(),
         (_, Some(page)) => link(page),
         (_, None) => format!("`{part}`"),
     };
