@@ -169,7 +169,7 @@ export interface LinkView {
   sent_bytes_per_second: number;
   /** The bytes received from the peer per second. */
   received_bytes_per_second: number;
-  /** Whether transactions or blocks for the peer have recently had to wait for room on the link. */
+  /** Whether transactions or blocks for the peer have recently had to wait because the link was at capacity. */
   saturated: boolean;
   /** Whether the peer has stopped acknowledging data, although the connection is still open. */
   stalled: boolean;
@@ -568,7 +568,7 @@ export interface EthereumAddressViewAnswer {
   account: AccountId | null;
   /** The asset whose id is in the request or to which the address is linked, or `null`. */
   asset: AssetId | null;
-  /** Whether the Ethereum address leads to its owner. A reserved address does so only after `link_address` or the owner's first `call_contract`. The address of a wallet or contract always does. */
+  /** Whether the Ethereum address resolves to its owner. A reserved address does so only after `link_address` or the owner's first `call_contract`. The address of a wallet or contract always does. */
   linked: boolean;
   /** The Keccak-256 hash of the contract's code, or `null` if the address is neither a contract nor a linked asset. */
   code_hash: Word | null;
@@ -1508,7 +1508,7 @@ export interface TraceView {
   height: Height;
   /** The transaction's position in its block, starting at 0. */
   index: number;
-  /** The party that you must trust for this response. */
+  /** Always `node`, because this response has no proof and you must trust the node. */
   trust: Trust;
   /** The cause of the transaction's failure, or `null` if it succeeded. A failure undoes all steps, including those whose frames succeeded. */
   error: string | null;
@@ -1532,7 +1532,7 @@ export interface Frame {
   kind: FrameKind;
   /** The address that executed the operation. */
   from: Address;
-  /** The address whose code ran, the new contract, or the heir of a self-destruction. It is `null` for a failed creation. */
+  /** The address whose code ran, the new contract, or the beneficiary of a self-destruction. It is `null` for a failed creation. */
   to: Address | null;
   /** The value of `CALLVALUE`, or the balance that a self-destruction moved, as a 256-bit word. */
   value: Word;
@@ -1555,9 +1555,9 @@ export type FrameKind = "call" | "staticcall" | "delegatecall" | "callcode" | "c
 
 /** A log with its place among the calls of its frame. */
 export interface FrameLog {
-  /** The number of frames that the log's frame had started before it. */
+  /** The number of inner calls that the frame had started before it emitted this log. */
   position: number;
-  /** The log. */
+  /** The log's address, topics and data. */
   log: Log;
 }
 
@@ -1673,11 +1673,11 @@ export interface TransactionRowPage {
 export interface TransactionRow {
   /** The transaction's id. */
   id: TransactionId;
-  /** The height of its block. */
+  /** The height of the transaction's block. */
   height: Height;
-  /** Its position in the block, counted from 0. */
+  /** The transaction's position in its block, counted from 0. */
   index: number;
-  /** The time of its block, in Unix milliseconds. */
+  /** The time of the transaction's block, in Unix milliseconds. */
   timestamp_ms: TimestampMs;
   /** The account that sent the transaction. */
   sender: AccountId;
@@ -2115,7 +2115,7 @@ export interface SlotView {
 export interface ContractReadView {
   /** The height of the block in whose resulting state the call ran. */
   height: Height;
-  /** The party that you must trust for this response. */
+  /** Always `node`, because this response has no proof and you must trust the node. */
   trust: Trust;
   /** Whether the call succeeded. */
   success: boolean;
@@ -2304,7 +2304,7 @@ export interface PrivateEraseView {
   needed: number;
   /** The `erase_private` step, once enough members have agreed. Any account can send it. */
   step?: Step | null;
-  /** The members that could not be told. */
+  /** The members whose vaults could not be sent this consent, each with the reason. */
   silent: Array<SilentMember>;
 }
 
@@ -2328,7 +2328,7 @@ export interface PrivateDiscloseView {
 export interface PrivateOpenView {
   /** The opened records, in the order of the request. */
   records: Array<OpenedRecord>;
-  /** The records of which nothing was opened. */
+  /** The requested records for which the vault revealed no field. */
   unopened: Array<UnopenedRecord>;
 }
 
@@ -2360,7 +2360,7 @@ export interface SaltedField {
   siblings: Array<MerkleRoot>;
 }
 
-/** A record of which `private_open` has opened nothing. */
+/** A record for which `private_open` revealed no field. */
 export interface UnopenedRecord {
   /** The record's commitment. */
   commitment: Commitment;
@@ -2466,7 +2466,7 @@ export interface PrivateImportView {
   outcomes: Array<ImportOutcome>;
 }
 
-/** The outcome of importing one record. - `stored`: The vault has stored the record. - `already_stored`: The vault already had the record. - `erased`: The record was not stored, because it has been erased. - `expired`: The record was not stored, because it has expired. - `unknown`: The record was not stored, because the chain does not list it. - `invalid`: The record was not stored, because its fields do not match its commitment. - `no_space`: The record was not stored, because its writer has reached the vault's storage limit or the disk is nearly full. - `behind`: The record was not stored, because the node has unsigned terms, or older terms or descriptors than the exporting vault had. */
+/** The outcome of importing one record. - `stored`: The vault has stored the record. - `already_stored`: The vault already had the record. - `erased`: The record was not stored, because it has been erased. - `expired`: The record was not stored, because it has expired. - `unknown`: The record was not stored, because the chain does not list it. - `invalid`: The record was not stored, because its fields do not match its commitment. - `no_space`: The record was not stored, because its writer has reached the vault's storage limit or the disk is nearly full. - `behind`: The record was not stored, because this node's collection terms are unsigned, or its terms or vault descriptors are older than those of the exporting vault. */
 export type ImportOutcome = "stored" | "already_stored" | "erased" | "expired" | "unknown" | "invalid" | "no_space" | "behind";
 
 /** A step of a transaction in a request. Each byte field also has a text form, such as `memo_text`. */

@@ -50,8 +50,14 @@ class Client:
         """Creates a client, which connects on its first request.
 
         With `genesis`, which is the path or the bytes of the genesis document, the client verifies responses. Without it, it
-        trusts the nodes. `timeout` is the time in seconds for which a call tries to learn the outcome of a transaction.
-        `ethereum` is the URL of a node's Ethereum API, which only the providers for web3.py need.
+        trusts the nodes. `trusted_checkpoint` is a recent validator set (`EPOCH:HASH`) from a source that you trust, which
+        protects against stolen keys of earlier epochs.
+
+        `token` and `tls` apply to the nodes that are given only by their URL. `ethereum` is the URL of a node's Ethereum API,
+        which only the providers for web3.py need.
+
+        `timeout` is the time in seconds for which a call tries to learn the outcome of a transaction. `request_timeout` is
+        the time limit of one request, in seconds.
         """
         native = [nodes] if isinstance(nodes, (str, Node)) else list(nodes)
         listed = native if ethereum is None else [*native, ethereum]
@@ -71,11 +77,12 @@ class Client:
         self._core, self._driver = core, Driver(core, known)
         self._vault_drivers: dict[Node, Driver] = {}
         #: The typed methods of the node's API.
-        self.api = Methods(self._driver)
+        self.api: Methods = Methods(self._driver)
         #: The chain's native asset.
-        self.native = Asset.from_json(core.run("native"))
+        self.native: Asset = Asset.from_json(core.run("native"))
 
     def __enter__(self) -> Self:
+        """Returns the client, which is closed at the end of the `with` block."""
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -250,11 +257,12 @@ class Receipt(Committed):
 
 
 class Account:
-    """An account whose keys the application has. It manages the nonces, and is safe for concurrent use."""
+    """An account whose keys the application has. Get one from `Client.account`. It manages the nonces, and is safe for concurrent use."""
 
     def __init__(self, client: Client, address: Address, signers: list[Signer]) -> None:
         self._client, self._signers = client, signers
-        self.address = address
+        #: The account's address.
+        self.address: Address = address
 
     def _run(self, operation: str, arguments: dict[str, Any], co_signers: Sequence[Signer] = ()) -> Any:
         keys = {"signers": [one.public_key for one in self._signers], "co_signers": [one.public_key for one in co_signers]}

@@ -49,7 +49,8 @@ class Collection:
 
     def __init__(self, vault: Vault, collection_id: str, min_height: int) -> None:
         self._vault, self._min_height = vault, min_height
-        self.id = collection_id
+        #: The collection's id.
+        self.id: str = collection_id
 
     def __repr__(self) -> str:
         return f"{type(self).__name__}({self.id!r})"
@@ -70,7 +71,7 @@ class Collection:
         return StoredRecord(**self._run("private_put", fields=fields_json(fields), actor=actor, replaces=replaces, until_ms=until_ms))
 
     def write(self, account: _Sender[_Receipt_co], fields: Fields, *, replaces: str | None = None) -> tuple[str, _Receipt_co]:
-        """Stores a record and commits it in a transaction of its own. Returns its commitment and the receipt.
+        """Stores a record and commits it in a transaction of its own, which an `Account` sends. Returns its commitment and the `Receipt`.
 
         Each call creates another record. To commit a record exactly once in spite of crashes, store the step that `put`
         returns, and send it with an idempotency key.

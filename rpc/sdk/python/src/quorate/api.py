@@ -176,7 +176,7 @@ class LinkView(TypedDict):
     received_bytes_per_second: int
     """The bytes received from the peer per second."""
     saturated: bool
-    """Whether transactions or blocks for the peer have recently had to wait for room on the link."""
+    """Whether transactions or blocks for the peer have recently had to wait because the link was at capacity."""
     stalled: bool
     """Whether the peer has stopped acknowledging data, although the connection is still open."""
 
@@ -648,7 +648,7 @@ class EthereumAddressViewAnswer(TypedDict):
     asset: AssetId | None
     """The asset whose id is in the request or to which the address is linked, or `null`."""
     linked: bool
-    """Whether the Ethereum address leads to its owner. A reserved address does so only after `link_address` or the
+    """Whether the Ethereum address resolves to its owner. A reserved address does so only after `link_address` or the
     owner's first `call_contract`. The address of a wallet or contract always does."""
     code_hash: Word | None
     """The Keccak-256 hash of the contract's code, or `null` if the address is neither a contract nor a linked asset."""
@@ -2429,9 +2429,9 @@ class FrameLog(TypedDict):
     """A log with its place among the calls of its frame."""
 
     position: int
-    """The number of frames that the log's frame had started before it."""
+    """The number of inner calls that the frame had started before it emitted this log."""
     log: Log
-    """The log."""
+    """The log's address, topics and data."""
 
 
 Frame = TypedDict("Frame", {
@@ -2468,7 +2468,7 @@ class TraceView(TypedDict):
     index: int
     """The transaction's position in its block, starting at 0."""
     trust: Trust
-    """The party that you must trust for this response."""
+    """Always `node`, because this response has no proof and you must trust the node."""
     error: str | None
     """The cause of the transaction's failure, or `null` if it succeeded. A failure undoes all steps, including those
     whose frames succeeded."""
@@ -2634,11 +2634,11 @@ class TransactionRow(TypedDict):
     id: TransactionId
     """The transaction's id."""
     height: Height
-    """The height of its block."""
+    """The height of the transaction's block."""
     index: int
-    """Its position in the block, counted from 0."""
+    """The transaction's position in its block, counted from 0."""
     timestamp_ms: TimestampMs
-    """The time of its block, in Unix milliseconds."""
+    """The time of the transaction's block, in Unix milliseconds."""
     sender: AccountId
     """The account that sent the transaction."""
     success: bool
@@ -3123,7 +3123,7 @@ class ContractReadView(TypedDict):
     height: Height
     """The height of the block in whose resulting state the call ran."""
     trust: Trust
-    """The party that you must trust for this response."""
+    """Always `node`, because this response has no proof and you must trust the node."""
     success: bool
     """Whether the call succeeded."""
     error: str | None
@@ -3341,7 +3341,7 @@ class PrivateEraseView(TypedDict):
     step: NotRequired[Step | None]
     """The `erase_private` step, once enough members have agreed. Any account can send it."""
     silent: list[SilentMember]
-    """The members that could not be told."""
+    """The members whose vaults could not be sent this consent, each with the reason."""
 
 
 class PrivateDiscloseView(TypedDict):
@@ -3382,7 +3382,7 @@ class OpenedRecord(TypedDict):
 
 
 class UnopenedRecord(TypedDict):
-    """A record of which `private_open` has opened nothing."""
+    """A record for which `private_open` revealed no field."""
 
     commitment: Commitment
     """The record's commitment."""
@@ -3397,7 +3397,7 @@ class PrivateOpenView(TypedDict):
     records: list[OpenedRecord]
     """The opened records, in the order of the request."""
     unopened: list[UnopenedRecord]
-    """The records of which nothing was opened."""
+    """The requested records for which the vault revealed no field."""
 
 
 class VaultReport(TypedDict):
