@@ -1,11 +1,12 @@
-//! The node's findings about the validators and its own configuration, which are the input to health reports.
+//! The node's findings about faults of the validators and of its own configuration, which are the input to
+//! health reports.
 
 use quorate_rpc_types::links::LinkView;
 use quorate_types::{Epoch, PublicKey, TimestampMs, ValidatorIndex};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Findings for health reports that supplement [`NodeStatus`](crate::NodeStatus). The default value has no
-/// findings.
+/// The faults of validators and of this node's configuration that health reports show. They supplement
+/// [`NodeStatus`](crate::NodeStatus). The default value has no findings.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Diagnosis {
@@ -25,11 +26,12 @@ pub struct Diagnosis {
     pub undialable: BTreeMap<ValidatorIndex, String>,
     /// The expiry time of each certificate in use, by the name of its setting.
     pub certificates: BTreeMap<String, TimestampMs>,
-    /// The epoch of the trusted checkpoint, if it is later than that of every reachable validator.
+    /// The epoch of the trusted checkpoint in the node's configuration, if it is later than that of every
+    /// reachable validator.
     pub unreached_trust: Option<Epoch>,
     /// The configured peers whose key or address is out of date, with the reason.
     pub stale_peers: BTreeMap<PublicKey, String>,
-    /// The warnings about the memory budget, each as complete sentences.
+    /// The warnings about the node's memory budget, each as complete sentences.
     pub memory: Vec<String>,
     /// The measurements of the connections to peers, the validators first.
     pub links: Vec<LinkView>,
@@ -39,7 +41,8 @@ pub struct Diagnosis {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum NotVoting {
-    /// The validator's vote log is incomplete, so it must not use its consensus key again.
+    /// The validator's vote log (its double-sign protection) is incomplete, so it must not use its consensus
+    /// key again.
     VoteLogLost,
     /// The validator has halted or paused, for example because its disk is full.
     Halted,

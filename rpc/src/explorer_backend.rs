@@ -76,8 +76,8 @@ struct ApiBackend {
     api: Api,
     calls: Arc<Calls>,
     before: Option<Arc<Before>>,
-    /// Reads of the previous chain run one at a time and do not count as ledger reads, because the first read of a long
-    /// history takes seconds.
+    /// Reads of the history of the chain that this one replaced run one at a time and do not count as ledger
+    /// reads, because the first read of a long history takes seconds.
     history_reads: Reads,
 }
 

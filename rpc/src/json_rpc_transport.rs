@@ -100,7 +100,8 @@ impl<'a> Request<'a> {
         })
     }
 
-    /// Returns the response for a service's result, or `None` if the request is a notification.
+    /// Returns the response for the result of an added JSON-RPC service, such as Ethereum's, or `None` if the
+    /// request is a notification.
     pub(crate) fn reply_with(&self, result: ServiceResult) -> Option<Reply> {
         let id = self.id?.get();
         let json = match result {
@@ -178,7 +179,8 @@ impl JsonRpc {
         Ok(result)
     }
 
-    /// Returns how many of the first calls may run together. That is one, unless they are a service's submissions.
+    /// Returns how many of the first calls of a batch may run together. That is one, unless they are
+    /// transaction submissions to an added service, such as Ethereum's.
     fn pipelined(&self, calls: &[&RawValue]) -> usize {
         let Methods::Service(service) = &self.methods else { return 1 };
         let submits = |call: &&&RawValue| {

@@ -1,4 +1,4 @@
-//! Replaces the tokens of a running server, and ends the streams that the old tokens had opened.
+//! Replaces the API tokens of a running server, and ends the streams that the old tokens had opened.
 
 use crate::errors::ApiError;
 use crate::permission::Allowed;
@@ -13,7 +13,7 @@ use futures::StreamExt;
 use std::sync::Arc;
 use tokio::sync::watch;
 
-/// The tokens that a running server accepts. A clone is another handle to the same server.
+/// The API tokens that a running server accepts. A clone is another handle to the same server.
 #[derive(Clone, Debug)]
 pub struct LiveTokens(watch::Sender<Tokens>);
 
@@ -45,7 +45,7 @@ impl LiveTokens {
     }
 }
 
-/// The permissions that a request was given, which hold until the tokens change.
+/// The permissions that a request was given, which hold until the server's API tokens change.
 #[derive(Clone, Debug)]
 pub(crate) struct Grant {
     pub(crate) allowed: Allowed,

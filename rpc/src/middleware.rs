@@ -51,7 +51,8 @@ pub(crate) struct Guard {
     names: Names,
     pub(crate) tokens: LiveTokens,
     rate: Option<DefaultKeyedRateLimiter<IpAddr>>,
-    /// Whether the port serves only JSON-RPC. Its URL path may then be a token, and must never be logged or echoed.
+    /// Whether the port serves only JSON-RPC. Its URL path may then be an API token, and must never be logged
+    /// or echoed.
     is_service: bool,
     #[cfg(feature = "v0_5")]
     has_tls: bool,
@@ -130,7 +131,8 @@ impl Guard {
         }
     }
 
-    /// Creates the guard of a service's port, which shares the tokens of another server.
+    /// Creates the request checks for the port of an added JSON-RPC service, such as Ethereum's. It shares
+    /// the API tokens of another server.
     pub(crate) fn for_service(config: &ServerConfig, tokens: LiveTokens) -> Self {
         let names = Names { allows_extensions: true, ..names(config) };
         Self { names, tokens, is_service: true, ..Self::new(config) }

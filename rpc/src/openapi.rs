@@ -214,7 +214,8 @@ fn by_hand(paths: &mut Map<String, Value>) {
     );
 }
 
-/// Describes the routes that download a whole statement. They take the period and account of the method `statement`.
+/// Describes the routes that download a whole account statement. They take the period and account of the
+/// method `statement`.
 fn statement_downloads(paths: &mut Map<String, Value>) {
     let paged = paths.get("/v1/accounts/{address}/statement").map(|path| &path["get"]["parameters"]);
     let mut parameters = paged.and_then(Value::as_array).cloned().unwrap_or_default();

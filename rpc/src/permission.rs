@@ -9,12 +9,13 @@ pub(crate) enum Scope {
     Read,
     /// Submitting transactions.
     Submit,
-    /// Using private data. [`Allowed`] never grants it, and the handler checks the right and the collection.
+    /// Using private data. [`Allowed`] never grants it, and the handler checks the API token's right for the
+    /// requested collection of private records.
     #[cfg(feature = "v0_5")]
     Private,
 }
 
-/// The permissions that a caller has for public calls.
+/// The permissions that a caller has for the calls that do not concern private data.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Allowed {
     pub(crate) read: bool,

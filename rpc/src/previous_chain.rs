@@ -26,9 +26,9 @@ pub struct Before {
 type Opened = Result<Arc<History>, Arc<HistoryError>>;
 
 impl Before {
-    /// Describes the previous chain with values from the genesis document: its name, its last block, and
-    /// whether enough validators gave a final signed statement. The file `history` is opened on first use,
-    /// and may be added or replaced while the node runs.
+    /// Describes the chain that a disaster recovery replaced, with values from the genesis document: its
+    /// name, its last block, and whether enough validators signed a final statement of their last block. The
+    /// file `history` is opened on first use, and may be added or replaced while the node runs.
     #[must_use]
     pub const fn new(name: String, last: LastBlock, is_complete: bool, history: PathBuf) -> Self {
         Self { name, last, is_complete, path: history, opened: Mutex::new(None) }

@@ -1,4 +1,4 @@
-//! The rights of a token to private data, and the checks of a private call (P24).
+//! The rights of an API token to private data, and the checks of a call that uses such data (P24).
 
 use crate::errors::{ApiError, ErrorKind};
 use axum::http::{HeaderMap, HeaderValue};
@@ -20,11 +20,12 @@ const FORWARDING_HEADERS: [&str; 5] =
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum PrivateRight {
-    /// Reading, searching, disclosing and exporting records, and reading the status of vaults.
+    /// Reading, searching, disclosing and exporting private records, and reading the status of the vaults
+    /// that store them.
     Read,
-    /// Writing and importing records.
+    /// Writing and importing private records.
     Write,
-    /// Giving the organisation's consent to an erasure.
+    /// Giving the organisation's consent to erase a private record.
     Erase,
 }
 
@@ -51,19 +52,20 @@ impl FromStr for PrivateRight {
     }
 }
 
-/// The collections that a token names. In `tokens.toml`, they are a list of ids or `["all"]`.
+/// The private data collections to which an API token gives access. In `tokens.toml`, they are a list of ids
+/// or `["all"]`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "Vec<String>", into = "Vec<String>")]
 #[non_exhaustive]
 pub enum Collections {
-    /// Every collection, including those that are created later.
+    /// Every private data collection, including those that are created later.
     All,
-    /// The collections with these ids.
+    /// The private data collections with these ids.
     Only(BTreeSet<CollectionId>),
 }
 
 impl Collections {
-    /// Returns whether a collection is included.
+    /// Returns whether a private data collection is included.
     #[must_use]
     pub fn contains(&self, collection: CollectionId) -> bool {
         match self {
@@ -103,14 +105,14 @@ impl From<Collections> for Vec<String> {
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct PrivateAccess {
-    /// The collections to which the rights apply.
+    /// The private data collections to which the rights apply.
     pub collections: Collections,
     /// The allowed operations.
     pub rights: BTreeSet<PrivateRight>,
 }
 
 impl PrivateAccess {
-    /// Creates the access to some collections.
+    /// Creates an API token's rights to some private data collections.
     #[must_use]
     pub fn new(collections: Collections, rights: impl IntoIterator<Item = PrivateRight>) -> Self {
         Self { collections, rights: rights.into_iter().collect() }
@@ -140,7 +142,7 @@ pub(crate) struct PrivateGrant {
 }
 
 impl PrivateGrant {
-    /// Returns the token's rights, if it has any and may use them on this connection.
+    /// Returns the token's rights to private data, if it has any and may use them on this connection.
     pub(crate) fn authenticated(&self) -> Result<&PrivateAccess, ApiError> {
         if !self.is_confidential {
             let message = "private calls need TLS, except from the node's own machine. Use an https:// address. A \
@@ -162,7 +164,8 @@ impl PrivateGrant {
         })
     }
 
-    /// Checks a right, for one collection if it is given. Returns all collections that the token names.
+    /// Checks that the request's API token has a right to private data, for one collection if it is given.
+    /// Returns all collections that the token names.
     ///
     /// The result depends only on the token, so it reveals nothing about the collection or its records.
     pub(crate) fn check(

@@ -1,4 +1,5 @@
-//! Parses the parameters of private calls. An error never repeats any part of the request, as serde's messages do.
+//! Parses the parameters of calls for private data. An error never repeats any part of the request, as
+//! serde's messages do.
 
 use crate::errors::ApiError;
 use serde::de::DeserializeOwned;

@@ -12,19 +12,21 @@ use quorate_types::rejection::Rejection;
 use std::time::Duration;
 use tokio::sync::{Semaphore, SemaphorePermit};
 
-/// Maximum size of a request that writes records. JSON needs up to six bytes to escape one byte of a value.
+/// Maximum size of a request that writes private records. JSON needs up to six bytes to escape one byte of a
+/// value.
 pub(crate) const PRIVATE_BODY_BYTES_MAX: usize = 6 * CONTENTS_BYTES_MAX + 1024 * 1024;
 /// Maximum bytes by which all requests in progress may together exceed the ordinary size limit.
 const EXCESS_BYTES_MAX: usize = 64 * 1024 * 1024;
-/// The additional time for a write. A vault waits up to 31 s for the other members to fetch the largest record.
+/// The additional time for writing a private record. The node's vault (record store) waits up to 31 s for the
+/// other member organisations to fetch the largest record.
 pub(crate) const WRITE_TIME: Duration = Duration::from_secs(25);
 
-/// Returns whether a JSON-RPC method carries records.
+/// Returns whether a JSON-RPC method carries private records.
 pub(crate) fn carries_records(method: &str) -> bool {
     [PrivatePut::METHOD, PrivateImport::METHOD].contains(&method)
 }
 
-/// Returns whether a request to this path may write records.
+/// Returns whether a request to this path may write private records.
 pub(crate) fn may_write(grant: &PrivateGrant, path: &str) -> bool {
     matches!(path, "/" | "/v1/private/put" | "/v1/private/import")
         && grant.access.is_some()

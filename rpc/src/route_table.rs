@@ -317,7 +317,8 @@ impl Growing {
         self.post("/evidence", Scope::Submit, |api, call: BroadcastEvidence| api.evidence(call));
     }
 
-    /// Adds the vault's calls. All use POST, so that no parameter is in a URL and no response is cached.
+    /// Adds the calls that the node's private data vault answers. All use POST, so that no parameter is in a
+    /// URL and no response is cached.
     #[cfg(feature = "v0_5")]
     fn add_private(&mut self) {
         self.post("/private/put", Scope::Private, |api, call: PrivatePut| api.private_put(call));

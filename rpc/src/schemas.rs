@@ -18,7 +18,7 @@ pub(crate) fn type_name(name: &str) -> String {
     name.split('_').map(capitalise).collect()
 }
 
-/// Derives the schema of a step in a request from that of a step in a response.
+/// Derives the schema of a transaction step (instruction) in a request from that of a step in a response.
 pub(crate) fn step_input(step: &Value) -> Value {
     let mut input = step.clone();
     input["description"] = json!(

@@ -123,7 +123,7 @@ impl Server {
     }
 
     /// Binds the public API like [`Self::bind_after`], and also serves the validators' proactive recovery
-    /// reports from `recoveries`.
+    /// reports (on their scheduled clean restarts) from `recoveries`.
     ///
     /// # Errors
     /// As [`Self::bind`].
@@ -221,7 +221,8 @@ impl Server {
         })
     }
 
-    /// Adds the node's findings to health reports and metrics. Only the first call has an effect.
+    /// Adds the node's diagnosis of validator and configuration faults to health reports and metrics. Only
+    /// the first call has an effect.
     #[must_use]
     pub fn with_diagnosis(self, diagnosis: watch::Receiver<Diagnosis>) -> Self {
         let _ = self.diagnosis.set(diagnosis);
@@ -252,7 +253,8 @@ impl Server {
         self
     }
 
-    /// Lets the API answer private calls. Without it, they fail with `no_vault`. Only the first call has an effect.
+    /// Lets the API answer calls for private data from the node's vault (its store of private records).
+    /// Without it, they fail with `no_vault`. Only the first call has an effect.
     #[cfg(feature = "v0_5")]
     #[must_use]
     pub fn with_vault(self, vault: impl crate::vault_access::VaultAccess + 'static) -> Self {
@@ -266,7 +268,7 @@ impl Server {
         self.address
     }
 
-    /// Returns the handle with which the tokens can be replaced while the server runs.
+    /// Returns the handle with which the API tokens can be replaced while the server runs.
     #[must_use]
     pub fn tokens(&self) -> LiveTokens {
         self.guard.tokens.clone()
@@ -396,7 +398,7 @@ fn routes(
         .fallback(|uri: Uri| async move { ApiError::UnknownMethod(format!("API path {}", uri.path())) }))
 }
 
-/// Serves JSON-RPC on every path, because the path may be a token.
+/// Serves JSON-RPC on every path, because the path may be an API token.
 fn service_routes(config: &ServerConfig, api: &Api, service: Arc<dyn JsonRpcService>) -> Router<Api> {
     let json_rpc = JsonRpc::with_methods(config, api.clone(), Methods::Service(service));
     let http = axum::routing::post(json_rpc_transport::handle).with_state(json_rpc.clone());

@@ -1,4 +1,4 @@
-//! Streams whole statements as CSV or JSON files, one page at a time.
+//! Streams whole account statements as CSV or JSON files, one page at a time.
 //!
 //! If a later page fails, the response is aborted, so that a client cannot take a part for the whole.
 
@@ -37,7 +37,8 @@ enum Format {
 }
 
 impl Format {
-    /// Writes one page, with the beginning or end of the file if it is the first or last one.
+    /// Writes one page of an account statement, with the beginning or end of the file if it is the first or
+    /// last one.
     fn write(self, mut page: Statement, is_first: bool, is_last: bool) -> Result<String, ApiError> {
         if let Self::Csv(csv) = self {
             let opening = if is_first { csv.opening(&page) } else { String::new() };
@@ -68,7 +69,7 @@ pub(crate) fn routes() -> Router<Api> {
         .route("/accounts/{address}/statement.json", route(false))
 }
 
-/// Returns the text of one page, and the request for the next one.
+/// Returns the text of one page of an account statement, and the request for the next one.
 async fn page(
     api: Api,
     mut call: StatementOf,

@@ -34,10 +34,11 @@ impl Token {
     }
 }
 
-/// The API tokens that a node accepts. By default, public calls need no token.
+/// The API tokens that a node accepts. By default, calls that do not concern private data need no token.
 #[derive(Clone, Debug, Default)]
 pub struct Tokens {
-    /// The permissions for public calls by the hash of each token, or `None` if those calls need no token.
+    /// The permissions for calls that do not concern private data, by the hash of each token, or `None` if
+    /// those calls need no token.
     public: Option<Arc<BTreeMap<String, Allowed>>>,
     /// The rights to private data by the hash of each token.
     #[cfg(feature = "v0_5")]
@@ -45,7 +46,7 @@ pub struct Tokens {
 }
 
 impl Tokens {
-    /// Accepts the given tokens. If the list is empty, public calls need no token.
+    /// Accepts the given tokens. If the list is empty, calls that do not concern private data need no token.
     #[must_use]
     pub fn new(tokens: &[Token]) -> Self {
         if tokens.is_empty() { Self::default() } else { Self::only(tokens) }
@@ -73,14 +74,14 @@ impl Tokens {
         self
     }
 
-    /// Returns the rights to private data of an `Authorization` header. A password has none, because a browser sends it by
-    /// itself.
+    /// Returns the rights to private data of an `Authorization` header. A token that is sent as a Basic
+    /// authentication password has none, because a browser sends it by itself.
     #[cfg(feature = "v0_5")]
     pub(crate) fn private(&self, header: Option<&str>) -> Option<Arc<PrivateAccess>> {
         self.private.get(&hash(header.filter(|header| !is_password(header))?)?).cloned()
     }
 
-    /// Returns whether public calls require a token.
+    /// Returns whether calls that do not concern private data require a token.
     pub(crate) const fn are_wanted(&self) -> bool {
         self.public.is_some()
     }

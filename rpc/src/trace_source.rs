@@ -17,6 +17,6 @@ pub trait TraceSource: Debug + Send + Sync {
     fn trace(&self, client: IpAddr, height: Height, index: u32)
     -> BoxFuture<'_, Result<TraceView, ApiError>>;
 
-    /// Runs a call without changing the state.
+    /// Runs a contract call without changing the state.
     fn read(&self, client: IpAddr, call: ContractRead) -> BoxFuture<'_, Result<ContractReadView, ApiError>>;
 }

@@ -90,7 +90,8 @@ pub struct NodeStatus {
     pub catching_up: bool,
     /// The reason why the node has stopped participating in consensus, if it has.
     pub halted: Option<String>,
-    /// The reason why the vote log is incomplete, if it is. The consensus key must then not be used again.
+    /// The reason why the vote log (the double-sign protection) is incomplete, if it is. The consensus key
+    /// must then not be used again.
     pub record_lost: Option<String>,
     /// The connected peers.
     pub peers: Vec<PeerInfo>,
@@ -106,17 +107,20 @@ pub struct NodeStatus {
     pub unreached: BTreeMap<ValidatorIndex, String>,
 }
 
-/// The proactive recovery reports that a node has received from the validators' supervisors.
+/// The reports on proactive recovery (scheduled clean restarts with key rotation) that a node has received
+/// from the validators' supervisor processes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Recoveries {
-    /// The reports by validator identity key, including this node's own.
+    /// The proactive recovery reports by validator identity key, including this node's own.
     pub seats: BTreeMap<PublicKey, Supervised>,
-    /// The identity key of the validator that this node's supervisor runs.
+    /// The identity key of the validator that this node's supervisor process (`quorate supervise`) runs.
     pub own: Option<PublicKey>,
-    /// The window of vulnerability that follows from this node's recovery period, in milliseconds.
+    /// The window of vulnerability (the period within which at most f validators may be compromised) that
+    /// follows from this node's interval of proactive recovery, in milliseconds.
     pub bound_ms: Option<u64>,
-    /// The ledger check that this node's supervisor has requested.
+    /// The progress of the ledger verification that this node's supervisor process has requested for a
+    /// proactive recovery.
     pub check: Option<Check>,
 }
 
@@ -165,7 +169,8 @@ pub enum Question {
     Evidence {
         /// The encoded evidence, which has not been verified.
         bytes: Vec<u8>,
-        /// The channel that receives the convicted validator, or the reason why the evidence is invalid.
+        /// The channel that receives the validator that is proven to have signed twice, or the reason why the
+        /// evidence is invalid.
         answer: oneshot::Sender<Result<EvidenceView, String>>,
     },
     /// Lists the stored evidence of double signing, oldest epoch first.

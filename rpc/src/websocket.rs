@@ -107,7 +107,7 @@ struct Session {
     next: u64,
     outgoing: mpsc::Sender<Outgoing>,
     queue: mpsc::Receiver<Outgoing>,
-    /// Notified when a service's subscription cannot continue.
+    /// Notified when a subscription of an added JSON-RPC service, such as Ethereum's, cannot continue.
     interrupted: Arc<Notify>,
 }
 

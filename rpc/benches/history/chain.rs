@@ -1,7 +1,8 @@
 //! Generates a chain without consensus. The ledger executes every transaction, but the signatures are placeholders.
 //!
-//! Account 0 receives 100,000 of the transfers at any size. Of the other transactions, 2 % write a data entry, 1 % anchor
-//! a document, 5 % mint an asset, and the rest are transfers with a memo between random accounts.
+//! Account 0 receives 100,000 of the transfers at any size. Of the other transactions, 2 % write a data
+//! entry, 1 % record a document's hash, 5 % mint an asset, and the rest are transfers with a memo between
+//! random accounts.
 
 use crate::Arguments;
 use quorate_ledger::fixture::{commit, next_block};

@@ -55,7 +55,7 @@ struct Arguments {
     bench: bool,
 }
 
-/// Starts an index and waits until it has all blocks.
+/// Starts the index for lists and history, and waits until it has all blocks.
 fn index(arguments: &Arguments, reader: &Reader, history: bool) -> Follower {
     let (name, accounts) = (if history { "history" } else { "lists" }, arguments.accounts);
     let mut options = Options::new(arguments.directory.join(name), move || Ok(chain::genesis(accounts)));
@@ -70,7 +70,8 @@ fn index(arguments: &Arguments, reader: &Reader, history: bool) -> Follower {
     follower
 }
 
-/// Waits until the merges that an earlier run has left are done, which shows in the CPU time of the process.
+/// Waits until the merges of index files that an earlier run has left are done, which shows in the CPU time
+/// of the process.
 fn wait_until_idle() {
     let ticks = || {
         let stat = std::fs::read_to_string("/proc/self/stat").unwrap();

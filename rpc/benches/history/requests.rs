@@ -99,7 +99,8 @@ impl<'a> Client<'a> {
         }
     }
 
-    /// Downloads a tenth of the long statement and then all of it, and prints how far the memory grows.
+    /// Downloads a tenth of the long account statement and then all of it, and prints how far the memory
+    /// grows.
     pub(crate) fn stream_statements(&self) {
         let blocks = self.arguments.transactions / self.arguments.block;
         // The first downloads also start the server's threads, each of which has its own heap.

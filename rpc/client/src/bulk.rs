@@ -1,4 +1,4 @@
-//! The bulk endpoints, which submit many transactions and read their outcomes with few requests.
+//! The bulk endpoints, which submit many transactions and read whether they succeeded with few requests.
 
 use crate::client::{Client, Failed};
 use crate::error::ClientError;

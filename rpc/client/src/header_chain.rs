@@ -18,8 +18,8 @@ const RETRIES: usize = 5;
 const PAUSE: Duration = Duration::from_secs(1);
 
 impl Client {
-    /// Checks that `end` descends from `block`. Before each page of headers, it calls `progress` with the
-    /// number that remain.
+    /// Checks that `end`, the last block of an epoch, descends from `block`. Before each page of headers, it
+    /// calls `progress` with the number of headers that remain.
     pub(crate) fn link(
         &self,
         block: &CertifiedHeader,

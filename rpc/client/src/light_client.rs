@@ -108,8 +108,8 @@ impl VerifyingClient {
     }
 
     /// Learns the validator set of `block`'s epoch, and then verifies the response with `check`. It also
-    /// checks that a `latest` block is not outdated, and with a trust file that an old block belongs to the
-    /// chain.
+    /// checks that a `latest` block is not outdated, and with a trust file (the saved validator sets) that an
+    /// old block belongs to the chain.
     fn believe<T>(
         &mut self,
         block: Option<CertifiedHeader>,
@@ -143,7 +143,8 @@ impl VerifyingClient {
     }
 
     /// Downloads and verifies the validator set changes up to an epoch. Nothing is kept if one of them is
-    /// invalid, or if they do not reach the trusted checkpoint.
+    /// invalid, or if they do not reach the trusted checkpoint (the epoch and validator set hash that the
+    /// user supplied).
     fn learn(&mut self, epoch: Epoch) -> Result<(), ClientError> {
         let mut learnt = self.trusted.clone();
         while learnt.epoch() < epoch {

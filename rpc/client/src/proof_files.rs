@@ -49,7 +49,7 @@ impl Client {
         Ok(saved)
     }
 
-    /// Fetches the proof of the transaction that wrote a file in a shared folder.
+    /// Fetches the proof of the transaction that wrote a file in a shared folder (a file tree on the chain).
     fn writer_of(&self, folder: AccountId, file: &FileView) -> Result<Proof, ClientError> {
         // This fails with `pruned` if the block is gone, whereas the search would just find nothing.
         self.ask(&HeaderAt { height: At::Height(file.written), prove: false })?;

@@ -46,7 +46,8 @@ fn contract(number: u64) -> Address {
     Address::from_word(((1 << 40) + u128::from(number)).into())
 }
 
-/// Returns the contract that the block at `height` calls. Rare contracts aside, they take turns.
+/// Returns the contract that the block at `height` calls. Apart from the few calls of the rare contract, the
+/// ordinary contracts take turns.
 fn called_at(height: u64, blocks: u64) -> u64 {
     if height.is_multiple_of(blocks / RARE_CALLS) { CONTRACTS } else { height % CONTRACTS }
 }
@@ -80,7 +81,7 @@ fn genesis() -> GenesisState {
     GenesisState::new(CHAIN, GENESIS_TIME, validator_set(1), parameters, state)
 }
 
-/// Commits the blocks. Their signatures are placeholders, because the ledger does not verify any.
+/// Commits the benchmark's blocks. Their signatures are placeholders, because the ledger does not verify any.
 fn generate(ledger: &mut Ledger, blocks: u64) {
     let (sender, mut certificate) = (sender(), None);
     for height in ledger.tip().height.0 + 1..=blocks {

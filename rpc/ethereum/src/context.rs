@@ -25,7 +25,7 @@ const CONCURRENT_READS: usize = 8;
 pub(crate) struct Context {
     pub(crate) node: NodeView,
     pub(crate) chain: Chain,
-    /// A separate engine, so that calls cannot evict the executor's cached code.
+    /// A separate EVM engine, so that calls cannot evict the code that is cached for executing blocks.
     pub(crate) evm: EvmExecutor,
     pub(crate) calls: Workers,
     pub(crate) log_queries: Workers,

@@ -21,7 +21,7 @@ pub(crate) struct Error {
     code: i32,
     pub(crate) message: String,
     data: Option<Value>,
-    /// The equivalent error of the native API, for errors that `trace_tx` can also cause.
+    /// The equivalent error of Quorate's own API, for errors that its method `trace_tx` can also cause.
     native: Option<Box<ApiError>>,
 }
 
@@ -92,7 +92,7 @@ impl Error {
         Self { data: Some(data), ..self }
     }
 
-    /// Sets the error that a client of the native API gets instead.
+    /// Sets the error that a client of Quorate's own API gets instead of this Ethereum error.
     pub(crate) fn or_native(self, native: ApiError) -> Self {
         Self { native: Some(Box::new(native)), ..self }
     }

@@ -14,7 +14,7 @@ use serde::Serialize;
 use std::net::IpAddr;
 use std::sync::Arc;
 
-/// A set of methods with a common dispatcher.
+/// A set of Ethereum API methods with a common dispatcher.
 #[derive(Clone, Copy)]
 enum Group {
     Send,

@@ -19,7 +19,7 @@ pub struct Metrics {
     traces: TraceMetrics,
 }
 
-/// The metrics of the replays that traces need.
+/// The metrics of the transaction replays that produce call traces.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct TraceMetrics {
     pub(crate) transactions: Counter,

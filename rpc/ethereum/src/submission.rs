@@ -63,7 +63,8 @@ async fn submit(
     verdict.ok_or_else(Error::stopping)
 }
 
-/// Runs the checks that need no sender, because recovering it is the expensive part. Returns the contract mode.
+/// Runs the checks of a raw transaction that need no sender, because recovering it is the expensive part.
+/// Returns the contract mode, which says who may create contracts.
 fn check_form(state: &impl StateReader, inner: &EthereumTransaction<'_>) -> Result<ContractMode> {
     let settings = state.contracts_entry()?.settings;
     if !settings.is_enabled() {

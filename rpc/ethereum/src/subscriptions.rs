@@ -24,7 +24,7 @@ const BATCH_HEADERS: usize = 64;
 const BATCH_ITEMS: usize = 256;
 /// The size at which a batch of logs ends, in bytes.
 const BATCH_BYTES: usize = 128 * 1024;
-/// The time after which a batch ends, so that other reads get their turn.
+/// The time after which a batch of notifications ends, so that other reads get their turn.
 const BATCH_TIME: Duration = Duration::from_millis(20);
 
 enum Cursor {
@@ -59,7 +59,7 @@ pub(crate) fn start(context: &Arc<Context>, params: &Params<'_>) -> Result<Notif
 }
 
 impl Cursor {
-    /// Waits for new items. The batch is empty if none of them matches.
+    /// Waits for the subscription's next headers, logs or hashes. The batch is empty if none of them matches.
     async fn next_batch(&mut self, context: &Arc<Context>) -> Result<Vec<Json>> {
         match self {
             Self::Heads(next) => {

@@ -70,9 +70,9 @@ pub trait Backend: Send + Sync + 'static {
     /// Searches committed transactions, newest first. After `time` it returns the results so far and a cursor to resume.
     fn search(&self, call: TxSearch, time: Duration) -> Pending<'_, FoundTransactions>;
 
-    /// Runs an API method that returns a list, a series, a statement or the block at a time, and returns its result as
-    /// JSON. The default fails with [`ExplorerError::UnknownPage`], so the explorer shows only what the other methods
-    /// provide.
+    /// Runs an API method that returns a list, a series, an account statement or the block at a given time,
+    /// and returns its result as JSON. The default fails with [`ExplorerError::UnknownPage`], so the explorer
+    /// shows only what the other methods provide.
     fn query(&self, method: &'static str, _params: serde_json::Value) -> Pending<'_, String> {
         Box::pin(async move { Err(ExplorerError::UnknownPage(format!("method {method} on this server"))) })
     }
@@ -86,7 +86,7 @@ pub trait Backend: Send + Sync + 'static {
     /// Reads an asset from the state.
     fn asset(&self, call: Asset) -> Pending<'_, <Asset as Call>::Answer>;
 
-    /// Reads a data entry from the state.
+    /// Reads a data entry (an account's key-value pair) from the state.
     fn data(&self, call: Data) -> Pending<'_, <Data as Call>::Answer>;
 
     /// Reads the chain's current parameters.
@@ -121,13 +121,14 @@ pub trait Backend: Send + Sync + 'static {
         LinksView::default()
     }
 
-    /// Returns the organisation whose vault runs in this node, if any.
+    /// Returns the organisation whose private data vault runs in this node, if any.
     #[cfg(feature = "v0_5")]
     fn vault_organisation(&self) -> Option<OrganisationId> {
         None
     }
 
-    /// Returns the last reports that this node's vault has collected for a collection. It must not send a request.
+    /// Returns the last status reports that this node's private data vault has collected from the vaults of a
+    /// collection's members. It must not send a request.
     #[cfg(feature = "v0_5")]
     fn vault_status(&self, _collection: CollectionId) -> Option<CollectionStatus> {
         None
@@ -136,7 +137,7 @@ pub trait Backend: Send + Sync + 'static {
     /// Returns the blocks and state snapshots that the node stores, and its sync progress.
     fn sync(&self) -> SyncView;
 
-    /// Returns the state of proactive recovery for every validator.
+    /// Returns the state of proactive recovery (scheduled restart and key rotation) for every validator.
     fn recovery(&self) -> Result<RecoveryView, ExplorerError>;
 
     /// Returns the current view, the votes for uncommitted heights, and recent view changes.

@@ -29,7 +29,7 @@ pub struct ExplorerConfig {
     pub search_time: Duration,
     /// The time limit of the search that fills the first page of a transaction list.
     pub first_page_search_time: Duration,
-    /// The maximum number of recent consensus views that the backend returns.
+    /// The maximum number of recent PBFT views that the backend returns.
     pub recent_views: usize,
 }
 
@@ -59,8 +59,9 @@ pub struct PreviousChain {
 }
 
 impl PreviousChain {
-    /// Describes a chain by its name and last block. `is_complete` is true if enough validators signed a final statement
-    /// to prove that no later block was committed.
+    /// Describes the chain that a disaster recovery replaced, by its name and last block. `is_complete` is
+    /// true if enough validators signed a final statement of their last block to prove that no later block
+    /// was committed.
     #[must_use]
     pub const fn new(name: String, last: LastBlock, is_complete: bool) -> Self {
         Self { name, last, is_complete }

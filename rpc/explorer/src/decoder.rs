@@ -14,7 +14,7 @@ const DECODED_BYTES_MAX: usize = 512 * 1024;
 /// The fixed cost that each decoding attempt adds to the page's budget, in bytes.
 const ATTEMPT_BYTES: usize = 256;
 
-/// The ERC-721 declarations that a native asset's ERC-20 ABI lacks.
+/// The ERC-721 declarations that the ERC-20 ABI of Quorate's ledger assets lacks.
 const ERC_721: &str = "\
 function safeTransferFrom(address from, address to, uint256 tokenId)
 function safeTransferFrom(address from, address to, uint256 tokenId, bytes data)
@@ -71,9 +71,9 @@ pub(crate) struct Token {
 pub(crate) struct Decoder {
     /// The ABIs of each address, in the order in which they are tried.
     pub(crate) abis: Vec<(Address, Attached)>,
-    /// The contracts whose publications are not used, because they are unchecked and not the creator's.
+    /// The contracts whose published ABIs are not used, because they are unchecked and not the creator's.
     pub(crate) unused: Vec<Address>,
-    /// The reason why the lookup of publications stopped early.
+    /// The reason why the lookup of published ABIs stopped early.
     pub(crate) failure: Option<ExplorerError>,
     pub(crate) tokens: BTreeMap<Address, Token>,
     spent_bytes: AtomicUsize,
@@ -98,7 +98,7 @@ impl Decoder {
             .or_else(|| Some((attempt(&STANDARD, 0)?, None)))
     }
 
-    /// Counts bytes against the page's budget. Returns `false` if that is used up.
+    /// Counts bytes against the page's decoding budget. Returns `false` if that is used up.
     pub(crate) fn spend(&self, bytes: usize) -> bool {
         self.spent_bytes.fetch_add(bytes, Ordering::Relaxed) < DECODED_BYTES_MAX
     }

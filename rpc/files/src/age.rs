@@ -8,7 +8,7 @@ use std::io::{self, Write};
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 
-/// The `age` keys with which a relay encrypts and decrypts files.
+/// The `age` keys with which a file relay encrypts and decrypts files.
 #[derive(Clone, Debug)]
 pub struct Age {
     /// The path of the identity file, in the format that `age-keygen` writes.

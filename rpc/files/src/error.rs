@@ -46,7 +46,7 @@ pub enum FileError {
     /// The file would exceed the size limit (`EFBIG`).
     #[error("the file exceeds the shared folder's size limit of {} MiB per file", FILE_BYTES_MAX >> 20)]
     TooBig,
-    /// A limit of the relay or of the folder's format is reached, and the text says which (`ENOSPC`).
+    /// A limit of the file relay or of the folder's format is reached, and the text says which (`ENOSPC`).
     #[error("no space left: {0}")]
     NoRoom(&'static str),
     /// The folder or its organisation has used up its storage quota on the chain (`EDQUOT`).
@@ -55,7 +55,7 @@ pub enum FileError {
          free space"
     )]
     Quota,
-    /// The relay's keys may not write to the folder (`EACCES`).
+    /// The file relay's keys may not write to the folder (`EACCES`).
     #[error(
         "no permission to write to the shared folder. Start the relay with --key for one of the folder's \
          writers, or for several if the folder requires more than one signature"
@@ -70,8 +70,8 @@ pub enum FileError {
          to unfreeze it"
     )]
     Frozen,
-    /// An entry changed after it was read (`ESTALE`). The relay retries the operation before it reports this
-    /// error.
+    /// One of the folder's data entries changed after it was read (`ESTALE`). The file relay retries the
+    /// operation before it reports this error.
     #[error("the operation conflicted with concurrent changes to the shared folder. Try again")]
     Stale,
     /// Another writer changed the file after it was read here, and that writer's change is kept (`ESTALE`).

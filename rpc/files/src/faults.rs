@@ -8,13 +8,13 @@ use std::sync::LazyLock;
 pub(crate) enum Fault {
     /// A WebDAV listing that fails is sent as an empty directory.
     Listings,
-    /// COPY and MOVE delete their target first.
+    /// WebDAV's COPY and MOVE delete their target first.
     Moves,
     /// Preconditions on names and versions are not part of the transaction.
     Conflicts,
     /// A write does not check that its file still has the name by which it was opened.
     Renames,
-    /// An append that loses a race is dropped.
+    /// An append that loses a race with another writer is dropped.
     Appends,
 }
 

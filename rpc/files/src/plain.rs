@@ -1,4 +1,5 @@
-//! A store without replication or proofs. Benchmarks use it to measure the relay without a chain.
+//! A store of a shared folder's entries without replication or proofs. Benchmarks use it to measure the file
+//! relay without a chain.
 
 use crate::error::{FileError, Result};
 use crate::store::{Change, Space, Step, Store};

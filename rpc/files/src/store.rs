@@ -1,4 +1,4 @@
-//! The [`Store`] trait, through which a shared folder reads entries and commits atomic changes.
+//! The [`Store`] trait, through which a shared folder reads its data entries and commits atomic changes.
 
 use crate::error::Result;
 use quorate_rpc_types::folder::{Entry, Key};
@@ -18,7 +18,7 @@ pub enum Step {
 }
 
 impl Step {
-    /// Returns the key of the entry that the step checks or writes.
+    /// Returns the key of the data entry that the step checks or writes.
     #[must_use]
     pub const fn key(&self) -> Key {
         match self {
@@ -40,7 +40,8 @@ impl Step {
     }
 }
 
-/// A list of steps that take effect together or not at all. It must fit into one transaction.
+/// A list of conditions and writes on a folder's data entries that take effect together or not at all. It
+/// must fit into one transaction.
 pub type Change = Vec<Step>;
 
 /// The storage usage and quota of a shared folder.
@@ -55,14 +56,15 @@ pub struct Space {
 /// The key-value storage of one shared folder. All methods report failures as a [`crate::FileError`].
 #[allow(clippy::missing_errors_doc, reason = "said once, above")]
 pub trait Store: Send + Sync + std::fmt::Debug {
-    /// Returns the entry for each key, or `None` if it does not exist. The results may come from different
-    /// heights.
+    /// Returns the data entry for each key, or `None` if it does not exist. The results may come from
+    /// different heights.
     fn entries(&self, keys: &[Key]) -> Result<Vec<Option<Entry>>>;
 
     /// Returns the chunk for each key and digest, or `None` if the entry is missing or has another digest.
     fn chunks(&self, wanted: &[(Key, Digest)]) -> Result<Vec<Option<Vec<u8>>>>;
 
-    /// Returns the time of a block, or `None` if it is pruned or precedes the trusted checkpoint.
+    /// Returns the time of a block, or `None` if it is pruned or precedes the light client's trusted
+    /// checkpoint.
     fn time_of(&self, height: Height) -> Result<Option<TimestampMs>>;
 
     /// Applies the changes in order, and returns once the last is committed. Each must require what the
@@ -95,13 +97,13 @@ pub trait Store: Send + Sync + std::fmt::Debug {
     /// Makes later reads reflect everything that was committed before this store's latest own change.
     fn await_earlier_changes(&self) {}
 
-    /// Fails unless this relay may write, as far as it knows.
+    /// Fails unless this file relay may write to the folder, as far as it knows.
     fn may_write(&self) -> Result<()>;
 
     /// Returns the folder's storage usage and quota.
     fn space(&self) -> Space;
 
-    /// Evicts these entries from any cache, so that the next read fetches them again.
+    /// Evicts these data entries from any cache, so that the next read fetches them again.
     fn forget(&self, _keys: &[Key]) {}
 
     /// Returns whether reads are strict, which means that [`Self::catch_up`] has an effect.

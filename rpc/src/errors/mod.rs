@@ -108,7 +108,8 @@ pub enum ApiError {
          query without a proof"
     )]
     NotProvable,
-    /// The node cannot sign an attestation, because it is not a voting validator.
+    /// The node cannot sign an attestation (a statement of its latest block), because it is not a voting
+    /// validator.
     #[error(
         "this node cannot sign an attestation, because it is not a voting validator. Send the request to a \
          validator"
@@ -179,7 +180,7 @@ pub enum ApiError {
         /// The transaction's status when the wait ended.
         known: Fate,
     },
-    /// A private call failed. [`ApiError::private`] creates this variant.
+    /// A call for private data failed. [`ApiError::private`] creates this variant.
     #[cfg(feature = "v0_5")]
     #[error("{message}")]
     #[non_exhaustive]
@@ -224,7 +225,8 @@ impl Fate {
 }
 
 impl ApiError {
-    /// Creates the error of a private call. Neither `message` nor the object `data` may contain a record's fields.
+    /// Creates the error of a call for private data. Neither `message` nor the object `data` may contain a
+    /// record's fields.
     #[cfg(feature = "v0_5")]
     #[must_use]
     pub fn private(kind: ErrorKind, message: impl Into<String>, data: Value) -> Self {

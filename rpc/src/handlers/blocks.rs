@@ -77,7 +77,7 @@ impl Api {
         self.reads.run(read).await
     }
 
-    /// Adds the validator set changes that a proof file needs.
+    /// Adds the validator set changes that a downloadable proof file needs to be verified from genesis.
     pub(crate) async fn with_epoch_ends(&self, mut saved: SavedProof) -> Result<SavedProof, ApiError> {
         while let Some(from) = saved.lacks_end_of() {
             let ends = self.clone().light(Light { from }).await?.ends;

@@ -120,7 +120,7 @@ mod version_3 {
             .map_err(Rejection::from)?)
     }
 
-    /// Rejects a body that this chain cannot accept, before anybody signs it.
+    /// Rejects a transaction body that this chain cannot accept, before anybody signs it.
     pub(super) fn check_prepared(reader: &Reader, body: &TransactionBody) -> Result<(), ApiError> {
         check_version(reader, body, [])?;
         if GasEstimate::new(body).is_some() {

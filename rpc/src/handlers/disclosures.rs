@@ -1,4 +1,5 @@
-//! Opens chosen fields of private records, and builds disclosure files (P26). No error repeats a field's name.
+//! Reveals chosen fields of private records, and builds disclosure files, which prove those fields to
+//! outsiders (P26). No error repeats a field's name.
 
 use super::Api;
 use super::blocks::find_block;
@@ -19,7 +20,7 @@ use quorate_types::receipt::Event;
 use quorate_types::{CollectionId, Commitment};
 use serde_json::{Value, json};
 
-/// The number of bytes of contents after which `private_open` reads no further record.
+/// The number of bytes of private record contents after which `private_open` reads no further record.
 const OPENED_BYTES: usize = 1024 * 1024;
 
 impl Api {
@@ -80,7 +81,8 @@ impl Api {
         Ok(view)
     }
 
-    /// Proves the transaction that committed a record. The record's time identifies the block, so this needs no index.
+    /// Proves the transaction that committed a private record. The record's time identifies the block, so
+    /// this needs no index.
     async fn committing_transaction(&self, record: RecordView) -> Result<Proof, ApiError> {
         let RecordView { collection, commitment, time_ms, .. } = record;
         let missing = |cause: &str| {
@@ -126,7 +128,7 @@ fn request(collection: CollectionId, commitment: Commitment, retained: bool) -> 
     get
 }
 
-/// Drops the contents of a pending record, because the chain cannot prove it.
+/// Drops the contents of a private record that is not committed yet, because the chain cannot prove it.
 fn committed(record: &PrivateRecord, contents: Option<Contents>) -> Option<Contents> {
     contents.filter(|_| record.number.is_some())
 }

@@ -1,4 +1,4 @@
-//! Runs queries of the index for lists, searches, statements and historical state.
+//! Runs queries of the index for lists, searches, account statements and historical state.
 
 use super::Api;
 use crate::errors::ApiError;
@@ -33,8 +33,8 @@ impl Api {
         self.indexed_at(height, wait, move |index| index.retry_if_pruned(query)).await
     }
 
-    /// Returns a statement. A proof can take seconds, so only one is built at a time, and the others wait without holding
-    /// up ledger reads.
+    /// Returns an account statement. A proof can take seconds, so only one is built at a time, and the others
+    /// wait without holding up ledger reads.
     pub(crate) async fn statement(self, call: StatementOf) -> Result<StatementAnswer, ApiError> {
         let mut turn = None;
         if call.prove {

@@ -46,7 +46,7 @@ impl Api {
     }
 }
 
-/// Summarises an account's queue, given its next nonce at `height`.
+/// Summarises an account's transactions in the mempool, given its next nonce at `height`.
 pub(super) fn nonces(queue: &AccountQueue, next: Nonce, height: Height) -> PendingNonceView {
     let pending: Vec<_> = queue.transactions.iter().map(|transaction| transaction.body().nonce).collect();
     let blocked = queue.obstacle.as_ref().filter(|_| queue.is_replaceable && pending.first() == Some(&next));

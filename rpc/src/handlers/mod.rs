@@ -59,7 +59,8 @@ pub const QUERY_BYTES_MAX: usize = quorate_rpc_types::query_language::QUERY_BYTE
 #[derive(Clone, Debug)]
 pub(crate) struct Api {
     shared: Arc<Shared>,
-    /// The client whose share of the tracer's queue a call uses. The explorer's pages share the unspecified address.
+    /// The client whose share of the queue for transaction traces a call uses. The explorer's pages share the
+    /// unspecified address.
     #[cfg_attr(not(feature = "v0_5"), allow(dead_code, reason = "only contract calls use it"))]
     client: IpAddr,
     /// The request's access to private data. The explorer's pages have none.
@@ -96,21 +97,21 @@ pub(crate) struct Shared {
     pub(crate) began: Option<TimestampMs>,
     /// Whether the chain replaced another one in a disaster recovery.
     has_predecessor: bool,
-    /// Held while the proof of a statement is built.
+    /// Held while the proof of an account statement is built.
     proving: Arc<Semaphore>,
     /// The queue of simulations that run contracts.
     simulations: simulation::Queue,
     recoveries: watch::Receiver<Recoveries>,
-    /// The source of the node's findings, if the node has set one.
+    /// The source of the node's diagnosis of faults for health reports, if the node has set one.
     pub(crate) diagnosis: Arc<OnceLock<watch::Receiver<Diagnosis>>>,
     /// The access to the mempool, if the node has set one.
     pub(crate) mempool: Arc<OnceLock<Box<dyn MempoolAccess>>>,
     /// The index for lists and history, if the node has set one.
     pub(crate) history: Arc<OnceLock<quorate_history::History>>,
-    /// The tracer, if the node has set one.
+    /// The service that traces transactions, if the node has set one.
     #[cfg(feature = "v0_5")]
     pub(crate) traces: Arc<OnceLock<Box<dyn crate::trace_source::TraceSource>>>,
-    /// The vault, if the node has one.
+    /// The vault (the organisation's store of private records), if the node has one.
     #[cfg(feature = "v0_5")]
     pub(crate) vault: Arc<OnceLock<Box<dyn crate::vault_access::VaultAccess>>>,
     /// The clock that limits the duration of searches. Tests replace it.

@@ -161,9 +161,9 @@ impl Api {
         signed.ok_or(ApiError::NotAValidator)
     }
 
-    /// Signs an attestation after all heights that are now in progress have been committed. A quorum voted
-    /// for every block that any node has committed, and each of those voters has the block in progress or
-    /// committed.
+    /// Signs an attestation (a statement of this validator's latest block) after all heights that are now in
+    /// progress have been committed. A quorum voted for every block that any node has committed, and each of
+    /// those voters has the block in progress or committed.
     pub(crate) async fn attest_settled(self, call: AttestSettled) -> Result<SignedAttestation, ApiError> {
         let in_flight = self.ask(|answer| Question::InFlight { answer }).await?;
         self.reach(in_flight.iter().map(|one| one.height).max().unwrap_or_default()).await?;

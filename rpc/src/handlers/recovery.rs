@@ -1,5 +1,6 @@
-//! Reports the window of vulnerability, from the key ages on the chain and the validators' reports of their
-//! proactive recoveries.
+//! Reports the window of vulnerability (the period within which at most f validators may be compromised),
+//! from the key ages on the chain and the validators' reports of their proactive recoveries (scheduled clean
+//! restarts).
 
 use super::{Api, now};
 use crate::errors::ApiError;

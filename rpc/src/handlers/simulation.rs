@@ -96,8 +96,8 @@ const fn calls_contracts(_: &Transaction) -> bool {
     false
 }
 
-/// Rejects a transaction that no block could contain because of the protocol version or the contract mode. Its simulated
-/// receipt would be misleading.
+/// Rejects a transaction that no block could contain because of the protocol version or the contract mode
+/// (whether contracts run, and who may create them). Its simulated receipt would be misleading.
 #[cfg(feature = "v0_5")]
 fn check_runnable(state: &StateAt, transaction: &Transaction) -> Result<(), ApiError> {
     use quorate_types::contracts::ContractRejection;

@@ -19,9 +19,10 @@ use std::time::{Duration, Instant};
 /// The time limit of a search. When it expires, the search returns its results so far and a cursor to
 /// continue from.
 pub const SEARCH_TIME_MAX: Duration = Duration::from_millis(500);
-/// The shorter time limit of a search that an explorer page waits for.
+/// The shorter time limit of a transaction search that an explorer page waits for.
 pub(crate) const PAGE_TIME_MAX: Duration = Duration::from_millis(10);
-/// A page of transactions ends early once their encoded steps and events exceed this size. One contract call can log 2 MiB.
+/// A page of transactions ends early once their encoded instructions and events exceed this size. One
+/// contract call can log 2 MiB.
 pub(crate) const PAGE_BYTES_MAX: usize = 4 * 1024 * 1024;
 /// The number of an account's transaction positions that are read from the index at once.
 const HISTORY_STEP: usize = 128;

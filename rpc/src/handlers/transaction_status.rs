@@ -275,7 +275,7 @@ fn user_of_nonce(
     }))
 }
 
-/// Returns the status of the payment whose key the state records, if there is such a record.
+/// Returns the status of the payment whose idempotency key the state records, if there is such a record.
 fn recorded_payment(
     reader: &Reader,
     sender: AccountId,

@@ -1,4 +1,5 @@
-//! The calls that the node's vault answers. Each checks the token before it looks at anything else.
+//! The calls that the node's vault (its store of private records) answers. Each checks the API token before
+//! it looks at anything else.
 
 use super::Api;
 use crate::errors::{ApiError, ErrorKind};
@@ -13,7 +14,8 @@ use quorate_types::{CollectionId, Height};
 use serde_json::json;
 
 impl Api {
-    /// Returns the vault if the request's token has a right in a collection.
+    /// Returns the private data vault if the request's token has the given right in a collection of private
+    /// records.
     pub(crate) fn vault_for(
         &self,
         right: PrivateRight,

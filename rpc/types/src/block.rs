@@ -26,7 +26,8 @@ use quorate_types::{
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-/// The maximum number of epoch ends in one response of the `light` method.
+/// The maximum number of epoch ends (last blocks of epochs, with the next validator set) in one response of
+/// the `light` method.
 pub const EPOCH_ENDS_MAX: usize = 100;
 
 /// A method that reads a committed block, transaction or receipt, and that supports proofs.

@@ -142,7 +142,7 @@ pub struct EncodedTxView {
 }
 
 impl EncodedTxView {
-    /// Creates the response for a body, and for the signed transaction if there is one.
+    /// Creates the response for a transaction body, and for the signed transaction if there is one.
     #[must_use]
     pub fn new(
         chain: ChainId,

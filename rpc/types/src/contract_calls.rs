@@ -1,4 +1,5 @@
-//! Builds native contract calls, estimates their gas, and explains their results.
+//! Builds contract calls in Quorate's own transaction format, estimates their gas, and explains their
+//! results.
 
 use crate::block::{Outcome, ReceiptView};
 use crate::idempotency::{IdempotencyKey, is_repetition};
@@ -93,9 +94,9 @@ pub fn revert_details(receipt: &ReceiptView) -> String {
     })
 }
 
-/// Checks a receipt's standard logs for a grant to the CREATE2 factory, and returns its description, such as
-/// `tokens`. The factory can never use such a grant, but it is the `msg.sender` of every constructor that a
-/// native account runs.
+/// Checks a receipt's standard logs for a transfer of tokens or rights to the CREATE2 factory, and returns
+/// its description, such as `tokens`. The factory can never use such a grant, but it is the `msg.sender` of
+/// every constructor that a Quorate (non-Ethereum) account runs.
 #[must_use]
 pub fn factory_grant(receipt: &ReceiptView) -> Option<&'static str> {
     let logs = receipt.events.iter().flat_map(|event| match event {
@@ -114,7 +115,7 @@ pub fn factory_grant(receipt: &ReceiptView) -> Option<&'static str> {
 pub enum Estimated {
     /// Another simulation is needed.
     Again,
-    /// All calls of this body have a gas limit.
+    /// All contract calls of this transaction body have a gas limit.
     Done(Box<TransactionBody>),
     /// The transaction fails with this receipt, even with the highest gas limits.
     Fails(ReceiptView),
@@ -128,16 +129,16 @@ pub enum Estimated {
 #[derive(Clone, Debug)]
 pub struct GasEstimate {
     body: TransactionBody,
-    /// The limit to try for each step, or `None` if the step needs no estimate.
+    /// The gas limit to try for each transaction step (instruction), or `None` if the step needs no estimate.
     limits: Vec<Option<u64>>,
-    /// The highest limit that each estimated call can have.
+    /// The highest gas limit that each estimated call can have.
     ceiling: u64,
-    /// The gas that all calls used in the first round.
+    /// The gas that all calls used in the first round of simulation.
     reference: Option<u64>,
 }
 
 impl GasEstimate {
-    /// Starts an estimate, or returns `None` if the body needs none.
+    /// Starts a gas estimate, or returns `None` if the transaction body needs none.
     #[must_use]
     pub fn new(body: &TransactionBody) -> Option<Self> {
         let given = || body.instructions.iter().map(|step| step.instruction.gas_limit());
@@ -191,7 +192,7 @@ impl GasEstimate {
         Estimated::Again
     }
 
-    /// Sets the limits from the gas that each call has used.
+    /// Sets the gas limits from the gas that each call has used.
     fn fit(&mut self, used: &[u64]) {
         let mut used = used.iter().map(|gas| self.ceiling.min(*gas));
         for (step, limit) in self.body.instructions.iter().zip(&mut self.limits) {

@@ -1,7 +1,7 @@
 //! Methods that read a contract's code and storage, which support proofs, and the method that runs a call without one.
 //!
-//! The code and the balance slots of a linked asset are no state entries. Their proofs cover the link, asset and balance
-//! entries from which the engine derives them (C21, C38).
+//! The code and the balance slots of a ledger asset that is linked to an ERC-20 address are no state entries.
+//! Their proofs cover the link, asset and balance entries from which the EVM engine derives them (C21, C38).
 
 use crate::call::{At, call};
 use crate::node::Trust;
@@ -12,7 +12,8 @@ use quorate_types::state::{ContractReader, StateError, StateReader};
 use quorate_types::{Address, Amount, Height, Word};
 use serde::{Deserialize, Serialize};
 
-/// The maximum number of slots in one `contract_storage` request. A slot of an asset can need five proven entries.
+/// The maximum number of slots in one `contract_storage` request. A slot of a ledger asset's ERC-20 contract
+/// can need five proven state entries.
 pub const STORAGE_SLOTS_MAX: usize = 200;
 
 state_call! {

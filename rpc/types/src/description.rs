@@ -162,7 +162,8 @@ fn entry(namespace: &AccountId, key: &[u8]) -> String {
     format!("the data entry {} of {}", quoted(key), namespace.bech32m())
 }
 
-/// Describes an instruction as the rest of a sentence that starts with its actor, such as "burns 5 EUR".
+/// Describes an instruction as the rest of a sentence that starts with its actor (the account that it acts
+/// for), such as "burns 5 EUR".
 #[allow(clippy::too_many_lines, reason = "one arm for each instruction")]
 fn action(instruction: &Instruction, assets: &Assets<'_>) -> String {
     use Instruction as I;

@@ -1,4 +1,5 @@
-//! Turns a response that was fetched with `prove=true` into a saved proof.
+//! Turns a response that was fetched with `prove=true` into a saved proof, which is a file that can be
+//! verified offline.
 //!
 //! A response does not repeat its request, so the method and the parameters are derived from its fields. The verifier then
 //! checks the response against them, and the command prints them, so a wrong guess cannot mislead.
@@ -38,7 +39,7 @@ pub fn body(response: &Value) -> &Value {
     response.get("result").filter(|_| response.get("jsonrpc").is_some()).unwrap_or(response)
 }
 
-/// Converts a REST or JSON-RPC response. The result has no validator set changes yet.
+/// Converts a REST or JSON-RPC response into a proof file. The result has no validator set changes yet.
 ///
 /// # Errors
 /// Fails if the response has no proof, or if its request cannot be derived from it.

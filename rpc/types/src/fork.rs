@@ -1,5 +1,5 @@
-//! Fork evidence files. Verifying one needs only the genesis document, and the trusted checkpoint if the file's creator
-//! started from one.
+//! Fork evidence files. Verifying one needs only the genesis document, and the trusted checkpoint (an epoch
+//! and its validator set hash) if the file's creator started from one.
 
 use crate::error::Unproven;
 use crate::json;

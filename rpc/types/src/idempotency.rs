@@ -22,10 +22,11 @@ use std::str::FromStr;
 pub const ENTRY_PREFIX: &str = "idempotency/";
 /// The maximum length of an idempotency key, in bytes.
 pub const IDEMPOTENCY_KEY_BYTES_MAX: usize = DATA_KEY_BYTES_MAX - ENTRY_PREFIX.len();
-/// The number of steps that [`IdempotencyKey::guard`] puts before the payment's own.
+/// The number of transaction steps (instructions) that [`IdempotencyKey::guard`] puts before the payment's
+/// own.
 pub const GUARD_STEPS: usize = 2;
-/// The lowest height in a [`unique_marker`] step. No chain reaches it, and JavaScript still represents every
-/// marker exactly.
+/// The lowest height in a [`unique_marker`] step, which has no effect but makes its transaction unique with a
+/// random height. No chain reaches it, and JavaScript still represents every marker exactly.
 const MARKER_BASE: u64 = 1 << 52;
 
 /// A name for a payment, such as an invoice number, that is unique among the payments of its sender. It is public.
@@ -76,7 +77,7 @@ impl IdempotencyKey {
         Bytes::new(format!("{ENTRY_PREFIX}{self}").into_bytes()).unwrap_or_default()
     }
 
-    /// Puts the two steps that enforce this key before `steps`.
+    /// Puts the two instructions that enforce this idempotency key before `steps`.
     #[must_use]
     pub fn guard(&self, sender: AccountId, steps: &[Step]) -> Vec<Step> {
         let value = Bytes::new(fingerprint(sender, steps).0.to_vec()).unwrap_or_default();
@@ -85,7 +86,8 @@ impl IdempotencyKey {
         [require.into(), record.into()].into_iter().chain(steps.iter().cloned()).collect()
     }
 
-    /// Returns the key of a transaction that [`Self::guard`] has protected, and the payment's own steps.
+    /// Returns the idempotency key of a transaction that [`Self::guard`] has protected, and the payment's own
+    /// steps.
     #[must_use]
     pub fn of(body: &TransactionBody) -> Option<(Self, &[Step])> {
         let (guard, own) = body.instructions.split_at_checked(GUARD_STEPS)?;
@@ -95,8 +97,9 @@ impl IdempotencyKey {
     }
 }
 
-/// Returns the hash of a payment's own steps. It is the value of the data entry, and detects a key that is used again
-/// for another payment. It omits gas limits, because a repeated call can get another estimate.
+/// Returns the hash of a payment's own instructions. It is the value of the data entry that records the
+/// idempotency key, and detects a key that is used again for another payment. It omits gas limits, because a
+/// repeated call can get another estimate.
 #[must_use]
 pub fn fingerprint(sender: AccountId, steps: &[Step]) -> Digest {
     let plain = |step: &Step| {
@@ -111,26 +114,28 @@ pub fn fingerprint(sender: AccountId, steps: &[Step]) -> Digest {
     Digest(*blake3::hash(&encode(&steps.iter().map(plain).collect::<Vec<_>>())).as_bytes())
 }
 
-/// Checks whether a guarded transaction failed only because its key had been used.
+/// Checks whether a transaction with an idempotency key failed only because its key had been used.
 #[must_use]
 pub fn is_repetition(receipt: &ReceiptView) -> bool {
     receipt.instruction == Some(0) && receipt.error == Some(ExecutionError::ConditionData)
 }
 
-/// Returns a step that always succeeds, has no effect and contains 52 bits of `random`. As the only step of a
-/// transaction, it uses up a nonce.
+/// Returns a transaction step (instruction) that always succeeds, has no effect and contains 52 bits of
+/// `random`. As the only step of a transaction, it uses up a nonce.
 #[must_use]
 pub fn unique_marker(random: u64) -> Step {
     Instruction::RequireHeightBelow { height: Height(MARKER_BASE + random % MARKER_BASE) }.into()
 }
 
-/// Checks whether a step was made by [`unique_marker`].
+/// Checks whether a transaction step was made by [`unique_marker`], so that it only makes its transaction
+/// unique.
 #[must_use]
 pub const fn is_unique_marker(step: &Step) -> bool {
     matches!(step, Step { actor: None, instruction: Instruction::RequireHeightBelow { height } } if height.0 >= MARKER_BASE)
 }
 
-/// Returns `steps` with the guard of `key`, or else with a marker made from `random` if that is given.
+/// Returns `steps` with the instructions that enforce the idempotency key `key`. Without a key, it adds a
+/// marker step that makes the transaction unique, if `random` is given.
 ///
 /// A governance proposal must be the only step of its transaction, so it gets no marker.
 ///

@@ -1,7 +1,8 @@
-//! Turns the signature of a wallet, an HSM, a key service or a passkey into a witness.
+//! Turns the signature of a wallet, an HSM, a key service or a passkey into a witness, which is the form in
+//! which a transaction carries a signature.
 //!
-//! A witness contains the signer's ECDSA key, but an account knows only the key's name. The key is therefore recovered
-//! from the signature, and compared with the name.
+//! A witness contains the signer's ECDSA key, but an account knows only the key's name (its 32-byte
+//! identifier). The key is therefore recovered from the signature, and compared with the name.
 
 use crate::building::KeySignature;
 use k256::ecdsa::RecoveryId;
@@ -37,7 +38,8 @@ pub fn signing_input(kind: KeyKind, message: &[u8]) -> Vec<u8> {
 }
 
 impl KeySignature {
-    /// Verifies the signature for a transaction's signed bytes, and returns its witness. A high `s` is normalised.
+    /// Verifies the signature for a transaction's signed bytes, and returns its witness (the form in which a
+    /// transaction carries it). A high `s` is normalised.
     ///
     /// # Errors
     /// Returns the reason why the signature is malformed, or is not by this key for this transaction.
@@ -75,7 +77,8 @@ impl KeySignature {
         }))
     }
 
-    /// Returns the compressed key that has this signature's key name, with `r` and a low `s`.
+    /// Returns the compressed P-256 public key whose name (32-byte identifier) is this signature's `key`,
+    /// with `r` and a low `s`.
     fn p256(
         &self,
         hash: Word,
@@ -137,7 +140,7 @@ impl KeySignature {
     }
 }
 
-/// Returns a witness's signature as 64 bytes, which are `r` and `s` for an ECDSA key.
+/// Returns the signature in a transaction witness as 64 bytes, which are `r` and `s` for an ECDSA key.
 #[must_use]
 pub fn plain_signature(witness: &KeyWitness) -> Signature {
     match witness {

@@ -53,7 +53,7 @@ impl LinkView {
     /// The headings of the values that [`Self::cells`] returns.
     pub const HEADINGS: [&str; 6] = ["Round trip", "Queue", "In flight", "Sent", "Received", "State"];
 
-    /// Creates the view of a link whose measurements are all zero.
+    /// Creates the view of a peer connection whose measurements are all zero.
     #[must_use]
     pub const fn new(network: PublicKey, validator: Option<ValidatorIndex>) -> Self {
         Self {

@@ -61,8 +61,8 @@ pub struct Movement {
     pub contract: bool,
 }
 
-/// The byte that precedes the encoding of a contract call's movement. Other movements start with the 0 or 1 of an option,
-/// so history indexes of earlier releases stay readable.
+/// The byte that precedes the encoding of a contract call's movement (moved amount). Other movements start
+/// with the 0 or 1 of an option, so history indexes of earlier releases stay readable.
 const CONTRACT_PREFIX: u8 = 2;
 
 impl BorshSerialize for Movement {
@@ -85,7 +85,7 @@ impl BorshDeserialize for Movement {
 }
 
 impl Movement {
-    /// Returns the movements that an event reports, without the memo of a transfer.
+    /// Returns the transfers, mints and burns that an event reports, without the memo of a transfer.
     #[must_use]
     pub fn of_event(event: &Event) -> Vec<Self> {
         let (from, to, asset, amount) = match *event {
@@ -99,7 +99,8 @@ impl Movement {
         vec![Self { from, to, asset, amount, ..Self::default() }]
     }
 
-    /// Returns the movements of a committed transaction, given its steps and the events in its receipt.
+    /// Returns the movements (amounts transferred, minted or burned) of a committed transaction, given its
+    /// instructions and the events in its receipt.
     #[must_use]
     pub fn all_of(steps: &[Step], events: &[Event]) -> Vec<Self> {
         // Each transfer instruction causes exactly one event, and the events are in the order of the instructions.

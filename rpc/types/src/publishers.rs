@@ -5,7 +5,8 @@ use crate::lists::{Order, Page};
 use quorate_types::{AccountId, Height, Word};
 use serde::{Deserialize, Serialize};
 
-/// The start of the key of the data entry that announces a publication. The code hash follows, with `0x`.
+/// The start of the key of the data entry that announces the publication of a contract's ABI or sources. The
+/// code hash follows, with `0x`.
 pub const PUBLICATION_PREFIX: &str = "quorate/contract/";
 
 call! {

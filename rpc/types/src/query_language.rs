@@ -175,7 +175,8 @@ fn concerns(event: &Event, asset: AssetId, holders: &[&AccountId]) -> bool {
     }
 }
 
-/// Returns the collection that an event concerns, and the record's commitment if it concerns one.
+/// Returns the private data collection that an event concerns, and the record's commitment (identifying hash)
+/// if it concerns one.
 const fn private_ids(event: &Event) -> Option<(Digest, Option<Digest>)> {
     match event {
         #[cfg(feature = "v0_5")]

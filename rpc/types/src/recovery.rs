@@ -122,15 +122,16 @@ pub fn span(ms: u64) -> String {
 }
 
 impl RecoveryView {
-    /// Checks whether the window of vulnerability exceeds its expected bound, which means that a validator has missed a
-    /// recovery.
+    /// Checks whether the window of vulnerability (twice the age of the oldest validator keys) exceeds its
+    /// expected bound, which means that a validator has missed a proactive recovery.
     #[must_use]
     pub fn is_overdue(&self) -> bool {
         self.bound_ms.is_some_and(|bound| self.window_ms > bound)
     }
 
-    /// Describes the expected bound of the window of vulnerability for display. Returns `None` if the node has no
-    /// supervisor.
+    /// Describes the expected bound of the window of vulnerability (twice the age of the oldest validator
+    /// keys) for display. Returns `None` if the node has no supervisor process that performs proactive
+    /// recovery.
     #[must_use]
     pub fn bound(&self) -> Option<String> {
         let verdict = if self.is_overdue() {
@@ -144,7 +145,8 @@ impl RecoveryView {
 }
 
 impl Recovered {
-    /// Returns the name and the duration in milliseconds of each stage, in the order in which the stages run.
+    /// Returns the name and the duration in milliseconds of each stage of a proactive recovery, in the order
+    /// in which the stages run.
     #[must_use]
     pub const fn stages(&self) -> [(&'static str, u64); 5] {
         [
@@ -156,7 +158,7 @@ impl Recovered {
         ]
     }
 
-    /// Returns the total duration of the recovery, in milliseconds.
+    /// Returns the total duration of the proactive recovery, in milliseconds.
     #[must_use]
     pub fn total_ms(&self) -> u64 {
         self.stages().iter().fold(0, |sum, (_, ms)| sum.saturating_add(*ms))
@@ -164,8 +166,8 @@ impl Recovered {
 }
 
 impl Supervised {
-    /// Returns a warning if the supervisor gives no protection against an intruder. Show it wherever you show the
-    /// recovery status.
+    /// Returns a warning if the validator's supervisor process, which performs proactive recovery, gives no
+    /// protection against an intruder. Show it wherever you show the recovery status.
     #[must_use]
     pub fn warning(&self) -> Option<String> {
         self.unprotected
@@ -173,7 +175,7 @@ impl Supervised {
             .map(|why| format!("{why}, so proactive recovery gives no protection against an intruder"))
     }
 
-    /// Formats the status as labelled rows for display, with times relative to `now`.
+    /// Formats the proactive recovery status as labelled rows for display, with times relative to `now`.
     ///
     /// Text that the validator reported is escaped, so each value is one line without hidden characters.
     #[must_use]

@@ -27,7 +27,8 @@ use serde_json::{Value, json};
 /// The format version of proof files, of which there is only one.
 const FORMAT: u32 = 1;
 
-/// The maximum size of a proof file or fork evidence file, in bytes (64 MiB). A disclosure file can be larger.
+/// The maximum size of a proof file or fork evidence file, in bytes (64 MiB). A disclosure file, which
+/// reveals fields of private records, can be larger.
 pub const SAVED_BYTES_MAX: usize = 64 * 1024 * 1024;
 
 /// A proof file, which contains a request, the node's response and everything needed to verify it offline.
@@ -58,7 +59,7 @@ pub struct SavedProof {
     /// The path of the Solidity variable for which storage slots were requested. Nothing proves it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     variable: Option<String>,
-    /// The revealed fields of private records. Releases that do not know this member reject the file.
+    /// The revealed fields of private records. Releases that do not know this JSON member reject the file.
     #[cfg(feature = "v0_5")]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     disclosure: Option<Disclosure>,
@@ -92,7 +93,8 @@ impl SavedProof {
         }
     }
 
-    /// Turns a proof of `collection_record`, or of the first page of `collection_records`, into a disclosure file.
+    /// Turns a proof of `collection_record`, or of the first page of `collection_records`, into a disclosure
+    /// file, which also proves chosen fields of the private records.
     ///
     /// Further pages can be from a later epoch, so check [`Self::lacks_end_of`] again afterwards. The verified value of
     /// the file has the additional member `disclosure`, which is a [`Disclosed`](crate::private::Disclosed).
@@ -102,7 +104,7 @@ impl SavedProof {
         Self { disclosure: Some(disclosure), ..self }
     }
 
-    /// Returns the revealed fields if this is a disclosure file, without verifying them.
+    /// Returns the revealed fields of private records if this is a disclosure file, without verifying them.
     #[cfg(feature = "v0_5")]
     #[must_use]
     pub const fn disclosure(&self) -> Option<&Disclosure> {
@@ -154,8 +156,8 @@ impl SavedProof {
         epoch
     }
 
-    /// Appends consecutive epoch ends, which must start at [`Self::lacks_end_of`]. Ends that the proof does not need
-    /// are dropped.
+    /// Appends consecutive epoch ends (each epoch's last block with the next validator set), which must start
+    /// at [`Self::lacks_end_of`]. Ends that the proof does not need are dropped.
     pub fn add_ends(&mut self, ends: Vec<EpochEnd>) {
         self.light.extend(ends);
         self.light.truncate(usize::try_from(self.epoch().0).unwrap_or(usize::MAX));
@@ -284,7 +286,7 @@ impl SavedProof {
         })
     }
 
-    /// Verifies the revealed fields against the records that `proof` has proven.
+    /// Verifies the revealed fields against the private records that `proof` has proven.
     #[cfg(feature = "v0_5")]
     fn disclosed(
         &self,
@@ -330,7 +332,8 @@ impl SavedProof {
         serde_json::to_value(value).map_err(unsound)
     }
 
-    /// Verifies a statement. The result has the additional field `unproven`, which lists the limits of the proof.
+    /// Verifies an account statement. The result has the additional field `unproven`, which lists the limits
+    /// of the proof.
     fn statement(&self, trusted: &LightClient) -> Result<Verified<Value>, Unproven> {
         let proof = self.proof()?;
         let evidence = self.result.as_ref().and_then(|result| result.get("evidence")).ok_or_else(nothing)?;

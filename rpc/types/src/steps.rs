@@ -1,4 +1,4 @@
-//! Reads the steps of a transaction from JSON that a person or a program has written.
+//! Reads the steps (instructions) of a transaction from JSON that a person or a program has written.
 //!
 //! Steps are written as the API returns them, so byte strings are hexadecimal. Each such field also has a text form, such
 //! as `memo_text`.
@@ -32,7 +32,8 @@ pub fn default_fields(instruction: &str) -> Vec<(&'static str, Value)> {
     }
 }
 
-/// Converts a `time_ms` that is a date, and the `id` of a link that is an address, into the forms that the API returns.
+/// Converts a `time_ms` that is a date, and the `id` of a `link_address` instruction if it is given as an
+/// address, into the forms that the API returns.
 fn convert_readable_fields(fields: &mut Map<String, Value>) -> Result<(), String> {
     if let Some(value) = fields.get_mut("time_ms")
         && let Some(text) = value.as_str()
@@ -75,7 +76,8 @@ pub fn encode_text_fields(fields: &mut Map<String, Value>) -> Result<Vec<&'stati
     Ok(encoded)
 }
 
-/// A step in a request. It accepts the text forms of byte fields, and rejects unknown fields.
+/// A transaction step (an instruction with the account that it acts for) in a request. It accepts the text
+/// forms of byte fields, and rejects unknown fields.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "Map<String, Value>")]
 pub struct StepInput(pub Step);

@@ -9,7 +9,7 @@ use quorate_types::contracts::Log;
 use quorate_types::{Address, Height, TransactionId, Word};
 use serde::{Deserialize, Serialize};
 
-/// The input or output of a frame. The gas limit keeps it far below this bound.
+/// The input or output of a call frame. The gas limit keeps it far below this bound.
 pub type FrameBytes = Bytes<{ 8 << 20 }>;
 
 call! {

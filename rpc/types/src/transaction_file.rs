@@ -25,12 +25,15 @@ pub struct TransactionFile {
     pub body: TransactionBody,
     /// The Ed25519 signatures by key. They are not verified when the file is read.
     pub signatures: BTreeMap<PublicKey, Signature>,
-    /// The signatures of secp256k1 keys, P-256 keys and passkeys by key name. They are not verified either.
+    /// The signatures of secp256k1 keys, P-256 keys and passkeys by key name (the 32-byte identifier of a
+    /// key). They are not verified either.
     #[cfg(feature = "v0_5")]
     pub ecdsa_signatures: BTreeMap<PublicKey, KeyWitness>,
-    /// The labels of the issued assets in the body. Their decimals are only a claim of the file's author.
+    /// The labels (issuer, symbol and decimals) of the issued assets in the body. Their decimals are only a
+    /// claim of the file's author.
     pub assets: Vec<AssetLabel>,
-    /// Whether the file's `says` field contradicted its body when it was read.
+    /// Whether the file's `says` field, the readable copy of the transaction, contradicted its body when it
+    /// was read.
     pub is_misleading: bool,
 }
 
@@ -41,7 +44,8 @@ pub struct FileForm {
     chain_id: ChainId,
     body: String,
     signatures: BTreeMap<String, Signature>,
-    /// Earlier releases reject a file with this field, so they cannot drop its signatures.
+    /// The ECDSA signatures. Earlier releases reject a file with this field, so they cannot drop these
+    /// signatures.
     #[cfg(feature = "v0_5")]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     ecdsa_signatures: Vec<KeyWitness>,
@@ -127,7 +131,7 @@ impl TransactionFile {
         format!("{:#}\n", json!(form))
     }
 
-    /// Returns the body as JSON, with the labels of its assets.
+    /// Returns the transaction body as JSON, with the labels (issuer, symbol and decimals) of its assets.
     #[must_use]
     pub fn says(&self) -> Value {
         let body = &self.body;
@@ -150,7 +154,8 @@ impl TransactionFile {
         signed_bytes(Domain::Transaction, self.chain, &self.body)
     }
 
-    /// Returns the names of all keys that have a signature in the file, in ascending order.
+    /// Returns the names (32-byte identifiers) of all keys that have a signature in the file, in ascending
+    /// order.
     #[must_use]
     pub fn keys(&self) -> Vec<PublicKey> {
         let keys = self.signatures.keys();
@@ -225,7 +230,8 @@ impl TransactionFile {
         Transaction::with_signatures(self.body.clone(), signatures).map_err(|error| error.0)
     }
 
-    /// Describes the transaction. Pass the labels from a node as `confirmed`, or `None` to use the file's own.
+    /// Describes the transaction. Pass the asset labels from a node as `confirmed`, or `None` to use the
+    /// file's own.
     #[must_use]
     pub fn describe(&self, confirmed: Option<&[AssetLabel]>) -> Description {
         let mut description = describe(&self.body, confirmed.unwrap_or(&self.assets));

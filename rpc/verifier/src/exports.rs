@@ -7,7 +7,7 @@ use std::cell::RefCell;
 
 thread_local! {
     /// The six input buffers: the saved proof, the genesis document, the trusted checkpoint, the known
-    /// validator sets, the storage layout and the variable.
+    /// validator sets, the storage layout and the path of the Solidity variable.
     static INPUTS: RefCell<[Vec<u8>; 6]> = const { RefCell::new([const { Vec::new() }; 6]) };
     static ANSWER: RefCell<String> = const { RefCell::new(String::new()) };
 }

@@ -57,8 +57,9 @@ pub fn verify_trusting(saved: &[u8], genesis: &[u8], pin: &str, known: &str) -> 
 
 /// Verifies a proof like [`verify_trusting`], and decodes the Solidity variable at `path` in a proof of contract storage.
 ///
-/// `layout` is the text of solc's storage layout, which a linked asset does not need. An empty `path` stands for the one
-/// that the file names. The answer then has `variable`, or `variable_problem` if the proven slots do not show its value.
+/// `layout` is the text of solc's storage layout, which a ledger asset's built-in ERC-20 contract does not
+/// need. An empty `path` stands for the one that the file names. The answer then has `variable`, or
+/// `variable_problem` if the proven slots do not show its value.
 #[cfg(feature = "v0_5")]
 #[must_use]
 pub fn verify_variable(

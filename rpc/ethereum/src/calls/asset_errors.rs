@@ -1,4 +1,4 @@
-//! Explains the errors with which the ERC-20 code of a native asset reverts (C21).
+//! Explains the errors with which the ERC-20 code that Quorate provides for its ledger assets reverts (C21).
 
 use quorate_types::{Address, Word};
 
@@ -23,7 +23,8 @@ const ERRORS: [(&str, &str); 7] = [
     ("ERC20InvalidSpender(address)", "{0} cannot be a spender"),
 ];
 
-/// Returns the meaning of revert data if a native asset produced it. Other tokens use the same errors for other causes.
+/// Returns the meaning of revert data if the built-in ERC-20 code of a ledger asset produced it. Other tokens
+/// use the same errors for other causes.
 pub(super) fn explain(data: &[u8]) -> Option<String> {
     let (selector, arguments) = data.split_first_chunk::<4>()?;
     let has_selector =

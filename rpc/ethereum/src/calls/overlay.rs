@@ -18,8 +18,8 @@ pub(crate) struct Overlay<'a> {
     entries: BTreeMap<StateKey, Option<StateValue>>,
     /// The addresses whose committed storage is hidden.
     cleared: BTreeSet<Address>,
-    /// The ledger whose latest state supplies the links between Ethereum addresses and their owners that
-    /// `base` lacks.
+    /// The ledger whose latest state supplies the address links that `base` lacks. A link maps an Ethereum
+    /// address to the Quorate account or asset that owns it.
     links: Option<&'a Reader>,
     /// The time after which state reads fail, which is the only way to stop a running call.
     deadline: Deadline,
@@ -30,7 +30,7 @@ impl<'a> Overlay<'a> {
         Self { base, entries: BTreeMap::new(), cleared: BTreeSet::new(), links: None, deadline }
     }
 
-    /// Records a block's hash, as the start of the next block would (C18).
+    /// Records a block's hash in the simulated state, as the start of the next block would (C18).
     pub(super) fn record_block(&mut self, number: u64, hash: BlockHash) {
         let key = StateKey::RecentBlock(number.to_le_bytes()[0]);
         self.entries.insert(key, Some(StateValue::RecentBlock(number, hash)));
@@ -40,8 +40,8 @@ impl<'a> Overlay<'a> {
         self.links = Some(reader);
     }
 
-    /// Returns an address link that was made after the base state. Links are permanent. A linked asset must
-    /// exist in the base state.
+    /// Returns the link from an Ethereum address to its Quorate account or asset, if it was made after the
+    /// state on which the call runs. Links are permanent. A linked asset must exist in that earlier state.
     fn later_link(&self, address: Address) -> std::result::Result<Option<StateValue>, StateError> {
         let Some(reader) = self.links else { return Ok(None) };
         match reader.get(&StateKey::Link(address)).map_err(|error| StateError::Store(error.to_string()))? {
@@ -52,13 +52,15 @@ impl<'a> Overlay<'a> {
         }
     }
 
-    /// Returns an account, or the one that an unknown address gets when it receives something (C22).
+    /// Returns the account of `owner`, or else the new account that an unknown address gets when it receives
+    /// something (C22).
     fn account_or_new(&self, owner: AccountId) -> Result<Account> {
         let roles = if self.base.parameters()?.open { Roles::MEMBER } else { Roles::NONE };
         Ok(self.account_entry(owner)?.unwrap_or_else(|| Account::new(None, roles)))
     }
 
-    /// Overrides balances and allowances in the storage of a linked asset (C21).
+    /// Applies a request's storage overrides to the balances and allowances of a ledger asset that is linked
+    /// to the ERC-20 address `address` (C21).
     fn apply_to_asset(&mut self, address: Address, changes: &AccountOverride) -> Result<()> {
         let invalid = |cause: &str| cannot_override(address, cause);
         let asset = self
@@ -88,7 +90,7 @@ impl<'a> Overlay<'a> {
         Ok(())
     }
 
-    /// Replaces a holder's balance. A frozen holder stays frozen.
+    /// Overrides an account's balance of an asset. A balance that the issuer has frozen stays frozen.
     fn set_balance(&mut self, owner: AccountId, asset: AssetId, amount: Amount) -> Result<()> {
         let key = StateKey::Balance(owner, asset);
         let frozen = match self.base.get(&key)? {

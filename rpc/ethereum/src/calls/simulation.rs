@@ -1,4 +1,4 @@
-//! Runs one request on one state, as often as a method needs.
+//! Simulates one call request on one state, as often as a method such as `eth_estimateGas` needs.
 
 use super::overlay::Overlay;
 use super::request::CallRequest;
@@ -23,7 +23,8 @@ use quorate_types::state::{ContractReader, Roles};
 use quorate_types::{Address, TimestampMs, Word};
 use std::time::{SystemTime, UNIX_EPOCH};
 
-/// An upper bound on the work units that an Ethereum transaction costs for its signature, size and base gas.
+/// An upper bound on the work units (the measure of cost for quotas) that an Ethereum transaction costs for
+/// its signature, size and base gas.
 const FIXED_WORK: u64 = 320;
 
 pub(crate) struct Simulation<'a> {
@@ -74,22 +75,25 @@ impl<'a> Simulation<'a> {
         })
     }
 
-    /// Advances the time by a second if it equals that of the latest block, and returns whether it did.
+    /// Advances the simulated block's timestamp by a second if it equals that of the latest block, and
+    /// returns whether it did.
     pub(super) fn leave_latest_second(&mut self) -> bool {
         let is_equal = self.latest_second == Some(self.environment.timestamp);
         self.environment.timestamp += u64::from(is_equal);
         is_equal
     }
 
-    /// Lets a call to an asset's address use links that were made after its block. The API shows an asset's `Transfer` logs
-    /// from before its link too (C34), and indexers call `balanceOf` at the block of each log.
+    /// Lets a call to an asset's ERC-20 address see the links from addresses to assets and accounts that were
+    /// made after the requested block. The API shows an asset's `Transfer` logs from before it was linked to
+    /// its address too (C34), and indexers call `balanceOf` at the block of each log.
     pub(super) fn show_later_links(&mut self) {
         if self.call.to.is_some_and(|to| to.is_asset()) {
             self.state.add_links_of(self.reader);
         }
     }
 
-    /// Converts the result of reading the overlay, which fails after the deadline.
+    /// Converts the result of reading the simulated state. Such reads fail once the call's deadline has
+    /// passed.
     fn in_time<T>(&self, result: std::result::Result<T, impl Into<Error>>) -> Result<T> {
         result.or_else(|error| self.deadline.check().and_then(|()| Err(error.into())))
     }
@@ -116,7 +120,8 @@ impl<'a> Simulation<'a> {
         }
     }
 
-    /// Explains revert data if it stems from a native asset. This runs the call again.
+    /// Explains revert data if it stems from the built-in ERC-20 code of a ledger asset. This runs the call
+    /// again.
     fn asset_refusal(&self, data: &[u8]) -> Option<String> {
         let explanation = asset_errors::explain(data)?;
         let (_, frames) = self.evm.trace_call(&self.state, &self.environment, &self.call).ok()?;
@@ -159,7 +164,8 @@ impl<'a> Simulation<'a> {
         }
     }
 
-    /// Returns a frozen contract that the call accesses. This runs the call again, and finds nothing if its time runs out.
+    /// Returns a contract that the call accesses and whose account is frozen. This runs the call again, and
+    /// finds nothing if its time runs out.
     fn frozen_contract(&self, to: Address) -> Option<Address> {
         let (_, accessed) = self.run_with_accesses(self.call.access_list.clone()).ok()?;
         let mut addresses = [to].into_iter().chain(accessed.into_iter().map(|(address, _)| address));
@@ -168,7 +174,8 @@ impl<'a> Simulation<'a> {
         })
     }
 
-    /// Explains a revert that the chain's rules caused, which has no data (C14, C19, C20).
+    /// Explains a revert that Quorate's own rules caused and not the contract's code. Such a revert has no
+    /// data (C14, C19, C20).
     fn refusal(&self) -> Result<Option<String>> {
         let Some(to) = self.call.to else { return Ok(None) };
         let account = |address| self.in_time(evm_account(&self.state, address));
@@ -192,8 +199,8 @@ impl<'a> Simulation<'a> {
         Ok(Some(format!("the address {} cannot receive value, because {cause}", to.checksummed())))
     }
 
-    /// Returns the cause if the effects cannot be applied, such as the state quota (C22). The check is skipped for an unknown
-    /// sender, and if the state is overridden.
+    /// Returns the cause if the call's state changes cannot be applied, such as an exceeded storage quota
+    /// (C22). The check is skipped for an unknown sender, and if the state is overridden.
     fn late_failure(&self, effects: &Effects) -> Result<Option<String>> {
         if effects.accounts.is_empty() || self.has_overrides {
             return Ok(None);

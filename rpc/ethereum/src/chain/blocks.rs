@@ -35,7 +35,7 @@ struct Summary {
     bloom: Bloom,
 }
 
-/// A cache of summaries, in which each height has a fixed slot.
+/// A cache of block summaries, in which each height has a fixed slot.
 #[derive(Debug, Default)]
 pub(super) struct Summaries([Mutex<Option<Arc<Summary>>>; SUMMARY_SLOTS]);
 

@@ -31,7 +31,8 @@ pub(crate) struct Chain {
     summaries: Summaries,
 }
 
-/// The latest height, and the offset between heights and block numbers (C17).
+/// The latest height, and the offset between Quorate's heights and EVM block numbers, which is 0 until a
+/// disaster recovery (C17).
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Head {
     pub(crate) height: Height,
@@ -63,7 +64,7 @@ pub(crate) struct StateView<'a> {
     pub(crate) state: &'a dyn StateReader,
     pub(crate) height: Height,
     pub(crate) timestamp_ms: TimestampMs,
-    /// The result hash of the block's parent, if the index has supplied it.
+    /// The hash of the parent block's execution result, if the history index has supplied it.
     parent_result: Option<ResultHash>,
 }
 

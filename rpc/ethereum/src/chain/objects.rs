@@ -9,8 +9,8 @@ use quorate_types::receipt::{Event, ReceiptStatus};
 use quorate_types::{Address, Header, Instruction, Transaction, Word};
 use serde::{Deserialize, Serialize};
 
-/// The gas limit that is shown for a native transaction without a contract call, although it uses no gas. Tools such as
-/// Foundry cannot replay a block that has a transaction with a lower limit.
+/// The gas limit that is shown for a native (non-Ethereum) transaction without a contract call, although it
+/// uses no gas. Tools such as Foundry cannot replay a block that has a transaction with a lower limit.
 const INTRINSIC_GAS: u64 = 21_000;
 
 /// The JSON fields that identify the block of a transaction or log.
@@ -76,8 +76,8 @@ pub(crate) struct TransactionObject<'a> {
 }
 
 impl<'a> TransactionObject<'a> {
-    /// Describes a transaction without its block. A native one appears as an unsigned legacy transaction with the
-    /// target, value and input of its first contract call.
+    /// Describes a transaction without its block. A native (non-Ethereum) transaction appears as an unsigned
+    /// legacy transaction with the target, value and input of its first contract call.
     pub(crate) fn pending(transaction: &'a Transaction) -> Result<Self> {
         let body = transaction.body();
         let object = Self {

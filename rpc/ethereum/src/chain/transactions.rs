@@ -13,7 +13,8 @@ use std::borrow::Cow;
 pub(crate) struct Shown<'a> {
     pub(crate) transaction: &'a Transaction,
     pub(crate) receipt: &'a Receipt,
-    /// The position among all transactions of the block.
+    /// The transaction's position among all transactions of the block, including those that the Ethereum API
+    /// does not show.
     pub(crate) position: usize,
     pub(crate) index: usize,
     pub(crate) first_log_index: usize,

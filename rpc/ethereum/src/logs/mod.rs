@@ -1,4 +1,4 @@
-//! Finds logs in the blocks that the index selects, for `eth_getLogs`, filters and subscriptions.
+//! Finds logs in the blocks that the history index selects, for `eth_getLogs`, filters and subscriptions.
 
 mod criteria;
 pub(crate) mod filters;

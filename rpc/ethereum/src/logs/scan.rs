@@ -21,7 +21,7 @@ const LOGS_MAX: usize = 10_000;
 /// The size of a result at which a query over several blocks stops, in bytes.
 const RESULT_BYTES: usize = 16 * 1024 * 1024;
 
-/// A position in the chain's logs, from which a scan continues.
+/// A position in the chain's logs, from which a log scan continues.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Position {
     pub(crate) height: Height,
@@ -34,7 +34,7 @@ impl Position {
     }
 }
 
-/// The limits at which a scan stops early.
+/// The limits at which a log scan stops early.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Budget {
     pub(crate) logs: usize,

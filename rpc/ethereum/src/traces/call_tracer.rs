@@ -14,7 +14,7 @@ use quorate_types::{Address, Word};
 use serde::Serialize;
 use serde_json::value::RawValue;
 
-/// A frame without its callees.
+/// A call frame without its callees.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct CallObject<'a> {
@@ -120,8 +120,8 @@ pub(super) fn tree(frames: &[Frame], first_log: usize, config: TracerConfig) -> 
 
 /// Returns the frames of a transaction as one tree.
 ///
-/// The root is the frame of its only contract step. If it has none or several, or logs from native movements, the root is a
-/// frame for the transaction itself.
+/// The root is the frame of its only instruction that runs in the EVM. If it has none or several, or logs
+/// from asset transfers outside the EVM, the root is a frame for the transaction itself.
 pub(super) fn of_transaction(shown: &Shown<'_>, mut view: TraceView) -> Vec<Frame> {
     let (mut native_logs, mut calls) = (Vec::new(), 0);
     for event in shown.receipt.events.iter() {

@@ -1,11 +1,11 @@
-//! Converts the engine's frames into those of the API.
+//! Converts the call frames that the EVM has recorded into those of the API.
 
 use crate::error::{Error, Result};
 use quorate_evm as evm;
 use quorate_rpc_types::traces::{Frame, FrameBytes, FrameKind, FrameLog};
 
-/// Converts the frames of one step, and drops the logs that a failure has undone. `is_undone` is set if the step's
-/// transaction failed.
+/// Converts the call frames of one transaction step (instruction), and drops the logs that a failure has
+/// undone. `is_undone` is set if the step's transaction failed.
 pub(crate) fn convert(recorded: Vec<evm::Frame>, is_undone: bool) -> Result<Vec<Frame>> {
     // The depth of the outermost failed frame that is still running.
     let mut failed: Option<usize> = None;

@@ -1,4 +1,5 @@
-//! The native API's `contract_read`, which runs a call on the tracer's threads so that it needs no Ethereum port.
+//! The method `contract_read` of Quorate's own API. It runs a read-only contract call on the tracer's threads
+//! so that it needs no Ethereum port.
 
 use super::replay::Replayer;
 use crate::calls::{Overlay, revert_reason};

@@ -17,7 +17,7 @@ use std::ops::Range;
 #[derive(Debug)]
 pub(super) struct Replayer {
     pub(super) chain: Chain,
-    /// A separate engine, so that traces cannot evict the executor's cached code.
+    /// A separate EVM engine, so that traces cannot evict the code that is cached for executing blocks.
     pub(super) evm: EvmExecutor,
     metrics: TraceMetrics,
 }
@@ -44,7 +44,8 @@ impl Replayer {
         view.ok_or_else(|| Error::internal("the transaction to trace is not in its block"))
     }
 
-    /// Returns one trace for each transaction at `positions`. Without a contract step among them, no state is needed.
+    /// Returns one trace for each transaction at `positions`. If none of them has an instruction that runs in
+    /// the EVM, no state is needed.
     pub(super) fn transactions(
         &self,
         head: Head,

@@ -13,7 +13,7 @@ use quorate_types::{AccountId, Address, Amount, AssetId, Digest, Transaction, Wo
 /// The maximum number of new contracts, of logs and of balance changes that a page shows for one call. The API returns all.
 const ITEMS_SHOWN_MAX: usize = 50;
 
-/// Returns the additional row in the details of an Ethereum transaction.
+/// Returns the row that the details table of a transaction has only for an Ethereum transaction.
 pub(crate) fn transaction_facts(transaction: &Transaction) -> Option<(&'static str, Markup)> {
     Some(("Ethereum hash", full(&Word::keccak(transaction.ethereum_raw()?).to_string())))
 }

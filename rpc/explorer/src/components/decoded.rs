@@ -25,7 +25,7 @@ pub(crate) fn contract_path(address: Address) -> String {
     format!("/explorer/contracts/{}", address.checksummed())
 }
 
-/// Returns the asset whose ERC-20 address this is.
+/// Returns the ledger asset whose ERC-20 address this is.
 pub(crate) fn linked_asset(labels: &Labels<'_>, address: Address) -> Option<AssetId> {
     match labels.entry(StateKey::Link(address)) {
         Some(StateValue::Link(id)) if address.is_asset() => Some(AssetId(id.0)),
@@ -154,7 +154,8 @@ fn arguments(labels: &Labels<'_>, decoded: &Decoded) -> Markup {
     }
 }
 
-/// Links to the publication of an ABI, and says whether it was checked.
+/// Links to the page of an ABI that an account has published, and says whether the ABI was checked against
+/// the contract's code.
 fn tag(attached: &Attached) -> Markup {
     let (class, text) = match (attached.is_borrowed, attached.matches_hash) {
         (true, _) => ("tag warn", "ABI of another address"),

@@ -39,8 +39,8 @@ pub(crate) fn notice(failure: &str, error: &ExplorerError) -> Markup {
     }
 }
 
-/// Returns a section of a page, or a [`notice`] if it failed to load. A missing index is a configuration
-/// choice, so it gets a plain note instead of an error.
+/// Returns a section of a page, or a [`notice`] if it failed to load. A missing history index is a
+/// configuration choice, so it gets a plain note instead of an error.
 pub(crate) fn section(failure: &str, part: Result<Markup, ExplorerError>) -> Markup {
     part.unwrap_or_else(|error| match error.status() {
         StatusCode::NOT_IMPLEMENTED => html! { p.note { (failure) ": " (error) "." } },

@@ -89,7 +89,7 @@ pub(crate) fn kind_of_type(name: &str) -> String {
     words
 }
 
-/// Describes in a sentence what an instruction does on behalf of `actor`.
+/// Describes in a sentence what a transaction's instruction does on behalf of the account `actor`.
 #[expect(clippy::too_many_lines, reason = "one short arm for each variant")]
 pub(crate) fn instruction(labels: &Labels<'_>, actor: AccountId, instruction: &Instruction) -> Markup {
     match instruction {
@@ -226,7 +226,8 @@ fn approved(by: usize) -> String {
     format!(" (approved by {})", count(by, "validator"))
 }
 
-/// Describes the condition that a data entry has the given digest or, without one, does not exist.
+/// Describes a transaction's precondition that a data entry (a key-value pair on the ledger) has the given
+/// digest or, without one, does not exist.
 fn has_digest(entry: Markup, digest: Option<&Digest>) -> Markup {
     match digest {
         Some(digest) => {

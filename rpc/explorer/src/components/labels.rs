@@ -109,7 +109,7 @@ impl<'a> Labels<'a> {
         }
     }
 
-    /// Links to a data entry, and to the account in whose namespace it is.
+    /// Links to a data entry (a key-value pair on the ledger), and to the account in whose namespace it is.
     pub(crate) fn data(&self, namespace: AccountId, key: &[u8]) -> Markup {
         html! {
             a href={ "/explorer/data/" (namespace) "/" (hex::encode(key)) } { q.bytes { (readable(key)) } }

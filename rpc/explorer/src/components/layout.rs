@@ -5,7 +5,8 @@ use crate::static_files;
 use maud::{DOCTYPE, Markup, html};
 use std::time::{SystemTime, UNIX_EPOCH};
 
-/// The title of the navigation entry that appears only on a chain with private data.
+/// The title of the navigation entry that appears only on a chain with private data (records that only some
+/// organisations store).
 const COLLECTIONS: &str = "Collections";
 
 tokio::task_local! {

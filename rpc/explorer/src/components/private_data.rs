@@ -1,4 +1,5 @@
-//! Links to collections and private records, and describes their terms, instructions, events and errors.
+//! Links to private data collections and their records, and describes their terms (members and rules),
+//! instructions, events and errors.
 //!
 //! Everything here is a public fact on the chain. Names are not unique, so each is followed by both ends of its id.
 
@@ -20,12 +21,13 @@ pub(crate) fn record_path(collection: CollectionId, commitment: Commitment) -> S
     format!("/explorer/collections/{collection}/records/{commitment}")
 }
 
-/// Links to a collection under the given name.
+/// Links to a private data collection under the given name.
 pub(crate) fn named_collection(id: CollectionId, name: &str) -> Markup {
     html! { a href=(collection_path(id)) { bdi.name { (shown(name)) } " " (short(&id.to_string())) } }
 }
 
-/// Links to a collection under its current name. A collection that does not exist appears only as its id.
+/// Links to a private data collection under its current name. A collection that does not exist appears only
+/// as its id.
 pub(crate) fn collection(labels: &Labels<'_>, id: CollectionId) -> Markup {
     match labels.entry(StateKey::Collection(id)) {
         Some(StateValue::Collection(entry)) => named_collection(id, &entry.terms.name),
@@ -33,12 +35,13 @@ pub(crate) fn collection(labels: &Labels<'_>, id: CollectionId) -> Markup {
     }
 }
 
-/// Links to a record that is known to be committed.
+/// Links to a private record that is known to be committed.
 pub(crate) fn record_link(collection: CollectionId, commitment: Commitment) -> Markup {
     html! { a href=(record_path(collection, commitment)) { (short(&commitment.to_string())) } }
 }
 
-/// Names a record and its collection in a sentence. A record that is not committed has no page, so it gets no link.
+/// Names a private record and its collection in a sentence. A record that is not committed has no page, so it
+/// gets no link.
 fn record_in(labels: &Labels<'_>, id: CollectionId, commitment: Commitment) -> Markup {
     html! { (record(labels, id, commitment)) " in the collection " (collection(labels, id)) }
 }
@@ -58,7 +61,8 @@ pub(crate) fn member(labels: &Labels<'_>, id: OrganisationId) -> Markup {
     }
 }
 
-/// Shows the state of a record at the block time `now`. A replaced record can also be erased or expired.
+/// Shows the state of a private record at the block time `now`. A replaced record can also be erased or
+/// expired.
 pub(crate) fn record_state(collection: CollectionId, record: &RecordEntry, now: TimestampMs) -> Markup {
     html! {
         @if record.is_current(now) { span.tag.ok { "current" } }
@@ -70,12 +74,13 @@ pub(crate) fn record_state(collection: CollectionId, record: &RecordEntry, now: 
     }
 }
 
-/// States how many members must store a record.
+/// Describes how many member organisations of a private data collection must store a record before it is
+/// committed.
 pub(crate) fn copies(terms: &Terms) -> String {
     format!("{} must store a record before it is committed", of_members(terms.copies, terms))
 }
 
-/// States how many members must agree to an erasure.
+/// Describes how many member organisations of a private data collection must agree to erase a record.
 pub(crate) fn erasers(terms: &Terms) -> String {
     format!("{} must agree to erase a record", of_members(terms.erasers, terms))
 }
@@ -84,7 +89,7 @@ fn of_members(number: u8, terms: &Terms) -> String {
     format!("{number} of {}", count(terms.members.len(), "member"))
 }
 
-/// States when new records expire, in the largest unit that is exact.
+/// States when new records of a private data collection expire, in the largest unit that is exact.
 pub(crate) fn lifetime(terms: &Terms) -> String {
     let units = [(86_400_000, "day"), (3_600_000, "hour"), (60_000, "minute"), (1_000, "second")];
     let exact = units.into_iter().find(|(ms, _)| terms.lifetime_ms.is_multiple_of(*ms));
@@ -96,7 +101,8 @@ pub(crate) fn lifetime(terms: &Terms) -> String {
     }
 }
 
-/// States which records a member reads, and whether it writes.
+/// Describes which records of a private data collection a member organisation may read, and whether it may
+/// write.
 pub(crate) fn rights(member: &Member) -> Markup {
     html! {
         @if member.writes { "writes, and reads " } @else { "only reads " }
@@ -107,7 +113,7 @@ pub(crate) fn rights(member: &Member) -> Markup {
     }
 }
 
-/// Lists the keys and addresses of an organisation's vaults.
+/// Lists the keys and addresses of an organisation's vaults (its stores of private records).
 pub(crate) fn vault_table(descriptor: &VaultDescriptor) -> Markup {
     let rows = descriptor.vaults.iter();
     table(

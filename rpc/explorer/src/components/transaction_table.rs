@@ -12,7 +12,8 @@ use quorate_types::receipt::ExecutionError;
 use quorate_types::state::asset_id;
 use quorate_types::{AccountId, Digest, Height, TimestampMs, TransactionId};
 
-/// The maximum number of movements that a list shows for one transaction. The transaction's page shows all.
+/// The maximum number of movements (amounts transferred, minted or burned) that a list shows for one
+/// transaction. The transaction's page shows all.
 const MOVEMENTS_MAX: usize = 4;
 
 const PARTIES: [Column; 4] = [text("From"), text("To"), number("Amount"), text("Memo")];
@@ -35,7 +36,7 @@ pub(crate) struct Summary {
 }
 
 impl Summary {
-    /// Summarises a pending transaction with the movements that it requests.
+    /// Summarises a pending transaction with the transfers, mints and burns that it requests.
     pub(crate) fn pending(transaction: &TransactionView) -> Self {
         let steps = &transaction.instructions;
         let digest = |step: &Step| match step.instruction {
@@ -89,7 +90,8 @@ impl Summary {
         ]
     }
 
-    /// Returns the cells of each row. With a `viewpoint`, only that account's movements are shown.
+    /// Returns the cells of each table row of this transaction. With a `viewpoint`, only the amounts moved to
+    /// or from that account are shown.
     fn rows(&self, labels: &Labels<'_>, viewpoint: Option<AccountId>) -> Vec<[Markup; 4]> {
         let concerns = |one: &&Movement| viewpoint.is_none() || one.from == viewpoint || one.to == viewpoint;
         let movements: Vec<_> = self.movements.iter().filter(concerns).collect();
@@ -156,7 +158,8 @@ fn outcome(success: bool) -> Markup {
     html! { @if success { span.ok { "✓ success" } } @else { span.bad { "✗ failed" } } }
 }
 
-/// Returns the movements that the instructions of a transaction from `sender` cause if it succeeds.
+/// Returns the transfers, mints and burns that the instructions of a transaction from `sender` cause if it
+/// succeeds.
 pub(crate) fn requested_movements(sender: AccountId, steps: &[Step]) -> Vec<Movement> {
     let requested = |step: &Step| {
         let actor = Some(step.actor.unwrap_or(sender));
@@ -178,8 +181,8 @@ pub(crate) fn requested_movements(sender: AccountId, steps: &[Step]) -> Vec<Move
     steps.iter().filter_map(requested).collect()
 }
 
-/// Links to the payer or payee of a movement. Without an account, it names the contract call, or else shows
-/// `otherwise`.
+/// Links to the payer or payee of a moved amount. Without an account, it names the contract call, or else
+/// shows `otherwise`.
 pub(crate) fn party(
     labels: &Labels<'_>,
     account: Option<AccountId>,
@@ -210,7 +213,7 @@ fn directed_cells(labels: &Labels<'_>, account: AccountId, movement: &Movement) 
     [html! { span class=(class) { (direction) } }, other, amount, memo(&movement.memo)]
 }
 
-/// Shows all movements of one transaction.
+/// Shows all amounts that one transaction transferred, minted or burned.
 pub(crate) fn movements(labels: &Labels<'_>, movements: &[Movement]) -> Markup {
     table("", PARTIES, movements.iter().map(|movement| party_cells(labels, movement)))
 }

@@ -30,7 +30,8 @@ pub(crate) enum Proxy {
 }
 
 impl Contract {
-    /// Returns the contract at `address`, or `None` if there is none. A linked asset does not count as a contract.
+    /// Returns the contract at `address`, or `None` if there is none. A ledger asset that is linked to an
+    /// ERC-20 address does not count as a contract.
     pub(crate) fn read(reader: &Reader, address: Address) -> Result<Option<Self>, ExplorerError> {
         Ok(reader.at_tip(|state| state.judge(Self::in_state(state, address)))?)
     }

@@ -39,12 +39,13 @@ pub(crate) fn logs_of(receipt: &Receipt) -> impl Iterator<Item = &Log> {
     })
 }
 
-/// Returns whether a step runs the EVM. Each such step of a successful transaction has one `ContractRan` event.
+/// Returns whether a transaction step (instruction) runs the EVM. Each such step of a successful transaction
+/// has one `ContractRan` event.
 pub(crate) const fn runs_contract(step: &Step) -> bool {
     matches!(step.instruction, Instruction::Ethereum { .. } | Instruction::CallContract { .. })
 }
 
-/// Returns the address that a step calls.
+/// Returns the contract address that a transaction step (instruction) calls.
 pub(crate) fn target(step: &Step) -> Option<Address> {
     match &step.instruction {
         Instruction::Ethereum { raw, .. } => EthereumTransaction::decode(raw).ok()?.to,
@@ -108,19 +109,21 @@ fn weight(block: &CommittedBlock) -> usize {
 #[derive(Clone)]
 pub(crate) struct Creation {
     pub(crate) transaction: TransactionRow,
-    /// The account for which the creating step acted.
+    /// The account on whose behalf the instruction that created the contract ran.
     pub(crate) actor: AccountId,
     pub(crate) origin: Origin,
 }
 
-/// The way in which a step created a contract.
+/// The way in which a transaction step (instruction) created a contract.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Origin {
-    /// The actor supplied the init code, directly or to the CREATE2 factory. Only then is the actor the deployer.
+    /// The account for which the instruction ran supplied the init code, directly or to the CREATE2 factory.
+    /// Only then is that account the deployer.
     Deployment,
-    /// The step called the contract at this address, so other code chose the init code.
+    /// The transaction's instruction called the contract at this address, so other code chose the init code.
     Call(Address),
-    /// The step deployed another contract, whose constructor may have called anybody's factory.
+    /// The transaction's instruction deployed another contract, whose constructor may have called anybody's
+    /// factory.
     Constructor,
 }
 
@@ -168,7 +171,8 @@ fn creation_in(
     Some(Creation { transaction: row.clone(), actor: body.actor(step), origin })
 }
 
-/// Returns the address of the contract whose init code a step passes to the CREATE2 factory.
+/// Returns the address of the contract whose init code a transaction step (instruction) passes to the CREATE2
+/// factory.
 fn through_create2_factory(step: &Step) -> Option<Address> {
     let Instruction::Ethereum { raw, .. } = &step.instruction else {
         return created_address(&step.instruction);

@@ -1,4 +1,5 @@
-//! Reads the data of the contract pages: code, creators, publications, logs and token descriptions.
+//! Reads the data of the contract pages: code, creators, published ABIs and sources, logs and token
+//! descriptions.
 //!
 //! Anybody can deploy, publish and emit logs, so every function here does a bounded amount of work per request.
 

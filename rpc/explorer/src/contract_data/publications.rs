@@ -28,27 +28,30 @@ use std::sync::Arc;
 const CONTRACTS_MAX: usize = 12;
 /// The maximum number of bytes of ABIs and metadata after which one page starts no further lookup.
 const LOADED_BYTES_MAX: usize = 4 << 20;
-/// The number of searches for a creator that may fail for one page. Without an index, each takes the whole search time.
+/// The number of searches for a contract's creator that may fail for one page. Without an index, each takes
+/// the whole search time.
 const FAILED_SEARCHES: usize = 2;
 
-/// The requirement that a publication must meet in a search. Each variant includes those before it.
+/// The requirement that a published ABI with its sources must meet in a search. Each variant includes those
+/// before it.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Need {
     /// The ABI is valid.
     Abi,
-    /// The metadata has the hash that the code carries.
+    /// The Solidity metadata has the hash that the contract's code carries.
     Hash,
-    /// Every source file is present with the hash that the metadata records.
+    /// Every source file is present with the hash that the Solidity metadata records.
     Sources,
 }
 
-/// A publication whose ABI is valid.
+/// A valid ABI that an account has published for a contract, possibly with metadata and sources.
 pub(crate) struct Published {
     pub(crate) publisher: AccountId,
     head: Head,
     pub(crate) abi: Arc<Abi>,
     weight_bytes: usize,
-    /// The metadata and the result of comparing it with the code, unless the publication is a bare ABI.
+    /// The Solidity metadata and the result of comparing it with the contract's code, unless the publication
+    /// is a bare ABI.
     pub(crate) metadata: Option<(Metadata, HashCheck)>,
 }
 
@@ -57,7 +60,8 @@ impl Published {
         matches!(self.metadata, Some((_, HashCheck::Matches)))
     }
 
-    /// Reads the source files. They are unchecked, and absent if their entries are missing or malformed.
+    /// Reads the published source files. They are unchecked, and absent if their data entries are missing or
+    /// malformed.
     pub(crate) fn sources(&self, reader: &Reader, contract: &Contract) -> Result<Sources, ExplorerError> {
         let Some(blob) = self.head.sources else { return Ok(Sources::new()) };
         let json = text(reader, contract, self.publisher, blob)?;
@@ -67,16 +71,17 @@ impl Published {
 
 /// The published ABIs and sources that were found for one contract.
 pub(crate) struct Found {
-    /// The publication that the contract's pages use, if any qualifies.
+    /// The published ABI and sources that the contract's pages use, if any qualifies.
     pub(crate) used: Option<Published>,
-    /// The first 100 publishers by address, sorted by the age of their publications.
+    /// The first 100 accounts, by address, that have published an ABI for the contract, sorted by the age of
+    /// their publications.
     pub(crate) publishers: Vec<PublisherRow>,
 }
 
-/// Looks up publications for one page.
+/// Looks up the published ABIs and sources of contracts for one page.
 pub(crate) struct Finder<'a> {
     explorer: &'a Explorer,
-    /// The publisher that the visitor has chosen.
+    /// The account whose published ABI and sources the visitor has chosen.
     chosen: Option<AccountId>,
     loaded_bytes: usize,
     failed_searches: usize,
@@ -87,8 +92,8 @@ impl<'a> Finder<'a> {
         Self { explorer, chosen, loaded_bytes: 0, failed_searches: 0 }
     }
 
-    /// Finds the publication for a page that shows or links to the sources. Anybody can copy matching metadata, so an older
-    /// copy without the sources must not hide a complete publication.
+    /// Finds a contract's published ABI and sources for a page that shows or links to them. Anybody can copy
+    /// matching metadata, so an older copy without the sources must not hide a complete publication.
     pub(crate) async fn find_source(&mut self, contract: &Contract) -> Result<Found, ExplorerError> {
         let mut found = self.find(contract).await?;
         let is_default = |used: &Published| used.matches_hash() && Some(used.publisher) != self.chosen;
@@ -136,7 +141,7 @@ impl<'a> Finder<'a> {
             .map(|creation| creation.actor)
     }
 
-    /// Returns the first publication of these accounts that meets `need`.
+    /// Returns the first published ABI of one of these accounts that meets `need`.
     async fn first(
         &mut self,
         contract: &Contract,
@@ -187,7 +192,8 @@ impl<'a> Finder<'a> {
         self.explorer.read(move |reader| Contract::read(reader, address)).await.ok()?
     }
 
-    /// Lets `decoder` use the publication for `contract` at `address`, which is the contract itself or its proxy.
+    /// Lets `decoder` use the ABI that was published for `contract` at `address`, which is the contract
+    /// itself or its proxy.
     async fn attach(
         &mut self,
         decoder: &mut Decoder,
@@ -233,8 +239,8 @@ fn first_distinct(addresses: Vec<Address>) -> Vec<Address> {
     distinct
 }
 
-/// Reads an account's publication, and adds its size to `bytes`. Returns `None` if it is absent or malformed, or
-/// does not meet `need`.
+/// Reads the ABI and metadata that an account has published for a contract, and adds their size to `bytes`.
+/// Returns `None` if the publication is absent or malformed, or does not meet `need`.
 fn load(
     reader: &Reader,
     contract: &Contract,

@@ -42,7 +42,7 @@ async fn read(explorer: &Explorer, address: Address, signature: &str) -> Option<
 #[derive(Default)]
 pub(crate) struct Holders {
     pub(crate) balances: Balances,
-    /// The number of logs that were added up.
+    /// The number of `Transfer` logs that were added up.
     pub(crate) transfers: usize,
     /// The block up to which the logs were read.
     pub(crate) height: Height,

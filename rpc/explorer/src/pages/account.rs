@@ -103,7 +103,8 @@ async fn past_state(
     explorer.backend.account(Account { height: At::Height(height), ..Account::new(address) }).await.map(Some)
 }
 
-/// Returns the asset of the account's first movement on a page. It is charted if the visitor has not chosen an asset.
+/// Returns the first asset that the account sent or received on a page of transactions. It is charted if the
+/// visitor has not chosen an asset.
 fn first_moved_asset(page: &Page<TransactionRow>, address: AccountId) -> Option<AssetId> {
     let mut movements = page.items.iter().flat_map(|row| &row.movements);
     movements.find(|one| [one.from, one.to].contains(&Some(address))).map(|one| one.asset)

@@ -1,4 +1,4 @@
-//! The data entry page, `/explorer/data/{namespace}/{key}`.
+//! The page of a data entry (a key-value pair on the ledger), `/explorer/data/{namespace}/{key}`.
 //!
 //! It shows the entry's value, owner and history. The key in the URL is hex-encoded and may be empty.
 

@@ -19,7 +19,7 @@ use quorate_rpc_types::state::OrganisationView;
 use quorate_types::OrganisationId;
 
 const PATH: &str = "/explorer/organisations";
-/// The number of bars in the small chart of each row.
+/// The number of bars in the small activity chart of each row.
 const BARS: u32 = 24;
 
 pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): UrlQuery<Filters>) -> Response {

@@ -42,7 +42,8 @@ fn predecessor(explorer: &Explorer) -> Result<&PreviousChain, ExplorerError> {
         .ok_or_else(|| ExplorerError::UnknownPage("previous chain".to_owned()))
 }
 
-/// Reads the previous chain's history. The inner error is a message for the visitor.
+/// Reads the history file of the chain that this one replaced in a disaster recovery. The inner error is a
+/// message for the visitor.
 async fn read<T: Send + 'static>(
     explorer: &Explorer,
     read: impl FnOnce(&History) -> Result<T, HistoryError> + Send + 'static,
@@ -240,8 +241,8 @@ pub(crate) async fn old_transaction(
     ))
 }
 
-/// Serves the page of a transaction. If only the previous chain has it, the response redirects to its page
-/// there.
+/// Serves the page of a transaction. If only the previous chain, which this one replaced in a disaster
+/// recovery, has it, the response redirects to its page there.
 pub(crate) async fn any_transaction(
     State(explorer): State<Explorer>,
     Segment(id): Segment,

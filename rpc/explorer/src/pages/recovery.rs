@@ -1,6 +1,8 @@
 //! The proactive recovery page, `/explorer/recovery`.
 //!
-//! This live page shows the window of vulnerability, and each validator's key age and last recovery.
+//! This live page shows each validator's key age and last proactive recovery (a scheduled clean restart with
+//! key rotation). It also shows the window of vulnerability, which is the period within which at most f
+//! validators may be compromised.
 
 use crate::components::error_page::PageError;
 use crate::components::formatting::count;

@@ -1,5 +1,5 @@
-//! The searches of the search box that can have several results: symbols, organisations' names, memos, documents and
-//! commitments.
+//! The searches of the search box that can have several results: asset symbols, organisations' names, memos,
+//! document hashes and the commitments of private records.
 
 use crate::components::error_page::notice;
 use crate::components::formatting::short;
@@ -62,8 +62,8 @@ impl Results {
         });
     }
 
-    /// Adds the transactions that anchored the document with the digest `text`, that committed or erased the private
-    /// record with that commitment, or that have its words in a memo.
+    /// Adds the transactions that recorded the document with the digest `text`, that committed or erased the
+    /// private record with that commitment, or that have its words in a memo.
     pub(crate) async fn add_transactions(&mut self, explorer: &Explorer, text: &str) {
         let text = text.to_ascii_lowercase();
         if text.parse::<Digest>().is_err() {

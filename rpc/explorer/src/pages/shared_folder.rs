@@ -29,7 +29,8 @@ use serde::Deserialize;
 /// The number of directory entries per page.
 const PER_PAGE: usize = 100;
 const VERSIONS: u32 = 25;
-/// The maximum number of directory buckets that are read for a listing, which is about 25,000 names.
+/// The maximum number of directory buckets (the data entries that hold a directory's names) that are read for
+/// a listing, which is about 25,000 names.
 const BUCKETS: usize = 512;
 
 #[derive(Debug, Deserialize)]
@@ -42,7 +43,7 @@ pub(crate) struct FolderQuery {
     before: Option<Cursor>,
 }
 
-/// Returns whether an account is a shared folder.
+/// Returns whether an account is a shared folder, which stores a file tree in its data entries.
 pub(crate) fn is_folder(reader: &Reader, account: AccountId) -> bool {
     read(reader, account, |entries| entries.is_folder()).unwrap_or(false)
 }

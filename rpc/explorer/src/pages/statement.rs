@@ -49,7 +49,8 @@ pub(crate) async fn page(
     Ok(with_form("Statement", &top, statement))
 }
 
-/// Links to the month and the year of the latest block, and to the month before, unless the chain is too young for them.
+/// Links to the account statements for the month and the year of the latest block, and to the month before,
+/// unless the chain is too young for them.
 fn usual_periods(config: &ExplorerConfig, path: &str, filters: &Filters, now: TimestampMs) -> Markup {
     let leading = |time: TimestampMs, characters| time.utc().chars().take(characters).collect::<String>();
     let month = leading(now, 7);
@@ -150,7 +151,8 @@ fn facts(labels: &Labels<'_>, chain: ChainId, statement: &Statement) -> Markup {
     ])
 }
 
-/// Shows the opening and closing balances. The sums of debits and credits appear only if all movements are on the page.
+/// Shows an account statement's opening and closing balances. The sums of debits and credits appear only if
+/// all movements are on the page.
 fn totals(statement: &Statement, is_whole: bool) -> Markup {
     let tile = |name: &str, amount: Amount, more: Markup| {
         html! { div { h2 { (name) } p.figure { (decimal(amount, statement.decimals)) } div.more { (more) } } }

@@ -124,8 +124,9 @@ pub(crate) async fn search(
     Ok(page)
 }
 
-/// Removes the movements that the visitor did not search for, so that a match in a large batch is visible. If no movement
-/// matches, for example because an account only signed the transaction, all movements of the asset remain.
+/// Removes the movements (moved amounts) that the visitor did not search for, so that a match in a large
+/// batch is visible. If no movement matches, for example because an account only signed the transaction, all
+/// movements of the asset remain.
 fn keep_matching_movements(call: &ListTransactions, row: &mut TransactionRow) {
     let words = |text: &str| -> Vec<String> {
         let parts = text.split(|character: char| !character.is_alphanumeric());

@@ -51,7 +51,8 @@ pub(crate) async fn proof(
     Ok(attachment(&name, "application/json", json!(saved).to_string()))
 }
 
-/// Names a statement's proof file after its account and period, in the same way as the CSV and JSON downloads.
+/// Names an account statement's proof file after its account and period, in the same way as the CSV and JSON
+/// downloads.
 fn statement_file_name(query: &str) -> Option<String> {
     let filters: Filters = serde_urlencoded::from_str(query).ok()?;
     let address = filters.parse::<AccountId>("address").ok()??.bech32m();

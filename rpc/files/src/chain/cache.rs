@@ -1,4 +1,5 @@
-//! A cache of proven entries. Events are not proven, so they can only invalidate entries.
+//! A cache of the shared folder's data entries that proofs have verified. A node's change events are not
+//! proven, so they can only invalidate entries.
 
 use crate::store::Step;
 use hashlink::LruCache;
@@ -10,18 +11,19 @@ use quorate_types::{Digest, Height, TimestampMs, TransactionId};
 pub(crate) const CACHED_ENTRIES_MAX: usize = 16 * 1024;
 /// The maximum number of cached file chunks, which amounts to 56 MiB.
 pub(crate) const CACHED_CHUNKS_MAX: usize = 4 * 1024;
-/// The maximum number of this relay's transactions that are remembered while their events may still arrive.
+/// The maximum number of this file relay's transactions that are remembered while their change events may
+/// still arrive.
 const OWN: usize = 256;
 
 #[derive(Debug)]
 pub(super) struct Cache {
-    /// The cached entries, each with a height at which it is known to have been current.
+    /// The cached data entries, each with a height at which it is known to have been current.
     entries: LruCache<Key, (Option<Entry>, Height)>,
     /// The cached chunks by digest. They can never be out of date, because they are addressed by content.
     chunks: LruCache<Digest, Vec<u8>>,
     times: LruCache<Height, Option<TimestampMs>>,
     own: LruCache<TransactionId, ()>,
-    /// This relay's latest transaction that succeeded and causes an event.
+    /// This file relay's latest transaction that succeeded and causes a change event.
     pub(super) last_own: Option<TransactionId>,
     /// The highest height for which a proof was received. No later read uses an older state.
     floor: Height,
@@ -32,7 +34,7 @@ pub(super) struct Cache {
     /// The height at or after which a cached entry must have been current to be used. Older entries are
     /// fetched again.
     valid_from: Height,
-    /// The height up to which the folder is proven not to have changed since `valid_from`.
+    /// The height up to which the shared folder is proven not to have changed since `valid_from`.
     checked: Height,
 }
 
@@ -53,8 +55,8 @@ impl Default for Cache {
     }
 }
 
-/// Returns whether entries with this key are cached. Only inodes and buckets are, because changes to other
-/// entries cause no event.
+/// Returns whether entries with this key are cached. Only inodes and directory buckets are, because changes
+/// to other entries cause no event.
 const fn is_kept(key: Key) -> bool {
     matches!(key, Key::Inode(_) | Key::Bucket(..))
 }
@@ -90,8 +92,8 @@ impl Cache {
         keys.for_each(|key| drop(self.entries.remove(&key)));
     }
 
-    /// Caches entries that were proven at `height`. They are ignored if a later change is already known,
-    /// because its event came too early to invalidate them.
+    /// Caches the folder's data entries that were proven at `height`. They are ignored if a later change is
+    /// already known, because its event came too early to invalidate them.
     pub(super) fn read<'a>(
         &mut self,
         height: Height,
@@ -105,26 +107,26 @@ impl Cache {
         self.floor = self.floor.max(height);
     }
 
-    /// Registers a transaction of this relay, so that its event does not invalidate the cache.
+    /// Registers a transaction of this file relay, so that its event does not invalidate the cache.
     /// [`Self::disown`] undoes this.
     pub(super) fn sending(&mut self, id: TransactionId) {
         self.own.insert(id, ());
     }
 
-    /// Checks whether the event of this relay's latest change has arrived, and with it those of all earlier
-    /// changes.
+    /// Checks whether the node's event for this file relay's latest change has arrived, and with it those of
+    /// all earlier changes.
     pub(super) fn has_heard_own(&self) -> bool {
         self.last_own.is_none_or(|id| !self.own.contains_key(&id))
     }
 
-    /// Invalidates the entries written by this relay's transactions whose outcome is unknown, because their
-    /// events may have been ignored.
+    /// Invalidates the cached entries written by this file relay's transactions whose outcome is unknown,
+    /// because their events may have been ignored.
     pub(super) fn disown(&mut self, steps: &[Step]) {
         self.own.clear();
         self.forget(steps.iter().map(Step::key));
     }
 
-    /// Updates the cache after a transaction of this relay is proven to be in a block. `has_effect` says
+    /// Updates the cache after a transaction of this file relay is proven to be in a block. `has_effect` says
     /// whether it succeeded.
     pub(super) fn committed(&mut self, height: Height, time: TimestampMs, steps: &[Step], has_effect: bool) {
         self.floor = self.floor.max(height);
@@ -148,8 +150,8 @@ impl Cache {
         }
     }
 
-    /// Handles the event of a transaction that changed `keys`. It invalidates them unless this relay sent the
-    /// transaction.
+    /// Handles the event of a transaction that changed `keys`. It invalidates their cached entries unless
+    /// this file relay sent the transaction.
     pub(super) fn heard(&mut self, id: TransactionId, height: Height, keys: impl Iterator<Item = Key>) {
         self.heard = height;
         if self.own.remove(&id).is_none() {
@@ -158,8 +160,8 @@ impl Cache {
         }
     }
 
-    /// Records a proof at `height` that the folder was last changed at height `changed`. All older entries
-    /// are invalidated, unless `trusts_events` is set and events have already reported that change.
+    /// Records a proof at `height` that the folder was last changed at height `changed`. All older cached
+    /// entries are invalidated, unless `trusts_events` is set and events have already reported that change.
     pub(super) fn marked(&mut self, height: Height, changed: Height, trusts_events: bool) {
         if !trusts_events || self.heard < changed {
             self.valid_from = self.valid_from.max(changed);

@@ -29,8 +29,8 @@ pub(super) enum Fate {
     Refused(FileError),
 }
 
-/// Returns the final outcome that a node's rejection implies, if any. Once another node may have the
-/// transaction, only a used nonce is final.
+/// Returns the final outcome of a transaction that a node's rejection implies, if any. Once another node may
+/// have the transaction, only a used nonce is final.
 fn verdict(error: &ClientError, may_be_out: bool) -> Option<Fate> {
     let ClientError::Rpc(said) = error else { return None };
     let is_passed =

@@ -14,7 +14,7 @@ use quorate_types::{AccountId, Instruction, OrganisationId, PublicKey, Transacti
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-/// The keys that may write to a new shared folder, and the folder's organisation.
+/// The keys that may write to a new shared folder (a file tree on the chain), and the folder's organisation.
 #[derive(Clone, Debug)]
 pub struct Writers {
     /// The writers' public keys, at most 16.

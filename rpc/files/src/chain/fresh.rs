@@ -1,9 +1,9 @@
-//! Strict reads, which see every block that was committed before they began.
+//! Strict reads of a shared folder, which see every block that was committed before they began.
 //!
 //! A block is committed by the votes of a quorum, and every other quorum contains an honest one of these
-//! voters. A validator responds to `attest_settled` only once it has committed the blocks that it had voted
-//! for. A state at least as high as the responses of a quorum therefore includes every block that any client
-//! saw before the request.
+//! voters. A validator responds to the API method `attest_settled` only once it has committed the blocks that
+//! it had voted for. A state at least as high as the responses of a quorum therefore includes every block
+//! that any client saw before the request.
 
 use super::Chain;
 use super::nodes::{Nodes, PAUSE, named};
@@ -18,8 +18,8 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, mpsc};
 use std::time::Instant;
 
-/// The maximum number of unanswered attestation requests per node. A node that hangs receives no further
-/// ones.
+/// The maximum number of unanswered requests for an attestation (a validator's signed latest height) per
+/// node. A node that hangs receives no further ones.
 const UNANSWERED: usize = 64;
 
 impl Nodes {
@@ -34,8 +34,8 @@ impl Nodes {
         )))
     }
 
-    /// Requests an attestation from all nodes in parallel. The channel yields each response with the index of
-    /// its node.
+    /// Requests an attestation (a validator's signed latest height) from all nodes in parallel. The channel
+    /// yields each response with the index of its node.
     fn attestations(&self, challenge: Digest) -> mpsc::Receiver<(usize, SignedAttestation)> {
         let (answer, answers) = mpsc::channel();
         for (place, node) in self.all.iter().enumerate() {

@@ -45,8 +45,8 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-/// How long to wait for the event of this relay's own change. If it does not arrive, the whole cache is
-/// invalidated.
+/// How long to wait for the node's event for this file relay's own change. If it does not arrive, the whole
+/// cache is invalidated.
 const EVENT_PATIENCE: Duration = Duration::from_millis(30);
 
 /// The settings for opening a shared folder: its account, the nodes to use and the signing keys.
@@ -85,7 +85,7 @@ pub struct Chain {
 /// The permissions and the quota of the folder's account.
 #[derive(Clone, Debug)]
 struct Standing {
-    /// The relay's keys that can sign for the folder, or the reason why it cannot write.
+    /// The file relay's keys that can sign for the folder, or the reason why it cannot write.
     signers: Result<Vec<PublicKey>>,
     space: Space,
 }
@@ -128,7 +128,7 @@ impl Chain {
         Ok(DataMany { min_height: Some(lock(&self.cache).floor()), ..DataMany::new(self.folder, keys) })
     }
 
-    /// Reads entries with a proof from one node, at a height no lower than any seen before.
+    /// Reads the folder's data entries with a proof from one node, at a height no lower than any seen before.
     fn proven(&self, node: &Node, keys: &[Key]) -> Result<(Height, Vec<Option<Entry>>), ClientError> {
         let call = self.call(keys.iter().copied())?;
         let found = self.nodes.verifying(node, |client| client.state(call))?;
@@ -140,8 +140,8 @@ impl Chain {
         Ok((found.height, entries))
     }
 
-    /// Reads chunks without a proof, which their digests make unnecessary. A chunk that does not match its
-    /// digest is returned as `None`.
+    /// Reads file chunks without a proof, which their digests make unnecessary. A chunk that does not match
+    /// its digest is returned as `None`.
     fn unproven_chunks(
         &self,
         node: &Node,
@@ -158,7 +158,7 @@ impl Chain {
         Ok(fitting(wanted, said.into_iter().map(|one| one.map(|one| one.value.to_vec())).collect()))
     }
 
-    /// Fetches chunks, and a proof for those that the node says are missing.
+    /// Fetches file chunks, and a proof for those that the node says are missing.
     fn fetch_chunks(
         &self,
         node: &Node,
@@ -213,7 +213,7 @@ impl Chain {
     }
 }
 
-/// Keeps the values that have the wanted digests.
+/// Keeps the fetched file chunks that have the wanted digests.
 fn fitting(wanted: &[(Key, Digest)], values: Vec<Option<Vec<u8>>>) -> Vec<Option<Vec<u8>>> {
     let values = values.into_iter().chain(std::iter::repeat(None));
     wanted.iter().zip(values).map(|((_, one), bytes)| bytes.filter(|bytes| digest(bytes) == *one)).collect()

@@ -1,4 +1,5 @@
-//! The nodes that a relay queries, with failover. The relay keeps using one node until a request to it fails.
+//! The nodes that a file relay queries, with failover. The relay keeps using one node until a request to it
+//! fails.
 
 use crate::error::{FileError, Result};
 use crate::lock;
@@ -16,7 +17,7 @@ const COMMIT_TIMEOUT: Duration = Duration::from_secs(18);
 /// The pause before retrying after a request has failed on all nodes.
 pub(super) const PAUSE: Duration = Duration::from_millis(100);
 
-/// The HTTP clients through which a relay reaches one node.
+/// The HTTP clients through which a file relay reaches one node.
 #[derive(Debug)]
 pub struct Node {
     pub(super) url: String,
@@ -24,7 +25,8 @@ pub struct Node {
     pub(super) for_commits: Client,
     /// A pool of idle verifying clients, which grows to the number of concurrent requests.
     verifiers: Mutex<Vec<VerifyingClient>>,
-    /// A reference count of the threads that are waiting for this node's attestations.
+    /// A reference count of the threads that are waiting for this node's attestations (signed statements of
+    /// its latest height).
     pub(super) attesting: Arc<()>,
 }
 

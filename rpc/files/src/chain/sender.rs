@@ -1,4 +1,5 @@
-//! Turns changes into transactions with consecutive nonces, and finds out what became of each.
+//! Turns a shared folder's changes into transactions with consecutive nonces, and finds out what became of
+//! each.
 
 use super::delivery::Fate;
 use super::{Chain, Node};
@@ -24,7 +25,7 @@ const GIVE_WAY_FOR: Duration = Duration::from_secs(1);
 
 #[derive(Debug, Default)]
 pub(super) struct Sender {
-    /// Only the holder of this lock may send.
+    /// Only the holder of this lock may send transactions.
     turn: Mutex<Turn>,
     others_seen: Mutex<Option<Instant>>,
 }
@@ -33,7 +34,7 @@ pub(super) struct Sender {
 struct Turn {
     /// The sending account and its next nonce, if they are known.
     next: Option<(AccountId, Nonce)>,
-    /// The latest changes whose outcome is unknown, with their transactions.
+    /// The latest folder changes whose outcome is unknown, with their transactions.
     unsettled: Option<(Vec<Change>, Vec<Transaction>)>,
 }
 
@@ -57,7 +58,7 @@ pub(super) fn unsendable(error: DecodeError) -> FileError {
 }
 
 impl Chain {
-    /// Sends the changes together and returns the outcome of each, or one error for all of them.
+    /// Sends the folder's changes together and returns the outcome of each, or one error for all of them.
     pub(super) fn send(&self, changes: &[Change]) -> Result<Vec<Result<()>>> {
         let deadline = Instant::now() + self.nodes.patience;
         let mut turn = lock(&self.sender.turn);
@@ -155,8 +156,8 @@ impl Chain {
         error.map_or(Ok(()), |error| Err(failure(error)))
     }
 
-    /// Records that other clients are active if the blocks above a height have more than this relay's `own`
-    /// transactions. The node's response is not verified.
+    /// Records that other clients are active if the blocks above a height have more than this file relay's
+    /// `own` transactions. The node's response is not verified.
     fn look_for_others(&self, above: Height, own: usize) {
         let blocks = self.nodes.once(|node| node.client.outcomes(above.next(), Duration::ZERO));
         if blocks.iter().flatten().map(|block| block.transactions.len()).sum::<usize>() > own {
@@ -217,7 +218,8 @@ impl Chain {
     }
 }
 
-/// Checks whether a change rewrites the folder's marker, which causes an event.
+/// Checks whether a change rewrites the folder's marker entry, which causes the event that other file relays
+/// watch for.
 fn is_marked(change: &Change) -> bool {
     change.iter().any(|step| matches!(step, Step::Put(Key::Mark, _)))
 }

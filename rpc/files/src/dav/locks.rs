@@ -1,4 +1,5 @@
-//! WebDAV locks, as leases on the chain.
+//! WebDAV locks, which are stored on the chain as leases (locks on a path that expire unless they are
+//! renewed).
 
 use super::request::{Facts, Request, joined, names};
 use crate::error::{FileError, Result};
@@ -33,7 +34,7 @@ fn end_of(timeout: Option<Duration>) -> TimestampMs {
     TimestampMs(now().0 + timeout.unwrap_or(TIMEOUT_MAX).min(TIMEOUT_MAX).as_millis() as u64)
 }
 
-/// Keeps only the text of an owner, which may be in a nested element such as `href`.
+/// Keeps only the text of a WebDAV lock's owner, which may be in a nested element such as `href`.
 fn owner_text(owner: &Element) -> String {
     let nested = || owner.children.iter().find_map(|child| child.as_element()?.get_text());
     let text = owner.get_text().filter(|text| !text.trim().is_empty()).or_else(nested);
@@ -59,8 +60,8 @@ fn shown(lease: &Lease, asked: &DavPath) -> DavLock {
     }
 }
 
-/// Returns a placeholder lease, because `dav-server` can refuse a request only by naming a lock. After an
-/// error, the response is replaced anyway.
+/// Returns a placeholder lease (lock), because `dav-server` can refuse a request only by naming a lock. After
+/// an error, the response is replaced anyway.
 fn no_lease() -> Lease {
     Lease {
         token: 0,
@@ -77,7 +78,7 @@ impl Facts {
         self.show(names).is_ok_and(|found| found.kind == Kind::Directory)
     }
 
-    /// Returns the lease with this token among those that cover a path.
+    /// Returns the lease (expiring lock) with this token among those that cover a path.
     fn lease(&self, names: &[Name], token: &str) -> Result<Option<Lease>> {
         let all = self.relay.folder().leases(&joined(names), false)?;
         Ok(all.into_iter().find(|lease| Some(lease.token) == parse_token(token)))

@@ -47,7 +47,7 @@ struct Server {
 }
 
 /// Binds the WebDAV server. Returns its address and the future that serves until `stop` completes. Every
-/// accepted client writes with the relay's keys.
+/// accepted client writes with the file relay's keys.
 ///
 /// # Errors
 /// Fails if the address cannot be bound, or if it is not a loopback address and there is no password.

@@ -64,7 +64,7 @@ pub(super) fn names(path: &DavPath) -> Result<Vec<Name>> {
     path.as_bytes().split(|byte| *byte == b'/').filter(|part| !part.is_empty()).map(name).collect()
 }
 
-/// Returns a path in the form that leases use.
+/// Returns a path in the form in which leases (locks) store it, with a slash before each component.
 pub(super) fn joined(names: &[Name]) -> String {
     names.iter().flat_map(|name| ["/", name.as_str()]).collect()
 }
@@ -157,8 +157,8 @@ impl Facts {
         lock(&self.state).unlocked.push(unlocked);
     }
 
-    /// Returns the conditions of this request's change. Fails if an earlier error was recorded, which
-    /// `dav-server` may have ignored.
+    /// Returns the preconditions of the transaction that carries out this request. Fails if an earlier error
+    /// was recorded, which `dav-server` may have ignored.
     pub(super) fn conditions(&self) -> Result<Conditions> {
         let state = lock(&self.state);
         state.failure.clone().map_or(Ok(()), Err)?;

@@ -1,5 +1,5 @@
-//! One attempt at an optimistic transaction. It records the entries that it reads, and makes them conditions
-//! of its writes.
+//! One attempt at an optimistic transaction. It records the folder's data entries that it reads, and makes
+//! them conditions of its writes.
 
 use super::encryption::RECIPIENTS;
 use super::overlay::{PENDING, View};
@@ -12,8 +12,8 @@ use quorate_rpc_types::folder::{
 use quorate_types::codec::encode;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// How often an operation is run before apparent damage is reported. Entries read at different heights can
-/// look inconsistent although they are not.
+/// How often an operation is run before apparent damage to the folder is reported. Data entries read at
+/// different heights can look inconsistent although they are not.
 const LOOKS: u32 = 3;
 
 pub(super) struct Attempt<'a> {
@@ -24,7 +24,8 @@ pub(super) struct Attempt<'a> {
     written: BTreeMap<Key, Option<Vec<u8>>>,
     /// The number of this operation's earlier transactions that have failed.
     pub(super) tries: u32,
-    /// Whether the change must also require the folder's marker, which says if the folder is encrypted.
+    /// Whether the change must also be conditional on the folder's marker entry, which says if the folder is
+    /// encrypted.
     pub(super) requires_mark: bool,
 }
 
@@ -34,7 +35,7 @@ impl<'a> Attempt<'a> {
         Self { view, read, required, written, tries: 0, requires_mark: true }
     }
 
-    /// Runs `work`, and again with fresh entries if it finds damage.
+    /// Runs `work`, and again with fresh data entries if the folder appears to be damaged.
     pub(super) fn run<T>(view: View<'a>, mut work: impl FnMut(&mut Attempt<'_>) -> Result<T>) -> Result<T> {
         let mut looks = 1;
         loop {
@@ -47,7 +48,7 @@ impl<'a> Attempt<'a> {
         }
     }
 
-    /// Makes the change conditional on this entry still having the value that was read.
+    /// Makes the change conditional on this data entry still having the value that was read.
     pub(super) fn require(&mut self, key: Key) {
         self.required.insert(key);
     }
@@ -91,7 +92,7 @@ impl<'a> Attempt<'a> {
         Ok(steps)
     }
 
-    /// Evicts all entries that this attempt has read from the cache, and returns their keys.
+    /// Evicts all data entries that this attempt has read from the cache, and returns their keys.
     pub(super) fn forget(&self) -> Vec<Key> {
         let keys: Vec<_> = self.read.keys().copied().collect();
         self.view.store.forget(&keys);

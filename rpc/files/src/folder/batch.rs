@@ -1,4 +1,4 @@
-//! Merges consecutive changes into one transaction.
+//! Merges consecutive changes of a shared folder into one transaction.
 
 use crate::store::{Change, Step};
 use quorate_rpc_types::folder::{Key, digest};
@@ -7,19 +7,20 @@ use quorate_types::instruction::INSTRUCTIONS_MAX;
 use quorate_types::transaction::WITNESSES_MAX;
 use std::collections::BTreeMap;
 
-/// The size of a transaction without its steps if it has the maximum number of signatures, in bytes.
+/// The size of a transaction without its instructions if it has the maximum number of signatures, in bytes.
 const ENVELOPE_BYTES: usize = 64 + WITNESSES_MAX * 97;
 
-/// Returns an upper bound of the size of these steps in a transaction.
+/// Returns an upper bound of the size of these conditions and writes in a transaction.
 pub(super) fn encoded_bytes(steps: &[Step]) -> usize {
     steps.iter().map(|step| 74 + 21 + if let Step::Put(_, value) = step { value.len() } else { 33 }).sum()
 }
 
-/// Several consecutive changes, merged into one with the same effect.
+/// Several consecutive changes of a shared folder, merged into one with the same effect.
 #[derive(Default)]
 pub(super) struct Batch {
     pub(super) steps: Change,
-    /// The digest that each entry has after the steps, as far as they determine it.
+    /// The digest that each data entry has after the batch's conditions and writes, as far as they determine
+    /// it.
     after: BTreeMap<Key, Option<Digest>>,
 }
 

@@ -1,4 +1,5 @@
-//! Preconditions that become part of the transaction that depends on them.
+//! Preconditions of a change to a shared folder. They become part of its transaction, so that the chain
+//! checks them.
 
 use super::attempt::Attempt;
 use super::leases::Unlocked;
@@ -18,13 +19,13 @@ impl Place {
         Self { directory, name: name.clone() }
     }
 
-    /// Returns a key for maps, which orders places by their directory.
+    /// Returns a key for maps, which orders names by their directory.
     pub(crate) fn key(&self) -> (InodeNumber, String) {
         (self.directory, self.name.as_str().to_owned())
     }
 }
 
-/// An inode with the generation of its contents, which is zero for a directory.
+/// An inode with the generation (version id) of its contents, which is zero for a directory.
 pub(crate) type Identity = (InodeNumber, u64);
 
 /// The preconditions of a change. If one does not hold, the change fails with [`FileError::Conflict`].
@@ -44,7 +45,8 @@ impl Conditions {
 }
 
 impl Attempt<'_> {
-    /// Returns the inode that a name refers to, and makes that a condition. A removed directory has no names.
+    /// Returns the inode that a name refers to, and makes it a precondition of the change that this stays so.
+    /// A removed directory has no names.
     pub(super) fn pin_name(&mut self, place: &Place) -> Result<Option<InodeNumber>> {
         match self.directory(place.directory) {
             Err(FileError::NotFound) => return Ok(None),
@@ -55,7 +57,8 @@ impl Attempt<'_> {
         Ok(leaf.get(&place.name).map(|child| child.inode))
     }
 
-    /// Returns the version that a name refers to, and makes that a condition. A damaged inode has generation zero.
+    /// Returns the file version that a name refers to, and makes it a precondition of the change that this
+    /// stays so. A damaged inode has generation zero.
     pub(super) fn pin_version(&mut self, place: &Place) -> Result<Option<Identity>> {
         let Some(number) = self.pin_name(place)? else { return Ok(None) };
         self.require(Key::Inode(number));

@@ -12,8 +12,8 @@ use std::sync::Arc;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Content {
     pub(super) base: Option<Version>,
-    /// The length of the prefix of the base version that has survived truncation. Unwritten bytes beyond it
-    /// are zero.
+    /// The length of the prefix of the stored version under the edits that has survived truncation. Unwritten
+    /// bytes beyond it are zero.
     kept: usize,
     len: usize,
     /// The written chunks by index. Bytes beyond the end of a short chunk are zero.
@@ -40,7 +40,7 @@ impl Content {
         (self.chunks.len() * CHUNK_BYTES) as u64
     }
 
-    /// Checks whether a range of bytes is unchanged from the base version.
+    /// Checks whether a range of bytes is unchanged from the stored version on which the edits are based.
     pub(super) fn is_unchanged(&self, bytes: Range<usize>) -> bool {
         bytes.end <= self.kept
             && self.chunks.range(bytes.start / CHUNK_BYTES..bytes.end.div_ceil(CHUNK_BYTES)).next().is_none()
@@ -59,8 +59,8 @@ impl Content {
         Ok(())
     }
 
-    /// Writes bytes at an offset. It fetches only the base version's chunks that the write partly covers.
-    /// After an error, nothing has changed.
+    /// Writes bytes at an offset. It fetches only the chunks of the underlying stored version that the write
+    /// partly covers. After an error, nothing has changed.
     pub(crate) fn write(&mut self, folder: &Folder, offset: u64, data: &[u8]) -> Result<()> {
         if offset.saturating_add(data.len() as u64) > FILE_BYTES_MAX {
             return Err(FileError::TooBig);
@@ -83,7 +83,7 @@ impl Content {
         Ok(())
     }
 
-    /// Loads the base version's chunks with these indexes into memory.
+    /// Loads the chunks with these indexes from the underlying stored version into memory.
     fn load(&mut self, folder: &Folder, places: Range<usize>) -> Result<()> {
         let Some(base) = &self.base else { return Ok(()) };
         let reads_ahead = places.len() > 1;
@@ -102,13 +102,14 @@ impl Content {
         Ok(())
     }
 
-    /// Loads all remaining bytes of the base version into memory, so that they stay readable after it is
-    /// removed.
+    /// Loads all remaining bytes of the underlying stored version into memory, so that they stay readable
+    /// after it is removed.
     pub(crate) fn load_all(&mut self, folder: &Folder) -> Result<()> {
         self.load(folder, 0..usize::MAX)
     }
 
-    /// Detaches the base version. Its bytes that are not in memory become zeros.
+    /// Detaches the stored version on which the edits are based. Its bytes that are not in memory become
+    /// zeros.
     pub(crate) fn drop_base(&mut self) {
         (self.base, self.kept) = (None, 0);
     }
@@ -154,8 +155,8 @@ impl Content {
         }
     }
 
-    /// Returns a copy that is entirely in memory and has no base version. Fails if the base's chunks are no
-    /// longer available.
+    /// Returns a copy that is entirely in memory and has no underlying stored version. Fails if that
+    /// version's chunks are no longer available.
     pub(super) fn loaded(&self, folder: &Folder) -> Result<Self> {
         let mut whole = self.clone();
         whole.load_all(folder)?;

@@ -23,7 +23,7 @@ const DECRYPTED: usize = 4;
 pub(super) struct Keys {
     age: Option<Age>,
     decrypted: Mutex<LruCache<Digest, Arc<Vec<u8>>>>,
-    /// The latest list of recipients that was verified to include this relay's identity.
+    /// The latest list of `age` recipients that was verified to include this file relay's own key.
     checked: Mutex<Vec<String>>,
 }
 
@@ -100,7 +100,7 @@ impl Folder {
         })
     }
 
-    /// Checks that this relay may write, and can encrypt files as the folder requires.
+    /// Checks that this file relay may write, and can encrypt files as the folder requires.
     ///
     /// # Errors
     /// Returns the reason why the relay cannot write or encrypt.
@@ -108,7 +108,8 @@ impl Folder {
         self.may_write().and_then(|()| self.encrypts(None).map(drop))
     }
 
-    /// Checks that this relay may store a file in the place of `old`, and returns whether it would encrypt it.
+    /// Checks that this file relay may store a file in the place of `old`, and returns whether it would
+    /// encrypt it.
     pub(crate) fn encrypts(&self, old: Option<&Version>) -> Result<bool> {
         self.encrypts_with(&self.recipients()?, old)
     }

@@ -27,8 +27,8 @@ type Span = (u64, u64);
 type Known = BTreeMap<Span, ChainingValue>;
 type Read<'a> = &'a dyn Fn(Span) -> Result<Vec<u8>>;
 
-/// Returns the byte ranges of the subtrees whose hashes are stored for a file. They have equal sizes as far
-/// as those fit, followed by ever smaller ones.
+/// Returns the byte ranges of the BLAKE3 subtrees whose hashes are stored for a file. They have equal sizes
+/// as far as those fit, followed by ever smaller ones.
 fn spans(size: u64) -> Vec<Span> {
     let covered =
         if size <= FILE_BYTES_MIN { 0 } else { (size - 1) / CHUNK_BYTES as u64 * CHUNK_BYTES as u64 };
@@ -67,7 +67,7 @@ fn root(known: &Known, size: u64, read: Read<'_>) -> Result<Digest> {
     Ok(Digest(*merge_subtrees_root(&left, &right, Mode::Hash).as_bytes()))
 }
 
-/// Returns the verified subtrees of a version that `content` has not changed.
+/// Returns the verified BLAKE3 subtrees of a file version that `content` has not changed.
 fn unchanged(folder: &Folder, base: &Version, content: &Content) -> Result<Known> {
     let (spans, (values, rest)) = (spans(base.contents.size), base.tree.as_chunks::<32>());
     let is_unchanged = |(start, end): &Span| content.is_unchanged(*start as usize..*end as usize);
@@ -81,7 +81,7 @@ fn unchanged(folder: &Folder, base: &Version, content: &Content) -> Result<Known
     Ok(known)
 }
 
-/// Returns the digest of the content, and the subtrees to store with it.
+/// Returns the digest of the content, and the BLAKE3 subtree hashes to store with it.
 pub(super) fn compute(folder: &Folder, content: &Content) -> Result<(Digest, Vec<u8>)> {
     let old =
         content.base.as_ref().map(|base| unchanged(folder, base, content)).transpose()?.unwrap_or_default();
@@ -95,8 +95,8 @@ pub(super) fn stored_in(inode: &Inode) -> Vec<u8> {
     inode.properties.iter().find(|one| *one.name == *NAME).map(|one| one.xml.to_vec()).unwrap_or_default()
 }
 
-/// Stores the subtree hashes in an inode's hidden property. They are omitted if the user's properties need
-/// the space.
+/// Stores the BLAKE3 subtree hashes in an inode's hidden property. They are omitted if the user's properties
+/// need the space.
 pub(super) fn store_in(inode: &mut Inode, tree: &[u8]) {
     let mut all = inode.properties.to_vec();
     all.retain(|one| *one.name != *NAME);

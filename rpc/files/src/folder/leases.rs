@@ -1,7 +1,8 @@
-//! Locks that hold across members. A lease covers a path, and ends by itself unless its holder renews it.
+//! File locks that hold across all machines that use a shared folder. Such a lock, called a lease, covers a
+//! path, and ends by itself unless its holder renews it.
 //!
-//! Each relay compares the end of a lease with its own clock. Contents never depend on that, because every write has its own
-//! conditions.
+//! Each file relay compares the end of a lease with its own clock. Contents never depend on that, because
+//! every write has its own conditions.
 
 use super::Folder;
 use super::attempt::Attempt;
@@ -12,25 +13,26 @@ use quorate_rpc_types::folder::{Entries, InodeNumber, Key, digest};
 use quorate_types::TimestampMs;
 use quorate_types::codec::{decode, encode};
 
-/// The number of tables over which leases are spread by their path. One more holds the leases on whole directory trees.
+/// The number of tables over which leases (expiring file locks) are spread by their path. One more holds the
+/// leases on whole directory trees.
 const TABLES: u32 = 8;
 const TABLE_BYTES_MAX: usize = 12 * 1024;
 
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(crate) struct Lease {
-    /// A random number that identifies the lease and its holder.
+    /// A random number that identifies the lease (an expiring file lock) and its holder.
     pub(crate) token: u128,
     /// The locked path, with a slash before each component. The root is the empty string.
     pub(crate) path: String,
     pub(crate) is_exclusive: bool,
-    /// Whether the lease also covers everything below the path.
+    /// Whether the lock also covers everything below the path.
     pub(crate) is_deep: bool,
     pub(crate) ends_ms: TimestampMs,
-    /// The holder's description of itself, which is shown to other clients.
+    /// The lock holder's description of itself, which is shown to other clients.
     pub(crate) owner: String,
 }
 
-/// The condition that the writer holds the leases that protect a path.
+/// The condition that the writer holds the leases (expiring locks) that protect a path.
 #[derive(Clone, Debug)]
 pub(crate) struct Unlocked {
     pub(crate) path: String,
@@ -43,8 +45,8 @@ fn is_below(path: &str, top: &str) -> bool {
     path.strip_prefix(top).is_some_and(|rest| rest.starts_with('/'))
 }
 
-/// Returns the key of the table that stores a path's leases. The tables use the buckets of inode 0, which is
-/// never a directory.
+/// Returns the key of the table that stores a path's leases (expiring locks). The tables use the buckets of
+/// inode 0, which is never a directory.
 fn table(path: &str, is_deep: bool) -> Key {
     Key::Bucket(
         InodeNumber(0),
@@ -59,7 +61,8 @@ impl Lease {
 }
 
 impl Attempt<'_> {
-    /// Returns the unexpired leases in a table. A damaged table counts as empty.
+    /// Returns the unexpired leases (file locks) in the lock table under `key`. A damaged table counts as
+    /// empty.
     fn table(&mut self, key: Key) -> Result<Vec<Lease>> {
         self.require(key);
         let mut all: Vec<Lease> =
@@ -68,7 +71,7 @@ impl Attempt<'_> {
         Ok(all)
     }
 
-    /// Returns the leases that cover a path and, if `is_deep`, those below it.
+    /// Returns the leases (expiring locks) that cover a path and, if `is_deep`, those below it.
     fn leases(&mut self, path: &str, is_deep: bool) -> Result<Vec<Lease>> {
         let keys: Vec<_> = if is_deep {
             (0..=TABLES).map(|number| Key::Bucket(InodeNumber(0), number)).collect()
@@ -86,7 +89,8 @@ impl Attempt<'_> {
         Ok(others.find(|other| other.token != wanted.token && (other.is_exclusive || wanted.is_exclusive)))
     }
 
-    /// Returns a lease that forbids a write. Of several shared leases on a path, the writer needs only one.
+    /// Returns a lease (an expiring lock) that forbids a write. Of several shared leases on a path, the
+    /// writer needs only one.
     pub(super) fn blocking_lease(&mut self, unlocked: &Unlocked) -> Result<Option<Lease>> {
         let all = self.leases(&unlocked.path, unlocked.is_deep)?;
         let is_held = |lease: &Lease| unlocked.tokens.contains(&lease.token);
@@ -116,7 +120,8 @@ impl Attempt<'_> {
 }
 
 impl Folder {
-    /// Takes, changes or renews a lease. If another lease conflicts with it, that one is returned instead.
+    /// Takes, changes or renews a lease (an expiring lock on a path). If another lease conflicts with it,
+    /// that one is returned instead.
     pub(crate) fn take_lease(&self, lease: &Lease) -> Result<Option<Lease>> {
         // The cache may still show a lease that its holder has just released.
         if self.rival_of(lease)?.is_some() {
@@ -136,12 +141,12 @@ impl Folder {
         self.changing(move |attempt| attempt.replace_lease(&lease, false))
     }
 
-    /// Returns a lease that would prevent taking this one.
+    /// Returns an existing lease (lock) that would prevent taking this one.
     pub(crate) fn rival_of(&self, wanted: &Lease) -> Result<Option<Lease>> {
         self.reading(|attempt| attempt.rival_of(wanted))
     }
 
-    /// Returns the leases that cover a path and, if `is_deep`, those below it.
+    /// Returns the leases (expiring locks) that cover a path and, if `is_deep`, those below it.
     pub(crate) fn leases(&self, path: &str, is_deep: bool) -> Result<Vec<Lease>> {
         self.reading(|attempt| attempt.leases(path, is_deep))
     }

@@ -1,6 +1,6 @@
 //! Tracks and deletes chunks that no file refers to. The chain cannot list keys, so a *slot* entry records
-//! such chunks from before the first is written until the last is deleted. If a relay dies, any other can
-//! then free the space.
+//! such chunks from before the first is written until the last is deleted. If a file relay dies, any other
+//! can then free the space.
 
 use super::Folder;
 use super::attempt::Attempt;
@@ -18,7 +18,8 @@ use std::time::Duration;
 /// limit for each follow-up transaction.
 const DELETES_AT_ONCE: usize = 16;
 const DELETES_LATER: usize = 60;
-/// The number of slots that are fetched together in the search for a free one.
+/// The number of cleanup slots (entries that track unreferenced chunks) that are fetched together in the
+/// search for a free one.
 const SLOTS_AT_ONCE: u8 = 16;
 
 /// The record of an unfinished upload or removal, which is stored under [`Key::Loose`].
@@ -42,7 +43,8 @@ pub(super) enum What {
     Replaced(Contents),
 }
 
-/// The chunks that a change leaves to be removed after its commit: the slot that names them, its value, and their keys.
+/// The chunks that a change leaves to be removed after its commit: the cleanup slot that names them, its
+/// value, and their keys.
 #[derive(Debug, Default)]
 pub(super) struct Dropped(Option<(Key, Loose, Vec<Key>)>);
 
@@ -56,8 +58,9 @@ impl Dropped {
         Self::some(attempt, inode, old, keys, None)
     }
 
-    /// Deletes a few chunks in this change, or records a larger number in a slot for later. If `own`, the
-    /// slot of an upload, is given, it is either reused or freed.
+    /// Deletes a few unreferenced chunks in this change, or records a larger number in a cleanup slot (an
+    /// entry that tracks them) for later. If `own`, the slot of an upload, is given, it is either reused or
+    /// freed.
     pub(super) fn some(
         attempt: &mut Attempt<'_>,
         inode: InodeNumber,
@@ -100,8 +103,8 @@ impl Attempt<'_> {
         self.get(slot)?.map(|entry| decode(&entry.value).map_err(|_| FileError::Damaged(slot))).transpose()
     }
 
-    /// Returns the keys of a version's chunks, followed by those of its chunk lists. A missing list is
-    /// skipped, because its chunks were deleted before it or belong to another slot.
+    /// Returns the keys of a file version's chunks, followed by those of its chunk lists. A missing list is
+    /// skipped, because its chunks were deleted before it or belong to another cleanup slot.
     pub(super) fn keys_of(&mut self, inode: InodeNumber, contents: &Contents) -> Result<Vec<Key>> {
         let pieces = contents.pieces.iter().enumerate();
         if !contents.has_lists() {
@@ -120,7 +123,8 @@ impl Attempt<'_> {
         Ok(keys)
     }
 
-    /// Returns the chunks of a slot that may exist and belong to no file.
+    /// Returns the chunks that a cleanup slot (the record of an unfinished upload or removal) names, as far
+    /// as they may exist and belong to no file.
     fn unused(&mut self, Loose { inode, what, .. }: Loose) -> Result<Vec<Key>> {
         let mut keys = match what {
             What::Upload { .. } => return Err(FileError::Stale),
@@ -161,7 +165,8 @@ impl Folder {
         }
     }
 
-    /// Deletes these keys in batches, and deletes their slot together with the last batch.
+    /// Deletes these chunk keys in batches, and deletes the cleanup slot that tracks them together with the
+    /// last batch.
     fn delete_all(&self, slot: Key, loose: &Loose, keys: &[Key], condition: Option<&Step>) -> Result<()> {
         let conditions =
             [Step::Require(slot, Some(digest(&encode(loose))))].into_iter().chain(condition.cloned());
@@ -172,8 +177,8 @@ impl Folder {
         Ok(())
     }
 
-    /// Deletes the unused chunks of a slot and frees it. An upload in progress is aborted first if `ends`
-    /// returns true, and is otherwise left alone.
+    /// Deletes the unused chunks of a cleanup slot (the record of an unfinished upload or removal), and frees
+    /// the slot. An upload in progress is aborted first if `ends` returns true, and is otherwise left alone.
     pub(super) fn sweep_slot(&self, slot: Key, ends: impl Fn(&Loose) -> bool) -> Result<()> {
         self.attempting(|attempt| {
             let Some(mut loose) = attempt.loose(slot)? else { return Ok(()) };
@@ -196,7 +201,8 @@ impl Folder {
         })
     }
 
-    /// Returns the slots that are in use, each with the time of its last update.
+    /// Returns the cleanup slots (records of unfinished uploads and removals) that are in use, each with the
+    /// time of its last update.
     pub(super) fn taken_slots(&self) -> Result<Vec<(Key, TimestampMs)>> {
         let slots: Vec<_> = (0..=u8::MAX).map(Key::Loose).collect();
         let since = |bytes: &[u8]| decode::<Loose>(bytes).map_or(TimestampMs(0), |loose| loose.since_ms);
@@ -205,7 +211,7 @@ impl Folder {
     }
 
     /// Frees the space of all unfinished uploads and removals that are at least `age` old, and returns their
-    /// number. A relay whose upload is still running starts it again.
+    /// number. A file relay whose upload is still running starts it again.
     ///
     /// # Errors
     /// Fails if this relay may not write, or if no node responds.

@@ -59,7 +59,7 @@ use quorate_types::codec::{List, encode};
 use std::sync::{Arc, mpsc};
 use std::time::Duration;
 
-/// The maximum number of attempts at a change that keeps conflicting with other writers.
+/// The maximum number of attempts to commit a change that keeps conflicting with other writers.
 pub(crate) const ATTEMPTS_MAX: u32 = 60;
 
 /// The point at which a change is acknowledged to its caller.
@@ -132,8 +132,10 @@ impl Folder {
         ]
     }
 
+    /// Checks that the signing keys may write to the folder.
+    ///
     /// # Errors
-    /// Fails with the reason if the relay's keys may not write to the folder, as far as it knows.
+    /// Fails with the reason if they may not, as far as the file relay knows.
     pub fn may_write(&self) -> Result<()> {
         self.store.may_write()
     }
@@ -155,7 +157,8 @@ impl Folder {
         Attempt::run(self.queue.view(), work)
     }
 
-    /// Like [`Self::reading`], but first fetches the entries that `work` needs from a node, in one request.
+    /// Like [`Self::reading`], but first fetches the data entries that `work` needs from a node, in one
+    /// request.
     fn reread<T>(&self, mut work: impl FnMut(&mut Attempt<'_>) -> Result<T>) -> Result<T> {
         let mut attempt = Attempt::new(self.queue.view());
         if let Err(error @ FileError::Node(_)) = work(&mut attempt) {
@@ -179,7 +182,7 @@ impl Folder {
     }
 
     /// Commits the writes of `work` and waits for the outcome. `work` runs again whenever another writer has
-    /// changed an entry that it read.
+    /// changed a data entry that it read.
     fn changing<T: Send + 'static>(
         &self,
         work: impl Fn(&mut Attempt<'_>) -> Result<T> + Send + 'static,
@@ -190,7 +193,8 @@ impl Folder {
         answered.recv().unwrap_or(Err(FileError::Waiting))
     }
 
-    /// Commits a change with the given durability, and then deletes the chunks that it has orphaned.
+    /// Commits a change with the given durability (the point at which it is acknowledged), and then deletes
+    /// the chunks that it has orphaned.
     fn commit(
         &self,
         durability: &Durability,
@@ -230,7 +234,7 @@ impl Folder {
             .entries(&children.iter().map(|child| Key::Inode(child.inode)).collect::<Vec<_>>());
     }
 
-    /// Returns the version that a name refers to.
+    /// Returns the file version (inode and generation) that a name refers to.
     pub(crate) fn identity(&self, place: &Place) -> Result<Option<Identity>> {
         self.reading(|attempt| attempt.pin_version(place))
     }

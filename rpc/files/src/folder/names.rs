@@ -14,16 +14,18 @@ use quorate_types::codec::{List, encode};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// The size above which a directory bucket is split. Two sibling buckets are merged if together they fit into
-/// `MERGE_BYTES`.
+/// The size above which a directory bucket (a data entry with some of a directory's names) is split. Two
+/// sibling buckets are merged if together they fit into `MERGE_BYTES`.
 const SPLIT_BYTES: usize = BUCKET_BYTES_MAX / 2;
 const MERGE_BYTES: usize = BUCKET_BYTES_MAX / 8;
-/// The maximum number of bucket levels that one removal merges. Each takes five of a transaction's 64 steps.
+/// The maximum number of levels in a directory's trie of name buckets that one removal merges. Each takes
+/// five of a transaction's 64 instructions.
 const MERGES: usize = 3;
 /// The maximum depth to which a directory can be moved. The transaction needs a condition for each ancestor
 /// of the destination.
 pub(crate) const MOVE_DEPTH_MAX: usize = 24;
-/// The maximum number of buckets that are deleted in the same transaction as their empty directory.
+/// The maximum number of name buckets (data entries of a directory) that are deleted in the same transaction
+/// as their empty directory.
 const EMPTY_BUCKETS: usize = 3;
 
 const FULL: FileError =
@@ -86,8 +88,8 @@ impl Attempt<'_> {
         self.put_leaf(directory, leaf)
     }
 
-    /// Returns the numbers of all buckets of an empty directory, deepest last. Fails if the directory is not
-    /// empty.
+    /// Returns the numbers of all name buckets (data entries) of an empty directory, deepest last. Fails if
+    /// the directory is not empty.
     fn empty_buckets(&mut self, directory: InodeNumber) -> Result<Vec<u32>> {
         let (mut numbers, mut next) = (vec![1], 0);
         while let Some(&number) = numbers.get(next) {
@@ -101,8 +103,8 @@ impl Attempt<'_> {
         Ok(numbers)
     }
 
-    /// Deletes an inode with its buckets or chunks. A missing inode is no error, so that its name can still
-    /// be removed.
+    /// Deletes an inode with its directory buckets or file chunks. A missing inode is no error, so that its
+    /// name can still be removed.
     fn destroy(&mut self, child: &Child) -> Result<Dropped> {
         let number = child.inode;
         if child.kind == Kind::Directory {
@@ -121,8 +123,8 @@ impl Attempt<'_> {
         inode.map_or(Ok(Dropped::default()), |inode| Dropped::all(self, number, &inode.contents))
     }
 
-    /// Merges two buckets of an empty directory if it has more than one transaction can delete. Returns
-    /// whether it merged any.
+    /// Merges two name buckets (data entries) of an empty directory if it has more than one transaction can
+    /// delete. Returns whether it merged any.
     fn shrink(&mut self, place: &Place) -> Result<bool> {
         let child = self.child(place.directory, &place.name)?;
         let Some(number) = child.filter(|child| child.kind == Kind::Directory).map(|child| child.inode)
@@ -215,8 +217,8 @@ impl Move {
 }
 
 impl Folder {
-    /// Creates a directory. If write-behind has acknowledged it and its name is then found taken, it gets the
-    /// name of a conflict copy.
+    /// Creates a directory. If it was acknowledged before its commit (write-behind) and its name is then
+    /// found taken, it gets the name of a conflict copy.
     pub(crate) fn make_directory(
         &self,
         place: &Place,

@@ -1,4 +1,4 @@
-//! The entries that pending changes will write, laid over the committed ones.
+//! The data entries that pending changes will write, laid over the committed ones.
 
 use crate::error::Result;
 use crate::lock;
@@ -8,7 +8,7 @@ use quorate_types::{Digest, Height};
 use std::collections::HashMap;
 use std::sync::Mutex;
 
-/// The height of an entry that is not committed yet.
+/// The placeholder height of a data entry that is not committed yet.
 pub(super) const PENDING: Height = Height(u64::MAX);
 
 /// The sequence number of a pending change, and the value that it writes to an entry, or `None` for a
@@ -35,7 +35,7 @@ impl Overlay {
         }
     }
 
-    /// Removes the changes up to `id`, which the store now has.
+    /// Removes the pending changes up to `id`, which are now committed.
     pub(super) fn remove_up_to(&mut self, id: u64) {
         self.values.retain(|_, values| {
             values.retain(|(of, _)| *of > id);

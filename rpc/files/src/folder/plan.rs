@@ -1,4 +1,5 @@
-//! Cuts a new version into pieces, and finds those that the previous version already has.
+//! Cuts a new file version into pieces (chunks and chunk lists), and finds those that the previous version
+//! already has.
 
 use super::content::Content;
 use super::read::Version;
@@ -13,15 +14,15 @@ pub(super) type Fresh = (Key, Arc<Vec<u8>>);
 
 pub(super) struct Plan {
     pub(super) version: Version,
-    /// The pieces that the previous version does not have.
+    /// The chunks and chunk lists that the file's previous version does not have.
     pub(super) fresh: Vec<Fresh>,
-    /// The pieces that only the previous version has, with its lists last.
+    /// The chunks and chunk lists that only the file's previous version has, with its lists last.
     pub(super) dropped: Vec<Key>,
 }
 
 impl Plan {
-    /// Plans the storing of `content` as the replacement of version `old`. The content's base version must be
-    /// `old`, or absent.
+    /// Plans the storing of `content` as the replacement of file version `old`. The stored version on which
+    /// `content` is based must be `old`, or absent.
     pub(super) fn new(
         folder: &Folder,
         (number, generation): (InodeNumber, u64),
@@ -94,7 +95,8 @@ impl Plan {
     }
 }
 
-/// Checks whether `count` chunks from index `first` are exactly those of the content's base version.
+/// Checks whether `count` chunks from index `first` are exactly those of the stored file version on which
+/// `content` is based.
 fn is_same(content: &Content, first: usize, count: usize) -> bool {
     let end_in = |length: u64| ((first + count) * CHUNK_BYTES).min(length as usize);
     let (start, end) = (first * CHUNK_BYTES, end_in(content.len()));

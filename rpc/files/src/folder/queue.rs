@@ -1,7 +1,8 @@
-//! Group commit. Each change is built on the pending ones, and a thread commits them in rounds of several transactions.
+//! Group commit for a shared folder. Each change is built on the pending ones, and a thread commits them in
+//! rounds of several transactions.
 //!
-//! A change is a function of the folder's entries. If its transaction finds an entry changed, the function runs again, and so
-//! do those of all later changes, in their order.
+//! A change is a function of the folder's data entries. If its transaction finds an entry changed, the
+//! function runs again, and so do those of all later changes, in their order.
 
 use super::ATTEMPTS_MAX;
 use super::attempt::Attempt;
@@ -18,12 +19,13 @@ use std::time::Duration;
 
 /// The number of changes that may be pending before a writer has to wait.
 const PENDING_MAX: usize = 1_024;
-/// How long write-behind changes and uploads wait for further changes to share their round, unless a caller
-/// is waiting for them.
+/// How long write-behind changes and uploads wait for further changes to share their round of transactions,
+/// unless a caller is waiting for them.
 const LINGER: Duration = Duration::from_millis(50);
 /// The time after which an idle committing thread ends.
 const IDLE: Duration = Duration::from_secs(1);
-/// The number of conflicts after which a change gets a transaction of its own, which has fewer conditions.
+/// The number of conflicts with other writers after which a change gets a transaction of its own, which has
+/// fewer conditions.
 const SHARED_TRIES: u32 = 4;
 
 /// The caller's behaviour while its change is pending.
@@ -69,7 +71,8 @@ struct Pending {
     id: u64,
     operation: Box<dyn Operation>,
     mode: Mode,
-    /// The steps to commit. They are empty if the change could not be rebuilt because no node responded.
+    /// The conditions and writes to commit. They are empty if the change could not be rebuilt because no node
+    /// responded.
     change: Change,
     tries: u32,
     /// The error with which the change is to be abandoned, if any.
@@ -83,7 +86,7 @@ struct State {
     /// The id of the latest change that a caller is waiting for.
     urgent: u64,
     is_running: bool,
-    /// The number of rounds that have timed out, and the latest one's error.
+    /// The number of commit rounds that have timed out, and the latest one's error.
     stalls: (u64, Option<FileError>),
 }
 
@@ -179,15 +182,15 @@ impl Queue {
         self.wait_until(state, |state| state.pending.front().is_none_or(|first| first.id > last)).map(drop)
     }
 
-    /// Returns whether the queue can take another change. It holds at most the round in flight and the next
-    /// one.
+    /// Returns whether the queue can take another change. It holds at most the round of transactions in
+    /// flight and the next one.
     fn has_room(&self, state: &State) -> bool {
         let bytes: usize = state.pending.iter().map(|one| encoded_bytes(&one.change)).sum();
         state.pending.len() < PENDING_MAX
             && bytes < 2 * self.store.window().max(8) * self.store.transaction_bytes_max()
     }
 
-    /// Waits for a condition, or until a round times out.
+    /// Waits for a condition, or until a round of transactions times out.
     fn wait_until<'a>(
         &self,
         state: MutexGuard<'a, State>,
@@ -211,7 +214,8 @@ impl Queue {
         Ok(())
     }
 
-    /// Commits until there is nothing to do. After a panic, it fails the pending changes, so that nobody waits for ever.
+    /// Commits queued changes until there is nothing to do. After a panic, it fails the pending changes, so
+    /// that nobody waits for ever.
     fn run(&self) {
         if catch_unwind(AssertUnwindSafe(|| while self.round() {})).is_err() {
             let error =
@@ -308,7 +312,8 @@ impl Queue {
         true
     }
 
-    /// Finishes the changes that have succeeded or cannot succeed, and builds the others again on the present entries.
+    /// Finishes the changes that have succeeded or cannot succeed, and builds the others again on the present
+    /// data entries.
     fn rebuild(&self, state: &mut State, counts: &[usize], outcomes: Vec<Result<()>>) {
         let is_stall = |error: &FileError| error.is_transient() && *error != FileError::Stale;
         let mut stall = outcomes.iter().find_map(|outcome| outcome.clone().err().filter(is_stall));
@@ -367,7 +372,7 @@ impl Queue {
 }
 
 impl Pending {
-    /// Counts a failed attempt, and abandons the change unless a retry can succeed.
+    /// Counts a failed attempt to commit this change, and abandons the change unless a retry can succeed.
     fn fail(&mut self, error: FileError, was_shared: bool) {
         self.tries += 1;
         let may_pass = if error.is_transient() {

@@ -58,7 +58,8 @@ impl Folder {
         self.stored(version, range, reads_ahead)
     }
 
-    /// Checks whether a version begins with all bytes of another one, which need not be stored any longer.
+    /// Checks whether a file version begins with all bytes of another one, which need not be stored any
+    /// longer.
     pub(crate) fn starts_with(&self, version: &Version, prefix: &Version) -> Result<bool> {
         let start = self.read(version, 0, prefix.contents.length() as usize, false)?;
         Ok(if prefix.is_encrypted() {
@@ -68,7 +69,7 @@ impl Folder {
         })
     }
 
-    /// Returns all stored bytes, after checking them against the digest of the whole file.
+    /// Returns all stored bytes of a file version, after checking them against the digest of the whole file.
     pub(super) fn whole(&self, version: &Version) -> Result<Vec<u8>> {
         let bytes = self.stored(version, 0..version.contents.size as usize, false)?;
         let is_whole = digest(&bytes) == version.contents.digest;
@@ -120,7 +121,8 @@ impl Folder {
         Ok(bytes)
     }
 
-    /// Fetches chunks or lists of a version. If the version has been replaced, they may still be in a recent state.
+    /// Fetches chunks or chunk lists of a file version. If the version has been replaced, they may still be
+    /// in a recent chain state.
     fn fetch(&self, version: &Version, wanted: &[(Key, Digest)]) -> Result<Vec<Vec<u8>>> {
         let mut found = self.queue.view().chunks(wanted)?;
         if let Some(missing) = found.iter().position(Option::is_none) {

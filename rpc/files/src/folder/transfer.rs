@@ -1,6 +1,8 @@
-//! Uploads the chunks of a version before the transaction that publishes it, possibly while the file is still being written.
+//! Uploads the chunks of a file version before the transaction that publishes it, possibly while the file is
+//! still being written.
 //!
-//! Each transaction increments the counter in a slot and requires its previous value, so none takes effect after a failed one.
+//! Each transaction increments the counter in the upload's cleanup slot (the data entry that tracks its
+//! chunks) and requires its previous value, so none takes effect after a failed one.
 
 use super::Folder;
 use super::attempt::Attempt;
@@ -19,16 +21,18 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 /// The bytes that one chunk takes in a transaction, including its share of the signatures and the other
-/// steps.
+/// instructions.
 const CHUNK_ROOM: usize = CHUNK_BYTES + 640;
 
-/// An upload. If it is dropped before it is published, its chunks are removed in the background.
+/// An upload of a file's chunks. If it is dropped before the file version is published, its chunks are
+/// removed in the background.
 #[derive(Debug)]
 pub(crate) struct Transfer {
     folder: Folder,
     pub(super) number: InodeNumber,
     pub(super) generation: u64,
-    /// The slot entry that tracks this upload, with its value after the latest queued transaction.
+    /// The cleanup slot (a data entry) that tracks this upload's chunks, with its value after the latest
+    /// queued transaction.
     pub(super) slot: Option<(Key, Loose)>,
     sent: BTreeMap<Key, Digest>,
     /// The index of the first chunk that [`Self::stream`] has not considered yet.
@@ -83,8 +87,8 @@ impl Transfer {
         }
     }
 
-    /// Removes the pieces that are already uploaded from `fresh`. Returns false if the upload has failed, or
-    /// has sent pieces that the version no longer needs.
+    /// Removes the chunks and chunk lists that are already uploaded from `fresh`. Returns false if the upload
+    /// has failed, or has sent pieces that the file version no longer needs.
     pub(super) fn skip_sent(&self, fresh: &mut Vec<Fresh>) -> bool {
         let is_useful =
             fresh.iter().filter(|(key, _)| self.sent.contains_key(key)).count() == self.sent.len();
@@ -92,7 +96,7 @@ impl Transfer {
         is_useful && self.failure().is_none()
     }
 
-    /// Queues pieces of a version that has at least `chunks` chunks.
+    /// Queues the upload of chunks and chunk lists of a file version that has at least `chunks` chunks.
     pub(super) fn send(&mut self, fresh: &[Fresh], chunks: usize, is_plain: bool) -> Result<()> {
         // Only the first transaction has a condition on the folder's marker, because one that is full of
         // chunks has no space for it.
@@ -137,7 +141,8 @@ impl Transfer {
         Ok(())
     }
 
-    /// Returns the work that removes the uploaded chunks. If it fails, a later sweep removes them.
+    /// Returns the work that removes the uploaded chunks. If it fails, a later cleanup of abandoned uploads
+    /// removes them.
     fn clean_up(&mut self) -> Option<impl FnOnce() + Send + use<>> {
         let ((slot, _), folder, own) = (self.slot.take()?, self.folder.clone(), self.generation);
         let is_own =

@@ -18,7 +18,8 @@ use std::borrow::Cow;
 /// The maximum bytes of chunks that go into the publishing transaction itself, beside the inode and directory
 /// buckets.
 const INLINE_BYTES: usize = 16 * 1024;
-/// How often an upload starts again because another relay has swept or taken its slot.
+/// How often an upload starts again because another file relay has freed or taken the cleanup slot that
+/// tracks its chunks.
 const UPLOADS_MAX: usize = 5;
 
 /// The mode and modification time that are set together with a file's contents.
@@ -55,7 +56,7 @@ impl Target {
         Self { number: old.number, kind: Kind::File, place, old: Some(old), marks, conditions }
     }
 
-    /// Checks all conditions, and returns the inode as it is before the write.
+    /// Checks all preconditions of the write, and returns the inode as it is before the write.
     fn check(&self, attempt: &mut Attempt<'_>, recipients: &[String]) -> Result<Inode> {
         attempt.check(&self.conditions)?;
         let named = self.place.as_ref().map(|place| attempt.pin_name(place)).transpose()?;
@@ -76,12 +77,13 @@ impl Target {
     }
 }
 
-/// The transaction that publishes a version.
+/// The transaction that publishes a new file version, which makes it visible.
 struct Publication {
     target: Target,
     plan: Plan,
     recipients: Vec<String>,
-    /// The upload's slot entry with its final value, or `None` if the chunks go into this transaction.
+    /// The cleanup slot that tracks the upload's chunks, with its final value, or `None` if the chunks go
+    /// into this transaction.
     slot: Option<(Key, Loose)>,
     clock_ms: TimestampMs,
 }
@@ -123,7 +125,8 @@ impl Publication {
 }
 
 impl Folder {
-    /// Stores a version and returns it. `streamed` is the upload that has run while the content was written, if any.
+    /// Stores a new file version and returns it. `streamed` is the upload that has run while the content was
+    /// written, if any.
     pub(crate) fn write(
         &self,
         target: &Target,
@@ -186,7 +189,8 @@ impl Folder {
     }
 }
 
-/// Queues the upload of a plan's pieces, unless they fit into the transaction that publishes them.
+/// Queues the upload of the new chunks and chunk lists in `plan`, unless they fit into the transaction that
+/// publishes them.
 fn upload(transfer: &mut Transfer, plan: &mut Plan) -> Result<()> {
     let bytes: usize = plan.fresh.iter().map(|(_, bytes)| bytes.len()).sum();
     if transfer.slot.is_none() && bytes <= INLINE_BYTES {

@@ -1,5 +1,6 @@
-//! `flock` and `fcntl` locks. Programs on this machine lock byte ranges as usual. For other members, the mount holds one lease
-//! on the whole file, which is exclusive if any of the ranges is.
+//! `flock` and `fcntl` locks. Programs on this machine lock byte ranges as usual. For other machines, the
+//! mount holds one lease (an expiring lock on the chain) on the whole file, which is exclusive if any of the
+//! ranges is.
 
 use crate::error::{FileError, Result};
 use crate::folder::Lease;
@@ -11,7 +12,8 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-/// How long a lease outlives a relay that has died or lost its connection.
+/// How long a lease (a file lock on the chain) outlives a file relay process that has died or lost its
+/// connection.
 pub(super) const LEASE: Duration = Duration::from_secs(30);
 /// The number of locked ranges of one file.
 const RANGES_MAX: usize = 4_096;
@@ -53,8 +55,8 @@ fn cut(ranges: &mut Vec<Range>, gone: &Range) {
 #[derive(Debug, Default)]
 pub(super) struct FileLocks {
     ranges: Mutex<Vec<Range>>,
-    /// The lease on the chain that covers these locks. The mutex is held while a range is added or the lease
-    /// changes.
+    /// The lease (an expiring lock on the whole file, stored on the chain) that covers these local locks. The
+    /// mutex is held while a range is added or the lease changes.
     lease: Mutex<Option<Lease>>,
 }
 
@@ -68,7 +70,8 @@ fn new_lease(path: String, is_exclusive: bool) -> Lease {
 }
 
 impl FileLocks {
-    /// Returns a lock that prevents this one. Another member's lock covers the whole file, and has no process.
+    /// Returns a lock that prevents this one. Another machine's lock covers the whole file, and has no
+    /// process.
     pub(super) fn rival(&self, relay: &Relay, handle: &Handle, wanted: &Range) -> Result<Option<Range>> {
         let local = lock(&self.ranges).iter().find(|range| range.blocks(wanted)).copied();
         let (None, Some(path)) = (local, handle.path()) else { return Ok(local) };
@@ -117,7 +120,8 @@ impl FileLocks {
         self.reduce_lease(relay, handle).and(moved).map(|()| true)
     }
 
-    /// Releases a range for this machine, and returns whether that has changed anything. [`Self::reduce_lease`] must follow.
+    /// Releases the lock on a byte range for this machine, and returns whether that has changed anything.
+    /// [`Self::reduce_lease`] must follow.
     pub(super) fn unlock(&self, range: &Range) -> bool {
         let mut ranges = lock(&self.ranges);
         let before = ranges.clone();
@@ -131,7 +135,8 @@ impl FileLocks {
             .retain(|range| range.is_exclusive || range.owner != wanted.owner || !range.overlaps(wanted));
     }
 
-    /// Gives up as much of the lease as the remaining locks allow, after committing what was written under it.
+    /// Gives up as much of the file's lease (its lock on the chain) as the remaining local locks allow, after
+    /// committing what was written under it.
     pub(super) fn reduce_lease(&self, relay: &Relay, handle: &Handle) -> Result<()> {
         let mut held = lock(&self.lease);
         let needed = lock(&self.ranges).iter().map(|range| range.is_exclusive).max();
@@ -184,7 +189,7 @@ impl Locks {
         lock(&self.0).get(&number).cloned().filter(|file| file.unlock(&all))
     }
 
-    /// Renews all leases together, and forgets the files without locks.
+    /// Renews all leases (file locks on the chain) together, and forgets the files without locks.
     pub(super) fn renew(&self, relay: &Relay) {
         let mut all = lock(&self.0);
         all.retain(|_, file| Arc::strong_count(file) > 1 || !lock(&file.ranges).is_empty());
@@ -193,7 +198,7 @@ impl Locks {
         }
     }
 
-    /// Releases all leases when the folder is unmounted.
+    /// Releases all leases (file locks on the chain) when the folder is unmounted.
     pub(super) fn release_all(&self, relay: &Relay) {
         let all: Vec<_> =
             lock(&self.0).drain().filter_map(|(_, file)| file.lease.try_lock().ok()?.take()).collect();

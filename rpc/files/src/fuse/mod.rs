@@ -31,10 +31,10 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::time::{Duration, Instant};
 
-/// The number of threads that serve the kernel's requests. A request that may wait for a quorum gets an extra
-/// thread of its own.
+/// The number of threads that serve the kernel's requests. A request that may wait for the validators to
+/// commit gets an extra thread of its own.
 const THREADS: usize = 16;
-/// How often waiting requests are checked for signals and for blocking other programs.
+/// How often waiting FUSE requests are checked for signals and for blocking other programs.
 const TICK: Duration = Duration::from_millis(100);
 /// The preferred size of a read or write, as reported to programs.
 const BLOCK_BYTES: u32 = 128 * 1024;
@@ -79,7 +79,8 @@ pub fn mount(relay: Relay, place: &Path) -> std::io::Result<Mounted> {
     Ok(Mounted(session, ended))
 }
 
-/// Answers waiting requests early and renews leases, until the mount ends.
+/// Fails the waiting FUSE requests that are interrupted or block other programs, and renews the file locks on
+/// the chain, until the mount ends.
 fn watch(mount: &Weak<Mount>) {
     let mut renewed = Instant::now();
     while let Some(mount) = mount.upgrade() {
@@ -115,7 +116,7 @@ struct Open {
     nodes: Arc<Mutex<nodes::Nodes>>,
     /// The id of the process that opened the file.
     opener: u32,
-    /// Whether a `close` or `fsync` has tried to publish the file since the last write.
+    /// Whether a `close` or `fsync` has tried to commit the file since the last write.
     is_settled: AtomicBool,
     /// The value of [`Handle::moves`] at the first read since the file was opened or locked.
     read_at: Mutex<Option<u64>>,
@@ -140,13 +141,14 @@ impl Open {
         self.edited().write(offset, bytes)
     }
 
-    /// Returns the handle for an edit.
+    /// Returns the file's handle for an edit, and notes that the next `close` or `fsync` has something to
+    /// commit.
     fn edited(&self) -> &Handle {
         self.is_settled.store(false, Ordering::Relaxed);
         &self.handle
     }
 
-    /// Returns the handle for publishing the file.
+    /// Returns the file's handle for committing its writes, and notes that a commit has been tried.
     fn settled(&self) -> &Handle {
         self.is_settled.store(true, Ordering::Relaxed);
         &self.handle

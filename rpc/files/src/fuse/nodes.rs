@@ -39,7 +39,7 @@ impl Nodes {
         self.latest.get(&number).copied()
     }
 
-    /// Counts a lookup and returns its node, which is a new one if the latest is `outdated`.
+    /// Counts a kernel lookup and returns its FUSE node id, which is a new one if the latest is `outdated`.
     pub(super) fn told(&mut self, number: InodeNumber, outdated: Option<u64>) -> u64 {
         let id = self.latest(number).filter(|id| Some(*id) != outdated).unwrap_or_else(|| {
             self.further += 1;
@@ -61,7 +61,8 @@ impl Nodes {
         }
     }
 
-    /// Counts an open, and returns the node's version. That is `offered` unless the node is already open.
+    /// Counts an open, and returns the handle of the file version that the FUSE node shows. That is `offered`
+    /// unless the node is already open.
     pub(super) fn opened(&mut self, id: u64, offered: Arc<Handle>) -> Arc<Handle> {
         let Some(node) = self.all.get_mut(&id) else { return offered };
         let (version, count) = node.open.get_or_insert((offered, 0));

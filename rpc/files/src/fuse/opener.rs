@@ -1,6 +1,6 @@
 //! Detects whether a `close` is the last one of a file, which the kernel does not report. A shell closes a
 //! descriptor before the first byte of a `>` redirection, and each child process closes those of its parent.
-//! Publishing at those points would show half a file.
+//! Committing the file at those points would show half a file.
 
 use crate::threads::apart;
 use rustix::fs::{AtFlags, CWD, StatxFlags, statx};
@@ -21,7 +21,8 @@ pub(super) fn mount_id(place: &Path) -> Option<u64> {
     (found.stx_mask & StatxFlags::MNT_ID.bits() != 0).then_some(found.stx_mnt_id)
 }
 
-/// Checks whether a process has a descriptor that writes to an inode of this mount. The kernel shows either of two numbers.
+/// Checks whether a process has a descriptor that writes to an inode of this mount. The kernel shows either
+/// the inode number or the FUSE node id, so `numbers` has both.
 pub(super) fn still_writes(process: u32, mount: Option<u64>, numbers: [u64; 2]) -> bool {
     let (answer, answered) = mpsc::channel();
     apart(move || {

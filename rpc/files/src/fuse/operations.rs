@@ -32,7 +32,7 @@ impl Mount {
         lock(&self.nodes).number(node.0)
     }
 
-    /// Looks up a name. Returns its attributes, and the id of its current node if that has an outdated
+    /// Looks up a name. Returns its attributes, and the id of its current FUSE node if that has an outdated
     /// version open.
     pub(super) fn find(&self, place: &Place) -> Result<(Attributes, Option<u64>)> {
         let found = match self.relay.lookup(place.directory, &place.name) {
@@ -94,8 +94,8 @@ impl Mount {
         self.attributes(node)
     }
 
-    /// Catches up before an `open`. For a write, or on a strict mount, it fails with `ESTALE` if the path no
-    /// longer refers to this inode.
+    /// Catches up with the chain before an `open`. For a write, or on a mount with strict reads, it fails
+    /// with `ESTALE` if the path no longer refers to this inode.
     pub(super) fn before_opening(&self, number: InodeNumber, writes: bool) -> Result<()> {
         let store = self.relay.folder().store();
         store.catch_up()?;
@@ -116,7 +116,7 @@ impl Mount {
         lock(&self.refused).insert(process, (Instant::now(), what));
     }
 
-    /// Opens a node. If it is outdated, the error makes the kernel look the path up again.
+    /// Opens a FUSE node. If its file version is outdated, the error makes the kernel look the path up again.
     pub(super) fn open(&self, node: INodeNo, access: Access, process: u32) -> Result<Open> {
         let (number, writes, is_repeated) =
             (self.number(node), access != Access::Read, self.is_repeated(process, None));

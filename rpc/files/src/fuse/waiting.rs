@@ -1,4 +1,5 @@
-//! Requests that may wait for a quorum. Each runs on its own thread, so that reads go on, and can be answered early.
+//! FUSE requests that may wait for the validators to commit a change. Each runs on its own thread, so that
+//! reads go on, and can be answered early with an error.
 //!
 //! An early answer does not stop the work, so its change may still be committed.
 
@@ -100,7 +101,8 @@ impl Waiting {
 }
 
 impl Mount {
-    /// Runs `work` on another thread, and passes its result to `answer` unless the request was answered early.
+    /// Runs `work` on another thread, and passes its result to `answer` unless the request was answered early
+    /// with an error.
     pub(super) fn later<R: Refuse, T>(
         self: &Arc<Self>,
         request: &Request,

@@ -15,7 +15,7 @@ use std::time::{Duration, Instant};
 const FILE: u64 = 1 << 63;
 /// The number of handles that stay valid.
 const HANDLES_MAX: usize = 64 * 1024;
-/// The time after which writes are published although their client has not sent `COMMIT`.
+/// The time after which writes are committed although their client has not sent `COMMIT`.
 const LEFT_UNCOMMITTED: Duration = Duration::from_secs(60);
 /// For this long after a file was rewritten, a write at its end continues that work and is not an append.
 const REWRITING: Duration = Duration::from_secs(2);
@@ -160,7 +160,8 @@ impl Files {
         earlier.map_or(synced, Err)
     }
 
-    /// Frees the unstable writes of files that have been removed or replaced through this relay.
+    /// Frees the buffered (NFS `UNSTABLE`) writes of files that have been removed or replaced through this
+    /// file relay.
     pub(super) fn drop_removed(&self) {
         let unstable: Vec<_> =
             lock(&self.table).unstable.iter().map(|(id, (file, _))| (*id, Arc::clone(file))).collect();

@@ -1,4 +1,5 @@
-//! Changes that are acknowledged before their commit, and the barriers that wait for them.
+//! Write-behind, which covers the changes to a shared folder that are acknowledged before their commit, and
+//! the barriers that wait for them.
 
 use super::Relay;
 use crate::error::{FileError, Result};
@@ -9,12 +10,13 @@ use std::collections::{BTreeSet, VecDeque};
 use std::sync::{Arc, Condvar, Mutex, PoisonError, Weak};
 use std::time::Duration;
 
-/// The pause between two tries to save the data of a failed change.
+/// The pause between two tries to save the data of a write-behind change that failed after it was
+/// acknowledged.
 const RESCUE_PAUSE: Duration = Duration::from_secs(1);
 
 type Rescue = dyn Fn(&Relay) -> Result<()> + Send + Sync;
 
-/// An acknowledged change that has failed, with the work that saves its data.
+/// A write-behind change that has failed after it was acknowledged, with the work that saves its data.
 #[derive(Clone)]
 struct Failed {
     place: Arc<Option<Place>>,
@@ -31,7 +33,7 @@ struct State {
     unsaved: VecDeque<Failed>,
     /// The first error that has not been reported to a caller yet.
     error: Option<FileError>,
-    /// The number of tries to save data that have timed out.
+    /// The number of tries to save the data of a failed change that have timed out.
     stalls: u64,
 }
 
@@ -48,8 +50,8 @@ impl std::fmt::Debug for Failures {
 }
 
 impl Relay {
-    /// Returns the durability that acknowledges a change at once. If the change fails later, `rescue` saves
-    /// the user's data and the next barrier fails.
+    /// Returns the durability mode (write-behind) that acknowledges a change at once. If the change fails
+    /// later, `rescue` saves the user's data and the next flush fails.
     ///
     /// While data is being saved, changes wait for their commit instead, which bounds the memory of that data.
     pub(super) fn behind(
@@ -77,7 +79,8 @@ impl Relay {
         })))
     }
 
-    /// Saves the data of the failed changes. After a timeout, it tries again for as long as the relay runs.
+    /// Saves the data of the write-behind changes that failed after they were acknowledged. After a timeout,
+    /// it tries again for as long as the file relay runs.
     fn rescue_all(&self) {
         let Failures { state, changed } = &self.shared.failures;
         let mut next = lock(state).unsaved.front().cloned();
@@ -106,12 +109,14 @@ impl Relay {
         }
     }
 
-    /// Returns the durability of a change of names or attributes, which has no data to save if it fails.
+    /// Returns the durability mode (write-behind or not) for a change of names or attributes, which has no
+    /// data to save if it fails.
     pub(super) fn durability(&self, place: Option<Place>) -> Durability {
         if self.is_write_behind { self.behind(place, |_| Ok(())) } else { Durability::Committed }
     }
 
-    /// Waits for all acknowledged changes, and reports if one has failed since the last call.
+    /// Waits until all changes that were acknowledged early (write-behind) are committed, and reports if one
+    /// has failed since the last call.
     pub(crate) fn settle(&self) -> Result<()> {
         self.folder.barrier()?;
         let Failures { state, changed } = &self.shared.failures;
@@ -126,7 +131,7 @@ impl Relay {
         }
     }
 
-    /// Waits until every acknowledged change is committed. Call this before the relay stops.
+    /// Waits until every acknowledged change is committed. Call this before the file relay stops.
     ///
     /// A file that a program is still writing keeps its last version, and the new bytes are stored as an unfinished copy.
     ///

@@ -9,27 +9,29 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 
-/// An open version of a file with this machine's changes to it. It never switches to another member's version
-/// by itself.
+/// An open version of a file with this machine's changes to it. It never switches to another machine's
+/// version by itself.
 #[derive(Debug)]
 pub(super) struct File {
-    /// The inode that was opened. After a conflict, the draft's target is another one.
+    /// The inode that was opened. After a conflict with another writer, the buffered writes go to another
+    /// inode.
     pub(super) number: InodeNumber,
-    /// The edit lock, called the *turn*. It is held while the draft is edited or published, so that readers
-    /// need not wait. It also owns the upload in progress.
+    /// The edit lock, called the *turn*. It is held while the draft (the file's buffered writes) is edited or
+    /// committed, so that readers need not wait. It also owns the upload in progress.
     pub(super) turn: Mutex<Option<Transfer>>,
     draft: RwLock<Draft>,
     pub(super) is_dirty: Flag,
-    /// Whether later opens of the inode may join this file.
+    /// Whether later opens of the inode may share this open file and its buffered writes.
     pub(super) is_shared: Flag,
     pub(super) was_read: Flag,
-    /// Whether the draft is stored as an unfinished copy, and has not been edited since.
+    /// Whether the buffered writes are saved as a separate copy that is marked as unfinished, and the file
+    /// has not been edited since.
     pub(super) is_copied: Flag,
-    /// How often a lock has moved the draft to another member's version.
+    /// How often taking a file lock has switched this open file to a version that another machine wrote.
     #[cfg(target_os = "linux")]
     pub(super) moves: std::sync::atomic::AtomicU64,
-    /// Whether the file belongs to an [`super::Upload`], for which a move or removal through this relay is a
-    /// conflict like any other.
+    /// Whether the file belongs to an [`super::Upload`], for which a move or removal through this file relay
+    /// is a conflict like any other.
     pub(super) is_upload: Flag,
 }
 
@@ -50,9 +52,10 @@ impl Flag {
 /// The party that is responsible for a write that cannot be committed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Custody {
-    /// The writer may never learn of it, so the relay tries again after a timeout and keeps a conflict copy.
+    /// The writer may never learn of the failure, so the file relay tries again after a timeout and keeps a
+    /// conflict copy.
     Relay,
-    /// The writer gets the error, and the relay also keeps a conflict copy.
+    /// The writer gets the error, and the file relay also keeps a conflict copy.
     Shared,
     /// The writer sent a precondition and still has its bytes, so it gets the error and no copy is kept.
     Writer,
@@ -62,9 +65,9 @@ pub(super) enum Custody {
 pub(super) struct Draft {
     pub(super) target: Target,
     pub(super) content: Content,
-    /// The bytes after `content`, while all unpublished changes are appends.
+    /// The bytes after `content`, while all uncommitted changes are appends.
     pub(super) appended: Vec<u8>,
-    /// The number of appended bytes that were committed on top of another member's version, which this file
+    /// The number of appended bytes that were committed on top of another machine's version, which this file
     /// does not show.
     pub(super) merged: usize,
     pub(super) only_appends: bool,
@@ -76,9 +79,10 @@ pub(super) struct Draft {
     pub(super) custody: Custody,
     /// Whether this machine has removed the file, so that its writes are discarded.
     pub(super) is_removed: bool,
-    /// Whether the file has lost a conflict, and its writes go to the conflict copy.
+    /// Whether the file has lost a conflict with another writer, and its writes go to the conflict copy (a
+    /// separate file beside it).
     pub(super) is_diverted: bool,
-    /// Whether the draft replaces a version that is newer than the one that this machine has read.
+    /// Whether the buffered writes replace a version that is newer than the one that this machine has read.
     pub(super) replaces_unseen: bool,
     /// Whether closing the file skips the wait for the commit, because a rename is expected to follow.
     pub(super) is_temporary: bool,
@@ -126,7 +130,7 @@ impl File {
         self.draft.read().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Locks the draft for writing. The caller must hold the `turn` lock.
+    /// Locks the draft (the file's buffered writes) for writing. The caller must hold the edit lock `turn`.
     pub(super) fn draft_mut(&self) -> RwLockWriteGuard<'_, Draft> {
         self.draft.write().unwrap_or_else(PoisonError::into_inner)
     }
@@ -236,7 +240,7 @@ impl Files {
         }
     }
 
-    /// Records that a handle was closed. If the last writer leaves unpublished changes, later opens no longer
+    /// Records that a handle was closed. If the last writer leaves uncommitted changes, later opens no longer
     /// see them.
     pub(super) fn closed(&mut self, file: &Arc<File>, writes: bool) {
         let Some(all) = self.open.get_mut(&file.number) else { return };

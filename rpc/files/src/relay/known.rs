@@ -1,4 +1,5 @@
-//! Records the name by which this relay's users found each inode, and the version that they last read of each name.
+//! Records the name by which this file relay's users found each inode, and the version that they last read of
+//! each name.
 
 use crate::folder::Place;
 use hashlink::LruCache;
@@ -11,9 +12,9 @@ const DEEPEST: usize = 2048;
 #[derive(Debug)]
 pub(super) struct Known {
     pub(super) places: LruCache<InodeNumber, Place>,
-    /// The generation that was last read under each name, or written on top of that.
+    /// The file version (generation) that was last read under each name, or written on top of that.
     seen: LruCache<(InodeNumber, String), u64>,
-    /// The former names of files that were moved while their latest version was unseen.
+    /// The former names of files that were moved while no local user had read their latest version.
     pub(super) moved_unseen: LruCache<InodeNumber, Place>,
 }
 
@@ -39,8 +40,8 @@ impl Known {
         self.seen.insert(place.key(), generation);
     }
 
-    /// Records a write by this relay. The new version counts as seen if the user had seen the previous one or
-    /// created the file.
+    /// Records a write by this file relay. The new version counts as seen if the user had seen the previous
+    /// one or created the file.
     pub(super) fn wrote(&mut self, place: &Place, before: Option<u64>, after: u64) {
         if before.is_none() || self.seen.get(&place.key()) == before.as_ref() {
             self.read(place, after);
@@ -51,7 +52,8 @@ impl Known {
         self.seen.remove(&place.key())
     }
 
-    /// Checks whether a user has read another version under this name, and nobody has read this one since.
+    /// Checks whether a user has read another file version under this name, and nobody has read the version
+    /// `generation` since.
     pub(super) fn is_unseen(&mut self, place: &Place, generation: u64) -> bool {
         self.seen.get(&place.key()).is_some_and(|seen| *seen != generation)
     }

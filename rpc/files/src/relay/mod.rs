@@ -32,7 +32,7 @@ use quorate_types::TimestampMs;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-/// The time without progress after which an upload counts as abandoned. A relay also searches for such
+/// The time without progress after which an upload counts as abandoned. A file relay also searches for such
 /// uploads at this interval.
 const SWEEP_AFTER: Duration = Duration::from_secs(30 * 60);
 
@@ -66,7 +66,7 @@ struct Shared {
 
 #[allow(clippy::missing_errors_doc, reason = "said once, above")]
 impl Relay {
-    /// Creates a relay for a folder, with no open files.
+    /// Creates a file relay, which gives programs access to a shared folder, with no open files.
     #[must_use]
     pub fn new(folder: Folder) -> Self {
         Self { folder, shared: Arc::default(), is_write_behind: false }
@@ -79,13 +79,14 @@ impl Relay {
         Self { is_write_behind, ..self }
     }
 
-    /// Returns the underlying folder, which does not include the unpublished writes of open files.
+    /// Returns the underlying folder, which does not include the buffered writes of open files.
     #[must_use]
     pub fn folder(&self) -> &Folder {
         &self.folder
     }
 
-    /// Starts a thread that frees the storage of dead relays' uploads, until the process ends.
+    /// Starts a thread that frees the storage of uploads whose file relay process ended before it finished
+    /// them, until the process ends.
     pub fn start_sweeping(&self) -> std::io::Result<()> {
         let folder = self.folder.clone();
         let sweep = move || {
@@ -103,12 +104,12 @@ impl Relay {
         std::thread::Builder::new().name("sweep".into()).spawn(sweep).map(drop)
     }
 
-    /// Returns an inode's attributes, including this machine's unpublished changes.
+    /// Returns an inode's attributes, including this machine's uncommitted changes.
     pub fn attributes(&self, number: InodeNumber) -> Result<Attributes> {
         self.drafted(number).map_or_else(|| self.folder.attributes(number), |handle| handle.attributes())
     }
 
-    /// Returns the open file that has unpublished changes of an inode.
+    /// Returns the open file that has buffered, uncommitted changes of an inode.
     fn drafted(&self, number: InodeNumber) -> Option<Handle> {
         self.shared(number).filter(|handle| handle.file.is_dirty.get())
     }
@@ -139,7 +140,8 @@ impl Relay {
         path.iter().try_fold(InodeNumber::ROOT, |at, name| self.number(at, name)?.ok_or(FileError::NotFound))
     }
 
-    /// Lists a directory's entries sorted by name, including this machine's unpublished files.
+    /// Lists a directory's entries sorted by name, including this machine's new files that are not committed
+    /// yet.
     pub fn list(&self, directory: InodeNumber) -> Result<Vec<Child>> {
         let child = |(place, inode): &(Place, InodeNumber)| Child {
             name: place.name.clone(),
@@ -158,8 +160,8 @@ impl Relay {
         self.folder.read(&self.folder.version(number)?, 0, 4095, false)
     }
 
-    /// Sets the given attributes of an inode. If the file has unpublished writes, the attributes are
-    /// published together with them.
+    /// Sets the given attributes of an inode. If the file has buffered writes, the attributes are committed
+    /// together with them.
     pub fn amend(&self, number: InodeNumber, amendment: Amendment) -> Result<Attributes> {
         if amendment.size.is_some() {
             let handle = self.open(number, Access::Write)?;

@@ -17,7 +17,7 @@ impl Relay {
         self.number(place.directory, &place.name)?.map_or(Ok(()), |_| Err(FileError::Exists))
     }
 
-    /// Creates a directory. Returns once it is committed, unless the relay uses write-behind.
+    /// Creates a directory. Returns once it is committed, unless the file relay uses write-behind.
     pub fn make_directory(&self, parent: InodeNumber, name: &Name, mode: u16) -> Result<Attributes> {
         self.attributes(self.make_directory_if(&Place::new(parent, name), mode, &Conditions::default())?)
     }
@@ -39,7 +39,7 @@ impl Relay {
         Ok(number)
     }
 
-    /// Makes a symbolic link. Returns once it is committed, unless the relay uses write-behind.
+    /// Makes a symbolic link. Returns once it is committed, unless the file relay uses write-behind.
     pub fn make_link(&self, directory: InodeNumber, name: &Name, target: &[u8]) -> Result<Attributes> {
         let place = Place::new(directory, name);
         self.check_free(&place)?;
@@ -59,8 +59,8 @@ impl Relay {
         self.attributes(link.number)
     }
 
-    /// Removes a file, symbolic link or empty directory. Returns once that is committed, unless the relay
-    /// uses write-behind.
+    /// Removes a file, symbolic link or empty directory. Returns once that is committed, unless the file
+    /// relay uses write-behind.
     pub fn remove(&self, directory: InodeNumber, name: &Name, is_directory: bool) -> Result<()> {
         self.remove_if(&Place::new(directory, name), is_directory, &Conditions::default())
     }
@@ -128,8 +128,8 @@ impl Relay {
         })
     }
 
-    /// Renames a file or directory. Returns once that is committed, unless the relay uses write-behind. A new
-    /// file that is still open is published with it.
+    /// Renames a file or directory. Returns once that is committed, unless the file relay uses write-behind.
+    /// A new file that is still open is committed with it.
     ///
     /// It fails with a conflict if it would replace a version that is newer than the one that this relay has read. The moved
     /// file is then also kept as a conflict copy, because programs delete their temporary file after such an error.
@@ -197,7 +197,8 @@ impl Relay {
         Ok(())
     }
 
-    /// Returns the version that a move would replace, unless that is newer than the one that this relay has read.
+    /// Returns the file version that a move would replace, unless that is newer than the one that this file
+    /// relay has read.
     fn replaced_by(&self, moved: InodeNumber, to: &Place) -> Result<Option<Identity>> {
         if self.folder.identity(to)?.is_none() {
             return Ok(None);
@@ -217,8 +218,8 @@ impl Relay {
         digest(one).is_some_and(|own| Some(own) == digest(other))
     }
 
-    /// Returns the durability of a move. Under write-behind, a file whose acknowledged move fails gets the
-    /// name of a conflict copy.
+    /// Returns the durability mode (write-behind or not) for a move. Under write-behind, a file whose
+    /// acknowledged move fails gets the name of a conflict copy.
     fn durability_of_move(&self, request: Move) -> Durability {
         if !self.is_write_behind {
             return Durability::Committed;
@@ -241,8 +242,8 @@ impl Relay {
         })
     }
 
-    /// Returns a handle on each open version of these inodes, in the order in which their `turn` locks must
-    /// be taken.
+    /// Returns a handle on each open version of these inodes, in the order in which their edit locks (`turn`)
+    /// must be taken.
     fn handles_of(&self, numbers: &[InodeNumber]) -> Vec<Handle> {
         let mut files = lock(&self.shared.files);
         let mut open: Vec<_> = numbers.iter().flat_map(|number| files.of(*number)).cloned().collect();
@@ -257,7 +258,7 @@ impl Relay {
     }
 }
 
-/// The caller of these methods must hold the file's `turn` lock.
+/// The caller of these methods must hold the file's edit lock, `turn`.
 impl Handle {
     /// Loads a file that is about to be removed into memory if it fits, so that its readers can continue.
     fn keep_readable(&self) {

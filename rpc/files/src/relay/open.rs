@@ -9,8 +9,8 @@ use crate::{lock, now};
 use quorate_rpc_types::folder::{FILE_BYTES_MAX, InodeNumber, Key, Kind, Name};
 use std::sync::Arc;
 
-/// The size up to which a file is loaded completely at its first edit, so that a full conflict copy can
-/// always be made.
+/// The size up to which a file is loaded completely at its first edit, so that a full conflict copy (the file
+/// that saves a write which lost to another writer) can always be made.
 const LOADED_BYTES_MAX: u64 = 1024 * 1024;
 /// The number of buffered bytes at which a file's upload begins while it is still being written.
 const STREAMED_FROM: u64 = 1024 * 1024;
@@ -50,7 +50,7 @@ impl Relay {
         Handle { relay: self.clone(), file: Arc::clone(file), number: file.number, writes }
     }
 
-    /// Returns the file that an open of this inode would join.
+    /// Returns the open file that a new `open` of this inode would share.
     pub(super) fn shared(&self, number: InodeNumber) -> Option<Handle> {
         let mut files = lock(&self.shared.files);
         let file = Arc::clone(files.shared(number)?);
@@ -77,7 +77,7 @@ impl Relay {
         Ok(Arc::new(file))
     }
 
-    /// Returns the committed version of a file, in a draft that no other handle shares yet.
+    /// Returns the committed version of a file, in a write buffer (draft) that no other handle shares yet.
     pub(super) fn stored_file(&self, number: InodeNumber) -> Result<Arc<File>> {
         for _ in 0..crate::folder::ATTEMPTS_MAX {
             let (version, attributes) = (self.folder.version(number)?, self.folder.attributes(number)?);
@@ -89,7 +89,7 @@ impl Relay {
         Err(FileError::Stale)
     }
 
-    /// Creates a file and opens it for writing. Other members see it once it is synced.
+    /// Creates a file and opens it for writing. Other machines see it once it is synced.
     pub fn create(&self, directory: InodeNumber, name: &Name, mode: u16) -> Result<Handle> {
         let place = Place::new(directory, name);
         self.folder.may_write()?;
@@ -101,8 +101,8 @@ impl Relay {
         Ok(self.handle(&mut files, &file, true))
     }
 
-    /// Creates a file for `O_APPEND`. If another member creates the same name first, the appends go to the
-    /// end of that member's file.
+    /// Creates a file for `O_APPEND`. If another machine creates the same name first, the appends go to the
+    /// end of that machine's file.
     #[cfg(target_os = "linux")]
     pub(crate) fn create_for_appends(&self, place: &Place, mode: u16) -> Result<Handle> {
         let handle = self.create(place.directory, &place.name, mode)?;
@@ -113,7 +113,7 @@ impl Relay {
         Ok(handle)
     }
 
-    /// Creates a file for `O_EXCL`. Of several members, only one succeeds.
+    /// Creates a file for `O_EXCL`. If several machines create the same name, only one succeeds.
     #[cfg(target_os = "linux")]
     pub(crate) fn create_exclusive(&self, place: &Place, mode: u16) -> Result<Handle> {
         // A private file with a random name is no lock, so it can be committed together with its contents and its rename.
@@ -201,8 +201,8 @@ impl Handle {
         Ok(self.relay.handle(&mut lock(&self.relay.shared.files), &self.file, writes))
     }
 
-    /// Checks whether this handle's version is the one that the file's name refers to, as far as the relay
-    /// knows.
+    /// Checks whether this handle's version is the one that the file's name refers to, as far as the file
+    /// relay knows.
     pub(crate) fn is_latest(&self) -> Result<bool> {
         let draft = self.file.draft();
         if draft.is_removed || draft.is_diverted || draft.merged > 0 || self.file.is_dirty.get() {
@@ -223,7 +223,7 @@ impl Handle {
         Ok(self.file.is_shared.get() && self.is_latest()?)
     }
 
-    /// Returns the attributes of the version that [`Self::read`] reads, including unpublished changes.
+    /// Returns the attributes of the version that [`Self::read`] reads, including uncommitted changes.
     pub fn attributes(&self) -> Result<Attributes> {
         let draft = self.file.draft();
         let is_stored = !self.file.is_dirty.get() && !draft.is_removed && draft.merged == 0;
@@ -244,7 +244,7 @@ impl Handle {
         Ok(bytes)
     }
 
-    /// Buffers a write. Without an offset, the bytes are appended, even to a version that another member
+    /// Buffers a write. Without an offset, the bytes are appended, even to a version that another machine
     /// commits in the meantime.
     pub fn write(&self, offset: Option<u64>, data: &[u8]) -> Result<()> {
         let (folder, mut streamed) = (&self.relay.folder, lock(&self.file.turn));
@@ -288,7 +288,7 @@ impl Handle {
         Ok((!new.is_empty() && draft.read(&self.relay.folder, offset, old.len())? == old).then_some(new))
     }
 
-    /// Gets a draft ready for a change that is not an append.
+    /// Gets a file's write buffer (draft) ready for a change that is not an append.
     fn prepare(&self, draft: &mut Draft) -> Result<()> {
         if draft.only_appends {
             if draft.content.len() <= LOADED_BYTES_MAX {
@@ -300,7 +300,8 @@ impl Handle {
         Ok(())
     }
 
-    /// Notes whether the draft replaces a version that is newer than the one that this machine has read.
+    /// Notes whether the file's buffered writes replace a version that is newer than the one that this
+    /// machine has read.
     fn note_if_unseen(&self, draft: &mut Draft) {
         if let (Some(place), Some(old)) = (&draft.target.place, &draft.target.old) {
             let is_unseen = lock(&self.relay.shared.known).is_unseen(place, old.contents.generation);
@@ -323,7 +324,8 @@ impl Handle {
         })
     }
 
-    /// Applies an edit to the draft and marks the file as dirty. The caller must hold the `turn` lock.
+    /// Applies an edit to the write buffer (draft) and marks the file as dirty. The caller must hold the edit
+    /// lock `turn`.
     pub(super) fn edit<T>(&self, edit: impl FnOnce(&mut Draft) -> Result<T>) -> Result<T> {
         let mut draft = self.file.draft_mut();
         if !self.writes {
@@ -338,8 +340,8 @@ impl Handle {
         Ok(done)
     }
 
-    /// Sets the given attributes of the file. While it has unpublished changes, the mode and time are
-    /// published with them.
+    /// Sets the given attributes of the file. While it has uncommitted changes, the mode and time are
+    /// committed with them.
     pub(crate) fn amend(&self, amendment: Amendment) -> Result<Attributes> {
         amendment.size.map(|size| self.set_len(size)).transpose()?;
         let (turn, mode) = (lock(&self.file.turn), amendment.mode.map(|mode| mode & 0o777));
@@ -359,7 +361,7 @@ impl Handle {
         self.attributes()
     }
 
-    /// Returns whether this handle is open for writing and the file has unpublished changes.
+    /// Returns whether this handle is open for writing and the file has uncommitted changes.
     #[must_use]
     pub fn is_dirty(&self) -> bool {
         self.writes && self.file.is_dirty.get() && !self.file.draft().is_removed
@@ -387,7 +389,7 @@ impl Handle {
         self.file.moves.load(std::sync::atomic::Ordering::SeqCst)
     }
 
-    /// Moves a file without unpublished changes to the latest version, for a program that has just locked it.
+    /// Moves a file without uncommitted changes to the latest version, for a program that has just locked it.
     #[cfg(target_os = "linux")]
     pub(crate) fn move_to_latest(&self) -> Result<()> {
         let _turn = lock(&self.file.turn);

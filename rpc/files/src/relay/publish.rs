@@ -1,5 +1,5 @@
-//! Publishes the changes of an open file. An append that loses a race is applied again, and any other write is kept as a
-//! conflict copy.
+//! Publishes (commits) the buffered changes of an open file. An append that loses a race with another writer
+//! is applied again, and any other write is kept as a conflict copy.
 
 use super::files::{Custody, Draft};
 use super::{Handle, Relay};
@@ -14,7 +14,7 @@ use std::time::Duration;
 
 pub(super) const CONFLICT_MESSAGE: &str =
     "two writers changed the same file, so one version is kept as a conflict copy";
-/// The longest pause between two tries to publish a write that has timed out.
+/// The longest pause between two tries to commit a write that has timed out.
 const RETRY_PAUSE_MAX: Duration = Duration::from_secs(10);
 
 fn retry_pauses() -> impl Iterator<Item = Duration> {
@@ -23,14 +23,15 @@ fn retry_pauses() -> impl Iterator<Item = Duration> {
 
 /// The destination to which appended bytes were committed.
 enum Appended {
-    /// The bytes were appended to the draft's own base version, which gave this version.
+    /// The bytes were appended to the file version that this machine had open, which gave this version.
     Onto(Version),
-    /// The bytes were appended to another member's version, or stored in a conflict copy.
+    /// The bytes were appended to another machine's version of the file, or stored in a conflict copy.
     Elsewhere(Result<()>),
 }
 
 impl Relay {
-    /// Stores and logs a conflict copy.
+    /// Stores and logs a conflict copy, which is a separate file with the contents that lost to another
+    /// writer's change.
     pub(super) fn keep_copy(
         &self,
         place: Option<&Place>,
@@ -91,13 +92,14 @@ impl Handle {
         }
     }
 
-    /// Publishes the file for a `close`, which does not wait for the commit under write-behind.
+    /// Commits the file's buffered changes for a `close`, which does not wait for the commit under
+    /// write-behind.
     pub(crate) fn close(&self) -> Result<()> {
         let is_temporary = self.file.draft().is_temporary;
         self.publish(self.relay.is_write_behind || is_temporary)
     }
 
-    /// Publishes the file's buffered changes. Reads continue in the meantime, while edits wait.
+    /// Commits the file's buffered changes. Reads continue in the meantime, while edits wait.
     pub(super) fn publish(&self, is_behind: bool) -> Result<()> {
         let mut streamed = lock(&self.file.turn);
         let draft = self.file.draft();
@@ -140,8 +142,8 @@ impl Handle {
         outcome
     }
 
-    /// Saves the file before the relay stops. Changes that were acknowledged, appended or closed are
-    /// published. Others may be half of a file, so they are stored as a copy.
+    /// Saves the file before the file relay stops. Changes that were acknowledged, appended or closed are
+    /// committed. Others may be half of a file, so they are stored as a copy.
     pub(super) fn save_for_stop(&self) -> Result<()> {
         let (turn, draft) = (lock(&self.file.turn), self.file.draft());
         if draft.only_appends || draft.infers_appends || draft.is_diverted || !draft.unsettled.is_empty() {
@@ -227,7 +229,8 @@ impl Handle {
         found.is_some_and(|found| found.kind == Kind::File && found.size == 0)
     }
 
-    /// Before an overwrite, keeps the version that is newer than the one that this machine has read.
+    /// Before an overwrite, keeps a copy of the stored version if it is newer than the one that this machine
+    /// has read.
     fn keep_unseen(&self) -> Result<()> {
         let draft = self.file.draft();
         let (Some(place), Some(old), true) = (&draft.target.place, &draft.target.old, draft.replaces_unseen)
@@ -248,7 +251,8 @@ impl Handle {
         Ok(())
     }
 
-    /// Returns the stored version if it is this draft, because a transaction that timed out was committed after all.
+    /// Returns the stored version if it equals these buffered contents, because a transaction that timed out
+    /// was committed after all.
     fn landed(&self, draft: &Draft) -> Result<Option<Version>> {
         let folder = &self.relay.folder;
         let version = match (!draft.unsettled.is_empty()).then(|| folder.version(draft.target.number)) {
@@ -260,7 +264,8 @@ impl Handle {
         Ok(is_same.then_some(version))
     }
 
-    /// Makes a committed version the draft's base. Fails with a conflict if that is a conflict copy.
+    /// Makes a committed version the base of the file's further edits. Fails with a conflict if that is a
+    /// conflict copy.
     fn published(&self, place: Option<Place>, version: Version) -> Result<()> {
         let stored = self.relay.folder.attributes(version.number).ok();
         let mut draft = self.file.draft_mut();
@@ -304,7 +309,8 @@ impl Handle {
         }
     }
 
-    /// Appends to whichever file has the draft's name now, and creates the file if none has.
+    /// Appends the buffered bytes to whichever file has the open file's name now, and creates the file if
+    /// none has.
     fn append(&self, draft: &Draft, tried: &mut Vec<(InodeNumber, u64)>) -> Result<Appended> {
         let (folder, bytes, place) =
             (&self.relay.folder, &draft.appended[draft.merged..], draft.target.place.as_ref());
@@ -355,7 +361,7 @@ impl Handle {
         Ok(Appended::Elsewhere(Err(FileError::Conflict)))
     }
 
-    /// Checks whether another version begins with the bytes of the draft's own.
+    /// Checks whether another file version begins with the bytes of the version that this machine has open.
     fn continues(&self, draft: &Draft, other: Option<&Version>) -> Result<bool> {
         let Some((own, other)) = draft.target.old.as_ref().zip(other) else { return Ok(false) };
         match self.relay.folder.starts_with(other, own) {
@@ -364,8 +370,8 @@ impl Handle {
         }
     }
 
-    /// Returns the write target for an append to the draft's name, or `None` if that name no longer refers to
-    /// a regular file.
+    /// Returns the write target for an append to the open file's name, or `None` if that name no longer
+    /// refers to a regular file.
     fn append_target(&self, draft: &Draft) -> Result<Option<Target>> {
         let (folder, own) = (&self.relay.folder, &draft.target);
         let number = match own

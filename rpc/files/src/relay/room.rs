@@ -1,4 +1,4 @@
-//! Bounds the memory of all bytes that are written and not published.
+//! Bounds the memory of all file writes that are buffered and not committed yet.
 
 use crate::error::{FileError, Result};
 use std::sync::Arc;
@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 const GATHERED_BYTES_MAX: u64 = 512 * 1024 * 1024;
 
-/// A reservation in the relay's write buffer, which is released when it is dropped.
+/// A reservation in the file relay's write buffer, which is released when it is dropped.
 #[derive(Debug, Default)]
 pub(super) struct Room {
     all: Arc<AtomicU64>,

@@ -71,8 +71,8 @@ impl Upload {
         self.0.amend(super::Amendment { modified_ms, ..Default::default() }).map(drop)
     }
 
-    /// Publishes the file, and returns once it is committed. If another writer was first, it fails and keeps
-    /// the bytes as a conflict copy.
+    /// Stores the uploaded file under its name, and returns once it is committed. If another writer was
+    /// first, it fails and keeps the bytes as a conflict copy.
     pub fn finish(self) -> Result<Attributes> {
         self.0.publish(false)?;
         let draft = self.0.file.draft();

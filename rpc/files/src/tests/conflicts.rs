@@ -1,4 +1,4 @@
-//! Tests in which two members change the same file.
+//! Tests in which two file relays change the same file.
 
 use super::*;
 use crate::folder::{Lease, Unlocked};

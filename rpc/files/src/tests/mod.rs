@@ -1,4 +1,4 @@
-//! Tests of relays that share one in-memory store. A relay can die, or lose a race, between any two
+//! Tests of file relays that share one in-memory store. A relay can die, or lose a race, between any two
 //! transactions.
 
 mod conflicts;
@@ -27,7 +27,7 @@ const DEAD: FileError = FileError::Waiting;
 /// A callback that runs before each transaction, with the number of earlier transactions.
 type Hook = Box<dyn FnMut(usize) -> Result<()> + Send>;
 
-/// One relay's access to the shared store. It asserts that each change fits into a transaction.
+/// One file relay's access to the shared store. It asserts that each change fits into a transaction.
 ///
 /// The third field has the chunks that nodes still keep of an earlier state, and the last is the size limit of a transaction.
 struct Way(Arc<Plain>, Mutex<(usize, Hook)>, Vec<Vec<u8>>, usize);
@@ -110,8 +110,8 @@ pub(crate) fn relay(store: &Arc<Plain>) -> Relay {
     hooked(store, |_| Ok(()))
 }
 
-/// Returns a relay that loses a race, because `by` runs on another relay just before its transaction number
-/// `at`.
+/// Returns a file relay that loses a race, because `by` runs on another relay just before its transaction
+/// number `at`.
 fn overtaken(store: &Arc<Plain>, at: usize, mut by: impl FnMut(&Relay) + Send + 'static) -> Relay {
     let other = relay(store);
     hooked(store, move |count| {
@@ -165,7 +165,8 @@ fn clear(relay: &Relay, directory: InodeNumber) {
     }
 }
 
-/// Asserts that the folder is undamaged, and that no entry is left after sweeping and removing everything.
+/// Asserts that the folder is undamaged, and that no entry is left after cleaning up unfinished uploads and
+/// removing everything.
 #[track_caller]
 fn assert_sound(store: &Arc<Plain>) {
     let relay = relay(store);

@@ -5,7 +5,8 @@ use quorate_rpc_types::folder::digest;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc;
 
-/// Returns a relay whose first transaction waits until the sender is dropped, and the number of its transactions.
+/// Returns a file relay whose first transaction waits until the sender is dropped, and the number of its
+/// transactions.
 fn held_back(store: &Arc<Plain>) -> (Relay, mpsc::Sender<()>, Arc<AtomicUsize>) {
     let ((release, released), sent) = (mpsc::channel(), Arc::new(AtomicUsize::new(0)));
     let counted = Arc::clone(&sent);

@@ -1,4 +1,4 @@
-//! Tests of the verdicts and their wording.
+//! Tests of the health statuses and the wording of health reports.
 
 use super::clocks::SAID_MS;
 use super::*;
@@ -34,7 +34,8 @@ fn judge(node: &NodeStatus, tip: &Tip, now: TimestampMs) -> Health {
     Facts::new(node, &Diagnosis::default(), tip, now).judge()
 }
 
-/// Returns the status and all of the text for a node with these findings.
+/// Returns the health status and the whole text of the health report for a node with this status and
+/// diagnosis.
 fn diagnosed(node: &NodeStatus, diagnosis: &Diagnosis) -> (HealthStatus, String) {
     let health = Facts::new(node, diagnosis, &tip(), NOW).judge();
     (health.status, health.reason.into_iter().chain(health.notes).collect::<Vec<_>>().join(" "))

@@ -11,7 +11,7 @@ use quorate_types::{Epoch, TimestampMs};
 /// How long before a TLS certificate expires the health report warns about it, in milliseconds (14 days).
 const CERTIFICATE_WARNING_MS: u64 = 14 * 86_400_000;
 
-/// Returns the notes that make the node's health `degraded`.
+/// Returns the health report's notes that make the node's health `degraded`.
 pub(super) fn urgent(diagnosis: &Diagnosis, tip: &Tip, now: TimestampMs) -> Vec<String> {
     let copies = diagnosis.duplicated.iter().map(|index| {
         format!(
@@ -37,7 +37,7 @@ pub(super) fn urgent(diagnosis: &Diagnosis, tip: &Tip, now: TimestampMs) -> Vec<
     copies.chain(certificates).collect()
 }
 
-/// Returns the notes that leave the health unchanged, about addresses, peers and memory.
+/// Returns the health report's notes that leave the status unchanged, about addresses, peers and memory.
 pub(super) fn advisory(node: &NodeStatus, diagnosis: &Diagnosis, tip: &Tip) -> Vec<String> {
     let addresses = diagnosis.undialable.iter().map(|(index, failure)| {
         let whose = if node.me == Some(*index) { "this validator".to_owned() } else { named(tip, *index) };
@@ -65,7 +65,7 @@ pub(super) fn advisory(node: &NodeStatus, diagnosis: &Diagnosis, tip: &Tip) -> V
     addresses.chain(peers).chain(indirect).chain(diagnosis.memory.iter().cloned()).collect()
 }
 
-/// Returns the notes about saturated and stalled links to validators.
+/// Returns the health report's notes about saturated and stalled connections to validators.
 pub(super) fn links(diagnosis: &Diagnosis, tip: &Tip) -> impl Iterator<Item = String> {
     let those = |is_meant: fn(&LinkView) -> bool, detail: fn(&LinkView) -> String| {
         let meant = diagnosis.links.iter().filter(|link| is_meant(link));
@@ -83,7 +83,8 @@ pub(super) fn links(diagnosis: &Diagnosis, tip: &Tip) -> impl Iterator<Item = St
     stalled.into_iter().chain(saturated)
 }
 
-/// Explains a trusted checkpoint that no reachable validator has reached.
+/// Explains that no reachable validator has reached the epoch of the trusted checkpoint in the node's
+/// configuration.
 pub(super) fn unreached_trust(trusted: Epoch, tip: &Tip) -> String {
     format!(
         "The `trust` setting names epoch {trusted}, but this node and the validators that it reaches are in epoch {}. If the \

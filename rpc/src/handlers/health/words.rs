@@ -10,7 +10,8 @@ pub(super) fn named(tip: &Tip, index: ValidatorIndex) -> String {
     format!("validator {index}{name}")
 }
 
-/// Returns a name for use in a shell command. Members choose their own names, so anything unusual becomes a placeholder.
+/// Returns a validator's name for use in a shell command. Operators choose their own names, so anything
+/// unusual becomes a placeholder.
 pub(super) fn argument(name: &str) -> &str {
     let plain = name.starts_with(char::is_alphanumeric)
         && name.chars().all(|c| c.is_alphanumeric() || "-_.".contains(c));

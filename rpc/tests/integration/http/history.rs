@@ -12,7 +12,7 @@ use quorate_types::validator::fixture::{card, consensus_key, identity_key};
 use quorate_types::validator::{KEYS_KEPT_MS, SeatChange, Validator};
 use quorate_types::{CommitCertificate, PublicKey, TimestampMs};
 
-/// The content of one block in a test chain. Members and keys are identified by the fixture's numbers.
+/// The content of one block in a test chain. Validators and keys are identified by the fixture's numbers.
 #[derive(Clone, Copy)]
 pub(crate) enum Step {
     Empty,
@@ -23,11 +23,11 @@ pub(crate) enum Step {
     Join(u16),
     Leave(u16),
     Replace(u16, u16),
-    /// A key rotation, given as the member and the number of its new keys.
+    /// A key rotation, given as the validator's number and the number of its new keys.
     Renew(u16, u16),
 }
 
-/// Starts a node with these blocks. Every validator except member 2 has signed each of them.
+/// Starts a node with these blocks. Every validator except validator 2 has signed each of them.
 pub(crate) fn after(steps: &[Step]) -> Node {
     Node::after(|ledger| steps.iter().for_each(|step| commit(ledger, *step)))
 }

@@ -30,7 +30,8 @@ fn file(folder: &TempDir) -> TrustFile {
     TrustFile::new(folder.path().join("known.json"), genesis())
 }
 
-/// Returns a verifying client that starts from the trust file in `folder`, like a new run of a program.
+/// Returns a verifying client that starts from the trust file (its saved validator sets) in `folder`, like a
+/// new run of a program.
 fn run(node: &Node, folder: &TempDir) -> VerifyingClient {
     client(node, file(folder).load().unwrap()).keeping(file(folder))
 }

@@ -1,4 +1,4 @@
-//! Requests that ask for too much, or that are not requests.
+//! Tests of the server's limits, with oversized, excessive and malformed requests.
 
 use crate::http::client::{PATIENCE, call, get, post, post_json, raw, reason};
 use crate::http::node::{Node, payment};
@@ -185,7 +185,7 @@ fn too_many_requests_at_once_are_told_to_come_back() {
     assert_eq!((answer.refusal(), answer.header("retry-after")), ((503, "busy".into()), "1"));
 }
 
-/// A connection beyond them is served once another one ends.
+/// A connection beyond `connections_max` is served once another one ends.
 #[test]
 fn a_connection_waits_for_its_place() {
     const ASK: &[u8] = b"GET /v1/health HTTP/1.1\r\nHost: localhost\r\n\r\n";
@@ -220,7 +220,7 @@ fn a_connection_waits_for_its_place() {
     answered(&mut second);
 }
 
-/// With no turns at all it never gets one.
+/// With `reads_max` set to 0, a ledger read never gets a permit, so its request times out.
 #[test]
 fn a_read_waits_for_its_turn() {
     let node = Node::with(|config| {
@@ -365,7 +365,8 @@ fn deep_nesting_is_no_request() {
     assert_eq!(get(&node, "/v1/health").status, 200);
 }
 
-/// Its answers fill the system's buffers; then the node waits for it, for a time.
+/// The responses to a client that does not read fill the socket buffers. The node then waits for that client
+/// only for a limited time.
 #[test]
 fn who_does_not_read_is_dropped_and_keeps_nobody_waiting() {
     let node = Node::with(|config| {
@@ -402,7 +403,8 @@ fn the_operator_has_a_door_of_his_own() {
     assert_eq!(agent.get(node.url("/v1/dump_consensus_state")).call().unwrap().status(), 401);
 }
 
-/// Each asks for ten megabytes and reads none of it. Those who read get what they ask for.
+/// Several clients each request megabytes of responses and read none of them. Clients that do read are still
+/// served.
 #[test]
 fn answers_that_nobody_reads_have_so_many_bytes() {
     let node = Node::start();

@@ -14,8 +14,8 @@ use quorate_types::{Epoch, Height, TimestampMs};
 use serde_json::json;
 use std::time::Instant;
 
-/// Starts a node whose validator set has changed. Member 0 leaves, which shifts all indices, and members 5,
-/// 2, 3 and 4 remain.
+/// Starts a node whose validator set has changed. Validator 0 leaves, which shifts all indices, and
+/// validators 5, 2, 3 and 4 remain.
 fn changed() -> Node {
     after(&[Empty, Join(4), Leave(0), Replace(1, 5), Renew(4, 14), Empty])
 }

@@ -1,4 +1,5 @@
-//! Statement downloads and past states over HTTP. The crate `quorate-history` tests the queries themselves.
+//! Tests of account statement downloads and past states over HTTP. The crate `quorate-history` tests the
+//! queries themselves.
 
 use crate::http::client::get;
 use crate::http::node::{Node, alice, bob, payment};
@@ -6,7 +7,8 @@ use quorate_ledger::fixture::{commit, next_block};
 use quorate_rpc::{ServerConfig, Tokens};
 use serde_json::{Value, json};
 
-/// Starts a node on which Alice has paid Bob 600 times, in 40 blocks. That makes three pages of a download.
+/// Starts a node on which Alice has paid Bob 600 times, in 40 blocks. That makes three pages of a statement
+/// download.
 fn node(history: bool, change: impl FnOnce(&mut ServerConfig)) -> Node {
     Node::indexed(history, change, |ledger| {
         for first in (0..600).step_by(15) {

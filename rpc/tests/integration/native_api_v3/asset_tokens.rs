@@ -1,4 +1,5 @@
-//! Movements of linked assets that contracts cause appear in filters, lists and proven statements.
+//! Tests that contracts' transfers of ledger assets, made through their ERC-20 addresses, appear in filters,
+//! lists and proven account statements.
 
 use crate::native_api_v3::chain::{Chain, call, id};
 use quorate_types::codec::{Bytes, Text};
@@ -13,7 +14,7 @@ const TOKEN_PAYER: &str = "60328060095f395ff3\
 const FIRST: Address = Address([1; 20]);
 const SECOND: Address = Address([2; 20]);
 
-/// Creates and links an asset, and gives 50 units of it to `holder`.
+/// Creates a ledger asset, links it to its ERC-20 address, and gives 50 units of it to `holder`.
 fn issue(chain: &mut Chain, symbol: &str, holder: Address) -> AssetId {
     let symbol = Text::new(symbol).unwrap();
     let (asset, rules) = (asset_id(id(0), &symbol), AssetRules { mint: true, burn: true, freeze: true });

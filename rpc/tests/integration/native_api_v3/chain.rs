@@ -197,7 +197,8 @@ impl Chain {
         Transaction::wrap_ethereum(CHAIN, wallet().address(), &raw).unwrap()
     }
 
-    /// Commits a transaction of `sender` whose only step acts for `actor` and must succeed.
+    /// Commits a transaction of `sender` whose only instruction acts for the account `actor` and must
+    /// succeed.
     pub(crate) fn send_for(&mut self, sender: u8, actor: u8, instruction: Instruction) -> Receipt {
         let mut body = self.body(id(sender), instruction.clone());
         body.instructions =

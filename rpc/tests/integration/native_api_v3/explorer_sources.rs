@@ -1,4 +1,5 @@
-//! Publications of ABIs and sources: which one the explorer uses, what it says was checked, and hostile contents.
+//! Tests of the contract ABIs and sources that accounts publish: which publication the explorer uses, what it
+//! says was checked, and hostile contents.
 
 use crate::native_api_v3::chain::{Chain, call, id};
 use crate::native_api_v3::explorer::assert_has;

@@ -1,4 +1,4 @@
-//! Tests that the proof of a file names its writers if their keys are not Ed25519 keys.
+//! Tests that the proof of a file in a shared folder names its writers if their keys are not Ed25519 keys.
 
 use crate::native_api_v3::chain::{CHAIN, Chain, pay, verify_saved};
 use quorate_rpc_types::SavedProof;

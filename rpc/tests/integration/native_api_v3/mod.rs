@@ -1,4 +1,5 @@
-//! Protocol version 3 in the native API, the explorer and statements, over a real socket and with a real EVM.
+//! Tests of protocol version 3 (contracts and private data) in Quorate's own API, the explorer and account
+//! statements, over a real socket and with a real EVM.
 
 mod asset_tokens;
 mod chain;

@@ -1,4 +1,5 @@
-//! The net balance changes of contract calls become movements.
+//! Tests that the net balance changes of contract calls are listed as movements, each with a payer, a payee
+//! and an amount.
 
 use crate::native_api_v3::chain::{BURNER, Chain, call, id, pay, payments, wallet};
 use quorate_rpc_types::movements::Movement;

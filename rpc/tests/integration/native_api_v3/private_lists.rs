@@ -1,4 +1,5 @@
-//! `list_collections`, and the filters for collections and records in lists, searches and event streams.
+//! Tests of `list_collections`, and the filters for private data collections and records in lists, searches
+//! and event streams.
 
 use crate::native_api_v3::private_network::{Network, Scene, organisation};
 use quorate_types::{CollectionId, OrganisationId};
@@ -24,7 +25,8 @@ fn sorted<const N: usize>(mut all: [CollectionId; N]) -> Vec<String> {
     all.iter().map(ToString::to_string).collect()
 }
 
-/// Checks the lists of a [`Scene`] to which `audit` was added for the organisations 0 and 2.
+/// Checks the lists of a [`Scene`] to which the private data collection `audit` was added for the
+/// organisations 0 and 2.
 fn check_lists(network: &Network, invoices: CollectionId, audit: CollectionId) {
     let of = |member| ids(network, "list_collections", json!({ "member": organisation(member), "limit": 1 }));
     assert_eq!(ids(network, "list_collections", json!({ "limit": 1 })), sorted([invoices, audit]));

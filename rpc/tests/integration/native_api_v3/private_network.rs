@@ -1,6 +1,6 @@
 //! A one-validator ledger with organisations, collections and private records, behind an API server.
 //!
-//! The tests sign the storage receipts and erasures themselves, so no vault runs.
+//! The tests sign the storage receipts and erasures themselves, so no vault (store of private records) runs.
 
 use crate::native_api_v3::chain::{id, key};
 use crate::native_api_v3::scripted_reports::ScriptedReports;
@@ -37,9 +37,10 @@ use tokio::sync::{mpsc, watch};
 
 /// 2026-01-01 00:00:00 UTC. Each block is one second after its parent.
 pub(crate) const START_MS: u64 = 1_767_225_600_000;
-/// The deadline of all terms and receipts, which is 2026-01-02 00:00:00 UTC.
+/// The deadline of all collection terms and storage receipts in these tests, which is 2026-01-02 00:00:00
+/// UTC.
 const UNTIL: TimestampMs = TimestampMs(START_MS + 86_400_000);
-/// The names of the organisations 0 to 2, which have vaults, and of 3, which has none.
+/// The names of the organisations 0 to 2, which have private data vaults, and of 3, which has none.
 const NAMES: [&str; 4] = ["Seller", "<b>Buyer", "Auditor", "Outsider"];
 
 pub(crate) fn organisation(number: u8) -> OrganisationId {
@@ -59,7 +60,8 @@ fn sorted(numbers: &[u8]) -> impl Iterator<Item = u8> {
     numbers.into_iter()
 }
 
-/// Returns version 1 terms in which the organisations 0 and 1 write, and any others only read.
+/// Returns version 1 of a private data collection's terms (members and rules), in which the organisations 0
+/// and 1 write, and any others only read.
 pub(crate) fn terms(name: &str, members: &[u8]) -> Terms {
     let member = |number| Member {
         organisation: organisation(number),
@@ -221,7 +223,7 @@ impl Network {
         Instruction::SetCollection { collection, terms, signatures }
     }
 
-    /// Creates a collection with the [`terms`] of these members.
+    /// Creates a private data collection with the [`terms`] of these members.
     pub(crate) fn create(&mut self, name: &str, members: &[u8]) -> CollectionId {
         let terms = terms(name, members);
         let collection = terms.id();
@@ -234,7 +236,9 @@ impl Network {
         List::new(sorted(signers).filter_map(sign).collect()).unwrap()
     }
 
-    /// Returns a new record of the organisation 0 and its step, with receipts of 0 and 1 for this version of the terms.
+    /// Returns a new private record of the organisation 0 and the instruction that commits it. The
+    /// instruction has storage receipts of the organisations 0 and 1 for this version of the collection's
+    /// terms.
     pub(crate) fn put(
         &mut self,
         collection: CollectionId,
@@ -252,7 +256,7 @@ impl Network {
         )
     }
 
-    /// Returns the step with which the organisation 1 erases a record.
+    /// Returns the instruction with which the organisation 1 erases a private record.
     pub(crate) fn erase(
         &self,
         collection: CollectionId,
@@ -350,20 +354,22 @@ impl Network {
     }
 }
 
-/// A collection with a record in every state.
+/// A private data collection with a record in every state (current, replaced, erased and expired).
 pub(crate) struct Scene {
     pub(crate) network: Network,
     pub(crate) collection: CollectionId,
-    /// A replaced record, its replacement, an erased record and an expired one, with the numbers 1 to 4.
+    /// A replaced private record, its replacement, an erased record and an expired one, with the numbers 1 to
+    /// 4.
     pub(crate) records: [Commitment; 4],
     /// The transactions of the blocks 3 to 7, as [`Self::new`] describes them.
     pub(crate) transactions: [String; 5],
 }
 
 impl Scene {
-    /// Creates a collection of the organisations 0, 1 and 2 in block 2. Block 3 commits the first record, block 4 the next
-    /// two, and block 5 erases the third. Block 6 removes the organisation 2, sets a lifetime of one second and commits
-    /// the fourth. Block 7 requires the second.
+    /// Creates a private data collection of the organisations 0, 1 and 2 in block 2. Block 3 commits the
+    /// first record, block 4 the next two, and block 5 erases the third. Block 6 removes the organisation 2,
+    /// sets a lifetime of one second and commits the fourth. Block 7 requires the second record to be
+    /// current.
     pub(crate) fn new() -> Self {
         let mut network = Network::new();
         let name = "<script>invoices\u{202e}";

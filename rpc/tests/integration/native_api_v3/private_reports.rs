@@ -1,4 +1,5 @@
-//! A collection's page shows the vaults' last reports, and nothing that only the members may know.
+//! Tests that the page of a private data collection shows the last status reports of its members' vaults, and
+//! nothing that only the members may know.
 
 use crate::native_api_v3::explorer::assert_has;
 use crate::native_api_v3::private_network::{Scene, organisation};
@@ -12,7 +13,9 @@ const STORED: u64 = 546_372_819;
 const SIGNED: Commitment = Commitment([0xee; 32]);
 const REASON: &str = "/var/lib/vault is full";
 
-/// Returns a vault whose key repeats one byte. Without that byte, the member has no vault.
+/// Returns the status of a member's private data vault whose key repeats the byte `key`. Without that byte,
+/// the member has no vault. `counts` says whether the vault is catching up, and how many records it lacks and
+/// has yet to delete.
 fn vault(key: Option<u8>, counts: Option<(bool, u64, u64)>) -> MemberVault {
     let mut vault = MemberVault::default();
     vault.organisation = organisation(1);

@@ -1,4 +1,5 @@
-//! The SQL index has the same collections and records as the state, however it divides the blocks into batches.
+//! The SQL index has the same private data collections and records as the state, however it divides the
+//! blocks into batches.
 
 use crate::native_api_v3::private_network::{Network, Scene, terms};
 use quorate_index::{Location, Options};

@@ -1,4 +1,5 @@
-//! A vault that has only the results of its last poll. Any request to it fails the page that sends it.
+//! A mock private data vault that has only the results of its last poll of the other members' vaults. Any
+//! request to it fails the page that sends it.
 
 use quorate_rpc::{Collections, VaultAccess, VaultAnswer};
 use quorate_rpc_types::private::{

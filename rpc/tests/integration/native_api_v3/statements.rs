@@ -1,11 +1,12 @@
-//! From protocol version 3, the proof of a statement reveals every omitted movement.
+//! From protocol version 3, the proof of an account statement reveals every omitted debit or credit.
 
 use crate::native_api_v3::chain::{Chain, call, id, pay, payments, time, verify};
 use quorate_types::contracts::{CREATE2_FACTORY, LinkKind, account_address};
 use quorate_types::{AccountId, Digest, Height, Instruction};
 use serde_json::{Value, json};
 
-/// Returns the request and the response for the blocks from `first` on. It adds a block, so that the period has ended.
+/// Returns the request and the response of an account statement for the blocks from `first` on. It adds a
+/// block, so that the period has ended.
 fn statement(chain: &mut Chain, account: AccountId, first: Height) -> (Value, Value) {
     chain.send(3, pay(id(3), 1));
     let params =
@@ -14,7 +15,8 @@ fn statement(chain: &mut Chain, account: AccountId, first: Height) -> (Value, Va
     (params, answer)
 }
 
-/// Removes the blocks whose bits are set in `subset`, and corrects the running balances as a forger would.
+/// Removes from an account statement's proof the blocks whose bits are set in `subset`, and corrects the
+/// running balances as a forger would.
 fn omit(answer: &Value, subset: usize) -> Value {
     let mut answer = answer.clone();
     let mut bits = (0..).map(|bit| subset >> bit & 1 == 1);

@@ -1,10 +1,11 @@
-//! Explains the steps for private data to the people who sign them.
+//! Explains the transaction steps (instructions) for private data to the people who sign them.
 
 use super::quoted;
 use quorate_types::private::{Terms, VaultSignature};
 use quorate_types::{Instruction, TimestampMs};
 
-/// Describes a step for private data, as the rest of a sentence that starts with its actor.
+/// Describes a transaction step (instruction) for private data, as the rest of a sentence that starts with
+/// the account that it acts for.
 pub(super) fn step(instruction: &Instruction) -> String {
     match instruction {
         Instruction::RequirePrivate { collection, commitment } => {

@@ -1,8 +1,9 @@
 //! Directories of a shared folder.
 //!
-//! A directory is a binary trie of buckets, indexed by the hashes of its names. Bucket 1 is the root, and the children
-//! of bucket b are 2b and 2b + 1. A change therefore rewrites only a few KiB however large the directory is, and
-//! changes to different buckets do not conflict.
+//! A directory is a binary trie of buckets (data entries that each hold some of its names), indexed by the
+//! hashes of its names. Bucket 1 is the root, and the children of bucket b are 2b and 2b + 1. A change
+//! therefore rewrites only a few KiB however large the directory is, and changes to different buckets do not
+//! conflict.
 
 use super::{InodeNumber, Kind};
 use borsh::{BorshDeserialize, BorshSerialize};
@@ -10,7 +11,8 @@ use quorate_types::codec::{List, Text, decode};
 
 /// The maximum length of a file or directory name, in bytes.
 pub const FILE_NAME_BYTES_MAX: usize = 255;
-/// The maximum encoded size of a directory bucket, in bytes. Writers split a bucket at half this size.
+/// The maximum encoded size of a directory bucket (a node in a directory's trie of names), in bytes. Writers
+/// split a bucket at half this size.
 pub const BUCKET_BYTES_MAX: usize = 8 * 1024;
 /// The maximum depth of a bucket in a directory's trie, where the root bucket has depth 0.
 pub const BUCKET_DEPTH_MAX: u32 = 18;
@@ -37,6 +39,7 @@ impl Name {
     }
 
     /// Returns the number of the child bucket that holds this name when `bucket` of `directory` is split.
+    /// Buckets are the nodes of a directory's trie of names.
     #[must_use]
     pub fn half(&self, directory: InodeNumber, bucket: u32) -> u32 {
         let hash =
@@ -67,7 +70,8 @@ pub enum Bucket {
 }
 
 impl Bucket {
-    /// Decodes and validates the bucket with the given number. Returns `None` if the bytes are not a valid bucket.
+    /// Decodes and validates the bucket (a node in a directory's trie of names) with the given number.
+    /// Returns `None` if the bytes are not a valid bucket.
     #[must_use]
     pub fn from_bytes(number: u32, bytes: &[u8]) -> Option<Self> {
         let is_sound = |bucket: &Self| match bucket {
@@ -81,7 +85,7 @@ impl Bucket {
     }
 }
 
-/// A leaf bucket of a directory, with its number.
+/// A leaf bucket of a directory's trie of names, with its number.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Leaf {
     /// The bucket's number in the directory's trie.

@@ -1,4 +1,5 @@
-//! Reads a shared folder from any source of data entries, such as a node's state, a proof or a relay's cache.
+//! Reads a shared folder from any source of data entries, such as a node's state, a proof or a file relay's
+//! cache.
 
 use super::{
     Bucket, Child, Contents, Inode, InodeNumber, Key, Kind, Leaf, MARK, MARK_ENCRYPTED, Name, Piece, digest,
@@ -50,13 +51,13 @@ pub trait Entries {
         Ok(Some((inode, height)))
     }
 
-    /// Returns a bucket of a directory. A missing bucket counts as [`Damage`].
+    /// Returns a bucket (a node in the trie of names) of a directory. A missing bucket counts as [`Damage`].
     fn bucket(&mut self, directory: InodeNumber, number: u32) -> Result<Bucket, Self::Error> {
         let key = Key::Bucket(directory, number);
         Ok(self.get(key)?.and_then(|entry| Bucket::from_bytes(number, &entry.value)).ok_or(Damage(key))?)
     }
 
-    /// Returns the leaf bucket that contains a name, or that would contain it.
+    /// Returns the leaf bucket of a directory's trie that contains a name, or that would contain it.
     fn leaf(&mut self, directory: InodeNumber, name: &Name) -> Result<Leaf, Self::Error> {
         let mut number = 1;
         loop {

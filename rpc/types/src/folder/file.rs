@@ -134,8 +134,8 @@ impl FileView {
             .map(|one| one.committed.id)
     }
 
-    /// Returns whether these steps write exactly this file's contents to its inode. A step that only changes
-    /// the file's mode does not count.
+    /// Returns whether these transaction steps (instructions) write exactly this file's contents to its
+    /// inode. A step that only changes the file's mode does not count.
     fn is_written_by(&self, folder: AccountId, steps: &[Step]) -> bool {
         steps.iter().any(|step| match &step.instruction {
             Instruction::PutData { namespace, key, value } if *namespace == folder => {

@@ -48,9 +48,10 @@ pub enum Kind {
 /// key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Piece {
-    /// The generation of the file version that wrote the piece. Later versions reuse pieces that they do not change.
+    /// The generation (id) of the file version that wrote the chunk or chunk list. Later versions reuse
+    /// pieces that they do not change.
     pub generation: u64,
-    /// The BLAKE3 hash of the piece's bytes.
+    /// The BLAKE3 hash of the bytes of the chunk or chunk list.
     pub digest: Digest,
 }
 
@@ -103,7 +104,7 @@ impl Contents {
         self.plain_size.unwrap_or(self.size)
     }
 
-    /// Checks that the sizes are within their limits and that the number of pieces matches them.
+    /// Checks that the sizes are within their limits and that the number of chunk references matches them.
     #[must_use]
     pub fn is_sound(&self) -> bool {
         let pieces = if self.has_lists() { self.chunks().div_ceil(PIECES_IN_LIST) } else { self.chunks() };

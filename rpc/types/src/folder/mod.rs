@@ -34,10 +34,11 @@ use quorate_types::Digest;
 use quorate_types::codec::{Bytes, encode};
 use quorate_types::instruction::DATA_KEY_BYTES_MAX;
 
-/// The value stored under [`Key::Mark`], which identifies the layout version. A different value stops all writers that
-/// use this layout.
+/// The value stored under [`Key::Mark`], which identifies an account as a shared folder and gives its layout
+/// version. A different value stops all writers that use this layout.
 pub const MARK: &[u8] = b"quorate folder 1";
-/// The value that replaces [`MARK`] in a folder whose files must be encrypted. It stops relays that do not know this rule.
+/// The value that replaces [`MARK`] in a folder whose files must be encrypted. It stops file relays that do
+/// not know this rule.
 pub const MARK_ENCRYPTED: &[u8] = b"quorate folder 1, encrypted";
 
 /// The key of a data entry in a shared folder's namespace.
@@ -53,8 +54,8 @@ pub enum Key {
     Mark = 102,
     /// The key of an inode (prefix `i`).
     Inode(InodeNumber) = 105,
-    /// The key of a slot that records chunks which no file refers to (prefix `l`), so that any relay can delete them
-    /// after an interrupted write.
+    /// The key of a cleanup slot that records chunks which no file refers to (prefix `l`), so that any file
+    /// relay can delete them after an interrupted write.
     Loose(u8) = 108,
 }
 

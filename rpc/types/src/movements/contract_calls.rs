@@ -1,4 +1,5 @@
-//! Converts the net balance changes of a contract call into movements.
+//! Converts the net balance changes of a contract call into movements, each with a payer, a payee and an
+//! amount.
 //!
 //! A receipt does not record who paid whom. The counterparty is named only if it follows from the balances, which is
 //! when one account paid everybody or one account received everything.

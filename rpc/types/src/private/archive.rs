@@ -1,4 +1,5 @@
-//! The methods with which `quorate private export` and `import` read and restore a vault's records.
+//! The methods with which `quorate private export` and `import` read and restore the private records in a
+//! node's vault (its off-chain record store).
 
 use super::fields::Fields;
 use super::records::UnexaminedRecord;
@@ -8,7 +9,7 @@ use quorate_types::{CollectionId, Commitment, Digest, OrganisationId};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-/// The maximum number of records in one `private_import` request.
+/// The maximum number of private records in one `private_import` request.
 pub const IMPORT_RECORDS_MAX: usize = 1_000;
 
 call! {
@@ -36,7 +37,7 @@ call! {
 }
 
 impl PrivateExport {
-    /// Creates a request for the page after the record with this number.
+    /// Creates a request for the page of exported private records after the record with this number.
     #[must_use]
     pub const fn new(collection: CollectionId, after: u64) -> Self {
         Self { collection, after }
@@ -44,14 +45,14 @@ impl PrivateExport {
 }
 
 impl PrivateImport {
-    /// Creates a request to import these records into a collection.
+    /// Creates a request to import these private records into a collection.
     #[must_use]
     pub const fn new(collection: CollectionId, records: List<ExportedRecord, 1, IMPORT_RECORDS_MAX>) -> Self {
         Self { collection, records }
     }
 }
 
-/// A record with everything that is needed to restore it.
+/// A private record with everything that is needed to restore it.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
@@ -64,8 +65,9 @@ pub struct ExportedRecord {
     pub seed: Digest,
     /// The record's fields.
     pub fields: Fields,
-    /// The record's time, terms and descriptors as the exporting vault knew them, in hexadecimal. A vault imports the
-    /// record only once it knows at least as much.
+    /// The record's time, collection terms (members and rules) and vault descriptors (keys and addresses) as
+    /// the exporting vault knew them, in hexadecimal. A vault imports the record only once it knows at least
+    /// as much.
     pub origin: Bytes<2048>,
 }
 

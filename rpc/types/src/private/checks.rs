@@ -1,5 +1,6 @@
-//! The checks that every client of a vault makes. A compromised node could otherwise return a transfer for the account to
-//! sign, or a disclosure that reveals more than the user has chosen.
+//! The checks that every client of a vault (a node's store of private records) makes. A compromised node
+//! could otherwise return a transfer for the account to sign, or a disclosure that reveals more than the user
+//! has chosen.
 
 use super::disclose::{PrivateDisclose, PrivateOpen, PrivateOpenView};
 use super::disclosure::Disclosure;
@@ -24,7 +25,8 @@ pub fn is_confidential_url(url: &str) -> bool {
 }
 
 impl PrivatePut {
-    /// Returns whether a response's step commits its record with the requested collection, actor, predecessor and deadline.
+    /// Returns whether the instruction in a response commits the response's private record with the requested
+    /// collection, acting account, replaced record and deadline.
     #[must_use]
     pub fn is_answered_by(&self, view: &PrivatePutView) -> bool {
         let Instruction::PutPrivate { collection, written_by, digest, replaces, until_ms, .. } =
@@ -39,7 +41,7 @@ impl PrivatePut {
 }
 
 impl PrivateErase {
-    /// Returns whether a response has either no step, or one that erases the requested record.
+    /// Returns whether a response has either no instruction, or one that erases the requested private record.
     #[must_use]
     pub fn is_answered_by(&self, view: &PrivateEraseView) -> bool {
         view.step.as_ref().is_none_or(|step| {
@@ -51,7 +53,8 @@ impl PrivateErase {
 }
 
 impl PrivateDisclose {
-    /// Returns whether a disclosure reveals the chosen fields of the requested record, and no other field or record.
+    /// Returns whether a disclosure reveals the chosen fields of the requested private record, and no other
+    /// field or record.
     #[must_use]
     pub fn is_answered_by(&self, disclosure: &Disclosure) -> bool {
         let [record] = &disclosure.records[..] else { return false };
@@ -63,7 +66,7 @@ impl PrivateDisclose {
 }
 
 impl PrivateOpen {
-    /// Returns whether a response reveals only chosen fields of requested records.
+    /// Returns whether a response reveals only chosen fields of requested private records.
     #[must_use]
     pub fn is_answered_by(&self, view: &PrivateOpenView) -> bool {
         view.records.iter().all(|record| {

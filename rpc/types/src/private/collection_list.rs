@@ -1,4 +1,5 @@
-//! The method that lists the collections. It returns only public facts, so it needs no token for private data.
+//! The method that lists the private data collections. It returns only public facts, so it needs no token for
+//! private data.
 
 use crate::call::call;
 use crate::lists::{Order, Page};
@@ -26,21 +27,21 @@ call! {
     }
 }
 
-/// A collection in a list.
+/// A private data collection in a list.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct CollectionRow {
     /// The collection's id.
     pub id: CollectionId,
-    /// The collection's current terms.
+    /// The collection's current terms, which are its members and rules.
     pub terms: Terms,
     /// The number of committed records, including replaced, erased and expired ones.
     pub records: u64,
 }
 
 impl CollectionRow {
-    /// Describes the collection `id`, in which `records` records have been committed.
+    /// Describes the private data collection `id`, in which `records` records have been committed.
     #[must_use]
     pub const fn new(id: CollectionId, terms: Terms, records: u64) -> Self {
         Self { id, terms, records }

@@ -1,4 +1,5 @@
-//! The methods that read the public state of vaults, collections and records. They need no token, and support proofs.
+//! The methods that read the public state of private data collections, their records and the vaults that
+//! store them. They need no token, and support proofs.
 
 use crate::state::{After, state_call};
 use quorate_types::private::{RecordEntry, Terms, TermsSignatures, VaultDescriptor};
@@ -7,7 +8,7 @@ use quorate_types::{AccountId, CollectionId, Commitment, OrganisationId, Signatu
 use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize};
 
-/// The maximum number of records in one response of `collection_records`.
+/// The maximum number of private records in one response of `collection_records`.
 pub const COLLECTION_PAGE_MAX: u32 = 1_000;
 const DEFAULT_LIMIT: u32 = 100;
 
@@ -67,12 +68,12 @@ state_call! {
     read records
 }
 
-/// An organisation's vaults, as returned by `vaults`.
+/// An organisation's vaults (its stores of private records), as returned by `vaults`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct VaultsView {
-    /// The organisation's current vault descriptor.
+    /// The organisation's current vault descriptor, which lists the keys and addresses of its vaults.
     pub descriptor: VaultDescriptor,
     /// The signature of the organisation's identity key on the descriptor.
     pub signature: Signature,
@@ -85,11 +86,12 @@ pub struct VaultsView {
 pub struct CollectionView {
     /// The collection's id.
     pub collection: CollectionId,
-    /// The current terms.
+    /// The current terms of the collection, which are its members and rules.
     pub terms: Terms,
-    /// The identity signatures with which the current terms were adopted.
+    /// The members' identity key signatures with which the collection's current terms (members and rules)
+    /// were adopted.
     pub signatures: TermsSignatures,
-    /// The account whose state quota pays for the terms.
+    /// The account whose state quota pays for the collection's terms (its members and rules).
     pub payer: AccountId,
     /// The number of records that the collection has ever contained.
     pub count: u64,
@@ -127,7 +129,7 @@ pub struct RecordView {
 }
 
 impl RecordView {
-    /// Describes a record's state entry in the state after a block with the time `at`.
+    /// Describes a private record's state entry in the state after a block with the time `at`.
     #[must_use]
     pub fn new(
         collection: CollectionId,

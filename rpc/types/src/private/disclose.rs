@@ -1,4 +1,5 @@
-//! The methods with which a vault reveals chosen fields of its private records to a non-member (P26).
+//! The methods with which a vault (an organisation's record store) reveals chosen fields of its private
+//! records to someone outside their collection (P26).
 
 use super::disclosure::OpenedRecord;
 use super::records::RecordState;
@@ -11,7 +12,7 @@ use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::{Map, Value};
 use std::fmt;
 
-/// The maximum number of records in one request of `private_open`.
+/// The maximum number of private records in one request of `private_open`.
 pub const OPEN_RECORDS_MAX: usize = 100;
 
 call! {
@@ -57,7 +58,8 @@ call! {
 }
 
 impl PrivateDisclose {
-    /// Creates a request for a disclosure without storage receipts.
+    /// Creates a request to disclose fields of a private record, without the receipts that show which members
+    /// stored it.
     #[must_use]
     pub const fn new(collection: CollectionId, commitment: Commitment, fields: ChosenFields) -> Self {
         Self { collection, commitment, fields, receipts: false, retained: false, min_height: None }
@@ -65,7 +67,7 @@ impl PrivateDisclose {
 }
 
 impl PrivateOpen {
-    /// Creates a request to open records.
+    /// Creates a request to reveal chosen fields of private records.
     #[must_use]
     pub const fn new(
         collection: CollectionId,
@@ -76,11 +78,12 @@ impl PrivateOpen {
     }
 }
 
-/// The fields that a disclosure reveals. In JSON, this is an array of names or the string `"all"`.
+/// The fields of a private record that a disclosure reveals. In JSON, this is an array of names or the string
+/// `"all"`.
 #[derive(Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum ChosenFields {
-    /// Every field of the record.
+    /// Every field of the private record.
     All,
     /// The fields with these 1 to 256 names.
     Named(Vec<String>),
@@ -96,8 +99,8 @@ impl ChosenFields {
         }
     }
 
-    /// Returns the position of the first chosen name for which `exists` is false, starting at 1. An error message can
-    /// show that number without revealing the name.
+    /// Returns the position of the first chosen field name for which `exists` is false, starting at 1. An
+    /// error message can show that number without revealing the name.
     #[must_use]
     pub fn first_missing(&self, exists: impl Fn(&str) -> bool) -> Option<usize> {
         let Self::Named(names) = self else { return None };

@@ -18,7 +18,8 @@ use quorate_types::{
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-/// The maximum size of a disclosure file, in bytes (256 MiB). The proof of a record's entry takes up to 6 KiB.
+/// The maximum size of a disclosure file (a proof of chosen fields of private records), in bytes (256 MiB).
+/// The proof of a record's entry takes up to 6 KiB.
 pub const DISCLOSURE_BYTES_MAX: usize = 256 * 1024 * 1024;
 
 /// Returns whether a JSON text has a member named `disclosure`, without parsing it. This selects the size limit.
@@ -27,19 +28,22 @@ pub fn resembles_disclosure(text: &str) -> bool {
     text.contains("\"disclosure\":")
 }
 
-/// The unverified fields in a disclosure file, and the proofs that they need beside the saved proof itself.
+/// The unverified private record fields in a disclosure file, and the proofs that they need beside the saved
+/// proof itself.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Disclosure {
-    /// The proofs of the remaining pages of `collection_records`, if the file is for a whole collection.
+    /// The proofs of the remaining pages of `collection_records`, if the file is for a whole private data
+    /// collection.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub pages: Vec<Proof>,
-    /// The opened records, newest first.
+    /// The private records with their revealed fields, newest first.
     pub records: Vec<OpenedRecord>,
 }
 
-/// Chosen fields of a record, with everything that is needed to compute the record's digest from them.
+/// Chosen fields of a private record, with everything that is needed to compute the record's digest from
+/// them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
@@ -58,7 +62,7 @@ pub struct OpenedRecord {
     pub transaction: Option<Box<Proof>>,
 }
 
-/// A field with its salt and its Merkle proof.
+/// A private record's field with its salt and its Merkle proof.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
@@ -76,33 +80,34 @@ pub struct SaltedField {
     pub siblings: List<MerkleRoot, 0, DEPTH_MAX>,
 }
 
-/// The verified result of a disclosure. It is the member `disclosure` of the saved proof's verified value.
+/// The verified result of a disclosure, which proves chosen fields of private records to an outsider. It is
+/// the JSON member `disclosure` of the saved proof's verified value.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Disclosed {
-    /// Whether `records` lists every record that the collection had at the saved proof's height.
+    /// Whether `records` lists every private record that the collection had at the saved proof's height.
     pub complete: bool,
-    /// The records, newest first.
+    /// The disclosed private records, newest first.
     pub records: Vec<DisclosedRecord>,
 }
 
-/// A record in a verified disclosure.
+/// A private record in a verified disclosure (a proof of chosen fields for an outsider).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct DisclosedRecord {
-    /// The public facts about the record.
+    /// The public facts about the private record.
     pub entry: RecordView,
     /// The height at which `entry` is proven. It is at least the saved proof's height.
     pub height: Height,
-    /// The proven fields. The list is empty if the record is withheld.
+    /// The proven fields of the private record. The list is empty if the record is withheld.
     pub fields: Vec<DisclosedField>,
-    /// The number of fields that stay hidden, or `null` if the record is withheld.
+    /// The number of the private record's fields that stay hidden, or `null` if the record is withheld.
     pub hidden: Option<u32>,
-    /// The transaction that committed the record, or `null` if the file does not prove it.
+    /// The transaction that committed the private record, or `null` if the file does not prove it.
     pub transaction: Option<CommittingTransaction>,
 }
 
-/// A proven field.
+/// A proven field of a private record.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct DisclosedField {
@@ -112,7 +117,7 @@ pub struct DisclosedField {
     pub value: FieldValue,
 }
 
-/// The proven transaction that committed a record.
+/// The proven transaction that committed a private record.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct CommittingTransaction {
@@ -122,9 +127,10 @@ pub struct CommittingTransaction {
     pub height: Height,
     /// The epoch of the transaction's block if that epoch is known to have ended, and otherwise `null`.
     pub ended: Option<Epoch>,
-    /// The account for which the `put_private` step acted.
+    /// The account for which the `put_private` instruction, which committed the record, acted.
     pub actor: AccountId,
-    /// The organisations whose vaults signed storage receipts. A receipt does not mean approval.
+    /// The organisations whose vaults (record stores) signed receipts for storing the private record. A
+    /// receipt does not mean approval.
     pub receipts: Vec<OrganisationId>,
 }
 
@@ -134,7 +140,8 @@ fn other(what: &str) -> ProofError {
 }
 
 impl OpenedRecord {
-    /// Converts the opening of the record with this commitment. Returns `None` only if the opening has no field.
+    /// Converts the opening (the revealed fields with their salts and Merkle paths) of the private record
+    /// with this commitment. Returns `None` only if the opening has no field.
     #[must_use]
     pub fn new(commitment: Commitment, opening: &Opening) -> Option<Self> {
         let salted = |opened: &OpenedField| SaltedField {
@@ -160,7 +167,8 @@ impl OpenedRecord {
         Opening { count: self.count, root: self.root, fields: List::new(fields).ok()? }.digest()
     }
 
-    /// Adds the fields and the transaction to a record whose entry is proven.
+    /// Adds the revealed fields and the committing transaction to a private record whose state entry is
+    /// proven.
     fn reveal(&self, record: &mut DisclosedRecord, trusted: &LightClient) -> Result<(), ProofError> {
         let entry = &record.entry;
         if self.digest().map(|digest| commitment(entry.collection, entry.writer, digest))
@@ -187,8 +195,8 @@ impl OpenedRecord {
     }
 }
 
-/// Reads a verified transaction proof. Only one successful transaction can commit a record, because the chain rejects a
-/// commitment that the collection has contained.
+/// Reads a verified transaction proof. Only one successful transaction can commit a private record, because
+/// the chain rejects a commitment that the collection has contained.
 fn committing(entry: &RecordView, proof: &Proof, trusted: &LightClient) -> Option<CommittingTransaction> {
     let Content::Transaction(proven) = &proof.content else { return None };
     let (header, transaction) = (&proof.block.header, &proven.transaction.0);
@@ -222,7 +230,7 @@ impl Disclosure {
         self.pages.iter().fold(Epoch::ZERO, |latest, page| latest.max(page.block.header.epoch))
     }
 
-    /// Verifies the disclosure of one record, whose entry `proof` has proven.
+    /// Verifies the disclosed fields of one private record, whose state entry `proof` has proven.
     pub(crate) fn of_record(
         &self,
         entry: RecordView,
@@ -235,7 +243,8 @@ impl Disclosure {
         self.reveal(Disclosed { complete: false, records: vec![withheld(entry, proof)] }, trusted)
     }
 
-    /// Verifies the disclosure of a collection, whose head and newest records `proof` has proven.
+    /// Verifies the disclosure of a whole private data collection, whose head and newest records `proof` has
+    /// proven.
     ///
     /// A record's link to its predecessor never changes, so the further pages may come from later states. A node that
     /// keeps only recent states can therefore prove a list of any length.

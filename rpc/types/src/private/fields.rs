@@ -14,7 +14,7 @@ const BASE64_FORM: &str =
     "a field's value is not valid Base64. Use the standard alphabet with padding, and no line breaks";
 const FIELDS_FORM: &str = "the fields must be an object of names and values";
 
-/// The bytes of a field. In JSON, text is a string and other data is `{"base64": "…"}`.
+/// The bytes of a private record's field. In JSON, text is a string and other data is `{"base64": "…"}`.
 #[derive(Clone, Default, PartialEq, Eq)]
 pub struct FieldValue(pub Vec<u8>);
 
@@ -57,7 +57,7 @@ impl<'de> Deserialize<'de> for FieldValue {
     }
 }
 
-/// The fields of a record by name. In JSON, they are an object.
+/// The fields of a private record by name. In JSON, they are an object.
 #[derive(Clone, Default, PartialEq, Eq, Serialize)]
 pub struct Fields(pub BTreeMap<String, FieldValue>);
 
@@ -68,7 +68,7 @@ impl Fields {
         self.0.get(name)?.text()
     }
 
-    /// Converts the fields into a record's contents, with `seed` as the source of their salts.
+    /// Converts the fields into a private record's contents, with `seed` as the source of their salts.
     ///
     /// # Errors
     /// Fails if a name is invalid, or if there are too few or too many fields or bytes.

@@ -1,7 +1,8 @@
 //! Methods for private data.
 //!
-//! The methods whose names start with `private_` are answered by the node's vault, and need a token that names the
-//! collection. They write, read, search, erase, export and import records, and report the state of the members' vaults.
+//! The methods whose names start with `private_` are answered by the node's vault (its off-chain store of
+//! private records), and need an API token that names the records' collection. They write, read, search,
+//! erase, export and import records, and report the state of the members' vaults.
 
 mod archive;
 mod checks;

@@ -5,7 +5,7 @@ use crate::call::call;
 use quorate_types::{AccountId, CollectionId, Commitment, Height, OrganisationId, Step, TimestampMs};
 use serde::{Deserialize, Serialize};
 
-/// The maximum number of records in one response of `private_list`.
+/// The maximum number of private records in one response of `private_list`.
 pub const PRIVATE_PAGE_MAX: u32 = 1_000;
 
 call! {
@@ -94,7 +94,7 @@ call! {
 }
 
 impl PrivatePut {
-    /// Creates a request for a record that replaces none, with the default deadline.
+    /// Creates a request to store a private record that replaces none, with the default deadline.
     #[must_use]
     pub const fn new(collection: CollectionId, fields: Fields, actor: AccountId) -> Self {
         Self { collection, fields, actor, replaces: None, until_ms: None, min_height: None }
@@ -102,7 +102,7 @@ impl PrivatePut {
 }
 
 impl PrivateGet {
-    /// Creates a request for a record.
+    /// Creates a request to read the private record with this commitment.
     #[must_use]
     pub const fn new(collection: CollectionId, commitment: Commitment) -> Self {
         Self { collection, commitment, retained: false, min_height: None }
@@ -110,7 +110,7 @@ impl PrivateGet {
 }
 
 impl PrivateList {
-    /// Creates a request for the first page of all records.
+    /// Creates a request for the first page of all private records of a collection.
     #[must_use]
     pub const fn new(collection: CollectionId) -> Self {
         Self { collection, matching: None, current: false, after: 0, limit: None, min_height: None }
@@ -118,7 +118,7 @@ impl PrivateList {
 }
 
 impl PrivateErase {
-    /// Creates a request to erase a record.
+    /// Creates a request to erase a private record.
     #[must_use]
     pub const fn new(collection: CollectionId, commitment: Commitment) -> Self {
         Self { collection, commitment, own_copy: false, min_height: None }
@@ -137,14 +137,15 @@ pub struct PrivatePutView {
 }
 
 impl PrivatePutView {
-    /// Creates the response for a stored record and the step that commits it.
+    /// Creates the response for a stored private record and the transaction step (instruction) that commits
+    /// it.
     #[must_use]
     pub const fn new(commitment: Commitment, step: Step) -> Self {
         Self { commitment, step }
     }
 }
 
-/// The state of a record in one vault.
+/// The state of a private record in one organisation's vault (record store).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
@@ -223,7 +224,8 @@ pub struct PrivateRecord {
     pub retained: bool,
 }
 
-/// The conditions under which a pending record was last offered.
+/// The conditions under which a private record that is not committed yet was last offered to the other
+/// members.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
@@ -252,7 +254,7 @@ pub struct PrivateListView {
     pub height: Height,
 }
 
-/// A committed record whose fields a vault cannot read.
+/// A committed private record whose fields a vault (record store) cannot read.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
@@ -286,7 +288,8 @@ pub struct PrivateEraseView {
     pub silent: Vec<SilentMember>,
 }
 
-/// A member whose vaults did not respond, or refused a request.
+/// A member organisation of a private data collection whose vaults (record stores) did not respond, or
+/// refused a request.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]

@@ -1,4 +1,5 @@
-//! The method that reports the state of the members' vaults.
+//! The method that reports the state of the vaults (stores of private records) of a collection's member
+//! organisations.
 
 use crate::call::call;
 use quorate_types::{CollectionId, Commitment, Height, OrganisationId, PublicKey};
@@ -42,7 +43,7 @@ pub struct PrivateStatusView {
     pub next: Option<CollectionId>,
 }
 
-/// The state of one collection in this vault and in those of the other members.
+/// The state of one private data collection in this vault (record store) and in those of the other members.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
@@ -51,7 +52,7 @@ pub struct CollectionStatus {
     pub collection: CollectionId,
     /// The collection's name.
     pub name: String,
-    /// The version of the terms.
+    /// The version of the collection's terms (its members and rules).
     pub version: u32,
     /// Whether this vault's organisation is a member under the current terms.
     pub member: bool,
@@ -67,7 +68,8 @@ pub struct CollectionStatus {
     pub vaults: Vec<MemberVault>,
 }
 
-/// One member's vault, with its report or the reason why there is none.
+/// One member organisation's vault (its store of private records), with the status that it reported or the
+/// reason why there is none.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
@@ -84,7 +86,7 @@ pub struct MemberVault {
     pub problem: Option<String>,
 }
 
-/// A vault's report on one collection.
+/// The status that a vault (an organisation's store of private records) reports for one collection.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]

@@ -1,4 +1,4 @@
-//! Methods that read data entries, anchored documents and raw state entries.
+//! Methods that read data entries, recorded document hashes and raw state entries.
 
 use super::read::{After, state_call};
 use quorate_types::codec::{Bytes, List};

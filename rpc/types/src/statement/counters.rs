@@ -1,14 +1,16 @@
-//! The counters in the state that reveal an omitted debit.
+//! The transaction counters in the state that reveal a debit which a node has omitted from an account
+//! statement.
 
 use quorate_types::AccountId;
 #[cfg(feature = "v0_5")]
 use quorate_types::state::ContractReader;
 use quorate_types::state::{StateError, StateReader};
 
-/// The first protocol version that counts the debits in other accounts' transactions.
+/// The first protocol version that counts an account's debits in other accounts' transactions.
 pub(super) const COUNTING_VERSION: u16 = 3;
 
-/// The numbers of an account's transactions up to a block. A node reads them to learn which entries it must prove.
+/// The numbers of an account's transactions up to a block. A node reads them to learn which entries it must
+/// prove for an account statement.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Counters {
@@ -19,7 +21,7 @@ pub struct Counters {
 }
 
 impl Counters {
-    /// Reads an account's counters from a state. `version` is the result of
+    /// Reads an account's transaction counters from a state. `version` is the result of
     /// [`Boundary::version`](super::Boundary::version) for that state.
     ///
     /// # Errors

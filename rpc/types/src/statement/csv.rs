@@ -1,10 +1,11 @@
-//! Writes statements as CSV for spreadsheets.
+//! Writes account statements as CSV for spreadsheets.
 
 use super::{Line, Statement};
 use crate::movements::display_text;
 use quorate_types::{Amount, Height, TimestampMs};
 
-/// A CSV dialect for statements. Write [`Self::opening`], then [`Self::movements`] for each page, then [`Self::closing`].
+/// A CSV dialect for account statements. Write [`Self::opening`], then [`Self::movements`] for each page,
+/// then [`Self::closing`].
 ///
 /// The text is UTF-8 with a byte order mark. Text that users wrote cannot become a formula or a number.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -32,7 +33,7 @@ impl Csv {
         format!("\u{feff}{}\r\n{row}", COLUMNS.replace(',', self.separator()))
     }
 
-    /// Returns one row for each movement on a page.
+    /// Returns one row for each debit or credit on a page of an account statement.
     #[must_use]
     pub fn movements(self, page: &Statement) -> String {
         let row = |line: &Line| {

@@ -1,4 +1,5 @@
-//! The proof of a statement, and its verification. `docs/adr/0031-statements-prove-themselves.md` explains the design.
+//! The proof of an account statement, and its verification. `docs/adr/0031-statements-prove-themselves.md`
+//! explains the design.
 //!
 //! The verifier builds the statement itself from two proven states and the proven transactions between them. An omitted
 //! movement shows in the closing balance. An omitted transaction that the account sent also shows in its nonce. From
@@ -15,7 +16,7 @@ use quorate_types::state::StateError;
 use quorate_types::{BlockResult, CertifiedHeader, Epoch, Height, TimestampMs};
 use serde::{Deserialize, Serialize};
 
-/// The maximum number of transactions in the proof of a statement.
+/// The maximum number of transactions in the proof of an account statement.
 pub const PROVEN_TRANSACTIONS_MAX: usize = 5_000;
 
 /// The proofs from which a verifier rebuilds a statement.
@@ -141,13 +142,14 @@ impl Boundary {
     }
 }
 
-/// The caveat that applies to every statement proof which covers a block from before protocol version 3.
+/// The caveat that applies to every proof of an account statement which covers a block from before protocol
+/// version 3.
 const UNCOUNTED_DEBITS: &str = "A debit in a transaction that this account co-signed but did not send could be missing, \
                                 but only together with credits of exactly the same total.";
 
 impl Evidence {
-    /// Returns a sentence for each claim of `statement` that this evidence cannot prove. Call it with the result of
-    /// [`Self::verify`].
+    /// Returns a sentence for each claim of the account statement `statement` that this evidence cannot
+    /// prove. Call it with the result of [`Self::verify`].
     #[must_use]
     pub fn unproven(&self, statement: &Statement) -> Vec<&'static str> {
         // The protocol version never decreases, so the first block of the period decides.
@@ -158,14 +160,14 @@ impl Evidence {
         limits
     }
 
-    /// Returns the highest block that the evidence contains.
+    /// Returns the highest block that the account statement's proof contains.
     #[must_use]
     pub fn latest(&self) -> Option<&CertifiedHeader> {
         self.closing.next.as_ref().or(self.closing.block.as_ref())
     }
 
-    /// Verifies the evidence, and returns the statement that it proves for `call`. [`Self::unproven`] lists the
-    /// limits of the proof.
+    /// Verifies the evidence, and returns the account statement that it proves for `call`. [`Self::unproven`]
+    /// lists the limits of the proof.
     ///
     /// # Errors
     /// Fails if a proof is invalid, if the balances are not those of the period, or if transactions are missing.
@@ -199,7 +201,8 @@ impl Evidence {
         Ok(statement)
     }
 
-    /// Appends the proven movements, checks that they lead to the closing balance, and counts their transactions.
+    /// Appends the proven debits and credits to an account statement, checks that they lead to the closing
+    /// balance, and counts their transactions.
     fn append_movements(
         &self,
         statement: &mut Statement,
@@ -238,7 +241,7 @@ impl Evidence {
 }
 
 impl Statement {
-    /// Returns a sentence for each claim of this statement that its evidence may be unable to prove.
+    /// Returns a sentence for each claim of this account statement that its evidence may be unable to prove.
     /// [`Evidence::unproven`] omits those that protocol version 3 proves.
     #[must_use]
     pub fn unproven(&self) -> Vec<&'static str> {

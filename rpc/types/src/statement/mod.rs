@@ -21,7 +21,7 @@ use quorate_types::state::{StateError, StateKey, StateReader, StateValue};
 use quorate_types::{AccountId, Amount, AssetId, Height, TimestampMs, TransactionId};
 use serde::{Deserialize, Serialize};
 
-/// The maximum number of transactions on one page of a statement.
+/// The maximum number of transactions on one page of an account statement.
 pub const STATEMENT_PAGE_MAX: u32 = 1_000;
 
 call! {
@@ -159,8 +159,8 @@ impl Line {
 }
 
 impl Statement {
-    /// Creates a statement without balances and movements. `closing` is the state at the end of the period. Returns
-    /// `None` if the asset does not exist in it.
+    /// Creates an account statement without balances and movements. `closing` is the state at the end of the
+    /// period. Returns `None` if the asset does not exist in it.
     ///
     /// # Errors
     /// Fails if the state cannot be read.
@@ -179,8 +179,8 @@ impl Statement {
         }))
     }
 
-    /// Appends the movements of a transaction that concern this statement, given the balance before it. Returns the
-    /// balance after it, or `None` if that would be negative or overflow.
+    /// Appends the debits and credits of a transaction that concern this account statement, given the balance
+    /// before it. Returns the balance after it, or `None` if that would be negative or overflow.
     #[must_use]
     pub fn append(&mut self, row: &TransactionRow, mut balance: Amount) -> Option<Amount> {
         for movement in row.movements.iter().filter(|movement| movement.asset == self.asset) {

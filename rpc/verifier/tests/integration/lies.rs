@@ -67,7 +67,8 @@ fn card(index: u8) -> Card {
     card_with(index, index)
 }
 
-/// Returns the validator descriptor of member `index`, with the consensus key that has the number `keys`.
+/// Returns the validator descriptor (signed name, address and keys) of validator `index`, with the consensus
+/// key that has the number `keys`.
 fn card_with(index: u8, keys: u8) -> Card {
     let [identity, network] = [10, 20].map(|kind| key(kind + index));
     let validator = Validator {

@@ -32,12 +32,14 @@ fn bob() -> AccountId {
     SecretKey::from_seed(&[2; 32]).public().into()
 }
 
-/// Returns the descriptor of validator `index`, with the consensus key from the chain's fixtures.
+/// Returns the descriptor (signed name, address and keys) of validator `index`, with the consensus key from
+/// the chain's fixtures.
 fn card(index: u16) -> Card {
     card_with(index, index)
 }
 
-/// Returns the descriptor of validator `index`, with the consensus key that has the number `keys`.
+/// Returns the descriptor (signed name, address and keys) of validator `index`, with the consensus key that
+/// has the number `keys`.
 fn card_with(index: u16, keys: u16) -> Card {
     let [identity, network] = [10, 20].map(|kind| SecretKey::from_seed(&[kind + index as u8; 32]));
     let validator = Validator {

@@ -21,7 +21,8 @@ pub(super) async fn open(explorer: &Explorer, segment: &str) -> Result<Contract,
     explorer.read(read).await
 }
 
-/// Shows the contract's address, and marks the tab that is named `current`. The tabs keep the chosen publisher.
+/// Shows the contract's address, and marks the tab that is named `current`. The tabs keep the chosen
+/// publisher of the contract's ABI.
 pub(super) fn header(address: Address, filters: &Filters, current: &str) -> Markup {
     let pages = [
         ("Overview", ""),

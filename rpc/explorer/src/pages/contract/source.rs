@@ -1,6 +1,7 @@
 //! The ABI and the source of a contract, `/explorer/contracts/{address}/source`.
 //!
-//! The page shows one publication and one of its files, and says what was checked. The node never runs a compiler.
+//! The page shows one account's publication of them and one of its source files, and says what was checked.
+//! The node never runs a compiler.
 
 use super::header::{header, open};
 use crate::components::decoded::{address, contract_path};

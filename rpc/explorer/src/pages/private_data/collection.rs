@@ -1,7 +1,8 @@
-//! The collection page, `/explorer/collections/{id}?before=`.
+//! The page of a private data collection, `/explorer/collections/{id}?before=`.
 //!
-//! It shows the terms, the members, the state of their vaults and a page of the records. Each record names the one before
-//! it, so the list needs neither an index nor old blocks. The cursor is the commitment of the page's first record.
+//! It shows the collection's terms (its rules and member organisations), the state of the members' vaults
+//! (record stores) and a page of the records. Each record names the one before it, so the list needs neither
+//! an index nor old blocks. The cursor is the commitment (identifying hash) of the page's first record.
 
 use super::vault_reports::reports;
 use crate::components::error_page::PageError;
@@ -26,7 +27,7 @@ use quorate_types::text::shown;
 use quorate_types::{CollectionId, Commitment, Height, TimestampMs};
 use std::sync::Arc;
 
-/// A collection and one page of its records, as of one block.
+/// A private data collection and one page of its records, as of one block.
 struct Collection {
     id: CollectionId,
     terms: Terms,
@@ -73,7 +74,7 @@ pub(crate) async fn page(
     Ok(layout::page("Collection", &explorer.render(render).await?))
 }
 
-/// Reads a collection with its records from `first` backwards. The default is the newest record.
+/// Reads a private data collection with its records from `first` backwards. The default is the newest record.
 fn read(
     state: &StateAt,
     id: CollectionId,

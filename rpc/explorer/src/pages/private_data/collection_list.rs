@@ -1,4 +1,4 @@
-//! The list of collections, `/explorer/collections?member=`.
+//! The list of private data collections, `/explorer/collections?member=`.
 
 use crate::components::error_page::with_form;
 use crate::components::forms::{form, pager, text_field};
@@ -31,7 +31,8 @@ pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): Ur
     with_form("Collections", &top, list(&explorer, filters).await)
 }
 
-/// Shows one page of the collections that match the filters. Its links to further pages lead to the list's own URL.
+/// Shows one page of the private data collections that match the filters. Its links to further pages lead to
+/// the list's own URL.
 pub(super) async fn list(explorer: &Explorer, filters: Filters) -> Result<Markup, ExplorerError> {
     let mut call = ListCollections::default();
     call.member = filters.parse("member")?;

@@ -1,7 +1,8 @@
-//! The pages about collections and private records.
+//! The pages about private data collections and their records.
 //!
-//! They show only the public facts in the state, and the vaults' last reports. They never read from a vault or send it a
-//! request, so they cannot reveal contents or pending records.
+//! They show only the public facts in the state, and the last status reports of the members' vaults, which
+//! store the records. They never read from a vault or send it a request, so they cannot reveal contents or
+//! pending records.
 
 pub(crate) mod collection;
 pub(crate) mod collection_list;

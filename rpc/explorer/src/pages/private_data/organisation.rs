@@ -1,4 +1,5 @@
-//! The part of an organisation's page that shows its vaults and its collections.
+//! The part of an organisation's page that shows its vaults (stores of private records) and the private data
+//! collections of which it is a member.
 
 use super::collection_list;
 use crate::components::error_page::section;
@@ -10,7 +11,7 @@ use maud::{Markup, html};
 use quorate_types::OrganisationId;
 use quorate_types::state::{StateKey, StateValue};
 
-/// Shows the vaults and collections, or nothing on a chain without private data.
+/// Shows an organisation's private data vaults and collections, or nothing on a chain without private data.
 pub(crate) async fn sections(explorer: &Explorer, id: OrganisationId) -> Markup {
     if !explorer.has_private_data() {
         return html! {};

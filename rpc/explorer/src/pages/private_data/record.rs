@@ -1,7 +1,7 @@
 //! The page of a private record, `/explorer/collections/{id}/records/{commitment}`.
 //!
-//! It shows the record's state entry and the transactions that committed and erased it. A pending record has no entry, so
-//! its page is the same as that of an unknown one.
+//! It shows the record's state entry and the transactions that committed and erased it. A record that is not
+//! committed yet has no entry, so its page is the same as that of an unknown one.
 
 use crate::components::error_page::{PageError, section};
 use crate::components::formatting::{as_of, full, time};
@@ -21,7 +21,7 @@ use quorate_types::private::RecordEntry;
 use quorate_types::state::PrivateReader;
 use quorate_types::{CollectionId, Commitment, Height, TimestampMs};
 
-/// A record as of one block.
+/// The public facts about a private record as of one block.
 struct Record {
     collection: CollectionId,
     commitment: Commitment,

@@ -1,4 +1,5 @@
-//! The part of a collection's page that shows the last report of each member's vault.
+//! The part of a private data collection's page that shows the last status that each member organisation's
+//! vault (its store of private records) has reported.
 //!
 //! Visitors need no token for private data. The page therefore leaves out pending records, signed erasures that are not
 //! committed, and the texts of the vault's errors.
@@ -13,7 +14,8 @@ use quorate_rpc_types::private::MemberVault;
 use quorate_types::CollectionId;
 use quorate_types::private::Terms;
 
-/// Shows the reports, or explains why this node has none.
+/// Shows the status reports of the private data vaults of a collection's members, or explains why this node
+/// has none.
 pub(super) fn reports(backend: &dyn Backend, labels: &Labels<'_>, id: CollectionId, terms: &Terms) -> Markup {
     let elsewhere =
         "Only members' vaults exchange reports, so open this page on a member's node to see them.";

@@ -28,7 +28,8 @@ use tempfile::TempDir;
 
 pub(crate) const GENESIS_MS: u64 = 1_700_000_000_000;
 pub(crate) const UNTIL: TimestampMs = TimestampMs(GENESIS_MS + 3_600_000);
-/// The index of the validator whose organisation is the seller. It and `BUYER` are the collection's members.
+/// The index of the validator whose organisation is the seller. It and `BUYER` are the private data
+/// collection's members.
 pub(crate) const SELLER: u8 = 0;
 pub(crate) const BUYER: u8 = 1;
 /// The first height of the second epoch.
@@ -54,7 +55,7 @@ pub(crate) fn actor() -> AccountId {
     key(1).public().into()
 }
 
-/// Returns the members in ascending order of organisation.
+/// Returns the validator indexes of the private data collection's members in ascending order of organisation.
 pub(crate) fn members() -> Vec<u8> {
     let mut members = vec![SELLER, BUYER];
     members.sort_by_key(|member| organisation(*member));
@@ -100,7 +101,8 @@ pub(crate) fn invoices() -> Terms {
     terms("invoices", 2, 0)
 }
 
-/// Returns the terms of a second collection, whose records expire two blocks after they are committed.
+/// Returns the terms (members and rules) of a second private data collection, whose records expire two blocks
+/// after they are committed.
 pub(crate) fn quotes() -> Terms {
     terms("quotes", 1, 2)
 }
@@ -136,7 +138,8 @@ impl Record {
     }
 }
 
-/// Returns invoices 1 to 5, followed by a quote with the same contents as invoice 1.
+/// Returns the private records of the test, which are invoices 1 to 5, followed by a quote with the same
+/// contents as invoice 1.
 fn records() -> Vec<Record> {
     let invoice = |collection: &Terms, writer, seed, amount: &str| {
         let fields: [(&str, &[u8]); 5] = [
@@ -158,6 +161,8 @@ fn records() -> Vec<Record> {
     ]
 }
 
+/// A test chain with private records. Its blocks have these instructions:
+///
 /// | Height | Steps |
 /// | --- | --- |
 /// | 1 | Vault descriptors and collections |
@@ -232,7 +237,7 @@ impl Chain {
         assert_eq!(self.block(vec![vec![self.put(&records[4], Some(records[3].commitment))]]), 0);
     }
 
-    /// Commits a block of transactions with these steps, and returns how many of them failed.
+    /// Commits a block of transactions with these instructions, and returns how many of them failed.
     fn block(&mut self, transactions: Vec<Vec<Instruction>>) -> usize {
         self.block_after(1, transactions)
     }
@@ -277,7 +282,8 @@ impl Chain {
         (value, Proof { block, content })
     }
 
-    /// Returns the proof file of a state query, which is a disclosure file if `disclosure` is given.
+    /// Returns the proof file of a state query, which is a disclosure file (one that reveals private fields)
+    /// if `disclosure` is given.
     pub(crate) fn file<C: StateCall>(&self, call: C, height: u64, disclosure: Option<Disclosure>) -> Value {
         let call = call.proven();
         let (value, proof) = self.read(&call, height);
@@ -307,7 +313,7 @@ impl Chain {
         Box::new(Proof { block: block.certified(), content })
     }
 
-    /// Returns a file that claims `opened` to be the contents of the record at `index`.
+    /// Returns a disclosure file that claims `opened` to be the contents of the private record at `index`.
     pub(crate) fn of_record(&self, index: usize, height: u64, opened: OpenedRecord) -> Value {
         let Record { collection, commitment, .. } = self.records[index];
         self.file(
@@ -317,13 +323,13 @@ impl Chain {
         )
     }
 
-    /// Returns the proof of a page of invoices that starts with the record at `index`.
+    /// Returns the proof of a page of private invoice records that starts with the record at `index`.
     pub(crate) fn page(&self, index: usize, limit: u32, height: u64) -> Proof {
         let Record { collection, commitment, .. } = self.records[index];
         self.read(&CollectionRecords::new(collection, Some(commitment), Some(limit)), height).1
     }
 
-    /// Returns a file for all invoices, whose first page has one record.
+    /// Returns a disclosure file for all private invoice records, whose first page has one record.
     pub(crate) fn of_invoices(&self, height: u64, pages: Vec<Proof>, records: Vec<OpenedRecord>) -> Value {
         self.file(
             CollectionRecords::new(invoices().id(), None, Some(1)),
@@ -332,14 +338,16 @@ impl Chain {
         )
     }
 
-    /// Returns the disclosure of two fields of invoice 1 at the tip, with its storage receipts.
+    /// Returns the disclosure of two fields of the private record of invoice 1 at the tip, with the receipts
+    /// of the members that stored it.
     pub(crate) fn invoice_with_receipts(&self) -> Value {
         let mut opened = self.records[0].open(&["amount", "scan"]);
         opened.transaction = Some(self.transaction(2, 0));
         self.of_record(0, TIP, opened)
     }
 
-    /// Returns the disclosure of the four invoices at height 4. Its last page is from the next epoch.
+    /// Returns the disclosure of the four private invoice records at height 4. Its last page is from the next
+    /// epoch.
     pub(crate) fn all_invoices(&self) -> Value {
         let opened = vec![self.records[2].open(&["amount", "buyer"]), self.records[0].open(&["amount"])];
         self.of_invoices(4, vec![self.page(2, 1, 4), self.page(1, 2, TIP)], opened)

@@ -1,4 +1,4 @@
-//! The results of verifying honest files.
+//! Tests of the results of verifying honest disclosure files, which prove chosen fields of private records.
 
 use crate::disclosures::chain::{
     BUYER, Chain, GENESIS_MS, Record, SELLER, TIP, actor, descriptor, disclosure, invoices, members,

@@ -1,4 +1,5 @@
-//! Dishonest disclosures, which are either assembled from true parts or changed in one place.
+//! Tests with dishonest disclosures of private records. The files are either assembled from true parts or
+//! changed in one place.
 
 use crate::disclosures::chain::{Chain, TIP, disclosure, invoices, organisation};
 use quorate_rpc_types::private::{CollectionOf, CollectionRecord, CollectionRecords, OpenedRecord};

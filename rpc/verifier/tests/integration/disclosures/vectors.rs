@@ -39,7 +39,8 @@ fn record(record: &Record) -> Value {
     })
 }
 
-/// Describes a statement that both vaults have signed. `message` returns the bytes that a member signs.
+/// Describes a message for the test vectors that both members' private data vaults have signed. `message`
+/// returns the bytes that a member signs.
 fn statement(fields: &Value, signatures: &VaultSignatures, message: impl Fn(u8) -> Vec<u8>) -> Value {
     let signed = members().into_iter().zip(signatures.iter()).map(|(member, signature)| {
         json!({ "key": vault_key(member).public(), "signed_bytes": hex(&message(member)), "signature": signature })
