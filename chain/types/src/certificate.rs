@@ -177,7 +177,8 @@ impl PreparedCertificate {
         self.verify_by(set, chain, strict)
     }
 
-    /// Verifies the certificate as [`Self::verify`] does, but checks each signature with `holds`.
+    /// Verifies the certificate as [`Self::verify`] does, but checks each signature with the function
+    /// `holds`.
     ///
     /// # Errors
     /// Returns the same errors as [`Self::verify`].
@@ -220,7 +221,8 @@ impl CommitCertificate {
         self.verify_by(set, chain, strict)
     }
 
-    /// Verifies the certificate as [`Self::verify`] does, but checks each signature with `holds`.
+    /// Verifies the certificate as [`Self::verify`] does, but checks each signature with the function
+    /// `holds`.
     ///
     /// # Errors
     /// Returns the same errors as [`Self::verify`].
@@ -261,7 +263,7 @@ impl CertifiedHeader {
         self.verify_by(epoch, set, chain, strict)
     }
 
-    /// Verifies the header as [`Self::verify`] does, but checks each signature with `holds`.
+    /// Verifies the header as [`Self::verify`] does, but checks each signature with the function `holds`.
     pub(crate) fn verify_by(
         &self,
         epoch: Epoch,

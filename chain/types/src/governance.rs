@@ -44,7 +44,8 @@ impl Default for Approval {
 
 impl Approval {
     /// Returns whether the approval's time is valid in a block with the time `at`. The approval must be later
-    /// than `last`, younger than [`APPROVAL_MS`], and at most [`APPROVAL_AHEAD_MS`] ahead of the block.
+    /// than `last` (the time of the last change that invalidates older approvals), younger than
+    /// [`APPROVAL_MS`], and at most [`APPROVAL_AHEAD_MS`] ahead of the block.
     // Protocol rule R53.
     #[must_use]
     pub const fn counts(&self, last: TimestampMs, at: TimestampMs) -> bool {
@@ -63,11 +64,12 @@ pub type Approvals = List<Approval, 1, VALIDATORS_MAX>;
 pub enum Decision<'a> {
     /// A proposal to set the chain parameters and the protocol version.
     Parameters(&'a Parameters, u16),
-    /// A proposal to make an account a chain admin.
+    /// A proposal to make an account a chain admin, who manages all accounts and organisations.
     Admin(AccountId),
     /// A proposal to add, remove or replace a validator, or to rotate its keys.
     Seat(SeatChange<'a>),
-    /// A proposal to set the contract mode and the EVM chain id.
+    /// A proposal to set the contract mode (whether contracts run and who may create them) and the EVM chain
+    /// id.
     #[cfg(feature = "v0_5")]
     Contracts(ContractSettings),
 }
@@ -96,7 +98,7 @@ pub enum DecisionError {
         /// The index of the approving validator.
         seat: ValidatorIndex,
     },
-    /// A key rotation has an approval from another validator.
+    /// A key rotation has an approval from a validator other than the one whose keys change.
     #[error("a key rotation must be approved only by the identity key of the validator whose keys change")]
     NotOwn,
     /// The validator set change is invalid.

@@ -149,7 +149,8 @@ fn parse_hex(text: &str) -> Result<[u8; 32], ParseIdError> {
 /// The human-readable prefix of an account address in bech32m form.
 const ACCOUNT_PREFIX: bech32::Hrp = bech32::Hrp::parse_unchecked("quorate");
 
-/// Decodes an account from hex, bech32m or the Ethereum address of a wallet account.
+/// Decodes an account from hex, bech32m or the Ethereum address of an account that an Ethereum wallet
+/// controls.
 fn parse_account(text: &str) -> Result<[u8; 32], ParseIdError> {
     if let Ok(bytes) = parse_hex(text) {
         return Ok(bytes);
@@ -280,7 +281,8 @@ bytes32! {
 
 #[cfg(feature = "v0_5")]
 bytes32! {
-    /// The id of a collection of private records, which is the hash of its first terms.
+    /// The id of a collection of private records, which is the hash of its first terms (its members and
+    /// rules).
     CollectionId
 }
 #[cfg(feature = "v0_5")]
@@ -291,10 +293,10 @@ bytes32! {
 
 #[cfg(feature = "v0_5")]
 impl Commitment {
-    /// The value that stands for no record in a state entry.
+    /// The value that stands for "no private record" in a state entry.
     pub const NONE: Self = Self([0; 32]);
 
-    /// Returns the commitment, unless it is [`Self::NONE`].
+    /// Returns this private record's commitment, or `None` if it is the placeholder [`Self::NONE`].
     #[must_use]
     pub fn some(self) -> Option<Self> {
         (self != Self::NONE).then_some(self)

@@ -410,7 +410,8 @@ impl Instruction {
         }
     }
 
-    /// Returns the number of identity and vault signatures that an instruction for private data carries.
+    /// Returns the number of signatures by organisations and their vaults (private data stores) that an
+    /// instruction for private data carries.
     #[cfg(feature = "v0_5")]
     #[must_use]
     pub fn private_signatures(&self) -> usize {

@@ -12,7 +12,7 @@ pub const MEMO_BYTES_MAX: usize = 256;
 pub const DATA_KEY_BYTES_MAX: usize = 128;
 /// Maximum length of a data entry's value, in bytes.
 pub const DATA_VALUE_BYTES_MAX: usize = 16 * 1024;
-/// Maximum length of an anchored document's metadata, in bytes.
+/// Maximum length of the metadata that is recorded with a document's hash on the ledger, in bytes.
 pub const METADATA_BYTES_MAX: usize = 1024;
 /// Maximum length of an asset's symbol, in bytes.
 pub const SYMBOL_BYTES_MAX: usize = 16;

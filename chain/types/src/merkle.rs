@@ -35,7 +35,7 @@ const NODE_KEY: Hash = *b"quorate/list/v1/node-of-2-digest";
 const LEAF_WORDS: [u32; 8] = key_words(&LEAF_KEY);
 const NODE_WORDS: [u32; 8] = key_words(&NODE_KEY);
 
-/// The number of blocks that are hashed in parallel.
+/// The number of 64-byte BLAKE3 input blocks that are hashed in parallel.
 const LANES: usize = 16;
 
 fn block(left: &Hash, right: &Hash) -> Block {

@@ -10,12 +10,14 @@ pub enum Mistake {
     EndNotDurable,
     /// Breaks R46b: a validator is added although its new consensus key has not signed the change.
     NoPresence,
-    /// Breaks R49: a final signed statement omits the highest prepared certificate.
+    /// Breaks R49: a validator's final signed statement for disaster recovery omits the highest prepared
+    /// certificate.
     SealWithoutPrepared,
-    /// Breaks R49: disaster recovery accepts n − q final signed statements, which is one too few.
+    /// Breaks R49: disaster recovery accepts n − q surviving validators' statements of their last blocks,
+    /// which is one too few.
     SealTooFew,
-    /// Breaks R49: if the anchor ends its epoch, disaster recovery does not require final signed
-    /// statements from the next validator set.
+    /// Breaks R49: if the old chain's last block ends its epoch, disaster recovery does not require final
+    /// signed statements (reports of the last block) from the validators of the next set.
     NextSetNotCounted,
     /// Breaks R52: a governance proposal needs only f + 1 approvals instead of a quorum.
     FewApprovals,
@@ -31,7 +33,8 @@ pub enum Mistake {
     RangeWithoutProof,
     /// Breaks R57: a ledger opens, and its node votes, although its state does not have the certified root.
     VoteBeforeRootFits,
-    /// Breaks R57: a state snapshot's header is accepted without linking it to the trusted checkpoint.
+    /// Breaks R57: a state snapshot's header is accepted without linking it to the validator set that the
+    /// operator trusts (the trusted checkpoint).
     RootBeforeSet,
 }
 

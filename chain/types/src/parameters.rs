@@ -167,8 +167,9 @@ impl Parameters {
         Ok(())
     }
 
-    /// Returns the highest recommended `block_work_max`, which is 250 work units for each millisecond of
-    /// `timeout_base_ms`. In the worst case, a block of that size takes the whole timeout to execute.
+    /// Returns the highest recommended `block_work_max` (the limit on the cost of a block's transactions),
+    /// which is 250 work units for each millisecond of `timeout_base_ms`. In the worst case, a block of that
+    /// size takes the whole timeout to execute.
     #[must_use]
     pub fn block_work_advised(&self) -> u64 {
         u64::from(self.timeout_base_ms) * 1_000 / 4

@@ -233,7 +233,7 @@ impl Receipt {
 }
 
 /// Returns the accounts that a transaction involves, sorted and without duplicates. These are the sender, the
-/// sponsor, the actors and the accounts that its events name.
+/// sponsor that pays, the accounts that its steps act for and the accounts that its events name.
 #[must_use]
 pub fn accounts_of(transaction: &Transaction, receipt: &Receipt) -> Vec<AccountId> {
     let body = transaction.body();
@@ -247,7 +247,8 @@ pub fn accounts_of(transaction: &Transaction, receipt: &Receipt) -> Vec<AccountI
 }
 
 /// Returns the accounts other than the sender that a transaction debited, sorted and without duplicates. From
-/// protocol version 3, the state counts these transactions for each account, so that a statement cannot omit one.
+/// protocol version 3, the state counts these transactions for each account, so that an account statement
+/// cannot omit one.
 #[cfg(feature = "v0_5")]
 #[must_use]
 pub fn debited_by_others(sender: AccountId, events: &[Event]) -> Vec<AccountId> {

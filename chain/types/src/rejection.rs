@@ -33,22 +33,24 @@ pub enum Rejection {
     WrongChain {
         /// The first four bytes of this chain's id, in hexadecimal.
         expected: String,
-        /// The chain tag in the transaction, in hexadecimal.
+        /// The first four bytes of the chain id in the transaction, in hexadecimal.
         found: String,
     },
     /// A signature is invalid.
     #[error("a signature on the transaction is invalid")]
     InvalidSignature,
-    /// The sender, an actor or the sponsor does not exist.
+    /// The sender, another account that a step acts for, or the sponsor that pays does not exist.
     #[error("the account {0} does not exist")]
     UnknownAccount(AccountId),
-    /// The sender, an actor or the sponsor is frozen or closed, or its organisation is.
+    /// The sender, another account that a step acts for, or the sponsor that pays is frozen or closed, or its
+    /// organisation is.
     #[error("the account {0} cannot send transactions, because it or its organisation is frozen or closed")]
     AccountFrozen(AccountId),
     /// The account has no role that permits sending transactions.
     #[error("the account {0} cannot send transactions, because it lacks the role member, issuer or admin")]
     NoRole(AccountId),
-    /// The paying account or its organisation has exhausted its work quota.
+    /// The paying account or its organisation has exhausted its work quota (its allowance for the cost of
+    /// transactions).
     #[error("the account {payer} or its organisation has exhausted its work quota. {}", retry(*.retry_ms))]
     QuotaSpent {
         /// The account whose quota pays.

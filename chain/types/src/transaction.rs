@@ -59,7 +59,7 @@ impl From<ChainId> for ChainTag {
 /// The signed content of a transaction.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct TransactionBody {
-    /// The tag of the chain for which the transaction is meant.
+    /// The first four bytes of the id of the chain for which the transaction is meant.
     pub chain: ChainTag,
     /// The account that sends the transaction.
     pub account: AccountId,
@@ -70,12 +70,14 @@ pub struct TransactionBody {
     /// The account whose work quota pays for the transaction instead of the sender's, if any. It must sign
     /// too.
     pub sponsor: Option<AccountId>,
-    /// The steps, which take effect together or not at all.
+    /// The steps (instructions, each with the account that it acts for), which take effect together or not at
+    /// all.
     pub instructions: List<Step, 1, INSTRUCTIONS_MAX>,
 }
 
 impl TransactionBody {
-    /// Creates a body without an expiry height or a sponsor, in which all steps act for `account`.
+    /// Creates a body without an expiry height or a sponsor (another account that pays), in which all steps
+    /// act for `account`.
     ///
     /// # Errors
     /// Fails if there are no instructions or more than [`INSTRUCTIONS_MAX`].
@@ -96,7 +98,8 @@ impl TransactionBody {
         step.actor.unwrap_or(self.account)
     }
 
-    /// Returns the accounts other than the sender for which steps act, sorted and without duplicates.
+    /// Returns the accounts other than the sender for which the transaction's instructions act, sorted and
+    /// without duplicates.
     #[must_use]
     pub fn parties(&self) -> Vec<AccountId> {
         let mut parties: Vec<_> = self
@@ -132,7 +135,8 @@ struct Inner {
     parts: Parts,
     bytes: Vec<u8>,
     id: TransactionId,
-    /// Whether this process has recovered the sender of the wrapped Ethereum transaction, and found the wrapper valid.
+    /// Whether this process has recovered the sender of the wrapped Ethereum transaction, and found that this
+    /// transaction wraps it correctly.
     is_recovered: bool,
 }
 
@@ -280,7 +284,8 @@ impl Transaction {
         self.0.parts.witnesses.iter().map(|witness| witness.work(ed25519)).sum()
     }
 
-    /// Returns the names of the signers' keys in ascending order. The name of an Ed25519 key is the public key.
+    /// Returns the 32-byte identifiers (names) of the signers' keys in ascending order. The name of an
+    /// Ed25519 key is the public key.
     pub fn signers(&self) -> impl Iterator<Item = PublicKey> + '_ {
         let account = PublicKey(self.body().account.0);
         self.0.parts.witnesses.iter().map(move |w| w.name(account))

@@ -274,8 +274,8 @@ pub mod fixture {
         }
     }
 
-    /// Creates the descriptor of the test validator `identity`, with the consensus and network keys of the
-    /// test validator `keys`.
+    /// Creates the signed descriptor (name, address and public keys) of the test validator `identity`, with
+    /// the consensus and network keys of the test validator `keys`.
     #[must_use]
     pub fn card(identity: u16, keys: u16) -> Card {
         let (validator, address) = (validator(identity, keys), Text::literal("localhost:1"));

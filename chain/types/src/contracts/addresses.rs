@@ -1,4 +1,4 @@
-//! The addresses of native accounts, assets and preinstalled contracts (C3, C10).
+//! The Ethereum addresses of native (non-Ethereum) accounts, assets and preinstalled contracts (C3, C10).
 
 use crate::crypto::{Domain, hash};
 use crate::ids::{AccountId, Address, AssetId};
@@ -40,8 +40,8 @@ pub enum LinkKind {
     Asset,
 }
 
-/// Returns the address under which contracts see an account. The address of a native account has no balance until
-/// it is linked.
+/// Returns the address under which contracts see an account. The address of a native account has no balance
+/// until it is linked to the account, for example by `link_address`.
 #[must_use]
 pub fn account_address(account: AccountId) -> Address {
     // Before version 3, anybody could create an account with the name of another account's reserved address.
@@ -51,7 +51,7 @@ pub fn account_address(account: AccountId) -> Address {
         .unwrap_or_else(|| reserved(0xfe, &hash(Domain::Address, &account)))
 }
 
-/// Returns the address that is reserved for an asset.
+/// Returns the Ethereum address that is reserved for an asset's ERC-20 token.
 #[must_use]
 pub fn asset_address(asset: AssetId) -> Address {
     reserved(0xff, &asset.0)

@@ -1,9 +1,11 @@
-//! The code and the storage layout that make a linked asset an ERC-20 token (C21).
+//! The code and the storage layout that make a ledger asset an ERC-20 token, once it is linked to its
+//! Ethereum address (C21).
 
 use super::addresses::literal;
 use crate::ids::{Address, Word};
 
-/// The bytecode at the address of every linked asset. Its source is `AssetToken.sol`.
+/// The ERC-20 bytecode of every ledger asset that is linked to an Ethereum address. Its source is
+/// `AssetToken.sol`.
 pub static ASSET_CODE: &[u8] = include_bytes!("asset_token.bin");
 /// The Keccak-256 hash of [`ASSET_CODE`].
 pub const ASSET_CODE_HASH: Word =
@@ -16,11 +18,12 @@ const BALANCE: &[u8; 12] = b"quorate/bal/";
 const STATUS: &[u8; 12] = b"quorate/sts/";
 const FIELD: &[u8; 12] = b"quorate/ast/";
 
-/// A storage slot of an asset's address that shows native state. All other slots, such as allowances, are ordinary.
+/// A storage slot of an asset's ERC-20 contract that shows the ledger's own data, such as a balance. All
+/// other slots, such as allowances, are ordinary.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum AssetSlot {
-    /// A holder's balance. It is the only one of these slots that the code writes.
+    /// A holder's balance. It is the only one of these slots that the ERC-20 code writes.
     Balance(Address),
     /// The flags that determine whether a holder may send and receive the asset.
     Status(Address),
@@ -33,7 +36,8 @@ pub enum AssetSlot {
 }
 
 impl AssetSlot {
-    /// Returns the meaning of a slot, or `None` for an ordinary one.
+    /// Returns the meaning of a storage slot of an asset's ERC-20 contract, or `None` for a slot that shows
+    /// no ledger data.
     #[must_use]
     pub fn of(slot: Word) -> Option<Self> {
         let holder = Address::from_word(slot);
@@ -44,7 +48,7 @@ impl AssetSlot {
         }
     }
 
-    /// Returns the slot's number.
+    /// Returns the number of this storage slot in the asset's ERC-20 contract.
     #[must_use]
     pub fn word(self) -> Word {
         let (prefix, mut word) = match self {

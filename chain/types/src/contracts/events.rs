@@ -1,4 +1,5 @@
-//! The parts of the `contract_ran` event (C24).
+//! The logs and balance changes that a receipt's `contract_ran` event reports for a successful contract call
+//! (C24).
 
 use super::OUTPUT_BOUND;
 use crate::codec::{Bytes, List};

@@ -22,7 +22,7 @@ pub use settings::{ContractMode, ContractSettings, ContractsEntry, EVM_CHAIN_ID_
 
 /// The gas that every Ethereum transaction costs before its data and its execution.
 pub const BASE_GAS: u64 = 21_000;
-/// The gas that one work unit pays for.
+/// The gas that one work unit (the measure of cost for quotas) pays for.
 pub const GAS_PER_WORK: u64 = 80;
 /// Maximum sum of the gas limits in one transaction.
 pub const TRANSACTION_GAS_MAX: u64 = 1 << 24;
@@ -38,6 +38,6 @@ pub const INPUT_BYTES_MAX: usize = 60_000;
 pub const REVERT_BYTES_MAX: usize = 1_024;
 /// The gas that one byte of log data costs. No other operation writes a byte for less.
 pub const GAS_PER_BYTE: u64 = 8;
-/// An upper bound on the size of a log in bytes, and on the number of logs, created contracts and
-/// balance changes of one step. It holds because each of them costs at least [`GAS_PER_BYTE`] gas.
+/// An upper bound on the size of a log in bytes, and on the number of logs, created contracts and balance
+/// changes of one contract call. It holds because each of them costs at least [`GAS_PER_BYTE`] gas.
 pub const OUTPUT_BOUND: usize = (TRANSACTION_GAS_MAX / GAS_PER_BYTE) as usize;

@@ -19,12 +19,13 @@ pub enum ContractRejection {
         /// The chain id in the transaction.
         found: u64,
     },
-    /// The gas limits reserve more work than a block can hold.
+    /// The transaction's gas limits, converted to work units (the measure of cost for quotas), exceed what a
+    /// block can hold.
     #[error("the transaction reserves {work} work units, but a block holds {max}. Lower the gas limit")]
     Work {
-        /// The work units that the transaction reserves.
+        /// The transaction's cost in work units if it uses all its gas.
         work: u64,
-        /// The chain parameter `block_work_max`.
+        /// The chain parameter `block_work_max`, which limits the total cost of a block's transactions.
         max: u64,
     },
     /// The earlier transactions of the block leave too little gas.

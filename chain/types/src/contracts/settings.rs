@@ -81,12 +81,13 @@ impl ContractSettings {
 pub struct ContractsEntry {
     /// The mode and the EVM chain id.
     pub settings: ContractSettings,
-    /// The EVM block number of height 0. A disaster recovery raises it, so that block numbers never decrease.
+    /// The EVM block number of height 0. Disaster recovery, which carries the state into a new chain, raises
+    /// it, so that block numbers never decrease.
     pub number_offset: u64,
 }
 
 impl ContractsEntry {
-    /// Creates an entry.
+    /// Creates the state entry from the contract settings and the EVM block number of height 0.
     #[must_use]
     pub const fn new(settings: ContractSettings, number_offset: u64) -> Self {
         Self { settings, number_offset }

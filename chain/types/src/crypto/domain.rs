@@ -32,7 +32,7 @@ pub enum Domain {
     Prepare,
     /// A signature on a Commit vote.
     Commit,
-    /// A signature on an Ask message, which requests a later view.
+    /// A signature on a view change request (`Ask`).
     Ask,
     /// A signature on a ViewChange message.
     ViewChange,
@@ -40,15 +40,17 @@ pub enum Domain {
     NewView,
     /// A signature on a Suspect message, which reports that the primary is delaying a transaction.
     Suspect,
-    /// A signature on a validator's Status message.
+    /// A signature on a validator's progress report (`Status`).
     Status,
     /// A signature on a Recall message, in which a restarted validator requests the latest messages that its
     /// peers have seen it sign.
     // Protocol rule R47.
     Recall,
-    /// A signature on the reply to a Recall message.
+    /// A signature on the reply to a restarted validator's request for the latest messages that it has signed
+    /// (`Recall`).
     Newest,
-    /// The identity key's signature on a validator descriptor.
+    /// The signature of a validator's offline identity key on its descriptor (its name, address and public
+    /// keys).
     Card,
     /// The signature of a consensus or network key on a validator descriptor, which proves possession of that
     /// key.
@@ -58,25 +60,29 @@ pub enum Domain {
     Seat,
     /// A validator's signature on an attestation of its latest block.
     Attest,
-    /// An identity key's approval of new chain parameters and a protocol version.
+    /// A validator's approval, signed with its offline identity key, of new chain parameters and a protocol
+    /// version.
     // Protocol rule R52.
     Parameters,
-    /// An identity key's approval of a new chain admin.
+    /// A validator's approval, signed with its offline identity key, of a new chain admin.
     // Protocol rule R52.
     Admin,
-    /// An identity key's approval of the contract mode and the EVM chain id.
+    /// A validator's approval, signed with its offline identity key, of the contract mode and the EVM chain
+    /// id.
     #[cfg(feature = "v0_5")]
     Contracts,
     /// The hash of a native account's id, from which its Ethereum address is derived.
     #[cfg(feature = "v0_5")]
     Address,
-    /// An identity key's signature on a vault descriptor.
+    /// An organisation's signature on its vault descriptor, which lists the servers that store its private
+    /// data.
     #[cfg(feature = "v0_5")]
     Vaults,
-    /// The hash of a collection's first terms, which is its id.
+    /// The hash of a private data collection's first terms (its members and rules), which is the collection's
+    /// id.
     #[cfg(feature = "v0_5")]
     Collection,
-    /// An identity key's signature on the terms of a collection.
+    /// An organisation's signature on the terms (members and rules) of a private data collection.
     #[cfg(feature = "v0_5")]
     Terms,
     /// The salted hash of a field of a private record.
@@ -85,13 +91,13 @@ pub enum Domain {
     /// The digest of a private record's fields.
     #[cfg(feature = "v0_5")]
     PrivateContents,
-    /// The commitment that identifies a private record.
+    /// The on-chain hash (commitment) that identifies a private record.
     #[cfg(feature = "v0_5")]
     PrivateRecord,
-    /// A vault's signature on a storage receipt.
+    /// The signature with which a private data vault confirms that it has stored a record.
     #[cfg(feature = "v0_5")]
     PrivateHeld,
-    /// A vault's signature that agrees to erase a private record.
+    /// The signature with which a private data vault agrees to erase a record.
     #[cfg(feature = "v0_5")]
     PrivateErase,
 }

@@ -29,7 +29,7 @@ pub enum KeyKind {
 }
 
 impl KeyKind {
-    /// Returns the kind of the key that has this name.
+    /// Returns the kind of the key that has this name (its 32-byte identifier).
     #[must_use]
     pub const fn of(name: PublicKey) -> Self {
         match name.0.first_chunk() {
@@ -42,13 +42,14 @@ impl KeyKind {
 }
 
 impl PublicKey {
-    /// Returns the name of a P-256 key that is given in compressed SEC1 form.
+    /// Returns the 32-byte identifier (key name) of a P-256 key that is given in compressed SEC1 form.
     #[must_use]
     pub fn of_p256(compressed: &[u8; 33]) -> Self {
         hashed_name(P256_PREFIX, compressed)
     }
 
-    /// Returns the name of a passkey whose P-256 key is given in compressed SEC1 form.
+    /// Returns the 32-byte identifier (key name) of a passkey whose P-256 key is given in compressed SEC1
+    /// form.
     #[must_use]
     pub fn of_passkey(compressed: &[u8; 33]) -> Self {
         hashed_name(PASSKEY_PREFIX, compressed)
@@ -62,7 +63,8 @@ fn hashed_name(prefix: &[u8; 12], compressed: &[u8; 33]) -> PublicKey {
     PublicKey(name)
 }
 
-/// Checks that a key name can be an account id or an account key under protocol version 3.
+/// Checks that a key's 32-byte identifier (its name) can be an account id or an account key under protocol
+/// version 3.
 ///
 /// # Errors
 /// Fails for an Ed25519 key that [`check_registrable`] rejects, and for the name of a reserved Ethereum address.

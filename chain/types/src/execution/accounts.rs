@@ -83,7 +83,8 @@ fn open_organisation<R: StateReader>(draft: &Draft<'_, R>, organisation: Option<
     ensure(entry.status != AccountStatus::Closed, ExecutionError::OrganisationClosed)
 }
 
-/// Records that an account has consented to its organisation by signing another account's transaction.
+/// Records that an account has agreed to be managed by its organisation, which it does by signing another
+/// account's transaction.
 pub(super) fn agree<R: StateReader>(draft: &mut Draft<'_, R>, id: AccountId) -> Outcome {
     let standing = draft.standing(id)?;
     if standing.agreed { Ok(()) } else { Ok(draft.put_standing(id, Standing { agreed: true, ..standing })?) }
@@ -209,7 +210,8 @@ pub(super) fn set_status<R: StateReader>(
     put_managed(draft, id, account, Event::AccountStatusSet { account: id, status })
 }
 
-/// Makes an account a chain admin. Block validation has already verified the validators' approvals.
+/// Makes an account a chain admin, who manages all accounts and organisations. Block validation has already
+/// verified the validators' approvals.
 pub(super) fn name_admin<R: StateReader>(
     draft: &mut Draft<'_, R>,
     actor: AccountId,
@@ -234,7 +236,8 @@ fn not_of_organisation(account: &Account) -> Outcome {
     ensure(account.organisation.is_none(), ExecutionError::NotPermitted)
 }
 
-/// Stores an account whose keys, roles or status have changed, and calls `managed`.
+/// Stores an account whose keys, roles or status have changed, and calls `managed`, which emits the event and
+/// has later transactions authorised again.
 fn put_managed<R: StateReader>(
     draft: &mut Draft<'_, R>,
     id: AccountId,

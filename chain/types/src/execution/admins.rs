@@ -46,7 +46,8 @@ pub(super) fn seen<R: StateReader>(draft: &mut Draft<'_, R>, id: AccountId) -> O
     Ok(())
 }
 
-/// Fails if the actor would end its own position as chain admin while no other active admin is known.
+/// Fails if the acting account would end its own position as chain admin while no other active admin is
+/// known.
 pub(super) fn ensure_another<R: StateReader>(
     draft: &Draft<'_, R>,
     actor: AccountId,

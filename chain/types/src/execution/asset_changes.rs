@@ -1,4 +1,5 @@
-//! Finds the native balances that an EVM transaction changed through the storage of linked assets (C21, C22).
+//! Finds the ledger balances that an EVM transaction changed through the storage of assets' ERC-20 contracts
+//! (C21, C22).
 
 use super::engine::AccountChange;
 use super::ensure;
@@ -8,7 +9,7 @@ use crate::ids::Amount;
 use crate::receipt::ExecutionError::EngineFault;
 use crate::state::{AccountStatus, ContractReader, StateReader};
 
-/// Returns the changed balances of the asset at `change.address`.
+/// Returns the changed balances of the asset whose ERC-20 contract is at `change.address`.
 ///
 /// The token's code enforces the asset's rules. They are checked again here, so that a bug in the EVM can neither create
 /// units nor move those of a frozen holder.

@@ -102,7 +102,7 @@ pub(super) fn freeze_holder<R: StateReader>(
     Ok(())
 }
 
-/// Fails unless the actor may freeze or unfreeze holders of an asset. Returns the issuer, whose
+/// Fails unless the acting account may freeze or unfreeze holders of an asset. Returns the issuer, whose
 /// quota pays for the entries that this stores.
 fn may_freeze<R: StateReader>(
     draft: &Draft<'_, R>,
@@ -153,8 +153,8 @@ fn take<R: StateReader>(
     change(draft, from, from, asset, less)
 }
 
-/// Credits an amount to an account, which must exist and not be closed. If this creates a balance
-/// entry, `payer` is charged for it.
+/// Credits an amount to an account, which must exist and not be closed. If this creates a balance entry,
+/// `payer` is charged for its storage.
 fn give<R: StateReader>(
     draft: &mut Draft<'_, R>,
     payer: AccountId,
@@ -172,8 +172,8 @@ fn give<R: StateReader>(
     change(draft, payer, to, asset, more)
 }
 
-/// Applies the function `to` to an account's balance, and fails if the holder is frozen. If this
-/// creates a balance entry, `payer` is charged for it.
+/// Applies the function `to` to an account's balance, and fails if the holder is frozen. If this creates a
+/// balance entry, `payer` is charged for its storage.
 fn change<R: StateReader>(
     draft: &mut Draft<'_, R>,
     payer: AccountId,
@@ -235,8 +235,10 @@ fn count_holding<R: StateReader>(draft: &mut Draft<'_, R>, holder: AccountId, mo
     Ok(())
 }
 
-/// Stores a holding when `holding_notes` is on. The account that paid for a balance entry is refunded when the entry is
-/// removed. A note names that payer if it is not the holder, and records a freeze of an account that holds nothing.
+/// Stores an account's balance of an asset, under protocol versions with the switch `holding_notes`. The
+/// account that paid for a balance entry is refunded when the entry is removed. A separate state entry
+/// (`HoldingNote`) names that payer if it is not the holder, and records a freeze of an account that holds
+/// nothing.
 fn put_paid_holding<R: StateReader>(
     draft: &mut Draft<'_, R>,
     payer: AccountId,

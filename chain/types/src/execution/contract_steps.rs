@@ -1,4 +1,5 @@
-//! Executes the instructions that enable, link and call contracts.
+//! Executes the instructions that enable contracts, call them, and link accounts and assets to Ethereum
+//! addresses.
 
 use super::engine::{Call, Effects, Environment, Run, RunResult};
 use super::ensure;
@@ -18,7 +19,7 @@ use crate::parameters::Parameters;
 use crate::receipt::{Event, ExecutionError};
 use crate::state::{ContractReader, StateError, StateKey, StateReader, StateValue};
 
-/// Prepares the environment and records the parent's hash, if contracts are enabled (C18).
+/// Prepares the block's EVM environment and records the parent block's hash, if contracts are enabled (C18).
 pub(super) fn begin_block<R: StateReader>(
     draft: &mut Draft<'_, R>,
     header: &Header,
@@ -37,7 +38,8 @@ pub(super) fn begin_block<R: StateReader>(
     draft.put(StateKey::RecentBlock(number.to_le_bytes()[0]), Some(StateValue::RecentBlock(number, parent)))
 }
 
-/// Charges the payer for the gas that the transaction spent, and returns its final events (C25, C26).
+/// Charges the payer's work quota for the gas that the transaction spent, and returns the events for its
+/// receipt (C25, C26).
 pub(super) fn end_transaction<R: StateReader>(
     draft: &mut Draft<'_, R>,
     payer: AccountId,
@@ -50,7 +52,7 @@ pub(super) fn end_transaction<R: StateReader>(
     Ok(draft.contracts.failure.take().map_or(events, |failure| vec![failure]))
 }
 
-/// Applies an approved `set_contracts` proposal (C2, C3).
+/// Applies an approved governance proposal that sets who may use contracts and the EVM chain id (C2, C3).
 pub(super) fn set_contracts<R: StateReader>(draft: &mut Draft<'_, R>, settings: ContractSettings) -> Outcome {
     let entry = ContractsEntry::new(settings, draft.contracts_entry()?.number_offset);
     draft.put(StateKey::Contracts, Some(StateValue::Contracts(entry)))?;
@@ -64,7 +66,8 @@ pub(super) fn set_contracts<R: StateReader>(draft: &mut Draft<'_, R>, settings: 
     Ok(())
 }
 
-/// Executes `link_address` (C11).
+/// Executes the instruction `link_address`, which binds an account or asset to its reserved Ethereum address
+/// (C11).
 pub(super) fn link<R: StateReader>(
     draft: &mut Draft<'_, R>,
     actor: AccountId,
@@ -101,7 +104,8 @@ fn put_link<R: StateReader>(
     Ok(())
 }
 
-/// Executes an `ethereum` or `call_contract` step (C15, C25).
+/// Executes a transaction step that runs the EVM, which is an `ethereum` or `call_contract` instruction (C15,
+/// C25).
 pub(super) fn run<R: StateReader>(
     draft: &mut Draft<'_, R>,
     actor: AccountId,
@@ -132,7 +136,8 @@ pub(super) fn run<R: StateReader>(
     outcome
 }
 
-/// Links a native actor, and runs the step on the engine.
+/// Runs a contract instruction on the EVM. If the acting account has no Ethereum address of its own, it is
+/// first linked to its reserved one.
 fn start<R: StateReader>(
     draft: &mut Draft<'_, R>,
     actor: AccountId,
@@ -183,7 +188,7 @@ fn succeed<R: StateReader>(
     Ok(())
 }
 
-/// Returns the error with which a step of `actor` would fail after the EVM has succeeded, such as
+/// Returns the error with which a contract call by `actor` would fail after the EVM has succeeded, such as
 /// [`ExecutionError::StateQuota`]. Gas estimates use it. The state does not change.
 ///
 /// # Errors

@@ -1,4 +1,5 @@
-//! Executes the instructions for data entries and anchored documents.
+//! Executes the instructions for accounts' key-value data entries, and for recording (anchoring) document
+//! hashes.
 
 use super::ensure;
 use super::pending_state::{Draft, Outcome};

@@ -29,22 +29,24 @@ pub trait ContractEngine {
 pub struct Environment {
     /// The contract mode, which determines who may create contracts.
     pub mode: ContractMode,
-    /// The value of `CHAINID`.
+    /// The EVM chain id, which the opcode `CHAINID` returns.
     pub chain_id: u64,
-    /// The value of `NUMBER`.
+    /// The block number that the opcode `NUMBER` returns.
     pub number: u64,
-    /// The value of `TIMESTAMP`, in Unix seconds.
+    /// The block time that the opcode `TIMESTAMP` returns, in Unix seconds.
     pub timestamp: u64,
-    /// The value of `GASLIMIT`.
+    /// The block gas limit that the opcode `GASLIMIT` returns.
     pub gas_limit: u64,
-    /// The value of `PREVRANDAO`.
+    /// The value of the opcode `PREVRANDAO`.
     pub prevrandao: Word,
-    /// The chain parameter `open`. If it is false, value cannot be sent to an unknown address.
+    /// The chain parameter `open`, which allows accounts to be created without an admin. If it is false,
+    /// value cannot be sent to an unknown address.
     pub open: bool,
 }
 
 impl Environment {
-    /// Creates the environment of the block with the given height, time and parent result.
+    /// Creates the EVM environment of the block with the given height, time and hash of its parent's
+    /// execution result.
     #[must_use]
     pub fn new(
         contracts: &ContractsEntry,
@@ -69,7 +71,7 @@ impl Environment {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Call<'a> {
-    /// The sender and origin.
+    /// The caller's address, which is both `msg.sender` and `tx.origin`.
     pub sender: Address,
     /// The nonce that the EVM sees for the sender. `None` means the nonce in the state.
     pub nonce: Option<u64>,
@@ -108,7 +110,7 @@ pub struct Run {
 }
 
 impl Run {
-    /// Creates an outcome.
+    /// Creates the outcome of an EVM transaction.
     #[must_use]
     pub const fn new(gas_used: u64, gas_spent: u64, result: RunResult) -> Self {
         Self { gas_used, gas_spent, result }
@@ -129,7 +131,7 @@ pub enum RunResult {
     InsufficientBalance,
     /// The sender tried to create a contract without the `deployer` role.
     NotPermitted,
-    /// The engine crashed (C29).
+    /// The EVM implementation crashed (C29).
     Fault,
 }
 
@@ -163,15 +165,17 @@ pub struct AccountChange {
     pub slots: Vec<(Word, Word)>,
 }
 
-/// The engine and the environment of the block that is being executed, and the results of its current transaction that
-/// survive a rollback.
+/// The EVM and the environment of the block that is being executed, and the results of its current
+/// transaction that survive a rollback.
 #[derive(Default)]
 pub(super) struct BlockContext<'a> {
     pub(super) engine: Option<&'a dyn ContractEngine>,
     /// The environment in which contracts run, or `None` while contracts are off.
     pub(super) environment: Option<Environment>,
-    /// The work that the transaction's gas costs beyond the minimum, which was charged in advance.
+    /// The work units (quota cost) still to be charged for the transaction's gas, beyond the minimum that was
+    /// charged in advance.
     pub(super) extra_work: u64,
-    /// The `contract_failed` event of the step that failed.
+    /// The `contract_failed` event of the contract call that failed, which the receipt keeps despite the
+    /// rollback.
     pub(super) failure: Option<Event>,
 }

@@ -7,19 +7,20 @@ use crate::state::{AccountStatus, ContractReader, Roles, StateError, StateReader
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct EvmAccount {
-    /// The account that holds the address's balance. It is `None` for an asset's address and for a reserved address
-    /// that is not linked.
+    /// The account that holds the address's balance. It is `None` for an asset's address and for an address
+    /// in the range reserved for native accounts that is not linked to one yet.
     pub owner: Option<AccountId>,
-    /// The owner's status, or `None` if the owner has no account.
+    /// Whether the address's account is active, frozen or closed, or `None` if there is no such account.
     pub status: Option<AccountStatus>,
-    /// The owner's roles.
+    /// The roles (permissions) of the address's account.
     pub roles: Roles,
     /// The balance of the native asset.
     pub balance: Amount,
-    /// The nonce. It is at least 1 for a reserved address and if the account or its organisation is frozen or closed,
-    /// so that no contract can be created there.
+    /// The nonce. It is at least 1 for an address that is reserved for a native account or asset, and if the
+    /// account or its organisation is frozen or closed, so that no contract can be created there.
     pub nonce: u64,
-    /// The hash of the code, or `None` if the address is neither a contract nor a linked asset.
+    /// The hash of the code, or `None` if the address is neither a contract nor a ledger asset's ERC-20
+    /// token.
     pub code_hash: Option<Word>,
 }
 

@@ -1,4 +1,5 @@
-//! The conversion between gas and work units, and the limits on gas (C26, C27, C31).
+//! The conversion between gas and work units (the measure of cost for quotas), and the limits on gas (C26,
+//! C27, C31).
 
 use super::protocol_versions::Rules;
 use super::transaction_validation::InvalidTransaction;
@@ -12,23 +13,26 @@ use crate::parameters::Parameters;
 use crate::state::{ContractReader, StateReader};
 use crate::transaction::Transaction;
 
-/// The work of a step that uses only the base gas. It covers loading a cold contract of the largest size.
+/// The cost in work units of a contract call that uses only the base gas. It covers loading a cold contract
+/// of the largest size.
 const STEP_WORK: u64 = 80;
-/// The divisor for a step's minimum charge, as a fraction of the work that its gas limit reserves.
+/// The divisor for a contract call's minimum quota charge, as a fraction of the cost of its whole gas limit.
 const RESERVATION_DIVISOR: u64 = 16;
 
-/// Returns the work units of an EVM step with this much gas.
+/// Returns the quota cost, in work units, of a contract call with this much gas.
 #[must_use]
 pub const fn gas_work(gas: u64) -> u64 {
     STEP_WORK + gas.saturating_sub(BASE_GAS).div_ceil(GAS_PER_WORK)
 }
 
-/// Returns the work that a step with this gas limit pays even if it never runs.
+/// Returns the quota cost, in work units, that a contract call with this gas limit pays even if it never
+/// runs.
 pub(super) fn minimum_work(gas_limit: u64) -> u64 {
     gas_work(gas_limit).div_ceil(RESERVATION_DIVISOR).max(STEP_WORK)
 }
 
-/// Returns the part of a transaction's reserved work that is charged only if its steps spend the gas.
+/// Returns the part of a transaction's maximum quota cost, in work units, that is charged only if its
+/// contract calls spend their gas.
 pub(super) fn refundable_work(transaction: &Transaction) -> u64 {
     let limits = transaction.body().instructions.iter().filter_map(|step| step.instruction.gas_limit());
     limits.map(|gas| gas_work(gas) - minimum_work(gas)).sum()
@@ -44,7 +48,8 @@ pub fn intrinsic_gas(input: &[u8], creates: bool, access_list: &[(Address, Vec<W
     BASE_GAS + (4 * tokens + creation + accesses).max(10 * tokens)
 }
 
-/// Rejects an EVM step that could only halt without running.
+/// Rejects a contract instruction that the EVM would refuse to start, for example because its gas limit is
+/// below the intrinsic gas.
 pub(super) fn check_intrinsic_gas(instruction: &Instruction) -> Result<(), ContractRejection> {
     let (gas, needed) = match instruction {
         Instruction::CallContract { gas, input, .. } => (*gas, intrinsic_gas(input, false, &[])),
@@ -61,7 +66,7 @@ pub(super) fn check_intrinsic_gas(instruction: &Instruction) -> Result<(), Contr
     if gas < needed { Err(ContractRejection::IntrinsicGas { gas, needed }) } else { Ok(()) }
 }
 
-/// The gas that a block has reserved so far.
+/// The sum of the gas limits of the transactions that have been admitted to a block so far.
 #[derive(Default)]
 pub(super) struct BlockGas {
     reserved: u64,

@@ -168,8 +168,8 @@ fn execute_transaction<R: StateReader>(
     Ok(Receipt { transaction: transaction.id(), status, events })
 }
 
-/// Counts the transaction for each account that it debited, other than its sender (ADR 31). The counter is charged to
-/// nobody, because an account has at most one.
+/// Counts the transaction for each account that it debited, other than its sender (ADR 31). No storage quota
+/// is charged for the counter, because an account has at most one.
 #[cfg(feature = "v0_5")]
 fn count_debits<R: StateReader>(
     draft: &mut Draft<'_, R>,
@@ -186,8 +186,9 @@ fn count_debits<R: StateReader>(
     Ok(())
 }
 
-/// Returns the account whose quota pays for a transaction. If `recheck_sponsor` is on, the sender
-/// pays instead of a sponsor that has lost its authority in this block.
+/// Returns the account whose quota pays for a transaction. If the protocol version has the switch
+/// `recheck_sponsor`, the sender pays instead of a sponsor (another account that agreed to pay) that has lost
+/// its authority in this block, for example by being frozen.
 fn payer<R: StateReader>(draft: &Draft<'_, R>, transaction: &Transaction) -> Result<AccountId, StateError> {
     let body = transaction.body();
     let Some(sponsor) = body.sponsor else { return Ok(body.account) };
@@ -196,9 +197,9 @@ fn payer<R: StateReader>(draft: &Draft<'_, R>, transaction: &Transaction) -> Res
     Ok(if pays { sponsor } else { body.account })
 }
 
-/// Checks whether an earlier transaction in the block has revoked the authority of the sender, an
-/// actor or the sponsor. If so, returns the position of the step that the receipt reports as
-/// failed.
+/// Checks whether an earlier transaction in the block has revoked the authority of the sender, another
+/// account that a step acts for, or the sponsor that pays for the transaction. If so, returns the position of
+/// the step that the receipt reports as failed.
 fn lost_authority<R: StateReader>(
     draft: &Draft<'_, R>,
     transaction: &Transaction,
@@ -240,8 +241,9 @@ fn execute_steps<R: StateReader>(
     Ok(Ok(()))
 }
 
-/// Checks that no earlier step has closed or frozen the actor. Also records the actor's consent to its organisation, which
-/// it gives by acting in another account's transaction.
+/// Checks that no earlier instruction of the transaction has closed or frozen the acting account. Also
+/// records that account's consent to being managed by its organisation, which it gives by acting in another
+/// account's transaction.
 fn begin_step<R: StateReader>(draft: &mut Draft<'_, R>, actor: AccountId, account: AccountId) -> Outcome {
     let switches = draft.rules.switches();
     if switches.recheck_actor_before_each_step

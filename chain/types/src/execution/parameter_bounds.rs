@@ -7,16 +7,20 @@ use super::protocol_versions::check_parameters;
 use crate::parameters::{ParameterError, Parameters};
 use crate::validator::PRESENCE_MS;
 
-/// The lowest safe `timeout_max_ms`. A view change and one block must fit into it on a slow wide-area network.
+/// The lowest safe `timeout_max_ms`, the upper limit of the view timeout. A view change and one block must
+/// fit into it on a slow wide-area network.
 pub const TIMEOUT_CAP_MS_MIN: u32 = 30_000;
-/// The lowest safe `status_ms`. Below it, retransmissions can saturate the validators.
+/// The lowest safe `status_ms`, the retransmission interval of consensus messages. Below it, retransmissions
+/// can saturate the validators.
 pub const STATUS_MS_MIN: u32 = 50;
-/// The highest safe `max_ahead_ms`. Above it, a Byzantine primary can move the chain's time so far ahead that fresh
-/// signatures on governance proposals have already expired.
+/// The highest safe `max_ahead_ms`, the time by which a block's timestamp may be ahead of a validator's
+/// clock. Above it, a Byzantine primary can move the chain's time so far ahead that fresh signatures on
+/// governance proposals have already expired.
 pub const AHEAD_MS_MAX: u32 = 30_000;
 /// The longest time that an exhausted work quota may take to refill at less than the default rate, in seconds.
 pub const REFILL_SECONDS_MAX: u64 = 86_400;
-/// The default rate of both work quotas, in work units per second. A later default must not change this bound.
+/// The default refill rate of the work quotas of accounts and of organisations, in work units per second. A
+/// later default must not change this bound.
 const DEFAULT_RATE: u64 = 1_000_000;
 const _: () = assert!(2 * AHEAD_MS_MAX as u64 <= PRESENCE_MS, "half of the tolerance is left for clock skew");
 

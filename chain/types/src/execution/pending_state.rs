@@ -253,14 +253,15 @@ impl<'a, R: StateReader> Draft<'a, R> {
         }
     }
 
-    /// Stores an account's `Standing`. No quota is charged, because an account has at most one, and
-    /// an exhausted quota must not prevent a freeze.
+    /// Stores an account's `Standing`, the flags that limit its organisation's power over it. No quota is
+    /// charged, because an account has at most one, and an exhausted quota must not prevent a freeze.
     pub(super) fn put_standing(&mut self, id: AccountId, standing: Standing) -> Result<(), StateError> {
         let value = (standing != Standing::default()).then_some(StateValue::Standing(standing));
         self.put(StateKey::Standing(id), value)
     }
 
-    /// Records the time at which a governance proposal was applied, which invalidates earlier approvals.
+    /// Records the time at which a governance proposal was applied, which invalidates the validators' earlier
+    /// approvals of proposals.
     pub(super) fn put_decided(&mut self) -> Result<(), StateError> {
         let version = self.rules_entry()?.version;
         self.put_rules(version)
@@ -280,7 +281,7 @@ impl<'a, R: StateReader> Draft<'a, R> {
         Ok(self.holding(account, asset)?.amount)
     }
 
-    /// Charges work units to the quotas of an account and of its organisation.
+    /// Charges a transaction's cost in work units to the quotas of an account and of its organisation.
     pub(super) fn charge_work(&mut self, id: AccountId, work: u64) -> Result<(), StateError> {
         let (parameters, at) = (self.parameters, self.timestamp_ms);
         let Some(account) = self.account_mut(id)? else { return Ok(()) };

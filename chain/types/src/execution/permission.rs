@@ -19,7 +19,7 @@ pub enum Act {
     Organisations,
     /// Create an account that has an organisation, or roles other than `member`.
     Register,
-    /// Create a `member` account without an organisation.
+    /// Create an ordinary account (role `member`) without an organisation.
     RegisterMember,
     /// Assign an account without an organisation to one.
     SetOrganisation,
@@ -58,11 +58,13 @@ pub enum Act {
 pub enum Who {
     /// The affected account itself.
     Itself,
-    /// Any member, if the chain parameter `open` is set.
+    /// Any account with the ordinary role `member`, if the chain parameter `open` allows creating accounts
+    /// without an admin.
     Member,
     /// Any account with the `issuer` role.
     Issuer,
-    /// An admin of the affected account's organisation, once the account has consented to that organisation.
+    /// An admin of the affected account's organisation, once the account has agreed to be managed by that
+    /// organisation.
     OrganisationAdmin,
     /// An organisation admin as in [`Self::OrganisationAdmin`], unless the affected account is an issuer or
     /// a deployer.
@@ -74,9 +76,10 @@ pub enum Who {
     ChainAdmin,
     /// The asset's issuer, if the asset was created as mintable or freezable, respectively.
     AssetIssuer,
-    /// The data entry's owner, or the namespace's account if the entry does not exist yet.
+    /// The data entry's owner, or the account in whose key namespace the entry lies if the entry does not
+    /// exist yet.
     Owner,
-    /// The namespace's account, if the data entry's owner is closed.
+    /// The account in whose key namespace the data entry lies, if the account that owns the entry is closed.
     NamespaceOfClosed,
     /// An admin who manages the data entry's owner, if that owner is closed.
     AdminOfClosed,
@@ -162,7 +165,8 @@ pub(super) fn permitted(act: Act, is: impl Fn(Who) -> bool) -> bool {
     RIGHTS.iter().any(|right| right.act == act && right.who.iter().any(|who| is(*who)))
 }
 
-/// Returns the actor's account. It always exists, because validation rejects unknown actors.
+/// Returns the account for which an instruction acts. It always exists, because validation rejects unknown
+/// actors.
 pub(super) fn acting<R: StateReader>(draft: &Draft<'_, R>, actor: AccountId) -> Outcome<Account> {
     draft.account_entry(actor)?.ok_or_else(|| ExecutionError::UnknownAccount.into())
 }
@@ -179,10 +183,10 @@ pub(super) fn not_closed(account: &Account) -> Outcome {
     ensure(account.status != AccountStatus::Closed, ExecutionError::AccountClosed)
 }
 
-/// The inputs of a permission check: the actor and the account that its operation affects.
+/// The inputs of a permission check: the acting account and the account that its operation affects.
 pub(super) struct Case<'a> {
     pub(super) actor: &'a Account,
-    /// Whether the actor is the affected account itself.
+    /// Whether the acting account is the affected account itself.
     pub(super) itself: bool,
     pub(super) account: &'a Account,
     pub(super) standing: Standing,
@@ -203,7 +207,7 @@ impl Case<'_> {
     }
 }
 
-/// Fails unless the actor may perform this operation on the given account.
+/// Fails unless the acting account may perform this operation on the given account.
 pub(super) fn may<R: StateReader>(
     draft: &mut Draft<'_, R>,
     act: Act,
@@ -228,8 +232,8 @@ pub(super) fn may<R: StateReader>(
     if records_admin { admins::seen(draft, actor) } else { Ok(()) }
 }
 
-/// Returns whether the actor may perform this operation on an account under protocol version 1, in
-/// which `rights_table` is off.
+/// Returns whether the actor may perform this operation on an account under protocol version 1, which does
+/// not use the permissions table.
 fn permitted_in_version_1(
     act: Act,
     actor: &Account,

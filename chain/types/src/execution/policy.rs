@@ -9,8 +9,9 @@ use crate::ids::TimestampMs;
 use crate::parameters::Parameters;
 use crate::transaction::Transaction;
 
-/// Rejects a transaction that proposes parameters which could prevent the chain from changing them back.
-/// `current` are the chain's present parameters. Also rejects a contract call that the EVM would refuse to start.
+/// Rejects a transaction that proposes chain parameters so extreme that the chain might be unable to change
+/// them back. `current` are the chain's present parameters. Also rejects a contract call that the EVM would
+/// refuse to start.
 ///
 /// Mempools and honest primaries apply this check. A block that violates it can still be valid.
 ///
@@ -31,7 +32,8 @@ pub fn check_policy(transaction: &Transaction, current: &Parameters) -> Result<(
 ///
 /// Applying a governance proposal invalidates the approvals that are dated at or before its block. Approvals
 /// from clocks that are ahead would stay valid and could be applied again, so the proposal waits until their
-/// time. A change with a validator descriptor does not wait, because its consensus key can only be used once.
+/// time. A validator set change that brings in new keys does not wait, because its consensus key can only be
+/// used once.
 // Protocol rule R53.
 #[must_use]
 pub fn earliest_block_time(transaction: &Transaction) -> TimestampMs {

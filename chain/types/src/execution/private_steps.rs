@@ -1,4 +1,5 @@
-//! Executes the instructions for private data (P1 to P13). Each function makes its checks in the order of P13's errors.
+//! Executes the instructions for private data (P1 to P13). Each function makes its checks in the order of the
+//! error table in rule P13 of the private data specification.
 
 use super::ensure;
 use super::pending_state::{Draft, Outcome};
@@ -138,7 +139,8 @@ fn set_collection<R: StateReader>(
     Ok(())
 }
 
-/// Checks that all new members and more than half of the previous ones have signed, and nobody else (P3).
+/// Checks that a private data collection's new terms (members and rules) are signed by all their member
+/// organisations, by more than half of the previous members, and by nobody else (P3).
 fn check_terms_signatures(
     chain: ChainId,
     collection: CollectionId,
@@ -157,7 +159,8 @@ fn check_terms_signatures(
     ensure(signers(terms) == terms.members.len() && has_majority, Failure::TooFewSignatures)
 }
 
-/// Checks that each signature was made by a current vault key of a member (P5).
+/// Checks that each signature was made by a current key of a vault (private data store) of one of the
+/// collection's member organisations (P5).
 fn check_vault_signatures<R: StateReader>(
     draft: &Draft<'_, R>,
     terms: &Terms,
@@ -173,7 +176,8 @@ fn check_vault_signatures<R: StateReader>(
     Ok(())
 }
 
-/// Checks the conditions of P7 that concern the storage receipts and the writer.
+/// Checks that enough active member organisations, including the writer, have signed unexpired receipts for
+/// storing a private record, and that the writer may write to the collection (P7).
 fn check_receipts<R: StateReader>(
     draft: &Draft<'_, R>,
     terms: &Terms,
@@ -194,7 +198,7 @@ fn check_receipts<R: StateReader>(
     ensure(terms.member(writer).is_some_and(|member| member.writes), Failure::NotPermitted)
 }
 
-/// Adds a record to the end of its collection, and marks the one that it replaces (P8, P9, P11).
+/// Adds a private record to the end of its collection, and marks the one that it replaces (P8, P9, P11).
 fn append<R: StateReader>(
     draft: &mut Draft<'_, R>,
     claim: &StorageClaim,
@@ -224,7 +228,8 @@ fn append<R: StateReader>(
     Ok(())
 }
 
-/// Marks a record as erased. Repeating the step succeeds, but changes nothing and has no event (P10).
+/// Marks a private record as erased. Repeating the instruction succeeds, but changes nothing and has no event
+/// (P10).
 fn erase<R: StateReader>(
     draft: &mut Draft<'_, R>,
     collection: CollectionId,

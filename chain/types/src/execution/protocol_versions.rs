@@ -36,14 +36,14 @@ pub struct Costs {
     pub witness: u64,
     /// The cost of each whole KiB of the encoded transaction.
     pub kib: u64,
-    /// The additional cost of each step that acts for an account other than the sender.
+    /// The additional cost of each instruction (step) that acts for an account other than the sender.
     pub actor: u64,
     /// The function that returns the cost of an instruction.
     pub instruction: fn(&Instruction) -> u64,
 }
 
-/// The cost in work units of verifying a validator's approval, or an identity or vault signature in
-/// a step for private data.
+/// The cost in work units of verifying a validator's approval of a governance proposal, or a signature by an
+/// organisation or its vault in a private data instruction.
 const APPROVAL_WORK: u64 = 60;
 
 static FIRST: Rules = Rules {
@@ -109,8 +109,8 @@ pub(super) fn second_instruction_work(instruction: &Instruction) -> u64 {
     }
 }
 
-/// The number of signatures from a joining validator: three on its descriptor, and one on the
-/// validator set change.
+/// The number of signatures from a joining validator: three on its descriptor (one by each of its keys), and
+/// one on the validator set change.
 pub(super) const CARD_SIGNATURES: usize = 4;
 
 /// Returns the cost in work units of a governance instruction with this number of approvals.
@@ -141,7 +141,8 @@ const _: () = assert!(
         <= TRANSACTION_WORK_MAX
 );
 
-/// The work units that the slowest validator executes per millisecond, at four microseconds per unit.
+/// The work units (the measure of transaction cost) that the slowest validator executes per millisecond, at
+/// four microseconds per unit.
 const WORK_PER_MS: u64 = 250;
 
 /// Checks that the chain parameters are valid under the protocol version `rules`.

@@ -14,8 +14,8 @@ use crate::parameters::Parameters;
 use crate::state::{Account, Organisation, Quota};
 use crate::transaction::{TRANSACTION_BYTES_BEFORE_V3, Transaction, WITNESSES_MAX};
 
-/// The base cost of a transaction in protocol version 1, in work units. It excludes signatures, size and
-/// instructions.
+/// The base cost of a transaction in protocol version 1, in work units (the measure for quotas). It excludes
+/// signatures, size and instructions.
 pub const TRANSACTION_WORK: u64 = 5;
 /// The cost of one transaction signature in protocol version 1, in work units.
 pub const WITNESS_WORK: u64 = 15;
@@ -111,13 +111,14 @@ impl Limits {
         }
     }
 
-    /// Returns a quota whose work is completely used up at the time `at`.
+    /// Returns a work quota (an allowance for the cost of transactions) that is completely used up at the
+    /// time `at`.
     pub(super) const fn empty(&self, at: TimestampMs) -> Quota {
         Quota { spent: self.work_max.saturating_mul(THOUSANDTHS), at, state_bytes: 0 }
     }
 
-    /// Returns the used part of a work quota at the time `at`, in thousandths of a work unit. In
-    /// that unit, the refill per millisecond equals `per_second`.
+    /// Returns the used part of a work quota (an allowance for the cost of transactions) at the time `at`, in
+    /// thousandths of a work unit. In that unit, the refill per millisecond equals `per_second`.
     const fn spent(&self, quota: &Quota, at: TimestampMs) -> u64 {
         let elapsed = at.0.saturating_sub(quota.at.0);
         quota.spent.saturating_sub(self.per_second.saturating_mul(elapsed))

@@ -12,8 +12,9 @@ pub(super) struct Switches {
     /// The table [`RIGHTS`](super::RIGHTS) decides who may manage an account. When off, the admins of an account's
     /// organisation may do everything to it except change the issuer role.
     pub(super) rights_table: bool,
-    /// An account's consent to its organisation is recorded when its key signs the registration, or when it acts in
-    /// another account's transaction. Admission accepts the extra signature that gives the consent.
+    /// An account's consent to being managed by its organisation is recorded when its key signs the
+    /// registration, or when it acts in another account's transaction. Transaction validation accepts the
+    /// extra signature that gives the consent.
     pub(super) organisation_consent: bool,
     /// A closed organisation can be reopened, so that the funds of its accounts are not locked for ever.
     pub(super) reopen_organisations: bool,
@@ -24,29 +25,35 @@ pub(super) struct Switches {
     /// Chain admins may thaw the holders of any asset, and the issuer pays for the entries that freezing or thawing
     /// stores. When off, only the issuer freezes and thaws.
     pub(super) chain_admins_thaw_holders: bool,
-    /// A holding note records who paid for a balance entry, so that its bytes are refunded when it is removed. The note
-    /// also records that an account without a balance is frozen, so that the account can still be closed.
+    /// A separate state entry (`HoldingNote`) records who paid for a balance entry, so that its bytes are
+    /// refunded when it is removed. The note also records that an account without a balance is frozen, so
+    /// that the account can still be closed.
     pub(super) holding_notes: bool,
-    /// The data entries of a closed account can be overwritten by the namespace's account, and removed by that account or
-    /// by an admin of the closed one.
+    /// The data entries of a closed account can be overwritten by the account in whose key namespace they
+    /// lie, and removed by that account or by an admin of the closed one.
     pub(super) reclaim_data_of_closed_accounts: bool,
     /// A data value above 1 KiB is stored in an entry of its own, so that a change of owner does not write it again.
     pub(super) store_long_values_separately: bool,
     /// An account's keys count towards its state quota.
     pub(super) charge_for_account_keys: bool,
-    /// A new account starts with an empty work quota. When off, it starts with a full one.
+    /// A new account starts with an empty work quota (its allowance for sending transactions). When off, it
+    /// starts with a full one.
     pub(super) new_accounts_start_without_quota: bool,
-    /// If a sponsor has lost its authority earlier in the block, the transaction fails and its own account pays.
+    /// If a sponsor (an account whose quota pays for another's transaction) has lost its authority earlier in
+    /// the block, the transaction fails and its sender pays.
     pub(super) recheck_sponsor: bool,
-    /// A step fails if an earlier step of the same transaction has frozen or closed its actor.
+    /// A step (instruction) fails if an earlier step of the same transaction has frozen or closed the account
+    /// for which it acts.
     pub(super) recheck_actor_before_each_step: bool,
-    /// If an actor has lost its authority earlier in the block, the receipt names that actor's first step. When off, it
-    /// names step 0.
+    /// If an account for which a transaction's step acts has lost its authority earlier in the block, the
+    /// receipt names that account's first step as the failed one. When off, it names step 0.
     pub(super) blame_unauthorised_step: bool,
-    /// `block_work_max` must be low enough for a full block to execute within `timeout_max_ms`.
+    /// The limit on a block's cost, `block_work_max`, must be low enough for a full block to execute within
+    /// `timeout_max_ms`.
     pub(super) block_work_fits_timeout: bool,
-    /// Names with the prefix of an ECDSA key or passkey are valid account ids and keys, and no Ed25519 witness is
-    /// valid for them. Only the key of its address acts for a wallet account (C4, C12).
+    /// The 32-byte identifiers (names) of ECDSA keys and passkeys are valid account ids and keys, and no
+    /// Ed25519 signature is valid for them. An account with an Ethereum address (a wallet account) is
+    /// controlled only by that address's key (C4, C12).
     #[cfg_attr(not(feature = "v0_5"), allow(dead_code))]
     pub(super) key_names: bool,
     /// The state may hold contracts. Each block records its parent's hash while they are enabled (C13, C18).
@@ -55,11 +62,12 @@ pub(super) struct Switches {
     /// The state counts the transactions that debit an account and that another account sent (ADR 31).
     #[cfg_attr(not(feature = "v0_5"), allow(dead_code))]
     pub(super) count_debits_by_others: bool,
-    /// A proposal must keep the parameters reversible ([`Parameters::check_change`](crate::parameters::Parameters)).
-    /// When off, only mempools and honest primaries check this.
+    /// A governance proposal must not set chain parameters so extreme that they could not be changed back
+    /// ([`Parameters::check_change`](crate::parameters::Parameters)). When off, only mempools and honest
+    /// primaries check this.
     pub(super) parameter_bounds: bool,
-    /// A block cannot apply approvals that are dated after it, so that no approval is applied twice. When off, only
-    /// honest primaries wait for that time.
+    /// A block cannot apply a governance proposal whose validator approvals are dated after it, so that no
+    /// approval is applied twice. When off, only honest primaries wait for that time.
     #[cfg_attr(not(feature = "random"), allow(dead_code))]
     pub(super) approvals_apply_once: bool,
 }
@@ -120,7 +128,7 @@ const VERSION_3: Switches = Switches {
 };
 
 impl Switches {
-    /// Returns the table of a protocol version.
+    /// Returns the table of behaviour switches of a protocol version.
     ///
     /// An unknown version gets the nearest table, because a governance proposal's parameters are checked even if it
     /// names a version that this program cannot execute.

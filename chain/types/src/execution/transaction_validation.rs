@@ -28,22 +28,24 @@ pub enum InvalidTransaction {
     WrongChain {
         /// The first four bytes of this chain's id, in hexadecimal.
         expected: String,
-        /// The chain tag in the transaction, in hexadecimal.
+        /// The first four bytes of the chain id in the transaction, in hexadecimal.
         found: String,
     },
     /// A signature is invalid.
     #[error("a signature on the transaction is invalid")]
     Signature,
-    /// The sender, an actor or the sponsor does not exist.
+    /// The sender, another account that a step acts for, or the sponsor that pays does not exist.
     #[error("the account {0} does not exist")]
     UnknownAccount(AccountId),
-    /// The sender, an actor or the sponsor is frozen or closed, or its organisation is.
+    /// The sender, another account that a step acts for, or the sponsor that pays is frozen or closed, or its
+    /// organisation is.
     #[error("the account {0} cannot send transactions, because it or its organisation is frozen or closed")]
     Inactive(AccountId),
     /// The account has no role that permits sending transactions.
     #[error("the account {0} cannot send transactions, because it lacks the role member, issuer or admin")]
     NoRole(AccountId),
-    /// The signatures do not authorise the sender, an actor or the sponsor, or an unrelated key has signed.
+    /// The signatures do not authorise the sender, another account that a step acts for, or the sponsor that
+    /// pays, or an unrelated key has signed.
     #[error(
         "the signatures do not authorise the account {0}: a required key is missing, or an unrelated key \
          has signed"
@@ -68,7 +70,8 @@ pub enum InvalidTransaction {
         /// The height of the block for which it was checked.
         height: Height,
     },
-    /// The paying account or its organisation has exhausted its work quota.
+    /// The paying account or its organisation has exhausted its work quota (its allowance for the cost of
+    /// transactions).
     #[error("the account {payer} or its organisation has exhausted its work quota. {}", retry(*.retry_ms))]
     Quota {
         /// The account whose quota pays.
@@ -115,8 +118,8 @@ impl InvalidTransaction {
     }
 }
 
-/// Checks a transaction's chain tag, and that it has not expired at `height`. This needs no state and
-/// verifies no signatures.
+/// Checks a transaction's chain tag (the first four bytes of the chain id), and that it has not expired at
+/// `height`. This needs no state and verifies no signatures.
 ///
 /// # Errors
 /// Returns [`InvalidTransaction::WrongChain`] or [`InvalidTransaction::Expired`].
@@ -148,7 +151,8 @@ pub struct Admission<'a, R> {
     state: &'a R,
     /// The protocol version, or `None` if it has not been read from the state yet.
     rules: Option<&'static Rules>,
-    /// The chain id for verifying approvals. If it is `None`, governance proposals are rejected.
+    /// The chain id for verifying validators' approvals of governance proposals. If it is `None`, governance
+    /// proposals are rejected.
     chain: Option<ChainId>,
     parameters: &'a Parameters,
     at: TimestampMs,
@@ -206,7 +210,8 @@ impl<'a, R: StateReader> Admission<'a, R> {
         self
     }
 
-    /// Sets the chain id, which is needed to verify approvals. Without it, governance proposals are rejected.
+    /// Sets the chain id, which is needed to verify validators' approvals. Without it, governance proposals
+    /// are rejected.
     #[must_use]
     pub const fn on(mut self, chain: ChainId) -> Self {
         self.chain = Some(chain);
@@ -326,8 +331,9 @@ impl<'a, R: StateReader> Admission<'a, R> {
         Ok(self.accounts[involved.account].1.nonce)
     }
 
-    /// Returns whether `key` may sign the transaction to give an account's consent. From protocol
-    /// version 2, an account that is being registered or assigned to an organisation can do so.
+    /// Returns whether `key` may sign the transaction to give an account's consent to being managed by its
+    /// organisation. From protocol version 2, an account that is being registered or assigned to an
+    /// organisation can do so.
     fn is_asked(&self, transaction: &Transaction, key: PublicKey) -> bool {
         let Some(switches) = self.rules.map(Rules::switches) else { return false };
         let asked = |instruction: &Instruction| match instruction {

@@ -1,4 +1,5 @@
-//! The rules that protocol version 3 adds for key names, wallet accounts and contract accounts (C4, C12, C13).
+//! The rules that protocol version 3 adds for the identifiers of ECDSA keys and passkeys (key names), for
+//! accounts with an Ethereum address (wallet accounts) and for contracts (C4, C12, C13).
 //!
 //! Without the feature `v0_5`, these functions behave as versions 1 and 2 require.
 #![cfg_attr(not(feature = "v0_5"), allow(unused_variables, clippy::missing_const_for_fn))]
@@ -11,7 +12,7 @@ use crate::ids::{AccountId, PublicKey};
 use crate::receipt::ExecutionError;
 use crate::state::{Account, StateError, StateReader};
 
-/// Returns whether the account is a wallet account or a contract.
+/// Returns whether the account has an Ethereum address, either as a wallet's account or as a contract.
 pub(super) fn is_wallet(switches: &Switches, id: AccountId) -> bool {
     #[cfg(feature = "v0_5")]
     return switches.key_names && id.wallet_address().is_some();
@@ -33,12 +34,13 @@ pub(super) fn is_contract<R: StateReader>(draft: &Draft<'_, R>, id: AccountId) -
     Ok(false)
 }
 
-/// Removes the keys that a wallet account stored before version 3, because only its own key acts for it.
+/// Removes the keys that an account with an Ethereum address stored before protocol version 3, because only
+/// that address's key acts for it.
 pub(super) fn with_effective_keys(switches: &Switches, id: AccountId, account: Account) -> Account {
     if is_wallet(switches, id) { Account { keys: List::default(), threshold: 1, ..account } } else { account }
 }
 
-/// Fails unless the name can be an account id or an account key.
+/// Fails unless the key's 32-byte identifier (its name) can be an account id or an account key.
 pub(super) fn check_name(switches: &Switches, name: PublicKey) -> Outcome {
     #[cfg(feature = "v0_5")]
     if switches.key_names {

@@ -24,11 +24,13 @@ use std::collections::BTreeSet;
 /// The normal allowance of bytes that a node writes to its journal and state store for each byte of a
 /// transaction.
 pub const WRITTEN_PER_BYTE: u64 = 20;
-/// Maximum total [`excess`] of the transactions in a block from an honest primary, in bytes. It fits two of
-/// the most expensive transactions, so no transaction is excluded for ever.
+/// Maximum total [`excess`] (disk writes beyond the normal allowance) of the transactions in a block from an
+/// honest primary, in bytes. It fits two of the most expensive transactions, so no transaction is excluded
+/// for ever.
 pub const EXCESS_MAX: u64 = 4 * 1024 * 1024;
 
-/// Maximum bytes that one step adds to a receipt. The largest case is creating an asset, with two events.
+/// Maximum bytes that one instruction adds to a receipt. The largest case is creating an asset, with two
+/// events.
 const EVENT: u64 = 146;
 /// The bytes written for each transaction: its receipt without events, its index entry and its
 /// length prefix in the block.
@@ -43,21 +45,24 @@ const ACCOUNT_KEY: u64 = 34;
 const NAMELESS: u64 = 33 + 30;
 const ORGANISATION: u64 = entry(NAMELESS + 64);
 const ASSET: u64 = entry(33 + 89);
-/// The bytes written for a balance: its entry, the note that names its payer, and its entry in the
-/// index of holdings.
+/// The bytes written to disk for an asset balance: its entry, the note that names its payer, and its entry in
+/// the index of holdings.
 const HOLDING: u64 = entry(65 + 18) + entry(65 + 34) + 72;
-/// The bytes written for an account's `Standing` entry.
+/// The bytes written to disk for an account's `Standing` entry, the flags that limit its organisation's power
+/// over it.
 const STANDING: u64 = entry(33 + 3);
-/// The size in bytes of an anchored document's entry, excluding its metadata.
+/// The size in bytes of the state entry that records (anchors) a document's hash, excluding its metadata.
 const DOCUMENT: u64 = 65 + 29;
 /// The bytes written for a validator set change: the largest possible set, and the entries for the
 /// changed validator.
 const SEATS: u64 =
     entry(14 + VALIDATORS_MAX as u64 * (4 + NAME_BYTES_MAX as u64 + 129)) + entry(340) + entry(42);
-/// The bytes written for the entry that links a reserved address to its owner.
+/// The bytes written to disk for the state entry that links a reserved Ethereum address to its account or
+/// asset.
 #[cfg(feature = "v0_5")]
 const LINK: u64 = entry(21 + 33);
-/// The bytes written for the entry that marks the end of a collection's list of records.
+/// The bytes written to disk for the state entry that marks the end of a private data collection's list of
+/// records.
 #[cfg(feature = "v0_5")]
 const HEAD: u64 = entry(33 + 41);
 #[cfg(feature = "v0_5")]
@@ -100,7 +105,8 @@ pub(super) fn written_at_most<R: StateReader>(state: &R, transaction: &Transacti
     written(&mut Held { state, seen: BTreeSet::new() }, transaction, u64::MAX).unwrap()
 }
 
-/// A source of the bytes written for existing state entries that a transaction changes but does not contain.
+/// An estimator of the bytes written to disk for existing state entries that a transaction changes but does
+/// not contain.
 trait Entries {
     /// Returns the bytes written when an account changes.
     fn account(&mut self, id: AccountId) -> Result<u64, StateError>;
@@ -108,12 +114,13 @@ trait Entries {
     /// Returns the bytes written when an account's quota is charged, which also changes its organisation.
     fn payer(&mut self, id: AccountId) -> Result<u64, StateError>;
 
-    /// Returns the bytes written for a data entry or for its payer, as `what` selects. An entry
-    /// that the actor does not own is not counted, because the step cannot change it.
+    /// Returns the bytes written for a data entry or for the account that pays for its storage, as `what`
+    /// selects. An entry that the acting account does not own is not counted, because the step cannot change
+    /// it.
     fn data(&mut self, actor: AccountId, key: StateKey, what: Of) -> Result<u64, StateError>;
 }
 
-/// The part to count when a data entry changes.
+/// The state entry whose disk writes are to be counted when a data entry changes.
 #[derive(Clone, Copy)]
 enum Of {
     /// The data entry itself.
@@ -122,7 +129,7 @@ enum Of {
     Payer,
 }
 
-/// An estimator that assumes the maximum size for every entry, and so does not read the state.
+/// An estimator of disk writes that assumes the maximum size for every entry, and so does not read the state.
 struct Largest {
     /// The first account that was counted. It is the sender, which most steps change again, so it
     /// is counted only once.
@@ -151,7 +158,7 @@ impl Entries for Largest {
     }
 }
 
-/// An estimator that reads the actual sizes from the state, and counts each entry once.
+/// An estimator of disk writes that reads the actual sizes from the state, and counts each entry once.
 struct Held<'a, R> {
     state: &'a R,
     seen: BTreeSet<StateKey>,
@@ -202,7 +209,8 @@ fn written<E: Entries>(entries: &mut E, transaction: &Transaction, enough: u64) 
     Ok(written)
 }
 
-/// Returns the bytes written for the entries that one step changes, including both new and existing data.
+/// Returns the bytes written to disk for the state entries that one instruction changes, including both new
+/// and existing data.
 #[allow(clippy::too_many_lines, reason = "one short arm for each instruction")]
 fn by_step<E: Entries>(
     entries: &mut E,

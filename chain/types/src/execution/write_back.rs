@@ -1,7 +1,7 @@
 //! Applies the changes of a successful EVM transaction to the ledger (C13, C21, C22, C23).
 //!
-//! The result does not depend on the order of the changes. Only the actor's quota or a fault of the engine can fail
-//! this stage, so a callee cannot fail its caller here.
+//! The result does not depend on the order of the changes. Only the calling account's storage quota or a
+//! fault of the EVM can fail this stage, so a callee cannot fail its caller here.
 
 use super::asset_changes::asset_changes;
 use super::assets::put_holding;
@@ -15,7 +15,8 @@ use crate::ids::{AccountId, Address, Amount, AssetId, Nonce, Word};
 use crate::receipt::ExecutionError;
 use crate::state::{Account, Holding, Roles, StateKey, StateReader, StateValue};
 
-/// Writes the changes, and returns the balances that changed in ascending order of account and asset.
+/// Writes an EVM transaction's changes to the ledger's state, and returns the balances that changed in
+/// ascending order of account and asset.
 pub(super) fn write_back<R: StateReader>(
     draft: &mut Draft<'_, R>,
     actor: AccountId,
@@ -68,7 +69,7 @@ fn write_holding<R: StateReader>(
     put_holding(draft, actor, change.account, change.asset, Holding { amount: change.after, frozen: false })
 }
 
-/// Returns the account for an unknown address.
+/// Returns the new account to create when an EVM transaction changes an address that has none.
 fn new_account<R: StateReader>(draft: &Draft<'_, R>) -> Account {
     Account {
         quota: Limits::of_account(draft.parameters).empty(draft.timestamp_ms),
@@ -76,7 +77,8 @@ fn new_account<R: StateReader>(draft: &Draft<'_, R>) -> Account {
     }
 }
 
-/// Lowers the native supply by the value that was destroyed or sent to an address that cannot hold it.
+/// Lowers the native asset's supply by the value that an EVM transaction destroyed or sent to an address that
+/// cannot hold it.
 fn burn_lost_value<R: StateReader>(
     draft: &mut Draft<'_, R>,
     changes: &[AccountChange],

@@ -7,7 +7,8 @@ use sha3::{Digest as _, Keccak256};
 use std::fmt;
 use std::str::FromStr;
 
-/// The start of the id of every wallet account and contract. The Ethereum address follows it.
+/// The start of the id of every contract and every account that an Ethereum wallet controls. The Ethereum
+/// address follows it.
 pub(crate) const WALLET_PREFIX: &[u8; 12] = b"quorate/evm/";
 
 /// An error from parsing an [`Address`] or a [`Word`].
@@ -72,21 +73,23 @@ impl Address {
         Self(std::array::from_fn(|at| word.0[12 + at]))
     }
 
-    /// Returns whether the address is in one of the two ranges for native accounts and assets. No key acts for
-    /// such an address.
+    /// Returns whether the address is in one of the two ranges that are reserved to represent the ledger's
+    /// native (non-Ethereum) accounts and its assets in the EVM. No key acts for such an address.
     #[must_use]
     pub const fn is_reserved(self) -> bool {
         matches!(self.0, [0xff, 0xff, 0xff, 0xfe | 0xff, ..])
     }
 
-    /// Returns whether the address is in the range that is reserved for assets.
+    /// Returns whether the address is in the range that is reserved for the ERC-20 tokens of the ledger's
+    /// assets.
     #[must_use]
     pub const fn is_asset(self) -> bool {
         matches!(self.0, [0xff, 0xff, 0xff, 0xff, ..])
     }
 
-    /// Returns the id of the wallet account or contract at this address. A reserved address belongs to its linked
-    /// owner instead, which [`crate::execution::evm_account`] looks up.
+    /// Returns the id of the wallet account or contract at this address. An address that is reserved for a
+    /// native account or asset belongs to that owner instead, which [`crate::execution::evm_account`] looks
+    /// up.
     #[must_use]
     pub fn account(self) -> AccountId {
         let mut id = AccountId(Word::from(self).0);
@@ -107,7 +110,8 @@ impl Address {
 }
 
 impl AccountId {
-    /// Returns the Ethereum address of a wallet account or contract, or `None` for a native account.
+    /// Returns the Ethereum address of a wallet account or contract, or `None` for a native account, whose id
+    /// is not derived from an Ethereum address.
     #[must_use]
     pub fn wallet_address(self) -> Option<Address> {
         self.0.starts_with(WALLET_PREFIX).then(|| Address::from_word(Word(self.0)))

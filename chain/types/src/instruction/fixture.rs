@@ -8,8 +8,8 @@ use crate::validator::{Validator, ValidatorSet};
 
 /// Creates an approved validator set change that is signed at the time `at`.
 ///
-/// `leaves` is the number of the test validator to remove. `joins` contains the numbers of the identity
-/// key and the hot keys of the validator to add.
+/// `leaves` is the number of the test validator to remove. `joins` contains the numbers of the identity key
+/// and the consensus and network keys of the validator to add.
 ///
 /// # Panics
 /// Panics if an approver in `present` is not a test validator.
@@ -32,8 +32,8 @@ pub fn change_seat(
     agreed(chain, present, change, at, identity, joins.map(|(_, keys)| consensus_key(keys)).as_ref())
 }
 
-/// Creates the instruction for `change` with the required approvals, signed with the keys that `identity`
-/// returns. If `consensus` is given, it signs as the new consensus key.
+/// Creates the instruction for the validator set change `change` with the required approvals, signed with the
+/// keys that `identity` returns. If `consensus` is given, it signs as the new consensus key.
 ///
 /// # Panics
 /// Panics if `present` is empty.

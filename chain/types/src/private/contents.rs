@@ -1,4 +1,5 @@
-//! A record's contents, the hashes that commit to them, and the opening of chosen fields (P4, P26).
+//! A private record's contents, the hashes that commit to them, and proofs that disclose (open) chosen fields
+//! (P4, P26).
 //!
 //! No type in this file shows a field's name or value in `Debug` output or in an error.
 
@@ -11,7 +12,7 @@ use borsh::io::{Read, Result as IoResult};
 use borsh::{BorshDeserialize, BorshSerialize};
 use std::fmt;
 
-/// The reason why fields cannot be the contents of a record.
+/// The reason why fields cannot be the contents of a private record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum ContentsError {
@@ -21,17 +22,17 @@ pub enum ContentsError {
     /// Two fields have the same name.
     #[error("two fields have the same name")]
     Duplicate,
-    /// The record has this number of fields, which is 0 or too high.
+    /// The private record has this number of fields, which is 0 or too high.
     #[error("the record has {0} fields, but must have 1 to {FIELDS_MAX}")]
     Count(usize),
-    /// The record has at least this number of bytes, which is too high.
+    /// The private record has at least this number of bytes, which is too high.
     #[error(
         "the record has at least {0} bytes, but the limit is {CONTENTS_BYTES_MAX}. Split it into several records"
     )]
     TooLarge(usize),
 }
 
-/// A named value in a record.
+/// A named value in a private record.
 #[derive(Clone, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Field {
     /// The field's name, which is unique within the record.
@@ -41,7 +42,7 @@ pub struct Field {
 }
 
 impl Field {
-    /// Creates a field.
+    /// Creates a field of a private record.
     ///
     /// # Errors
     /// Fails if the name is invalid or the value is too large.
@@ -55,7 +56,8 @@ impl Field {
     }
 }
 
-/// The seed and the fields of a record. Every value of this type satisfies P4.
+/// The fields of a private record, and the secret seed from which their salts are derived. Every value of
+/// this type has unique field names and is within the size limits (P4).
 #[derive(Clone, PartialEq, Eq, BorshSerialize)]
 pub struct Contents {
     seed: [u8; 32],
@@ -63,7 +65,7 @@ pub struct Contents {
 }
 
 impl Contents {
-    /// Creates contents from a secret random seed and fields in any order.
+    /// Creates a private record's contents from a secret random seed and fields in any order.
     ///
     /// # Errors
     /// Fails if two fields have the same name, or if there are too few or too many fields or bytes.
@@ -106,13 +108,15 @@ impl Contents {
         36 + self.fields.iter().map(|field| 8 + field.name.len() + field.value.len()).sum::<usize>()
     }
 
-    /// Returns the digest, from which [`commitment`] derives the record's identifier.
+    /// Returns the hash over the private record's salted fields, from which [`commitment`] derives the
+    /// record's on-chain identifier.
     #[must_use]
     pub fn digest(&self) -> Digest {
         digest(self.count(), merkle::root(&self.leaves()))
     }
 
-    /// Opens the fields whose names are `chosen`, and hides the others. Returns `None` if no field is chosen.
+    /// Creates a proof that discloses the private record's fields whose names are `chosen`, and hides the
+    /// others. Returns `None` if no field is chosen.
     #[must_use]
     pub fn open(&self, chosen: impl Fn(&str) -> bool) -> Option<Opening> {
         let leaves = self.leaves();
@@ -151,37 +155,40 @@ fn digest(count: u32, root: MerkleRoot) -> Digest {
     Digest(hash(Domain::PrivateContents, &(count, root)))
 }
 
-/// Returns the commitment that identifies a record with this digest, which `writer` writes into `collection`.
+/// Returns the on-chain hash (commitment) that identifies a private record with this digest, which the
+/// organisation `writer` writes into `collection`.
 #[must_use]
 pub fn commitment(collection: CollectionId, writer: OrganisationId, digest: Digest) -> Commitment {
     Commitment(hash(Domain::PrivateRecord, &(collection, writer, digest)))
 }
 
-/// A field together with the proof that it belongs to a record.
+/// A disclosed field together with the proof that it belongs to a private record.
 #[derive(Clone, PartialEq, Eq)]
 pub struct OpenedField {
-    /// The field's name and value.
+    /// The disclosed field's name and value.
     pub field: Field,
-    /// The field's salt, which reveals nothing about the seed or the other fields.
+    /// The field's salt, which reveals nothing about the private record's secret seed or the other fields.
     pub salt: [u8; 32],
-    /// The proof of the field's position in the record.
+    /// The Merkle proof of the field's position in the private record.
     pub proof: MerkleProof,
 }
 
-/// Chosen fields of a record, with everything that is needed to compute the record's digest from them.
+/// Disclosed fields of a private record, with everything that is needed to compute the record's digest from
+/// them.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Opening {
-    /// The number of fields in the record, including the hidden ones.
+    /// The number of fields in the private record, including the hidden ones.
     pub count: u32,
-    /// The Merkle root of the leaves of all fields.
+    /// The Merkle root of the leaves of all fields of the private record, including the hidden ones.
     pub root: MerkleRoot,
-    /// The chosen fields, in the record's order.
+    /// The disclosed fields, in their order in the private record.
     pub fields: List<OpenedField, 1, FIELDS_MAX>,
 }
 
 impl Opening {
-    /// Returns the digest of the record that contains these fields, or `None` if the opening is inconsistent. The fields
-    /// are proven only once the [`commitment`] of this digest has been found on the chain.
+    /// Returns the digest of the private record that contains these fields, or `None` if the fields' proofs
+    /// are inconsistent. The fields are proven only once the [`commitment`] of this digest has been found on
+    /// the chain.
     #[must_use]
     pub fn digest(&self) -> Option<Digest> {
         let is_proven = |one: &OpenedField| {

@@ -35,18 +35,19 @@ pub use signatures::{ErasureConsent, StorageClaim, VaultSignature, VaultSignatur
 pub use terms::{Member, Terms, TermsError, TermsSignature, TermsSignatures};
 pub use vaults::{VaultAddress, VaultDescriptor};
 
-/// Maximum number of vault keys of an organisation.
+/// Maximum number of vaults (private data stores) of an organisation, each with its own key.
 pub const VAULT_KEYS_MAX: usize = 4;
-/// Maximum length of a vault's network address, in bytes.
+/// Maximum length of a private data vault's network address, in bytes.
 pub const VAULT_ADDRESS_BYTES_MAX: usize = 256;
-/// Maximum number of members of a collection.
+/// Maximum number of member organisations of a private data collection.
 pub const MEMBERS_MAX: usize = 16;
-/// Maximum length of the name of a collection or a field, in bytes.
+/// Maximum length of the name of a private data collection or of a private record's field, in bytes.
 pub const PRIVATE_NAME_BYTES_MAX: usize = 64;
-/// Maximum number of fields in a record.
+/// Maximum number of fields in a private record.
 pub const FIELDS_MAX: usize = 256;
-/// Maximum size of a record's encoded contents, in bytes.
+/// Maximum size of a private record's encoded contents, in bytes.
 pub const CONTENTS_BYTES_MAX: usize = 4 * 1024 * 1024;
-/// Maximum number of identity and vault signatures in all steps of a transaction. It keeps the transaction's cost within
+/// Maximum number of signatures by organisations and their vaults in all private data instructions of a
+/// transaction. It keeps the transaction's cost within
 /// [`TRANSACTION_WORK_MAX`](crate::limits::TRANSACTION_WORK_MAX).
 pub const STEP_SIGNATURES_MAX: usize = 128;

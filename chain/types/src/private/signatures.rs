@@ -1,4 +1,5 @@
-//! The statements that vaults sign: storage receipts and consent to an erasure (P5, P6, P10).
+//! The statements that private data vaults sign: receipts for storing a record, and consent to erasing one
+//! (P5, P6, P10).
 
 use super::MEMBERS_MAX;
 use super::vaults::VaultDescriptor;
@@ -21,22 +22,24 @@ pub struct VaultSignature {
     pub signature: Signature,
 }
 
-/// The signatures of 1 to 16 members' vaults, in strictly ascending order of organisation.
+/// The signatures of the private data vaults of 1 to 16 member organisations of a collection, in strictly
+/// ascending order of organisation.
 pub type VaultSignatures = List<VaultSignature, 1, MEMBERS_MAX>;
 
-/// A statement that a vault signs on behalf of its organisation.
+/// A statement that a vault (private data store) signs on behalf of its organisation.
 pub trait VaultStatement: BorshSerialize {
     /// The domain of the signature.
     const DOMAIN: Domain;
 
-    /// Signs the statement. Returns `None` if `key` is not in the organisation's descriptor.
+    /// Signs the statement with the key of a private data vault. Returns `None` if `key` is not in the
+    /// organisation's list of vaults, `descriptor`.
     fn sign(&self, chain: ChainId, descriptor: &VaultDescriptor, key: &SecretKey) -> Option<VaultSignature> {
         let (organisation, key_index) = (descriptor.organisation, descriptor.index_of(key.public())?);
         let signature = key.sign(Self::DOMAIN, chain, &(organisation, self));
         Some(VaultSignature { organisation, key_index, signature })
     }
 
-    /// Returns whether a vault of the descriptor's organisation has signed the statement.
+    /// Returns whether one of the private data vaults that `descriptor` lists has signed the statement.
     fn verify(&self, chain: ChainId, descriptor: &VaultDescriptor, signed: &VaultSignature) -> bool {
         let payload = (signed.organisation, self);
         signed.organisation == descriptor.organisation
@@ -46,20 +49,22 @@ pub trait VaultStatement: BorshSerialize {
     }
 }
 
-/// The statement of a storage receipt. It confirms that the vault has checked a record's contents and synced them to disk.
+/// The statement of a storage receipt. It confirms that a private data vault has checked a record's contents
+/// and synced them to disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct StorageClaim {
-    /// The record's collection.
+    /// The private data collection to which the stored record belongs.
     pub collection: CollectionId,
-    /// The version of the collection's terms.
+    /// The version of the collection's terms (its members and rules) under which the record is stored.
     pub version: u32,
-    /// The record's commitment.
+    /// The salted hash that identifies the stored private record on the chain.
     pub commitment: Commitment,
-    /// The only account that can commit the record with this receipt.
+    /// The only account that can use this storage receipt to register the private record on the chain.
     pub actor: AccountId,
-    /// The record that this one replaces, if any.
+    /// The commitment (identifying hash) of the private record that this one replaces, if any.
     pub replaces: Option<Commitment>,
-    /// The latest block time at which the receipt can be used.
+    /// The latest block time at which the storage receipt can be used to register the private record on the
+    /// chain.
     pub until_ms: TimestampMs,
 }
 
@@ -67,14 +72,15 @@ impl VaultStatement for StorageClaim {
     const DOMAIN: Domain = Domain::PrivateHeld;
 }
 
-/// The statement with which a member agrees to erase a record.
+/// The statement with which a member organisation of a private data collection agrees to erase one of its
+/// records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct ErasureConsent {
-    /// The record's collection.
+    /// The private data collection that contains the record to erase.
     pub collection: CollectionId,
-    /// The version of the collection's terms.
+    /// The version of the collection's terms (its members and rules) under which the erasure is agreed.
     pub version: u32,
-    /// The record's commitment.
+    /// The salted hash that identifies the private record to erase.
     pub commitment: Commitment,
 }
 

@@ -1,4 +1,4 @@
-//! The terms of a collection, and the members' signatures on them (P2, P3).
+//! The terms (members and rules) of a private data collection, and the members' signatures on them (P2, P3).
 
 use super::{MEMBERS_MAX, PRIVATE_NAME_BYTES_MAX};
 use crate::codec::{List, Text};
@@ -43,20 +43,22 @@ pub struct Terms {
     pub until_ms: TimestampMs,
 }
 
-/// The reason why the terms of a collection are invalid.
+/// The reason why the terms (members and rules) of a private data collection are invalid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum TermsError {
-    /// The version is 0.
+    /// The version number of the collection's terms is 0, although versions start at 1.
     #[error("the version of the terms must be at least 1")]
     Version,
-    /// The members are unsorted or repeated.
+    /// The collection's member organisations are unsorted or repeated.
     #[error("the members must be distinct and in ascending order of organisation")]
     Order,
-    /// The named count is 0 or exceeds the number of members.
+    /// The named number of members that must store a record (`copies`) or agree to erase one (`erasers`) is 0
+    /// or exceeds the collection's members.
     #[error("`{0}` must be between 1 and the number of members")]
     Count(&'static str),
-    /// This member's `since_ms` is in the future.
+    /// The time from which this member organisation may read the collection's records (`since_ms`) is in the
+    /// future.
     #[error("`since_ms` of the member {0} is later than the block time")]
     Since(OrganisationId),
 }
@@ -72,29 +74,32 @@ pub struct TermsSignature {
     pub signature: Signature,
 }
 
-/// The signatures of the new and the previous members, in strictly ascending order of organisation.
+/// The signatures on a private data collection's new terms, by its new and previous member organisations, in
+/// strictly ascending order of organisation.
 pub type TermsSignatures = List<TermsSignature, 1, { 2 * MEMBERS_MAX }>;
 
 impl Terms {
-    /// Returns the hash of the terms. For version 1, it is the collection's id.
+    /// Returns the hash of the private data collection's terms (its members and rules). For version 1, it is
+    /// the collection's id.
     #[must_use]
     pub fn id(&self) -> CollectionId {
         CollectionId(hash(Domain::Collection, self))
     }
 
-    /// Returns an organisation's membership, or `None` if it is not a member.
+    /// Returns an organisation's membership of the private data collection, or `None` if it is not a member.
     #[must_use]
     pub fn member(&self, organisation: OrganisationId) -> Option<&Member> {
         self.members.iter().find(|member| member.organisation == organisation)
     }
 
-    /// Returns whether an organisation may read a record that was committed at `time_ms`.
+    /// Returns whether an organisation may read a private record that was committed at `time_ms`.
     #[must_use]
     pub fn may_read(&self, organisation: OrganisationId, time_ms: TimestampMs) -> bool {
         self.member(organisation).is_some_and(|member| member.since_ms <= time_ms)
     }
 
-    /// Checks the rules that need no state, for a block with the time `at`.
+    /// Checks a private data collection's terms (members and rules) as far as is possible without the
+    /// ledger's state, for a block with the time `at`.
     ///
     /// # Errors
     /// Returns the first rule that the terms violate.
@@ -110,14 +115,15 @@ impl Terms {
         })
     }
 
-    /// Signs the terms for a collection with an organisation's identity key.
+    /// Signs the terms (members and rules) of a private data collection with an organisation's identity key.
     #[must_use]
     pub fn sign(&self, chain: ChainId, collection: CollectionId, identity: &SecretKey) -> TermsSignature {
         let signature = identity.sign(Domain::Terms, chain, &(collection, self));
         TermsSignature { organisation: OrganisationId(identity.public().0), signature }
     }
 
-    /// Returns whether a signature on the terms is valid for this chain and collection.
+    /// Returns whether an organisation's signature on the terms (members and rules) of a private data
+    /// collection is valid for this chain and collection.
     #[must_use]
     pub fn verify(&self, chain: ChainId, collection: CollectionId, signed: &TermsSignature) -> bool {
         let key = PublicKey(signed.organisation.0);

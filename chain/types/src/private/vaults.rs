@@ -1,4 +1,5 @@
-//! The vault descriptor, in which an organisation names the keys and addresses of its vaults (P1).
+//! The vault descriptor, in which an organisation names the keys and addresses of its vaults (private data
+//! stores) (P1).
 
 use super::{VAULT_ADDRESS_BYTES_MAX, VAULT_KEYS_MAX};
 use crate::codec::{List, Text};
@@ -32,32 +33,35 @@ pub struct VaultDescriptor {
 }
 
 impl VaultDescriptor {
-    /// Signs the descriptor with the organisation's identity key.
+    /// Signs this list of private data vaults with the organisation's identity key.
     #[must_use]
     pub fn sign(&self, chain: ChainId, identity: &SecretKey) -> Signature {
         identity.sign(Domain::Vaults, chain, self)
     }
 
-    /// Returns whether the organisation's identity key has signed the descriptor for this chain.
+    /// Returns whether the organisation's identity key has signed this list of private data vaults for this
+    /// chain.
     #[must_use]
     pub fn verify(&self, chain: ChainId, signature: &Signature) -> bool {
         verify_strict(PublicKey(self.organisation.0), Domain::Vaults, chain, self, signature)
     }
 
-    /// Returns whether this is the descriptor of `organisation`, signed by its identity key for this chain. Use it for a
-    /// descriptor that was requested by organisation, because [`Self::verify`] accepts that of any organisation.
+    /// Returns whether this is the list of private data vaults of `organisation`, signed by its identity key
+    /// for this chain. Use it for a descriptor that was requested by organisation, because [`Self::verify`]
+    /// accepts that of any organisation.
     #[must_use]
     pub fn verify_for(&self, organisation: OrganisationId, chain: ChainId, signature: &Signature) -> bool {
         self.organisation == organisation && self.verify(chain, signature)
     }
 
-    /// Returns the position of a vault key in the descriptor, or `None` if the key is not listed.
+    /// Returns the position of a private data vault's key in the organisation's list of vaults, or `None` if
+    /// the key is not listed.
     #[must_use]
     pub fn index_of(&self, key: PublicKey) -> Option<u8> {
         self.vaults.iter().position(|vault| vault.key == key).and_then(|index| u8::try_from(index).ok())
     }
 
-    /// Returns the vault key at a position of the descriptor.
+    /// Returns the key of the private data vault at a position in the organisation's list of vaults.
     #[must_use]
     pub fn key_at(&self, index: u8) -> Option<PublicKey> {
         self.vaults.get(usize::from(index)).map(|vault| vault.key)

@@ -18,7 +18,7 @@ pub struct Fork {
     pub other: CertifiedHeader,
     /// The validator set of [`Self::first_epoch`].
     pub validators: ValidatorSet,
-    /// The validator set changes from [`Self::first_epoch`] to the epoch of the two blocks.
+    /// The proofs of the validator set changes from [`Self::first_epoch`] to the epoch of the two blocks.
     pub light: Vec<EpochEnd>,
 }
 

@@ -143,7 +143,8 @@ impl LightClient {
         self.verify_by(block, strict)
     }
 
-    /// Verifies a block as [`Self::verify`] does, but checks each signature with `holds`, which must agree with [`strict`].
+    /// Verifies a block as [`Self::verify`] does, but checks each signature with the function `holds`, which
+    /// must agree with [`strict`].
     ///
     /// # Errors
     /// Returns the same errors as [`Self::verify`].
@@ -261,8 +262,8 @@ impl LightClient {
         }
     }
 
-    /// Restarts the client from this validator set if `epoch` is the trusted checkpoint's epoch to
-    /// which it must skip. The set is verified only against the checkpoint's hash.
+    /// Restarts the light client from this validator set, if it is waiting to skip to its trusted checkpoint
+    /// and `epoch` is that checkpoint's epoch. The set is verified only against the checkpoint's hash.
     fn skip(&mut self, epoch: Epoch, set: &ValidatorSet) -> Result<(), ProofError> {
         if self.skips_to() == Some(epoch) {
             self.check_pin(epoch, set)?;

@@ -43,8 +43,8 @@ impl StateReader for ProvenState<'_> {
     }
 }
 
-/// Lists only the balances that are proven to exist. The `holdings` count in the account then shows whether
-/// any were omitted.
+/// Lists only the asset balances that are proven to exist. The `holdings` count in the account then shows
+/// whether any were omitted.
 impl Holdings for ProvenState<'_> {
     fn held(&self, account: AccountId) -> Result<BTreeSet<AssetId>, StateError> {
         let asset = |(key, value): (&&StateKey, &Option<&StateValue>)| match (key, value) {

@@ -5,8 +5,8 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
 use std::str::FromStr;
 
-/// A trusted checkpoint, consisting of an epoch and the hash of its validator set. Obtain it from a member
-/// that you trust. Its text and JSON form is `EPOCH:HASH`.
+/// A trusted checkpoint, consisting of an epoch and the hash of its validator set. Obtain it from a
+/// validator's operator that you trust. Its text and JSON form is `EPOCH:HASH`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Pin {
     /// The checkpoint's epoch.

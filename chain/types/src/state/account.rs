@@ -24,10 +24,11 @@ impl Roles {
     pub const ADMIN: Self = Self(1);
     /// The role that creates and mints assets.
     pub const ISSUER: Self = Self(2);
-    /// The role that sends ordinary transactions, such as transfers, data entries and anchored documents.
+    /// The role that sends ordinary transactions, such as transfers, data entries and records of document
+    /// hashes.
     pub const MEMBER: Self = Self(4);
-    /// A role that is only recorded in the registry, for applications to interpret. It does not permit
-    /// sending transactions.
+    /// A role that is only recorded on the ledger, for applications to interpret. It does not permit sending
+    /// transactions.
     pub const AUDITOR: Self = Self(8);
 
     /// The role that creates contracts while the contract mode is `deployers`. It does not permit sending

@@ -1,4 +1,4 @@
-//! Presents a linked asset's native state as the storage of its ERC-20 code (C21).
+//! Presents an asset's balances and definition on the ledger as the storage of its ERC-20 contract (C21).
 
 use super::account::{Account, AccountStatus, Roles};
 use super::entry::{StateKey, StateValue};
@@ -10,8 +10,8 @@ use crate::ids::{AccountId, Address, AssetId, Digest, Word};
 const FROZEN: u128 = 1;
 const CANNOT_SEND: u128 = 2;
 const CANNOT_RECEIVE: u128 = 4;
-/// The status flag of an unknown address, which can receive only if the step has made it non-empty,
-/// for example by creating a contract there.
+/// The flag that tells an asset's ERC-20 code that an address has no account. Such an address can receive
+/// only if the current call has made it non-empty, for example by creating a contract there.
 const UNKNOWN: u128 = 8;
 
 pub(super) fn link<R: StateReader + ?Sized>(
@@ -24,7 +24,7 @@ pub(super) fn link<R: StateReader + ?Sized>(
     }
 }
 
-/// Returns the account that holds an address's balances, which need not exist.
+/// Returns the account that holds an Ethereum address's balances. That account need not exist.
 pub(super) fn owner<R: StateReader + ?Sized>(
     state: &R,
     address: Address,

@@ -6,7 +6,8 @@ use super::version::{StateError, StateReader};
 use crate::contracts::{ASSET_CODE, ASSET_CODE_HASH, AssetSlot, ContractsEntry};
 use crate::ids::{AccountId, Address, AssetId, BlockHash, Digest, Word};
 
-/// Typed access to the entries of protocol version 3. Every [`StateReader`] implements it.
+/// Typed access to the state entries that protocol version 3 adds, mainly for contracts. Every
+/// [`StateReader`] implements it.
 ///
 /// All methods fail if the state cannot be read.
 pub trait ContractReader: StateReader {
@@ -18,8 +19,8 @@ pub trait ContractReader: StateReader {
         }
     }
 
-    /// Returns the hash of a contract's code, or `None` if the address is not a contract. A linked asset has
-    /// [`ASSET_CODE`].
+    /// Returns the hash of a contract's code, or `None` if the address is not a contract. A ledger asset's
+    /// ERC-20 address has [`ASSET_CODE`].
     fn code_hash(&self, address: Address) -> Result<Option<Word>, StateError> {
         if address.is_asset() {
             return Ok(self.link(address)?.map(|_| ASSET_CODE_HASH));
@@ -41,7 +42,8 @@ pub trait ContractReader: StateReader {
         }
     }
 
-    /// Returns the value of a contract's storage slot. The [`AssetSlot`]s of a linked asset show its native state.
+    /// Returns the value of a contract's storage slot. The [`AssetSlot`]s of an asset's ERC-20 contract show
+    /// the ledger's own data, such as balances.
     fn storage(&self, address: Address, slot: Word) -> Result<Word, StateError> {
         if address.is_asset()
             && let Some(slot) = AssetSlot::of(slot)
@@ -56,7 +58,7 @@ pub trait ContractReader: StateReader {
         }
     }
 
-    /// Returns the id of the account or asset that a reserved address is linked to, if any.
+    /// Returns the id of the account or asset that a reserved Ethereum address is linked to, if any.
     fn link(&self, address: Address) -> Result<Option<Digest>, StateError> {
         asset_storage::link(self, address)
     }
@@ -67,8 +69,9 @@ pub trait ContractReader: StateReader {
         Ok(link.map(|id| AssetId(id.0)))
     }
 
-    /// Returns the id of the account that holds an address's balances, whether or not it exists. It is `None` for an
-    /// asset's address, and for a reserved address that is not linked.
+    /// Returns the id of the account that holds an Ethereum address's balances, whether or not it exists. It
+    /// is `None` for an asset's address, and for an address in the range reserved for native accounts that is
+    /// not linked to one yet.
     fn address_owner(&self, address: Address) -> Result<Option<AccountId>, StateError> {
         asset_storage::owner(self, address)
     }

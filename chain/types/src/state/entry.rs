@@ -33,8 +33,8 @@ pub enum StateKey {
     /// The key of the record that a consensus key is or was in the validator set, which prevents its reuse.
     // Protocol rule R46b.
     Seated(PublicKey) = 3,
-    /// The key of a validator's address and change times, by identity key. The entry is absent if the
-    /// validator is unchanged since genesis.
+    /// The key of a validator's network address and the times of its admission and last key change, by its
+    /// permanent identity key. The entry is absent if the validator is unchanged since genesis.
     Seat(PublicKey) = 4,
     /// The key of the chain's protocol version. If the entry is absent, the version is 1.
     Rules = 5,
@@ -47,7 +47,8 @@ pub enum StateKey {
     Organisation(OrganisationId) = 16,
     /// The key of an account.
     Account(AccountId) = 17,
-    /// The key of an account's [`Standing`]. The entry is absent if it has the default value.
+    /// The key of an account's [`Standing`], the flags that limit its organisation's power over it. The entry
+    /// is absent if it has the default value.
     Standing(AccountId) = 18,
     /// The key of the number of transactions that debited an account and that another account sent, counted
     /// from protocol version 3. The entry is absent while the number is 0.
@@ -57,11 +58,12 @@ pub enum StateKey {
     Balance(AccountId, AssetId) = 32,
     /// The key of an asset's definition.
     Asset(AssetId) = 33,
-    /// The key of the [`HoldingNote`] for an account and an asset.
+    /// The key of the [`HoldingNote`] for an account and an asset, which records who pays for storing that
+    /// balance.
     HoldingNote(AccountId, AssetId) = 34,
     /// The key of a data entry, by namespace and key.
     Data(AccountId, Bytes<DATA_KEY_BYTES_MAX>) = 48,
-    /// The key of an anchored document, by anchoring account and digest.
+    /// The key of a document hash that an account has recorded (anchored), by account and hash.
     Document(AccountId, Digest) = 49,
     /// The key of a data entry's separately stored value, by namespace and key. From protocol version 2,
     /// values above 1 KiB are stored this way.
@@ -75,19 +77,20 @@ pub enum StateKey {
     /// The key of a contract's storage slot. The entry is absent if the slot is zero.
     #[cfg(feature = "v0_5")]
     Slot(Address, Word) = 66,
-    /// The key of the owner of a reserved address. The entry is absent until the address is linked.
+    /// The key of the account or asset that owns a reserved Ethereum address. The entry is absent until the
+    /// address is linked to that owner.
     #[cfg(feature = "v0_5")]
     Link(Address) = 67,
     /// The key of a recent block's hash, by the low byte of its EVM block number.
     #[cfg(feature = "v0_5")]
     RecentBlock(u8) = 68,
-    /// The key of an organisation's vault descriptor.
+    /// The key of an organisation's vault descriptor, which lists its private data stores.
     #[cfg(feature = "v0_5")]
     Vaults(OrganisationId) = 80,
-    /// The key of a collection's terms.
+    /// The key of a private data collection's terms (its members and rules).
     #[cfg(feature = "v0_5")]
     Collection(CollectionId) = 81,
-    /// The key of the end of a collection's list of records.
+    /// The key of the end of a private data collection's list of records.
     #[cfg(feature = "v0_5")]
     CollectionHead(CollectionId) = 82,
     /// The key of the public facts about a private record.
@@ -114,7 +117,8 @@ pub enum StateValue {
     Validators(Epoch, ValidatorSet) = 2,
     /// The first epoch in which a consensus key could vote, stored under [`StateKey::Seated`].
     Seated(Epoch) = 3,
-    /// A validator's address and change times, stored under [`StateKey::Seat`].
+    /// A validator's network address and the times of its admission and last key change, stored under
+    /// [`StateKey::Seat`].
     Seat(SeatEntry) = 4,
     /// The protocol version, stored under [`StateKey::Rules`].
     Rules(RulesEntry) = 5,
@@ -127,20 +131,23 @@ pub enum StateValue {
     Organisation(Organisation) = 16,
     /// An account, stored under [`StateKey::Account`].
     Account(Account) = 17,
-    /// An account's relationship to its organisation, stored under [`StateKey::Standing`].
+    /// The flags that limit an organisation's power over one of its accounts, stored under
+    /// [`StateKey::Standing`].
     Standing(Standing) = 18,
-    /// A number of transactions, stored under [`StateKey::DebitsByOthers`].
+    /// The number of transactions from other senders that debited an account, stored under
+    /// [`StateKey::DebitsByOthers`].
     #[cfg(feature = "v0_5")]
     DebitsByOthers(u64) = 19,
     /// An account's balance of an asset, stored under [`StateKey::Balance`].
     Balance(Holding) = 32,
     /// An asset's definition, stored under [`StateKey::Asset`].
     Asset(Asset) = 33,
-    /// Additional information about a balance, stored under [`StateKey::HoldingNote`].
+    /// The payer of a balance's storage, and whether a holder without a balance is frozen, stored under
+    /// [`StateKey::HoldingNote`].
     HoldingNote(HoldingNote) = 34,
     /// A data entry including its value, stored under [`StateKey::Data`].
     Data(DataEntry) = 48,
-    /// An anchored document, stored under [`StateKey::Document`].
+    /// The record of a document's hash (an anchored document), stored under [`StateKey::Document`].
     Document(Document) = 49,
     /// A data entry without its value, stored under [`StateKey::Data`] if the value is stored separately.
     DataHead(DataHead) = 50,
@@ -152,22 +159,24 @@ pub enum StateValue {
     /// Contract code, stored under [`StateKey::Code`].
     #[cfg(feature = "v0_5")]
     Code(Bytes<CODE_BYTES_MAX>) = 65,
-    /// A slot's non-zero value and the account whose quota pays for it, stored under [`StateKey::Slot`].
+    /// A contract storage slot's non-zero value and the account whose quota pays for it, stored under
+    /// [`StateKey::Slot`].
     #[cfg(feature = "v0_5")]
     Slot(Word, AccountId) = 66,
-    /// The id of the account or asset that owns a reserved address, stored under [`StateKey::Link`].
+    /// The id of the account or asset that owns a reserved Ethereum address, stored under [`StateKey::Link`].
     #[cfg(feature = "v0_5")]
     Link(Digest) = 67,
     /// A block's EVM block number and hash, stored under [`StateKey::RecentBlock`].
     #[cfg(feature = "v0_5")]
     RecentBlock(u64, BlockHash) = 68,
-    /// An organisation's vault descriptor, stored under [`StateKey::Vaults`].
+    /// An organisation's list of private data stores (its vault descriptor), stored under
+    /// [`StateKey::Vaults`].
     #[cfg(feature = "v0_5")]
     Vaults(Box<VaultsEntry>) = 80,
-    /// A collection's terms, stored under [`StateKey::Collection`].
+    /// A private data collection's terms (its members and rules), stored under [`StateKey::Collection`].
     #[cfg(feature = "v0_5")]
     Collection(Box<CollectionEntry>) = 81,
-    /// The end of a collection's list of records, stored under [`StateKey::CollectionHead`].
+    /// The end of a private data collection's list of records, stored under [`StateKey::CollectionHead`].
     #[cfg(feature = "v0_5")]
     CollectionHead(CollectionHead) = 82,
     /// The public facts about a private record, stored under [`StateKey::PrivateRecord`].
@@ -235,7 +244,7 @@ pub struct SeatEntry {
 /// The flags that limit an organisation's power over one of its accounts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Standing {
-    /// Whether the account consented to its organisation before it sent its first transaction.
+    /// Whether the account agreed to be managed by its organisation before it sent its first transaction.
     pub agreed: bool,
     /// Whether a chain admin froze the account, in which case the organisation's admins cannot unfreeze it.
     pub frozen_by_chain: bool,
@@ -258,9 +267,9 @@ pub struct Document {
     pub size: u64,
     /// The metadata that the account supplied.
     pub metadata: Bytes<METADATA_BYTES_MAX>,
-    /// The height of the block that anchored the document.
+    /// The height of the block that recorded the document's hash.
     pub height: Height,
-    /// The time of the block that anchored the document.
+    /// The time of the block that recorded the document's hash.
     pub timestamp_ms: TimestampMs,
 }
 

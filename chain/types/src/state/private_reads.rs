@@ -5,11 +5,13 @@ use super::version::{StateError, StateReader};
 use crate::ids::{CollectionId, Commitment, OrganisationId};
 use crate::private::{CollectionEntry, CollectionHead, RecordEntry, VaultsEntry};
 
-/// Typed access to vault descriptors, collections and private records. Every [`StateReader`] implements it.
+/// Typed access to the state entries for private data: organisations' vaults (stores), collections and
+/// records. Every [`StateReader`] implements it.
 ///
 /// All methods fail if the state cannot be read.
 pub trait PrivateReader: StateReader {
-    /// Returns an organisation's vault descriptor, or `None` if it has published none.
+    /// Returns an organisation's list of private data stores (its vault descriptor), or `None` if it has
+    /// published none.
     fn vaults_entry(&self, organisation: OrganisationId) -> Result<Option<VaultsEntry>, StateError> {
         match self.get(&StateKey::Vaults(organisation))? {
             Some(StateValue::Vaults(entry)) => Ok(Some(*entry)),
@@ -17,7 +19,8 @@ pub trait PrivateReader: StateReader {
         }
     }
 
-    /// Returns a collection's current terms, or `None` if the collection does not exist.
+    /// Returns a private data collection's current terms (its members and rules), or `None` if the collection
+    /// does not exist.
     fn collection_entry(&self, collection: CollectionId) -> Result<Option<CollectionEntry>, StateError> {
         match self.get(&StateKey::Collection(collection))? {
             Some(StateValue::Collection(entry)) => Ok(Some(*entry)),
@@ -25,7 +28,8 @@ pub trait PrivateReader: StateReader {
         }
     }
 
-    /// Returns the end of a collection's list of records. The list of an unknown collection is empty.
+    /// Returns the end of a private data collection's list of records. The list of an unknown collection is
+    /// empty.
     fn collection_head(&self, collection: CollectionId) -> Result<CollectionHead, StateError> {
         match self.get(&StateKey::CollectionHead(collection))? {
             Some(StateValue::CollectionHead(head)) => Ok(head),
@@ -33,7 +37,7 @@ pub trait PrivateReader: StateReader {
         }
     }
 
-    /// Returns the public facts about a record, or `None` if the collection has never contained it.
+    /// Returns the public facts about a private record, or `None` if the collection has never contained it.
     fn record_entry(
         &self,
         collection: CollectionId,

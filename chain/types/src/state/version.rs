@@ -55,7 +55,8 @@ pub trait StateReader {
 
     /// Returns the id of the chain to which this state belongs, if the reader knows it. The default is `None`.
     ///
-    /// Executing a step for private data needs the id, because the signatures in the step cover it.
+    /// Executing an instruction for private data needs the id, because the signatures in the instruction
+    /// cover it.
     fn chain_id(&self) -> Option<ChainId> {
         None
     }
@@ -82,8 +83,8 @@ pub trait StateReader {
         }
     }
 
-    /// Returns the address and change times of the validator with this identity key. Returns `None` if there
-    /// is no such validator, or if it is unchanged since genesis.
+    /// Returns the network address, admission time and last key change time of the validator with this
+    /// identity key. Returns `None` if there is no such validator, or if it is unchanged since genesis.
     ///
     /// # Errors
     /// Fails if the state cannot be read.
@@ -250,8 +251,8 @@ impl Version {
         }
     }
 
-    /// Returns this version as the stored one, with the leaves that it changed released from memory. The
-    /// store must already hold its changes.
+    /// Returns this state version as the one that the store holds, with the Merkle tree leaves that it
+    /// changed released from memory. The store must already hold its changes.
     #[must_use]
     pub fn evicted(&self) -> Self {
         Self::stored(self.without_leaves_of(self))
@@ -266,8 +267,8 @@ impl Version {
         Self(Arc::new(Inner { parent: None, changed, tree }))
     }
 
-    /// Returns this version's tree, and releases from memory the leaves that `flushed` changed and
-    /// that have not changed since.
+    /// Returns this state version's Merkle tree, and releases from memory the leaves that `flushed`, an
+    /// ancestor that the store now holds, changed and that have not changed since.
     fn without_leaves_of(&self, flushed: &Self) -> Tree {
         self.0.tree.evict(&flushed.0.tree, flushed.places().iter().map(|(hash, _)| *hash))
     }
@@ -290,8 +291,8 @@ impl Version {
         Self(Arc::new(Inner { parent, changed, tree }))
     }
 
-    /// Returns the number of versions above the stored one, including this version. It is 0 for the stored
-    /// version.
+    /// Returns the number of in-memory state versions (one per block) above the one in the store, including
+    /// this version. It is 0 for the stored version.
     #[must_use]
     pub fn depth(&self) -> usize {
         self.0.parent.as_ref().map_or(0, |parent| parent.depth() + 1)

@@ -43,7 +43,7 @@ impl Transaction {
         only_step(self.body()).map(|(_, raw)| raw)
     }
 
-    /// Returns the sum of the gas limits of all steps.
+    /// Returns the sum of the gas limits of the transaction's contract calls.
     #[must_use]
     pub fn gas_limit(&self) -> u64 {
         gas_limit(self.body())
@@ -54,7 +54,8 @@ fn gas_limit(body: &TransactionBody) -> u64 {
     body.instructions.iter().filter_map(|step| step.instruction.gas_limit()).fold(0, u64::saturating_add)
 }
 
-/// Returns the gas limit and the raw transaction if the body has just an `ethereum` step without an actor.
+/// Returns the gas limit and the raw Ethereum transaction, if the body's only instruction is an `ethereum`
+/// one that acts for the sender.
 fn only_step(body: &TransactionBody) -> Option<(u64, &[u8])> {
     match &*body.instructions {
         [Step { actor: None, instruction: Instruction::Ethereum { gas, raw } }] => Some((*gas, raw)),
@@ -62,7 +63,8 @@ fn only_step(body: &TransactionBody) -> Option<(u64, &[u8])> {
     }
 }
 
-/// Rejects any use of the `ethereum` step or its witness outside a wrapper, and too much gas (C27).
+/// Rejects a transaction that has an `ethereum` instruction or signature marker without being the plain
+/// wrapper of one Ethereum transaction, or whose gas limits add up to too much (C27).
 pub(super) fn check_form(Parts { body, witnesses }: &Parts) -> Result<(), DecodeError> {
     let gas = gas_limit(body);
     if gas > TRANSACTION_GAS_MAX {
@@ -87,7 +89,8 @@ pub(super) fn check_form(Parts { body, witnesses }: &Parts) -> Result<(), Decode
     Ok(())
 }
 
-/// Returns whether the wrapper matches its Ethereum transaction, and the wrapper's account signed that transaction.
+/// Returns whether a native transaction matches the Ethereum transaction that it wraps, and its sender signed
+/// that transaction.
 pub(super) fn verify(body: &TransactionBody) -> bool {
     let Some((gas, raw)) = only_step(body) else { return false };
     EthereumTransaction::decode(raw).is_ok_and(|inner| {

@@ -1,4 +1,4 @@
-//! Signatures by keys of every kind (C5).
+//! Transaction signatures by keys of every kind: Ed25519, secp256k1, P-256 and passkeys (C5).
 
 use super::stored_witness::StoredWitness;
 use super::{Transaction, TransactionBody, Witness};
@@ -140,7 +140,7 @@ impl KeyWitness {
         Self::P256 { key: key.public(), r, s }
     }
 
-    /// Returns the name of the signing key, which is an account id or an account key.
+    /// Returns the 32-byte identifier (name) of the signing key, which is an account id or an account key.
     #[must_use]
     pub fn name(&self) -> PublicKey {
         match self {
@@ -207,8 +207,8 @@ impl Transaction {
         Self::assemble(body, witnesses.into_iter().map(stored).collect())
     }
 
-    /// Returns the signatures in ascending order of key name. The wrapper of an Ethereum transaction has none,
-    /// because its signature is part of the `ethereum` step.
+    /// Returns the signatures in ascending order of key identifier. The wrapper of an Ethereum transaction
+    /// has none, because its signature is part of the `ethereum` step.
     pub fn witnesses(&self) -> impl Iterator<Item = KeyWitness> + '_ {
         self.signers().zip(self.0.parts.witnesses.iter()).filter_map(|(key, witness)| match witness {
             StoredWitness::Ed25519(witness) => {
@@ -219,7 +219,8 @@ impl Transaction {
         })
     }
 
-    /// Returns whether an Ed25519 witness claims the name of another kind of key, which version 3 forbids (C4).
+    /// Returns whether an Ed25519 signature claims a public key that is the identifier of an ECDSA key or
+    /// passkey, which protocol version 3 forbids (C4).
     pub(crate) fn has_misnamed_witness(&self) -> bool {
         let mut witnesses = self.signers().zip(self.0.parts.witnesses.iter());
         witnesses.any(|(name, witness)| witness.ed25519().is_some() && KeyKind::of(name) != KeyKind::Ed25519)

@@ -1,11 +1,13 @@
-//! The rules for the lists in private data steps, without which a transaction does not decode (P1, P5, P12).
+//! The rules on the order and number of signatures and other list items in private data instructions. A
+//! transaction that breaks them does not decode (P1, P5, P12).
 
 use super::TransactionBody;
 use crate::codec::DecodeError;
 use crate::instruction::Instruction;
 use crate::private::STEP_SIGNATURES_MAX;
 
-/// Rejects lists that do not ascend strictly, and more signatures than one transaction may make the validators verify.
+/// Rejects private data instructions whose lists are not in strictly ascending order, and more signatures
+/// than one transaction may make the validators verify.
 pub(super) fn check(body: &TransactionBody) -> Result<(), DecodeError> {
     let mut signatures = 0;
     for step in body.instructions.iter() {

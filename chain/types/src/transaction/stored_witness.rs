@@ -1,4 +1,4 @@
-//! A witness of any kind, as a transaction encodes it (C5).
+//! A transaction signature (witness) by any kind of key, as a transaction encodes it (C5).
 
 #[cfg(feature = "v0_5")]
 use super::{KeyWitness, ethereum_wrapper};
@@ -9,15 +9,16 @@ use crate::ids::{PublicKey, Signature};
 use borsh::io::{Read, Result as IoResult, Write};
 use borsh::{BorshDeserialize, BorshSerialize};
 
-/// The first byte of the witness of an Ethereum transaction.
+/// The kind byte that takes the place of a signature in a transaction that wraps an Ethereum transaction.
 #[cfg(feature = "v0_5")]
 const ETHEREUM_KIND: u8 = 5;
 
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum StoredWitness {
-    /// An Ed25519 signature. Its encoding omits the key in kind 0, and includes it in kind 1.
+    /// An Ed25519 signature. Its encoding omits the key if it is the sender's address (kind byte 0), and
+    /// otherwise includes it (kind byte 1).
     Ed25519(Witness),
-    /// A secp256k1, P-256 or passkey signature (kinds 2 to 4), with the key's name.
+    /// A secp256k1, P-256 or passkey signature (kinds 2 to 4), with the key's 32-byte identifier.
     #[cfg(feature = "v0_5")]
     Ecdsa(PublicKey, Box<KeyWitness>),
     /// The marker of a wrapped Ethereum transaction (kind 5), whose signature is inside the `ethereum` step.
@@ -35,7 +36,8 @@ impl StoredWitness {
         }
     }
 
-    /// Returns the name of the signing key. `account` is the id of the transaction's sender.
+    /// Returns the 32-byte identifier (name) of the signing key. `account` is the id of the transaction's
+    /// sender.
     pub(super) fn name(&self, account: PublicKey) -> PublicKey {
         match self {
             Self::Ed25519(witness) => witness.key.unwrap_or(account),
@@ -46,7 +48,8 @@ impl StoredWitness {
         }
     }
 
-    /// Returns the cost of verifying the witness, in work units (C26).
+    /// Returns the cost of verifying this signature in work units, if an Ed25519 signature costs `ed25519`
+    /// (C26).
     pub(super) fn work(&self, ed25519: u64) -> u64 {
         match self {
             Self::Ed25519(_) => ed25519,
@@ -57,7 +60,7 @@ impl StoredWitness {
         }
     }
 
-    /// Verifies the witness. `signed` is its item in [`super::Transaction::signed_messages`].
+    /// Verifies this transaction signature. `signed` is its item in [`super::Transaction::signed_messages`].
     #[cfg_attr(not(feature = "v0_5"), allow(unused_variables))]
     pub(super) fn verify(&self, signed: SignedMessage<'_>, body: &TransactionBody) -> bool {
         match self {

@@ -7,7 +7,8 @@ use crate::mistakes::Mistake;
 use borsh::{BorshDeserialize, BorshSerialize};
 use serde::{Deserialize, Serialize};
 
-/// Maximum difference between the time of a [`Presence`] and the time of its block, in milliseconds.
+/// Maximum difference between the time of a new consensus key's signature on a validator set change
+/// ([`Presence`]) and the time of its block, in milliseconds.
 pub const PRESENCE_MS: u64 = 60_000;
 /// Minimum time between a validator's last key change and the approval of its next key rotation, in
 /// milliseconds.
@@ -19,7 +20,8 @@ pub const KEYS_KEPT_MS: u64 = 600_000;
 pub struct SeatChange<'a> {
     /// The identity key of the validator to remove or replace, if any.
     pub leaves: Option<PublicKey>,
-    /// The descriptor of the validator to add, if any. In a key rotation, its identity key equals `leaves`.
+    /// The signed descriptor (name, address and public keys) of the validator to add, if any. In a key
+    /// rotation, its identity key equals `leaves`.
     pub card: Option<&'a Card>,
 }
 
@@ -45,7 +47,8 @@ pub enum SeatError {
     /// The identity key to remove is not in the validator set.
     #[error("the identity key {0} is not in the validator set")]
     NoSeat(PublicKey),
-    /// The descriptor or the resulting validator set is invalid.
+    /// The new validator's descriptor (its name, address and public keys) or the resulting validator set is
+    /// invalid.
     #[error("{0}")]
     Set(#[from] ValidatorError),
     /// The descriptor of the named validator has the reserved `recovering` flag.
@@ -115,8 +118,9 @@ impl SeatChange<'_> {
         (self.leaves, self.card, time_ms)
     }
 
-    /// Verifies the descriptor, and that its consensus key signed the change within [`PRESENCE_MS`] of the
-    /// block time `at`. A change without a descriptor must have no `presence`.
+    /// Verifies the new validator's descriptor (its name, address and public keys), and that its consensus
+    /// key signed the change within [`PRESENCE_MS`] of the block time `at`. A change without a descriptor
+    /// must have no `presence`.
     ///
     /// # Errors
     /// Fails if the descriptor is invalid, or if `presence` is missing, unexpected, invalid or not recent.

@@ -1,4 +1,4 @@
-//! Tests of conditions, and of atomic transactions with steps for several parties.
+//! Tests of condition instructions (`require_*`), and of atomic transactions with steps for several parties.
 
 use super::*;
 use ExecutionError as E;

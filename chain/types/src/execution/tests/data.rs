@@ -1,4 +1,4 @@
-//! Tests of the instructions for data entries and anchored documents.
+//! Tests of the instructions for data entries and for recording (anchoring) document hashes.
 
 use super::*;
 use ExecutionError as E;

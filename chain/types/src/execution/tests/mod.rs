@@ -164,7 +164,8 @@ fn execute_with(state: &mut Memory, parameters: &Parameters, block: &Block) -> V
     executed.receipts
 }
 
-/// Executes each step in its own transaction and block, and returns the outcomes.
+/// Executes each instruction in its own transaction and block, and returns the outcomes. The `u8` is the
+/// sender's key seed.
 fn each(state: &mut Memory, steps: Vec<(u8, Instruction)>) -> Vec<Result<(), ExecutionError>> {
     let steps = steps.into_iter();
     steps

@@ -125,8 +125,8 @@ fn instruction(version: u16) -> impl Strategy<Value = Instruction> {
     prop_oneof![10 => on_accounts, 20 => on_assets, 10 => on_data, weight => later]
 }
 
-/// A transaction to generate: the sender, the sponsor, the steps with their actors, and whether it
-/// has all required signatures.
+/// A transaction to generate: the sender, the sponsor that pays, the instructions with the accounts that they
+/// act for, and whether it has all required signatures. Each `u8` is an account's key seed.
 type Plan = (u8, Option<u8>, Vec<(Option<u8>, Instruction)>, bool);
 
 fn plan(version: u16) -> impl Strategy<Value = Plan> {
@@ -207,9 +207,9 @@ fn check_permissions(before: &Memory, after: &Memory, transaction: &Transaction)
     }
 }
 
-/// Asserts that `written_at_most` bounds the bytes that a node writes for a transaction. The
-/// journal gets the transaction, its receipt and its changes. The store gets the changes and the
-/// indexes of holdings and account history.
+/// Asserts that `written_at_most` bounds the bytes that a node writes for a transaction. The journal gets the
+/// transaction, its receipt and its state changes. The store gets the changes and the indexes of holdings and
+/// account history.
 fn check_writes(before: &Memory, transaction: &Transaction, executed: &Executed) {
     let entry = |Entry { key, value }: &Entry| {
         let (key_bytes, value_bytes) =

@@ -29,7 +29,8 @@ fn parameters() -> impl Strategy<Value = Parameters> {
     })
 }
 
-/// Moves each parameter that the commands would reject back to its default, so that the others are still tested.
+/// Moves each parameter that the `quorate` commands would reject back to its default, so that the others are
+/// still tested.
 fn accepted(wanted: Parameters, current: &Parameters) -> Parameters {
     let (mut fields, defaults) = (serde_json::json!(wanted), serde_json::json!(Parameters::default()));
     loop {
@@ -44,7 +45,8 @@ fn accepted(wanted: Parameters, current: &Parameters) -> Parameters {
     }
 }
 
-/// Spends all the work that the sender and its organisation may spend under these parameters.
+/// Spends the whole work quota (transaction allowance) of the test's sender and of its organisation under
+/// these parameters.
 fn exhaust_quotas(state: &mut Memory, parameters: &Parameters, now: u64) {
     let mut sender = account(state, TELLER);
     (sender.quota.spent, sender.quota.at) = (1_000 * parameters.account_work_max, TimestampMs(now));
@@ -54,7 +56,8 @@ fn exhaust_quotas(state: &mut Memory, parameters: &Parameters, now: u64) {
     state.0.insert(StateKey::Organisation(organisation(20)), Some(StateValue::Organisation(bank)));
 }
 
-/// Commits a vote for `wanted` in a block at `now`, under the parameters that are in the state.
+/// Commits a governance proposal that sets the chain parameters to `wanted`, in a block at `now`, under the
+/// parameters that are in the state.
 fn vote(state: &mut Memory, wanted: &Parameters, now: u64) {
     let (current, decision) = (state.parameters().unwrap(), Decision::Parameters(wanted, 2));
     assert_eq!(wanted.check_change(&current), Ok(()));

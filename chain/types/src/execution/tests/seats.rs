@@ -24,6 +24,8 @@ impl Chain {
     }
 
     /// Creates a validator set change with all required signatures, dated at the chain's current time.
+    /// `leaves` is the number of the test validator to remove, and `joins` holds the numbers of the identity
+    /// key and of the consensus and network keys of the one to add.
     fn agreed(&self, leaves: Option<u16>, joins: Option<(u16, u16)>) -> Instruction {
         change_seat(CHAIN, &self.set(), leaves, joins, TimestampMs(self.now))
     }

@@ -1,4 +1,5 @@
-//! Builds a Merkle tree in one pass over all pairs in ascending order, and keeps only the digests.
+//! Builds a Merkle tree in one pass over all (key hash, value hash) pairs in ascending order, and keeps only
+//! the digests.
 
 use super::hashes::Pair;
 use super::node::Node;
@@ -6,14 +7,14 @@ use super::prefix::Prefix;
 use super::{Error, LEAF_KEYS_MAX};
 use std::collections::VecDeque;
 
-/// The number of pairs to read ahead. One more than fits into a leaf shows whether the next subtree
-/// is a leaf.
+/// The number of (key hash, value hash) pairs to read ahead. One more than fits into a leaf shows whether the
+/// next subtree is a leaf.
 const LOOKAHEAD: usize = LEAF_KEYS_MAX + 1;
 
 pub(super) struct Builder<I> {
     pairs: I,
     ahead: VecDeque<Pair>,
-    /// The last pair that was read.
+    /// The last (key hash, value hash) pair that was read.
     last: Option<Pair>,
 }
 
@@ -34,7 +35,8 @@ impl<I: Iterator<Item = Result<Pair, Error>>> Builder<I> {
         Ok(())
     }
 
-    /// Consumes all pairs under `prefix`, which must come next in the input, and returns their subtree.
+    /// Consumes all (key hash, value hash) pairs under `prefix`, which must come next in the input, and
+    /// returns their subtree.
     pub(super) fn subtree(&mut self, prefix: &Prefix) -> Result<Node, Error> {
         self.fill()?;
         let below = self.ahead.partition_point(|pair| prefix.contains(&pair.0));

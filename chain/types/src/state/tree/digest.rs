@@ -59,8 +59,8 @@ pub fn inner_digest(children: &[Digest; 16]) -> Digest {
     pair(&left, &right)
 }
 
-/// Computes the digest of a leaf from its pairs, which must be in ascending order. Returns [`EMPTY`] if there
-/// are no pairs, and `None` if there are more than [`LEAF_KEYS_MAX`].
+/// Computes the digest of a leaf from its (key hash, value hash) pairs, which must be in ascending order.
+/// Returns [`EMPTY`] if there are no pairs, and `None` if there are more than [`LEAF_KEYS_MAX`].
 #[must_use]
 pub fn leaf_digest(pairs: &[Pair]) -> Option<Digest> {
     if pairs.is_empty() {

@@ -12,8 +12,9 @@ pub(super) fn evict_all(node: &Node) -> Node {
     }
 }
 
-/// Returns a copy of a subtree that releases the leaves on and next to the paths of `keys`, if
-/// `flushed` shares them. The keys must be in ascending order and under this node.
+/// Returns a copy of a subtree that releases from memory the leaves on and next to the paths of `keys`, if
+/// they are shared with `flushed`, the version that the store holds. The keys must be in ascending order and
+/// under this node.
 ///
 /// Neighbouring leaves are included because splitting a leaf also loads the fifteen siblings of a key's path.
 pub(super) fn evict(node: &Node, flushed: &Node, depth: usize, keys: &[KeyHash]) -> Node {
@@ -31,8 +32,8 @@ pub(super) fn evict(node: &Node, flushed: &Node, depth: usize, keys: &[KeyHash])
     with_children(node, children)
 }
 
-/// Releases leaves in place, as [`evict`] does if `flushed` is the node itself. It copies only the
-/// nodes that another version shares.
+/// Releases leaves from memory in place, as [`evict`] does if `flushed` is the node itself. It copies only
+/// the nodes that another version shares.
 pub(super) fn evict_own(node: &mut Node, depth: usize, keys: &[KeyHash]) {
     let Node::Inner(inner) = node else {
         *node = node.stored();
@@ -47,9 +48,9 @@ pub(super) fn evict_own(node: &mut Node, depth: usize, keys: &[KeyHash]) {
     }
 }
 
-/// Releases a leaf if it is the same allocation as `flushed`, and so has not changed since. Equal
-/// content is not sufficient, because a leaf that was changed and changed back differs from the
-/// store while the intermediate change is flushed.
+/// Releases a leaf from memory if it is the same allocation as `flushed` (its version in the store), and so
+/// has not changed since. Equal content is not sufficient, because a leaf that was changed and changed back
+/// differs from the store while the intermediate change is flushed.
 fn evict_leaf(node: &Node, flushed: &Node) -> Node {
     match (node, flushed) {
         (Node::Loaded(leaf), Node::Loaded(base)) if Arc::ptr_eq(leaf, base) => node.stored(),

@@ -63,15 +63,15 @@ pub const DEPTH_MAX: usize = 64;
 
 /// The store from which a tree reads the leaves that are not in memory.
 pub trait LeafSource {
-    /// Returns all pairs under `prefix` in ascending order, as of the tree version that is being read (see
-    /// [`Tree::evict`]). The tree verifies them, so the source does not need to.
+    /// Returns all (key hash, value hash) pairs under `prefix` in ascending order, as of the tree version
+    /// that is being read (see [`Tree::evict`]). The tree verifies them, so the source does not need to.
     ///
     /// # Errors
     /// Returns [`Error::Source`] if the store cannot be read.
     fn leaf(&self, prefix: &Prefix) -> Result<Vec<Pair>, Error>;
 
-    /// Returns the cached pairs of the leaf with this digest, if any. The digest identifies the content in
-    /// every version. The default implementation has no cache.
+    /// Returns the cached (key hash, value hash) pairs of the leaf with this digest, if any. The digest
+    /// identifies the content in every version. The default implementation has no cache.
     fn known(&self, digest: &Digest) -> Option<Arc<[Pair]>> {
         let _ = digest;
         None
@@ -84,9 +84,9 @@ pub trait LeafSource {
     }
 }
 
-/// A store that can return all pairs under a prefix, without a limit on their number.
+/// A store that can return all (key hash, value hash) pairs under a prefix, without a limit on their number.
 pub trait RangeSource: LeafSource {
-    /// Returns all pairs under `prefix` in ascending order.
+    /// Returns all (key hash, value hash) pairs under `prefix` in ascending order.
     ///
     /// # Errors
     /// Returns [`Error::Source`] if the store cannot be read.
@@ -109,8 +109,8 @@ impl Tree {
     /// The tree of an empty state.
     pub const EMPTY: Self = Self { root: Node::Empty };
 
-    /// Builds a tree from all pairs of a store, in strictly ascending order. The tree keeps only digests in
-    /// memory.
+    /// Builds a tree from all (key hash, value hash) pairs of a store, in strictly ascending order. The tree
+    /// keeps only digests in memory.
     ///
     /// # Errors
     /// Returns [`Error::Unsorted`] if the keys are out of order, or the first error from the iterator.
@@ -210,8 +210,8 @@ impl Tree {
         Self { root: evict::evict(&self.root, &flushed.root, 0, &keys) }
     }
 
-    /// Releases leaves in place, as [`Self::evict`] does with this version as `flushed`. `keys`
-    /// must be in ascending order.
+    /// Releases from memory, in place, the leaves that the store now holds, as [`Self::evict`] does with this
+    /// version as `flushed`. `keys` must be in ascending order.
     pub(super) fn evict_own(&mut self, keys: &[KeyHash]) {
         if !keys.is_empty() {
             evict::evict_own(&mut self.root, 0, keys);
@@ -261,8 +261,8 @@ impl Tree {
         (depth == prefix.depth()).then(|| Summary::of(node))
     }
 
-    /// Returns the verified pairs of the leaf at `prefix` in ascending order. Returns `None` if there is an
-    /// inner node or no node at that position.
+    /// Returns the verified (key hash, value hash) pairs of the leaf at `prefix` in ascending order. Returns
+    /// `None` if there is an inner node or no node at that position.
     ///
     /// # Errors
     /// Returns [`Error::Corrupt`] or [`Error::Source`] if the stored leaf is damaged or unreadable.
@@ -274,8 +274,8 @@ impl Tree {
         Ok(node.pairs(source, prefix)?.map(|pairs| pairs.to_vec()))
     }
 
-    /// Returns the digest and the pairs of the leaf for `key`, if that leaf is in memory. Use it to fill a
-    /// cache through [`LeafSource::learn`] before the leaf is released.
+    /// Returns the digest and the (key hash, value hash) pairs of the leaf for `key`, if that leaf is in
+    /// memory. Use it to fill a cache through [`LeafSource::learn`] before the leaf is released.
     #[must_use]
     pub fn loaded_leaf(&self, key: &KeyHash) -> Option<(&Digest, &Arc<[Pair]>)> {
         self.descend(key, DEPTH_MAX).1.loaded()

@@ -1,5 +1,5 @@
-//! The nodes of the state's Merkle tree. A leaf's pairs are in memory or in the store, and an inner
-//! node has 16 children.
+//! The nodes of the state's Merkle tree. A leaf's (key hash, value hash) pairs are in memory or in the store,
+//! and an inner node has 16 children.
 
 use super::digest::{EMPTY, inner_digest, leaf_digest};
 use super::error::Error;
@@ -19,14 +19,14 @@ pub(super) enum Node {
     Inner(Arc<Inner>),
 }
 
-/// A leaf in memory, with 1 to [`LEAF_KEYS_MAX`] pairs in ascending order.
+/// A leaf in memory, with 1 to [`LEAF_KEYS_MAX`] (key hash, value hash) pairs in ascending order.
 #[derive(Debug)]
 pub(super) struct Leaf {
     digest: Digest,
     pairs: Arc<[Pair]>,
 }
 
-/// The pairs of a leaf, either borrowed from the tree or read from the store.
+/// The (key hash, value hash) pairs of a leaf, either borrowed from the tree or read from the store.
 pub(super) enum Pairs<'a> {
     Held(&'a Arc<[Pair]>),
     Read(Arc<[Pair]>),
@@ -126,8 +126,8 @@ impl Node {
         Self::Inner(Arc::new(Inner { digest, count, children }))
     }
 
-    /// Returns the pairs of a leaf or empty node, or `None` for an inner node. A leaf in the store
-    /// is read and verified, unless the source has cached it under its digest.
+    /// Returns the (key hash, value hash) pairs of a leaf or empty node, or `None` for an inner node. A leaf
+    /// in the store is read and verified, unless the source has cached it under its digest.
     pub(super) fn pairs(&self, source: &dyn LeafSource, prefix: &Prefix) -> Result<Option<Pairs<'_>>, Error> {
         match self {
             Self::Empty => Ok(Some(Pairs::None)),
@@ -151,7 +151,8 @@ impl Node {
         }
     }
 
-    /// Returns the digest and the pairs of a leaf that is in memory, or `None` for any other node.
+    /// Returns the digest and the (key hash, value hash) pairs of a leaf that is in memory, or `None` for any
+    /// other node.
     pub(super) fn loaded(&self) -> Option<(&Digest, &Arc<[Pair]>)> {
         match self {
             Self::Loaded(leaf) => Some((&leaf.digest, &leaf.pairs)),
@@ -159,7 +160,8 @@ impl Node {
         }
     }
 
-    /// Appends all pairs under this node in ascending order. Use it only for small subtrees.
+    /// Appends all (key hash, value hash) pairs under this node in ascending order. Use it only for small
+    /// subtrees.
     pub(super) fn collect(
         &self,
         source: &dyn LeafSource,
@@ -175,8 +177,8 @@ impl Node {
         Ok(())
     }
 
-    /// Returns a copy of a leaf without its pairs, which must then be read from the store. Other
-    /// nodes are returned unchanged.
+    /// Returns a copy of a leaf without its (key hash, value hash) pairs, which must then be read from the
+    /// store. Other nodes are returned unchanged.
     pub(super) fn stored(&self) -> Self {
         match self {
             // A leaf has at most LEAF_KEYS_MAX pairs.
@@ -186,7 +188,7 @@ impl Node {
     }
 }
 
-/// Appends all pairs under the children of the node at `prefix`, in ascending order.
+/// Appends all (key hash, value hash) pairs under the children of the node at `prefix`, in ascending order.
 pub(super) fn collect_children(
     children: &[Node; 16],
     source: &dyn LeafSource,

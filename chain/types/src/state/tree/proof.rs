@@ -25,7 +25,7 @@ pub struct Proof {
     /// The sibling digests for each inner node on the path, starting at the root. Within a node,
     /// they are ordered from the top of its binary tree down.
     levels: List<[Digest; SIBLINGS], 0, DEPTH_MAX>,
-    /// All pairs of the leaf, strictly ascending.
+    /// All (key hash, value hash) pairs of the leaf, strictly ascending.
     leaf: List<Pair, 0, LEAF_KEYS_MAX>,
 }
 

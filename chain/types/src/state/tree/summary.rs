@@ -18,7 +18,7 @@ pub enum Summary {
     Empty,
     /// A leaf with 1 to [`LEAF_KEYS_MAX`] keys.
     Leaf {
-        /// The digest of the leaf's pairs. See [`leaf_digest`](super::leaf_digest).
+        /// The digest of the leaf's (key hash, value hash) pairs. See [`leaf_digest`](super::leaf_digest).
         digest: Digest,
         /// The number of keys in the leaf.
         count: u8,

@@ -61,7 +61,7 @@ fn joined(children: [Node; 16], source: &dyn LeafSource, prefix: &Prefix) -> Res
     Ok(Node::of(pairs, prefix.depth()))
 }
 
-/// Merges ascending changes into ascending pairs.
+/// Merges changes into a leaf's (key hash, value hash) pairs. Both lists are in ascending order of key.
 fn merged(old: &[Pair], changes: &[Change]) -> Vec<Pair> {
     // Most changes update existing keys.
     let mut new = Vec::with_capacity(old.len().max(changes.len()));

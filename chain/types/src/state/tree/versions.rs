@@ -14,7 +14,8 @@ pub struct ChangedNode<'a> {
     pub digest: Digest,
     /// Whether the node has children. Otherwise it is a leaf, which may be empty.
     pub is_inner: bool,
-    /// The pairs of a leaf, unless the earlier version had a leaf with the same keys at this prefix.
+    /// The (key hash, value hash) pairs of a leaf, unless the earlier version had a leaf with the same keys
+    /// at this prefix.
     pub new_keys: Option<&'a [Pair]>,
 }
 

@@ -1,4 +1,5 @@
-//! Differences between protocol versions 1 and 2 for an actor or sponsor that loses its authority within a block.
+//! Differences between protocol versions 1 and 2 for an account that acts in or pays for a transaction, and
+//! loses its authority within a block.
 
 use super::*;
 

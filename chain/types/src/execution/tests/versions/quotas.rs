@@ -1,4 +1,4 @@
-//! Differences between protocol versions 1 and 2 in the cost of work and state.
+//! Differences between protocol versions 1 and 2 in what transactions and stored entries cost against quotas.
 
 use super::*;
 
