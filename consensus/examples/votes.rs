@@ -92,7 +92,7 @@ impl Bench {
         bench
     }
 
-    /// Responds to each of the replica's effects immediately.
+    /// Responds to each of the replica's effects (requests for I/O) immediately.
     fn follow(&mut self, effects: Vec<Effect>) {
         for effect in effects {
             let input = match effect {

@@ -1,9 +1,10 @@
 //! Verification of blocks that were downloaded from peers.
 //!
-//! A replica that has fallen behind asks its driver to download blocks. The driver may ask any peer, trusted or
-//! not, because it verifies every response before the replica sees it. Use [`certified`] for the committed blocks
-//! that an [`Effect::Sync`](crate::Effect::Sync) requests, and [`body`] for the single block that an
-//! [`Effect::FetchBlock`](crate::Effect::FetchBlock) requests by its hash.
+//! A replica that has fallen behind asks its driver (the code that performs its I/O) to download blocks. The
+//! driver may ask any peer, trusted or not, because it verifies every response before the replica sees it.
+//! Use [`certified`] for the committed blocks that an [`Effect::Sync`](crate::Effect::Sync) requests, and
+//! [`body`] for the single block that an [`Effect::FetchBlock`](crate::Effect::FetchBlock) requests by its
+//! hash.
 
 use crate::message::{EpochContext, SealedBlock, Verified};
 use quorate_types::certificate::{CertificateError, PATH_HEADERS_MAX};
@@ -41,7 +42,8 @@ pub enum Unproven {
          commit certificate do not form a hash chain"
     )]
     Path,
-    /// The commit certificate is for neither the block nor the last header of its path.
+    /// The commit certificate is for neither the block nor the descendant to which the accompanying headers
+    /// lead.
     #[error("the peer sent a block with a commit certificate that belongs to a different block")]
     Other,
     /// The commit certificate does not carry valid signatures from a quorum.

@@ -1,8 +1,8 @@
 //! The readiness check before a validator set change.
 //!
-//! If the new validator set cannot commit blocks, it cannot commit a change that restores the old set either. So
-//! before you submit a change, find out which validators of the new set are running, and pass the findings to
-//! [`roll_call()`] (R46b).
+//! If the new validator set cannot commit blocks, it cannot commit a change that restores the old set either.
+//! So before you submit a change, find out which validators of the new set are running, and pass their
+//! observed states to [`roll_call()`] (R46b).
 
 use quorate_types::validator::Validator;
 use quorate_types::{ValidatorIndex, ValidatorSet};

@@ -7,19 +7,22 @@
 use quorate_types::validator::KEYS_KEPT_MS;
 use quorate_types::{TimestampMs, ValidatorIndex};
 
-/// A proactive recovery schedule, which gives each validator one turn per period at evenly spaced times.
+/// A proactive recovery schedule, which gives each validator one turn per period to restart from a clean
+/// program and rotate its keys, at evenly spaced times.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Rota {
     /// The genesis time, from which the periods are counted.
     pub began: TimestampMs,
-    /// The length of the recovery period, in milliseconds.
+    /// The length of the period in which every validator goes through proactive recovery once, in
+    /// milliseconds.
     pub every_ms: u64,
     /// The number of validators.
     pub seats: usize,
 }
 
 impl Rota {
-    /// Returns the time in milliseconds between the turns of two consecutive validators.
+    /// Returns the time in milliseconds between the scheduled proactive recoveries of two consecutive
+    /// validators.
     ///
     /// This is also the longest time for which a validator postpones its recovery while another validator is
     /// offline.
@@ -28,11 +31,12 @@ impl Rota {
         self.every_ms / self.seats.max(1) as u64
     }
 
-    /// Returns the time of the next recovery of validator `seat`, whose last recovery was at `since`.
+    /// Returns the time of the next proactive recovery (clean restart and key rotation) of validator `seat`,
+    /// whose last recovery was at `since`.
     ///
-    /// The result is the validator's first turn after `since`, but at least 10 minutes after `since`, which is the
-    /// minimum interval between key rotations. That turn is at most one period away, even if an intruder has
-    /// falsified the validator's index or the number of validators (R53, R55).
+    /// The result is the validator's first scheduled time (turn) after `since`, but at least 10 minutes after
+    /// `since`, which is the minimum interval between key rotations. That turn is at most one period away,
+    /// even if an intruder has falsified the validator's index or the number of validators (R53, R55).
     #[must_use]
     pub fn due(&self, seat: ValidatorIndex, since: TimestampMs) -> TimestampMs {
         let period = i128::from(self.every_ms.max(1));
@@ -41,7 +45,8 @@ impl Rota {
         TimestampMs(since.0.saturating_add(KEYS_KEPT_MS.max(left as u64)))
     }
 
-    /// Returns the time at which a recovery that is scheduled for `due` should begin.
+    /// Returns the time at which a proactive recovery (clean restart and key rotation) that is scheduled for
+    /// `due` should begin.
     ///
     /// If another validator is offline, the recovery is postponed by [`Self::share_ms`]. The delay is limited
     /// because an intruder could falsely report a validator as offline.

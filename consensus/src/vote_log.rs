@@ -18,11 +18,12 @@ pub struct PersistId(pub u64);
 /// A ViewChange as stored in the vote log, so that the replica can retransmit exactly the same bytes (R12).
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct ViewChangeRecord {
-    /// The claims that the replica signs.
+    /// The summary of the replica's highest certificates, which it signs in the ViewChange.
     pub claims: ViewChangeClaims,
-    /// The commit certificate that proves the claims, if they name one.
+    /// The commit certificate that proves the ViewChange's highest committed block, if it claims one in this
+    /// epoch.
     pub committed: Option<CommitCertificate>,
-    /// The prepared certificate that proves the claims, if they name one.
+    /// The prepared certificate that proves the ViewChange's highest prepared block, if it claims one.
     pub prepared: Option<PreparedCertificate>,
 }
 
@@ -33,7 +34,8 @@ pub struct ViewChangeRecord {
 #[borsh(use_discriminant = true)]
 #[repr(u8)]
 pub enum Record {
-    /// The replica has started for the given number of times. Its Ask messages include this number (R26).
+    /// The replica has started for the given number of times. Its view change requests (`Ask`) include this
+    /// number (R26).
     Start(u64) = 1,
     /// The replica has entered the view that this NewView starts (R12).
     Entered(Arc<NewView>) = 2,
@@ -61,7 +63,8 @@ pub enum Record {
 }
 
 impl Record {
-    /// Returns the epoch of the message or lease that this record covers, or `None` for other records.
+    /// Returns the epoch of the message or reservation of heights to propose (lease) that this record covers,
+    /// or `None` for other records.
     fn epoch(&self) -> Option<Epoch> {
         match self {
             Self::Entered(new_view) => Some(new_view.contents.epoch),
@@ -96,7 +99,8 @@ pub struct DurableState {
     pub highest_prepared: Option<PreparedCertificate>,
     /// The replica's ViewChange with the highest target view in this epoch.
     pub view_change: Option<ViewChangeRecord>,
-    /// The highest height that the replica may have proposed in the current view, or `None` if it has no lease.
+    /// The highest height that the replica may have proposed in the current view, or `None` if it has
+    /// reserved no heights for proposing.
     pub lease: Option<Height>,
     /// Whether the vote log was found to be incomplete, in which case the key never votes again (R47).
     pub lost: bool,
@@ -109,7 +113,8 @@ pub struct DurableState {
 }
 
 impl DurableState {
-    /// Checks whether the vote log is still in its initial state, apart from the start counter and the lease.
+    /// Checks whether the vote log is still in its initial state, apart from the start counter and the
+    /// heights reserved for proposing (the lease).
     ///
     /// This is the case if the key has never voted, sent a ViewChange, or entered a later view or epoch.
     #[must_use]
@@ -172,8 +177,8 @@ mod previous {
     }
 }
 
-/// The number of heights below the committed tip, and below the highest Prepare, whose votes a
-/// snapshot keeps. The view's anchor block may be at such a height (R17).
+/// The number of heights below the committed tip, and below the highest Prepare, whose votes a snapshot of
+/// the vote log keeps. The block from which the view starts may be at such a height (R17).
 const VOTES_KEPT: u64 = 128;
 
 impl DurableState {

@@ -83,7 +83,8 @@ fn claims() -> ViewChangeClaims {
     }
 }
 
-/// Returns the hex encoding of ViewChange claims for target view 6, with both certificates from view 3.
+/// Returns the hex encoding of a ViewChange's signed summary of its certificates for target view 6, with both
+/// certificates from view 3.
 pub(crate) fn claims_bytes() -> String {
     let result = "c2".repeat(32);
     let committed = ["01", VIEW, HEIGHT, BLOCK, &result].concat();

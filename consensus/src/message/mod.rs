@@ -103,12 +103,14 @@ impl Proposal {
     }
 }
 
-/// A counter that orders the [`Ask`] messages of one validator, first by `start` and then by `sequence`.
+/// A counter that orders the view change requests ([`Ask`]) of one validator, first by `start` and then by
+/// `sequence`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, BorshDeserialize)]
 pub struct AskCounter {
     /// The number of times that the validator has started, which is stored in its vote log.
     pub start: u64,
-    /// The sequence number of the Ask since that start, counted from 0.
+    /// The sequence number of the view change request (`Ask`) since the validator's latest start, counted
+    /// from 0.
     pub sequence: u64,
 }
 
@@ -123,7 +125,8 @@ pub struct Ask {
     pub epoch: Epoch,
     /// The requested view.
     pub target: View,
-    /// The position of this Ask among those of its sender. Only the Ask with the highest counter counts.
+    /// The position of this view change request among those of its sender. Only the Ask with the highest
+    /// counter counts.
     pub counter: AskCounter,
 }
 
@@ -185,7 +188,7 @@ pub enum Message {
     /// A validator's request for the newest messages that its peers have seen it sign, sent before it starts to
     /// vote.
     Recall(Signed<Recall>) = 10,
-    /// The response to a [`Recall`].
+    /// The response to a [`Recall`], with the newest messages that the sender has seen the requester sign.
     Newest(Arc<Signed<Newest>>) = 11,
 }
 
@@ -246,7 +249,8 @@ impl Message {
     }
 }
 
-/// A message from the local replica that the driver still has to sign with the consensus key.
+/// A message from the local replica that the driver (the code that performs the replica's I/O) still has to
+/// sign with the consensus key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Unsigned {
     /// A proposal of the given block in the given epoch and view.
@@ -257,7 +261,8 @@ pub enum Unsigned {
     Commit(CommitVote),
     /// A request for a view change, or the withdrawal of such a request.
     Ask(Ask),
-    /// A ViewChange message. The signature covers the claims, and the two certificates are attached to prove them.
+    /// A ViewChange message. The signature covers the claims (a summary of the sender's highest
+    /// certificates), and the two certificates are attached to prove them.
     ViewChange(ViewChangeClaims, Option<CommitCertificate>, Option<quorate_types::PreparedCertificate>),
     /// A NewView message, which starts a view in which the local replica is the primary.
     NewView(NewViewContents),
@@ -267,7 +272,8 @@ pub enum Unsigned {
     Suspect(Suspect),
     /// A request for the newest messages that peers have seen the local replica sign.
     Recall(Recall),
-    /// A response to another validator's [`Recall`].
+    /// A response to another validator's [`Recall`], with the newest messages that the local replica has seen
+    /// it sign.
     Newest(Box<Newest>),
 }
 
@@ -326,7 +332,7 @@ impl Unsigned {
     }
 }
 
-/// A message that the replica asks its driver to send.
+/// A message that the replica asks its driver (the code that performs its I/O) to send.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outgoing {
     /// A message of the local replica. The driver signs it, sends it, and passes a copy back as an

@@ -19,8 +19,8 @@ pub struct Recall {
     pub start: u64,
     /// The requester's wall clock time when it made the request.
     ///
-    /// An outdated vote log repeats start numbers, so `start` alone would not distinguish an old response from a
-    /// new one.
+    /// A validator with an outdated vote log (its record of own votes) reuses values of its start counter, so
+    /// `start` alone would not distinguish an old response from a new one.
     pub clock: TimestampMs,
 }
 
@@ -41,7 +41,8 @@ pub struct NewestSigned {
     pub new_view: Option<Arc<NewView>>,
 }
 
-/// The response to a [`Recall`].
+/// The response to a [`Recall`], which shows a restarted validator the newest messages that a peer has seen
+/// it sign.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Newest {
     /// The validator that sent the request.

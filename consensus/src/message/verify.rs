@@ -188,7 +188,8 @@ pub fn verify_by(
     Ok(Verified(message))
 }
 
-/// Verifies a response to a Recall, including that the requester signed every message in it (R47).
+/// Verifies a response to a validator's request for the newest messages that it has signed (`Recall`),
+/// including that the requester signed every message in the response (R47).
 fn verify_newest(newest: &Signed<Newest>, context: &Judge<'_>) -> Result<(), Invalid> {
     let Newest { asker, recall, seen } = &newest.payload;
     context.one(Domain::Newest, recall.epoch, newest)?;
@@ -260,7 +261,8 @@ fn committed_matches(certificate: &CommitCertificate, claims: &ViewChangeClaims)
         && certificate.result_hash == claim.result
 }
 
-/// Verifies a ViewChange, including that its attached certificates prove its claims (R24).
+/// Verifies a ViewChange, including that its attached certificates prove the highest prepared and committed
+/// blocks that it claims (R24).
 fn verify_view_change(view_change: &ViewChange, context: &Judge<'_>) -> Result<(), Invalid> {
     let claims = &view_change.claims.payload;
     check_claims(claims, context)?;

@@ -91,11 +91,11 @@ pub type SignedViewChange = Signed<ViewChangeClaims>;
 pub struct ViewChange {
     /// The sender's signed summary of its highest certificates.
     pub claims: SignedViewChange,
-    /// The commit certificate that proves the claims. It is `None` if and only if the claims name the last block
-    /// before the epoch.
+    /// The commit certificate that proves the sender's claim of its highest committed block. It is `None` if
+    /// and only if the claims name the last block before the epoch.
     pub committed: Option<CommitCertificate>,
-    /// The prepared certificate that proves the claims. It is `None` if and only if the claims name no prepared
-    /// block.
+    /// The prepared certificate that proves the sender's claim of its highest prepared block. It is `None` if
+    /// and only if the claims name no prepared block.
     pub prepared: Option<PreparedCertificate>,
 }
 
@@ -119,11 +119,14 @@ pub struct NewViewContents {
     pub epoch: Epoch,
     /// The view that starts.
     pub view: View,
-    /// The signed ViewChange claims of a quorum, in ascending order of validator index.
+    /// The signed ViewChange claims (summaries of each sender's highest certificates) of a quorum, in
+    /// ascending order of validator index.
     pub view_changes: List<SignedViewChange, 1, VALIDATORS_MAX>,
-    /// The highest certificate among the claims, compared by view and then by height.
+    /// The highest certificate that the quorum's ViewChange messages report, compared by view and then by
+    /// height.
     pub key: KeyCertificate,
-    /// The commit certificate with the greatest height among the claims, or `None` if they name none of this epoch.
+    /// The commit certificate with the greatest height that the quorum's ViewChange messages report, or
+    /// `None` if they name none of this epoch.
     pub committed: Option<CommitCertificate>,
 }
 
@@ -154,13 +157,14 @@ pub enum AnchorKind {
 /// This ensures that a view change never reverts a committed block (R19).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Anchor {
-    /// Whether the anchor block is committed or only prepared.
+    /// Whether the block from which the view starts is committed or only prepared.
     pub kind: AnchorKind,
-    /// The view of the anchor block's certificate, or `None` for the last block before the epoch.
+    /// The view of the certificate of the block from which the new view starts, or `None` for the last block
+    /// before the epoch.
     pub view: Option<View>,
-    /// The height of the anchor block.
+    /// The height of the block from which the view starts.
     pub height: Height,
-    /// The hash of the anchor block.
+    /// The hash of the block from which the view starts.
     pub block: BlockHash,
 }
 
@@ -171,8 +175,8 @@ impl From<CommitClaim> for Anchor {
     }
 }
 
-/// The two highest certificates among a set of ViewChange claims, from which a view's anchor block
-/// is selected (R19).
+/// The two highest certificates among a set of ViewChange claims, from which a new view's starting block
+/// (anchor) is selected (R19).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Highest {
     /// The claimed certificate with the highest view and then height. A commit certificate wins a tie.
@@ -182,7 +186,8 @@ pub(crate) struct Highest {
 }
 
 impl Highest {
-    /// Finds the highest certificates among the claims. Returns `None` if there are no claims.
+    /// Finds the highest certificates that the given ViewChange messages claim. Returns `None` if there are
+    /// no claims.
     pub(crate) fn of<'a>(claims: impl IntoIterator<Item = &'a ViewChangeClaims>) -> Option<Self> {
         let mut highest: Option<Self> = None;
         for claim in claims {
@@ -208,8 +213,8 @@ impl Highest {
         highest
     }
 
-    /// Selects the highest prepared certificate as the anchor, and a commit certificate only if
-    /// there is none. This is an injected bug for tests, which violates R19.
+    /// Selects the highest prepared certificate as the new view's starting block (anchor), and a commit
+    /// certificate only if there is none. This is an injected bug for tests, which violates R19.
     #[cfg(feature = "mistakes")]
     pub(crate) fn prepared_only<'a>(
         claims: impl IntoIterator<Item = &'a ViewChangeClaims> + Clone,
@@ -224,8 +229,8 @@ impl Highest {
         }
     }
 
-    /// Selects the anchor by height alone, ignoring views. This is an injected bug for tests, which
-    /// violates R19.
+    /// Selects the new view's starting block (anchor) by height alone, ignoring views. This is an injected
+    /// bug for tests, which violates R19.
     #[cfg(feature = "mistakes")]
     pub(crate) fn by_height<'a>(claims: impl IntoIterator<Item = &'a ViewChangeClaims>) -> Option<Anchor> {
         let prepared = |claim: &PrepareClaim| Anchor {
@@ -240,8 +245,9 @@ impl Highest {
         anchors.flatten().max_by_key(|a| (a.height, u8::from(a.kind == AnchorKind::Committed), a.block))
     }
 
-    /// Returns the block of the highest certificate by view and height, unless a commit certificate
-    /// has a greater height, in which case it returns that block (R19).
+    /// Returns the block from which the new view starts. It is the block of the highest certificate by view
+    /// and height, unless a commit certificate has a greater height, in which case it is that certificate's
+    /// block (R19).
     pub(crate) fn anchor(&self) -> Anchor {
         if self.key.height < self.committed.height { self.committed.into() } else { self.key }
     }

@@ -6,16 +6,17 @@ use quorate_types::parameters::WINDOW_MAX;
 use quorate_types::{BlockHash, Height, ResultHash};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Maximum number of blocks above the tip in memory. A block is accepted only for a height in the window, for an anchor,
-/// or because it was requested.
+/// Maximum number of blocks in memory above the highest committed one. A block is accepted only for a height
+/// that may be in flight, as a view's starting block (anchor), or because it was requested.
 pub(super) const BLOCKS_MAX: usize = 1024;
-/// Maximum number of bodies from failed views that stay in memory. Older ones remain on disk (R43), and are fetched again
-/// if an anchor or a certificate needs them.
+/// Maximum number of blocks from failed views that stay in memory. Older ones remain on disk (R43), and are
+/// fetched again if a new view's starting block or a certificate needs them.
 pub(super) const ABANDONED_MAX: usize = 128;
 const _: () =
     assert!(ABANDONED_MAX + 4 * WINDOW_MAX as usize <= BLOCKS_MAX, "failed views leave room for new blocks");
 
-/// The state of a request to the driver: not made yet, waiting for the response, or answered.
+/// The state of a request to the driver (the code that performs the replica's I/O): not made yet, waiting for
+/// the response, or answered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Asked<T> {
     No,
@@ -50,7 +51,8 @@ pub(super) struct Blocks {
     /// The blocks that have been requested by hash, each with the time of the last request.
     fetching: BTreeMap<BlockHash, Time>,
     insertions: u64,
-    /// An injected bug: abandoned bodies stay in memory until the table is full.
+    /// An injected bug: the blocks of failed views stay in memory until the table of uncommitted blocks is
+    /// full.
     #[cfg(feature = "mistakes")]
     pub(super) never_evicts: bool,
 }
@@ -64,7 +66,7 @@ impl Blocks {
         self.entries.get_mut(&hash)
     }
 
-    /// Adds a block to the table. Returns `false` if the table is full.
+    /// Adds a block to the table of uncommitted blocks. Returns `false` if the table is full.
     pub(super) fn insert(&mut self, block: &SealedBlock) -> bool {
         if self.entries.len() >= BLOCKS_MAX && !self.entries.contains_key(&block.hash()) {
             return false;
@@ -181,7 +183,8 @@ impl Blocks {
         discarded
     }
 
-    /// Removes the oldest bodies outside `keep` from memory, so that no number of failed views fills the table.
+    /// Removes the oldest uncommitted blocks outside `keep` from memory, so that no number of failed views
+    /// fills the table.
     fn evict_abandoned(&mut self, keep: &BTreeSet<BlockHash>) {
         #[cfg(feature = "mistakes")]
         if self.never_evicts {
@@ -195,7 +198,8 @@ impl Blocks {
         }
     }
 
-    /// Checks whether so many bodies are uncommitted that the chain is evidently in a long outage.
+    /// Checks whether so many blocks from failed views are uncommitted that the chain is evidently in a long
+    /// outage.
     pub(super) fn is_crowded(&self) -> bool {
         self.entries.len() >= ABANDONED_MAX
     }

@@ -6,14 +6,15 @@ use crate::time::Time;
 use quorate_types::{Height, TransactionId, ValidatorIndex};
 use std::collections::{BTreeSet, VecDeque};
 
-/// The number of non-full blocks that must omit a transaction before it counts as censored, in
-/// windows (N in R38). One window may already be in flight when the transaction is sent, and
-/// another may be proposed before it arrives.
+/// The number of non-full blocks that must omit a transaction before it counts as censored, as a multiple of
+/// the window, which is the number of blocks that may be in flight (N in R38). One window may already be in
+/// flight when the transaction is sent, and another may be proposed before it arrives.
 const BLOCKS_WINDOWS: u64 = 2;
-/// Maximum number of transactions that are watched for censorship at once. With several, an
-/// attacker cannot reset the count by repeatedly changing which transaction is the oldest.
+/// Maximum number of transactions that are watched for censorship at once. With several, an attacker cannot
+/// reset the count of blocks that omit a transaction by repeatedly changing which transaction is the oldest.
 const WATCHED_MAX: usize = 8;
-/// Maximum number of remembered transactions that have caused a Suspect message and are not excused yet.
+/// Maximum number of remembered transactions for which this replica has accused a primary of censorship
+/// (`Suspect`), and which too few primaries have left out for it to stop doing so.
 const SUSPECTED_MAX: usize = 64;
 
 /// A point in a view, measured both in time and in committed non-full blocks.
@@ -114,8 +115,8 @@ impl Replica {
         }
     }
 
-    /// Suspects the primary of censoring a transaction. Excuses the transaction once f + 1
-    /// primaries have left it out, because one of them is honest (R40).
+    /// Suspects the primary of censoring a transaction. Stops blaming primaries for the transaction (excuses
+    /// it) once f + 1 primaries have left it out, because one of them is honest (R40).
     fn suspect_for(&mut self, transaction: TransactionId) {
         if !self.suspect() {
             return;

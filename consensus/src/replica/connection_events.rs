@@ -1,23 +1,23 @@
 //! Reacts to new and lost connections, so that a replica which missed messages need not wait for
 //! half the view timeout (R33).
 //!
-//! If a primary crashes during a broadcast, only some validators have its last proposals. All
-//! validators lose their connection to it at about the same time. Each then sends a Status, and
-//! those that hold more proposals relay them (R34). Correctness does not depend on these events.
-//! They cost at most one Status per validator every `status_ms`.
+//! If a primary crashes during a broadcast, only some validators have its last proposals. All validators lose
+//! their connection to it at about the same time. Each then sends a progress report (`Status`), and those
+//! that hold more proposals relay them (R34). Correctness does not depend on these events. They cost at most
+//! one Status per validator every `status_ms`.
 
 use super::retransmission::Help;
 use super::{Phase, Replica};
 use crate::time::Time;
 use quorate_types::ValidatorIndex;
 
-/// The time within which all validators are assumed to notice a lost peer, in milliseconds. A
-/// Status that arrived this shortly before the local disconnection is treated as a reaction to it.
+/// The time within which all validators are assumed to notice a lost peer, in milliseconds. A progress report
+/// (`Status`) that arrived this shortly before the local disconnection is treated as a reaction to it.
 const NOTICED_WITHIN_MS: u64 = 50;
 
 impl Replica {
-    /// Handles a new connection by sending the peer a Status, and retransmitting messages that it
-    /// may have missed.
+    /// Handles a new connection by sending the peer a progress report (`Status`), and retransmitting messages
+    /// that it may have missed.
     pub(super) fn on_connected(&mut self, peer: ValidatorIndex) {
         let mute = self.view.phase != Phase::Normal && mistaken!(self, MuteRelaysNothing);
         if self.epoch.me.is_some() && !mute && self.may_help(peer, Help::NewWire) {
@@ -28,8 +28,8 @@ impl Replica {
         self.repeat_answer(peer);
     }
 
-    /// Handles a lost connection. If the peer is the primary, broadcasts a Status and relays
-    /// proposals to the validators that lack them.
+    /// Handles a lost connection. If the peer is the primary, broadcasts a progress report (`Status`) and
+    /// relays proposals to the validators that lack them.
     pub(super) fn on_disconnected(&mut self, peer: ValidatorIndex) {
         let matters = peer == self.primary() && self.view.phase == Phase::Normal && self.epoch.me.is_some();
         if !matters || !self.may_help(peer, Help::LostWire) {
@@ -44,8 +44,8 @@ impl Replica {
         }
     }
 
-    /// Returns whether `peer` has just connected, or the primary has just disconnected. In both
-    /// cases, a single Status from `peer` is enough to relay the proposals that it lacks.
+    /// Returns whether `peer` has just connected, or the primary has just disconnected. In both cases, a
+    /// single progress report (`Status`) from `peer` is enough to relay the proposals that it lacks.
     pub(super) fn has_new_wire(&self, peer: ValidatorIndex) -> bool {
         let recent = |at: &Time| *at + self.settings.status_ms > self.now.time;
         let changed = [(peer, Help::NewWire), (self.primary(), Help::LostWire)];

@@ -10,7 +10,8 @@ use quorate_types::{
     ValidatorIndex, View,
 };
 
-/// An identifier that the driver assigns to a peer. The peer need not be a validator in the current epoch.
+/// An identifier that the driver (the code that performs the replica's I/O) assigns to a peer. The peer need
+/// not be a validator in the current epoch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Peer(pub u64);
 
@@ -24,8 +25,9 @@ pub enum Pending {
     Nothing,
     /// At least one transaction is ready for the next block.
     Some {
-        /// The ready transaction that has waited longest, ignoring those named by an [`Effect::Excuse`]. It is
-        /// `None` if all ready transactions are excused (R40).
+        /// The ready transaction that has waited longest, ignoring those named by an [`Effect::Excuse`]. It
+        /// is `None` if all ready transactions are excused, which means that primaries are no longer blamed
+        /// for leaving them out (R40).
         oldest: Option<TransactionId>,
         /// Whether the ready transactions would fill a block.
         full: bool,
@@ -33,7 +35,8 @@ pub enum Pending {
 }
 
 impl Pending {
-    /// Returns the oldest pending transaction that is not excused, for which the primary may be suspected.
+    /// Returns the oldest pending transaction for whose delay the primary may still be suspected of
+    /// censorship.
     pub(super) const fn oldest(self) -> Option<TransactionId> {
         match self {
             Self::Nothing => None,
@@ -140,7 +143,8 @@ pub enum Input {
         context: EpochContext,
         /// The index of the new key in the new validator set.
         me: ValidatorIndex,
-        /// The state of the new key's vote log. Every later [`Effect::Persist`] must be written to that log.
+        /// The state of the new key's vote log (its durable record of signed votes). Every later
+        /// [`Effect::Persist`] must be written to that log.
         record: Box<DurableState>,
     },
     /// A connection to this validator has been established, so earlier messages to it may have been lost.
@@ -276,7 +280,8 @@ pub enum OldEpoch {
     Key,
 }
 
-/// A description of the signed message which showed that the vote log is incomplete (R47).
+/// A description of the signed message which showed that this validator's vote log (its record of own votes)
+/// is incomplete (R47).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error(
     "another validator holds a {what} message for view {view} that was signed with this node's consensus \

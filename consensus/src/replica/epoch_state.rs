@@ -38,10 +38,11 @@ pub(super) struct EpochState {
     #[cfg(feature = "mistakes")]
     pub(super) has_new_key: bool,
 
-    /// The pending startup check of the vote log. The replica does not vote until a quorum has
-    /// responded (R47).
+    /// The pending startup check, which asks peers whether this replica has signed anything that its vote log
+    /// lacks. The replica does not vote until a quorum has responded (R47).
     pub(super) recalling: Option<Recalling>,
-    /// The vote log as it was at startup, with which the peers' responses are compared (R47).
+    /// The vote log as it was at startup, with which the peers' reports of what this replica has signed are
+    /// compared (R47).
     pub(super) recorded: Recorded,
     /// The newest messages that each validator is known to have signed (R42).
     pub(super) seen: Seen,
@@ -60,15 +61,17 @@ pub(super) struct EpochState {
 
     /// The uncommitted blocks that are in memory.
     pub(super) blocks: Blocks,
-    /// Proposals for views that have not been entered yet. Each primary has one slot, so none can
-    /// displace another's proposal (R44). The slot holds the lowest height of that primary's
-    /// highest view, which R7 allows first.
+    /// Proposals for views that have not been entered yet. Each primary has one slot, so none can displace
+    /// another's proposal (R44). The slot holds the lowest height of that primary's highest view, which is
+    /// the first that can be accepted (R7).
     pub(super) early: BTreeMap<ValidatorIndex, Arc<Proposal>>,
     /// The verified Prepare and Commit votes that this replica has received.
     pub(super) votes: Votes,
-    /// The surplus votes whose signatures have not been verified yet (R59).
+    /// The votes that arrived after a quorum was reached, and whose signatures have not been verified yet
+    /// (R59).
     pub(super) late: LateVotes,
-    /// Each validator's latest view change request, Suspect and Status.
+    /// Each validator's latest view change request, complaint about the primary (`Suspect`) and progress
+    /// report (`Status`).
     pub(super) asks: Asks,
 
     /// The transactions for whose censorship primaries were suspected (R40).
@@ -182,8 +185,8 @@ impl EpochState {
         first
     }
 
-    /// Discards the votes, certificates and blocks that a commit at `tip` makes obsolete (R42,
-    /// R43). Votes at the height of the view's anchor block are kept (R17).
+    /// Discards the votes, certificates and blocks that a commit at `tip` makes obsolete (R42, R43). Votes at
+    /// the height of the view's starting block (anchor) are kept (R17).
     pub(super) fn forget(&mut self, tip: Height, anchor: Height) {
         self.decided.retain(|height, _| *height > tip);
         self.early.retain(|_, proposal| proposal.block.height() > tip);

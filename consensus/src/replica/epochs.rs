@@ -121,9 +121,9 @@ impl Replica {
         had_seat && !is_needed && !mistaken!(self, KeepsOldKeys)
     }
 
-    /// Releases the previous epoch's votes and retired consensus keys, once the first block of this
-    /// epoch is committed (R46). Its signers all hold the previous epoch's end durably (R45), so
-    /// nobody needs another vote in that epoch.
+    /// Releases the previous epoch's votes and retired consensus keys, once the first block of this epoch is
+    /// committed (R46). That block's signers all hold the previous epoch's end durably (R45), so nobody needs
+    /// another vote in that epoch.
     pub(super) fn release_old_epoch(&mut self) {
         // A vote log of a later epoch must keep its votes for this one, because the replica still uses them.
         if self.later.is_none() {

@@ -77,8 +77,8 @@ impl Replica {
         }
     }
 
-    /// Commits the next block on the path to the lowest certificate. Returns `false` if the block
-    /// or its execution result is not available yet, or if the replica has halted.
+    /// Commits the next block on the path to the lowest commit certificate above the committed chain. Returns
+    /// `false` if the block or its execution result is not available yet, or if the replica has halted.
     fn decide_first(&mut self, certificate: &CommitCertificate) -> bool {
         let path = match self.epoch.path_to(certificate.block_hash) {
             // The path is too long for a proof. The blocks on it have closer certificates, so fetch those.

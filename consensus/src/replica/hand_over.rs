@@ -6,8 +6,8 @@ use crate::message::{Signed, Suspect, Unsigned};
 use crate::time::Now;
 use quorate_types::TransactionId;
 
-/// The transaction id in the Suspect message with which a primary gives up its view. Older releases
-/// count this message as an ordinary Suspect.
+/// The placeholder transaction id in the complaint against itself (`Suspect`) with which a primary gives up
+/// its view. Older releases count this message as an ordinary Suspect.
 const NO_TRANSACTION: TransactionId = TransactionId([0; 32]);
 
 impl Replica {

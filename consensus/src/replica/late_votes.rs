@@ -29,7 +29,8 @@ impl Slot {
     }
 }
 
-/// The unverified surplus votes, by signer. There are at most validators × 2 × (window + 1) of them.
+/// The unverified votes that arrived after a quorum was reached, by signer. There are at most validators × 2
+/// × (window + 1) of them.
 #[derive(Debug, Default)]
 pub(super) struct LateVotes(BTreeMap<ValidatorIndex, BTreeMap<Slot, Message>>);
 

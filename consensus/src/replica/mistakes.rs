@@ -18,15 +18,17 @@ use quorate_types::{BlockHash, PreparedCertificate};
 pub enum Mistake {
     /// The replica forgets its highest prepared certificate when that height is committed (R19).
     LowersPAtCommit,
-    /// The anchor is the highest certificate by view and height even if a commit certificate has a greater height,
-    /// and that commit certificate is ignored (R19, R21).
+    /// A new view's starting block (anchor) is that of the highest certificate by view and height even if a
+    /// commit certificate has a greater height, and that commit certificate is ignored (R19, R21).
     NoHeightFloor,
-    /// The anchor is the certificate with the greatest height, regardless of its view (R19).
+    /// A new view's starting block (anchor) is that of the certificate with the greatest height, regardless
+    /// of its view (R19).
     AnchorByHeightOnly,
-    /// The anchor is taken from the NewView's certificate instead of being recomputed from the ViewChange
-    /// claims (R25).
+    /// A new view's starting block (anchor) is taken from the NewView's certificate instead of being
+    /// recomputed from the ViewChange claims (R25).
     AnchorNotRecomputed,
-    /// The anchor is the highest prepared certificate, regardless of any commit certificate (R19).
+    /// A new view's starting block (anchor) is that of the highest prepared certificate, regardless of any
+    /// commit certificate (R19).
     AnchorOnPreparedOnly,
     /// A ViewChange omits the sender's prepared certificate (R18).
     LosesPrepared,
@@ -37,36 +39,40 @@ pub enum Mistake {
     PrepareWithoutParent,
     /// Votes from different views count towards one certificate (R2).
     MixedViews,
-    /// The replica accepts a proposal below a prepared anchor (R21).
+    /// The replica accepts a proposal below the prepared block from which its view starts (R21).
     PrepareBelowAnchor,
     /// During a view change, only ViewChange messages for exactly the replica's target view keep the timer
     /// running (R28).
     TimerForExactView,
-    /// The replica stops voting as soon as its timer expires, instead of sending an Ask (R26).
+    /// The replica stops voting as soon as its timer expires, instead of requesting a view change (`Ask`) and
+    /// continuing to vote (R26).
     SilentAsker,
     /// Votes that are waiting for the disk are still sent after a view change has started, and the ViewChange
     /// reports only durable state (R13).
     KeepsWithheldVotes,
     /// The certificate that ended the previous epoch counts in the new epoch with its old view number (R18).
     OldEpochViewCounts,
-    /// The replica never withdraws an Ask (R26).
+    /// The replica never withdraws a view change request (`Ask`) (R26).
     NeverWithdraws,
-    /// The replica rejects a timestamp that is too far ahead of its clock, even if it is only 1 ms after the
-    /// parent's (R6).
+    /// The replica rejects a block timestamp that is too far ahead of its clock, even if it is only 1 ms
+    /// after the parent's (R6).
     NoParentPlusOne,
-    /// Only Suspect messages count towards a quorum against the primary, and Ask messages do not (R39).
+    /// Only complaints of delay (`Suspect`) count towards a quorum against the primary, and view change
+    /// requests (`Ask`) do not (R39).
     SuspectsLiterally,
-    /// The replica never retransmits its Suspect message (R29).
+    /// The replica never retransmits its complaint about the primary (`Suspect`) (R29).
     SuspectNotResent,
     /// The replica does not suspect a primary that keeps leaving out a transaction (R38).
     PassedOverUnnoticed,
-    /// A transaction keeps causing Suspect messages even after f + 1 primaries have left it out (R40).
+    /// A transaction keeps causing complaints of censorship (`Suspect`) even after f + 1 primaries have left
+    /// it out (R40).
     ExcusesNothing,
     /// The replica does not suspect a slow primary (R41).
     SlownessUnnoticed,
-    /// A restarted replica counts its Ask messages from zero again (R26).
+    /// A restarted replica counts its view change requests (`Ask`) from zero again (R26).
     CounterRestarts,
-    /// A validator's Ask overrides its ViewChange, even if the ViewChange has a higher target (R27).
+    /// A validator's view change request (`Ask`) overrides its ViewChange, even if the ViewChange has a
+    /// higher target (R27).
     AskBeatsViewChange,
     /// During a view change, the replica relays no transactions and does not report its status at half the timeout
     /// or on a new connection (R33).
@@ -75,8 +81,8 @@ pub enum Mistake {
     TimeoutNeverDoubles,
     /// The replica votes after a start without checking its vote log against its peers (R47).
     VotesUnasked,
-    /// The replica accepts a full window of blocks before its view has a commit certificate. This is safe, and lets
-    /// tests reach longer uncommitted chains (R7).
+    /// The replica accepts the maximum number of uncommitted blocks, instead of one, before its view has a
+    /// commit certificate. This is safe, and lets tests reach longer uncommitted chains (R7).
     NoWindowBound,
     /// One validator's signature counts twice in a certificate (R2).
     CountsSignerTwice,
@@ -103,9 +109,11 @@ pub enum Mistake {
     ErasesUnseatedKey,
     /// A new consensus key votes only after its epoch has a commit certificate (R46).
     NewKeyWaits,
-    /// Before a shutdown, the primary lowers its lease to the tip although it has proposed higher blocks (R10).
+    /// Before a shutdown, the primary lowers its lease (the logged limit on the heights that it may have
+    /// proposed) to the highest committed block, although it has proposed higher blocks (R10).
     GivesBackTooMuch,
-    /// The vote that would complete a quorum is set aside as unnecessary (R59).
+    /// The vote that would complete a quorum is stored unverified and not counted, as if it were surplus
+    /// (R59).
     SetsNeededVoteAside,
 }
 
@@ -149,13 +157,15 @@ impl super::Replica {
 
 #[cfg(feature = "mistakes")]
 impl super::Replica {
-    /// Injects the bug that bodies of failed views are never evicted from memory (R43). It lasts until the epoch ends.
+    /// Injects the bug that the blocks of failed views are never evicted from memory (R43). It lasts until
+    /// the epoch ends.
     #[doc(hidden)]
     pub fn never_evict_bodies(&mut self) {
         self.epoch.blocks.never_evicts = true;
     }
 
-    /// Injects the bug that the primary is suspected after this number of slow probes (R60), or never if it is too large.
+    /// Injects the bug that the primary is suspected after this number of slow probes (transactions that a
+    /// backup times until they are proposed) (R60), or never if it is too large.
     #[doc(hidden)]
     pub const fn suspect_after_slow_probes(&mut self, count: u32) {
         self.slow_probes_needed = Some(count);
@@ -242,7 +252,8 @@ impl super::Replica {
         ready.into_iter().for_each(|block| self.store_and_execute(block));
     }
 
-    /// Returns the wrong anchor block that an injected bug selects, or `None` if no such bug is injected.
+    /// Returns the wrong starting block (anchor) of a new view that an injected bug selects, or `None` if no
+    /// such bug is injected.
     pub(super) fn mistaken_anchor(&self, contents: &NewViewContents) -> Option<Anchor> {
         let claims = contents.view_changes.iter().map(|signed| &signed.payload);
         if self.mistakes.contains(&Mistake::AnchorNotRecomputed) {
@@ -274,8 +285,8 @@ impl super::EpochState {
 }
 
 #[cfg(feature = "mistakes")]
-/// Returns the anchor block that a NewView's certificate names, without checking it against the
-/// ViewChange claims.
+/// Returns the view's starting block (anchor) that a NewView's certificate names, without checking it against
+/// the ViewChange claims.
 fn believed_anchor(contents: &NewViewContents) -> Option<Anchor> {
     match &contents.key {
         KeyCertificate::EpochStart => contents.anchor(),

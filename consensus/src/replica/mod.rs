@@ -89,7 +89,8 @@ use std::collections::BTreeMap;
 use std::collections::BTreeSet;
 use view_state::ViewState;
 
-/// The number of heights beyond the window for which a replica buffers proposals, votes and downloaded blocks.
+/// The number of heights beyond the window (the heights that may be in flight) for which a replica buffers
+/// proposals, votes and downloaded blocks.
 pub const AHEAD_MAX: u64 = 16;
 /// Maximum number of recently committed blocks whose hash and result are kept, for views that start
 /// below the tip (R17, R36).
@@ -226,8 +227,8 @@ pub struct Replica {
     recent: BTreeMap<Height, (BlockHash, ResultHash)>,
     /// The latest summary of the transactions that are waiting in the mempool (R32).
     pending: Pending,
-    /// The block for whose child the mempool has no transactions left. Those that are still pending
-    /// may be in uncommitted blocks.
+    /// The parent block on top of which the mempool has no transactions left to propose. The transactions
+    /// that are still pending may already be in uncommitted blocks.
     nothing_on: Option<BlockHash>,
 
     /// The network's round trip to a quorum in milliseconds, as far as the driver has measured it.
@@ -243,9 +244,11 @@ pub struct Replica {
     later: Option<Box<DurableState>>,
     /// The number of times that the replica has started.
     starts: u64,
-    /// The vote log record of this start. No Ask message is sent until it is durable (R26).
+    /// The id of the vote log record that counts this start of the replica. No view change request (`Ask`) is
+    /// sent until it is durable (R26).
     start_record: PersistId,
-    /// The sequence number of this replica's next Ask message, counted from the latest start (R26).
+    /// The sequence number of this replica's next view change request (`Ask`), counted from the latest start
+    /// (R26).
     next_ask_sequence: u64,
 
     /// The id of the last vote log record that the driver was asked to write.
@@ -255,7 +258,8 @@ pub struct Replica {
     /// The bugs that a test has injected.
     #[cfg(feature = "mistakes")]
     mistakes: BTreeSet<Mistake>,
-    /// An injected wrong number of slow probes after which the primary is suspected (R60).
+    /// An injected wrong number of slow probes (transactions that a backup times until they are proposed)
+    /// after which the primary is suspected (R60).
     #[cfg(feature = "mistakes")]
     slow_probes_needed: Option<u32>,
 }

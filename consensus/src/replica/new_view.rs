@@ -1,5 +1,5 @@
-//! Creates and processes NewView messages, and starts a view from its anchor block (R12, R16, R17,
-//! R19–R25, R29; PBFT §4.4).
+//! Creates and processes NewView messages, and starts a view from the block that they determine (the anchor)
+//! (R12, R16, R17, R19–R25, R29; PBFT §4.4).
 
 use super::blocks::{Asked, Broken};
 use super::effect::{Effect, Halt};
@@ -107,12 +107,14 @@ impl Replica {
         }
     }
 
-    /// Returns whether this replica has committed a different block at the height of the view's anchor block.
+    /// Returns whether this replica has committed a different block at the height of the block from which the
+    /// view starts.
     pub(super) fn is_off_anchor(&self) -> bool {
         self.recent.get(&self.view.anchor.height).is_some_and(|(own, _)| *own != self.view.anchor.block)
     }
 
-    /// Returns whether a conflict between the view's anchor block and the committed chain is a fault (R36).
+    /// Returns whether a conflict between the view's starting block (anchor) and the committed chain is a
+    /// fault (R36).
     ///
     /// An anchor extends everything that was committed in lower views. But a certificate of this
     /// view or a higher one may rest on a later anchor, which need not extend a prepared anchor of
@@ -122,9 +124,9 @@ impl Replica {
         self.view.anchor.kind == AnchorKind::Committed || self.epoch.commit_view < Some(self.view.number)
     }
 
-    /// Drops the uncommitted blocks that lead neither to the view's anchor nor to a commit
-    /// certificate (R23). Prepared blocks keep their bodies (R43). Execution results are keyed by
-    /// block hash, and the ledger drops them at the next commit.
+    /// Drops the uncommitted blocks that lead neither to the view's starting block (anchor) nor to a commit
+    /// certificate (R23). Prepared blocks keep their bodies (R43). Execution results are keyed by block hash,
+    /// and the ledger drops them at the next commit.
     fn drop_off_anchor(&mut self) {
         let mut keep = BTreeSet::new();
         for hash in self.epoch.decided.values().map(|c| c.block_hash).chain([self.view.anchor.block]) {
@@ -139,7 +141,7 @@ impl Replica {
         }
     }
 
-    /// Handles a view whose anchor block is at or below the committed tip. Halts if the chains
+    /// Handles a view whose starting block (anchor) is at or below the committed tip. Halts if the chains
     /// conflict (R36), and otherwise broadcasts the highest commit certificate (R17).
     fn meet_anchor(&mut self) {
         let height = self.view.anchor.height;
@@ -157,8 +159,8 @@ impl Replica {
         }
     }
 
-    /// Treats an anchor block that is only prepared as an implicit proposal, and prepares it again
-    /// once its ancestors are available and executed (R9, R20).
+    /// Treats a view's starting block (anchor) that is only prepared as an implicit proposal, and prepares it
+    /// again once its ancestors are available and executed (R9, R20).
     pub(super) fn adopt_anchor(&mut self) {
         let anchor = self.view.anchor;
         if anchor.kind == AnchorKind::Committed || self.view.chain.contains_key(&anchor.height) {
@@ -201,9 +203,9 @@ impl Replica {
         }
     }
 
-    /// Executes the ancestors of a prepared anchor block, and then accepts the anchor. Only the
-    /// hash chain and the results are checked, because the honest members of a quorum have
-    /// validated the rest (R20).
+    /// Executes the ancestors of the prepared block from which the view starts (the anchor), and then accepts
+    /// the anchor. Only the hash chain and the results are checked, because the honest members of a quorum
+    /// have validated the rest (R20).
     fn adopt_path(&mut self, path: &[SealedBlock]) {
         let mut parent = (self.epoch.tip.height, self.epoch.tip.block, self.epoch.tip.result);
         for block in path {

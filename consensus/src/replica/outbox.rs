@@ -1,4 +1,5 @@
-//! Withholds outgoing messages until their vote log records are durable (R9–R13).
+//! Withholds outgoing messages until their records in the vote log (the protection against double signing)
+//! are durable (R9–R13).
 
 use super::Replica;
 use super::effect::{Effect, Halt};
@@ -92,7 +93,7 @@ impl Replica {
         }
     }
 
-    /// Returns whether a message whose record is durable may be sent. A vote also needs all blocks
+    /// Returns whether a message whose vote log record is durable may be sent. A vote also needs all blocks
     /// from the tip up to its own to be durable, and is sent only in its own view (R9, R13, R47b).
     fn may_leave(&self, message: &Withheld) -> bool {
         let Some((view, height, block)) = message.vote() else { return true };

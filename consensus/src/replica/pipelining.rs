@@ -10,8 +10,9 @@ const DISTANT_MS: u64 = 4;
 
 /// Returns the time between two proposals if the validators are distant.
 ///
-/// The proposals are spread over the window, with one height to spare. A commit takes three one-way delays, and the rest of its
-/// latency is processing. At most two blocks are in that part at once, so busy processors get fewer and larger blocks.
+/// The proposals are spread over the window (the heights that may be in flight), with one height to spare. A
+/// commit takes three one-way delays, and the rest of its latency is processing. At most two blocks are in
+/// that part at once, so busy processors get fewer and larger blocks.
 pub(super) fn distant_wait_ms(latency_ms: u64, round_trip_ms: u64, window: u64) -> Option<u64> {
     let wire_ms = round_trip_ms.saturating_add(round_trip_ms / 2);
     let spread_ms = latency_ms.max(wire_ms).div_ceil(window.saturating_sub(1).max(2));

@@ -101,9 +101,9 @@ impl Replica {
         }
     }
 
-    /// Returns the block that the next proposal of this view must extend (R5). It is the last
-    /// accepted block, or else the committed tip once that has reached the view's anchor. Returns
-    /// `None` while the anchor is not adopted yet or the parent is still executing.
+    /// Returns the block that the next proposal of this view must extend (R5). It is the last accepted block,
+    /// or else the committed tip once that has reached the view's starting block (anchor). Returns `None`
+    /// while the anchor is not adopted yet or the parent is still executing.
     pub(super) fn parent(&self) -> Option<Parent> {
         let accepted =
             self.view.chain.last_key_value().filter(|(height, _)| **height > self.epoch.tip.height);
@@ -129,15 +129,15 @@ impl Replica {
         }
     }
 
-    /// Returns whether the committed chain includes the view's anchor block (R5, R21).
+    /// Returns whether the committed chain includes the block from which the view started (R5, R21).
     fn is_past_anchor(&self) -> bool {
         self.epoch.tip.height >= self.view.anchor.height && !self.is_off_anchor()
             || mistaken!(self, PrepareBelowAnchor)
     }
 
-    /// Returns whether a block at this height is within the window above the committed tip. Until
-    /// the replica holds a commit certificate of this view or a later one, it allows only one block
-    /// above the anchor (R7).
+    /// Returns whether a block at this height is within the number of blocks that may be in flight above the
+    /// committed tip. Until the replica holds a commit certificate of this view or a later one, it allows
+    /// only one block above the view's starting block (R7).
     pub(super) fn within_window(&self, height: Height) -> bool {
         height.0 <= self.epoch.tip.height.0 + self.settings.window
             && (self.epoch.commit_view >= Some(self.view.number)
@@ -234,8 +234,9 @@ impl Replica {
         }
     }
 
-    /// Casts Commit votes for the blocks that are accepted, prepared and executed, in ascending
-    /// order of height. The ancestors of a prepared anchor block get their votes first (R15, R16).
+    /// Casts Commit votes for the blocks that are accepted, prepared and executed, in ascending order of
+    /// height. The ancestors of the view's starting block, if that is only prepared, get their votes first
+    /// (R15, R16).
     pub(super) fn commit(&mut self) {
         let mut from = Height::ZERO;
         while let Some((height, block)) = self.view.chain.range(from..).next().map(|(h, b)| (*h, *b)) {
@@ -257,7 +258,7 @@ impl Replica {
         }
     }
 
-    /// Casts a Commit vote for each uncommitted ancestor of the view's anchor block, justified by
+    /// Casts a Commit vote for each uncommitted ancestor of the view's starting block (anchor), justified by
     /// the anchor's prepared certificate (R16).
     fn commit_ancestors(&mut self, anchor: BlockHash, certificate: &PreparedCertificate) {
         let Ok(path) = self.epoch.path_to(anchor) else { return };
@@ -268,9 +269,9 @@ impl Replica {
         }
     }
 
-    /// Writes a Commit vote to the vote log, and withholds it until it is durable. It cannot
-    /// contradict a Prepare of this view, because the replica has prepared every block in the
-    /// view's chain, and none below a prepared anchor (R8).
+    /// Writes a Commit vote to the vote log, and withholds it until it is durable. It cannot contradict a
+    /// Prepare of this view, because the replica has prepared every block in the view's chain, and none below
+    /// a prepared starting block (R8).
     fn cast_commit(
         &mut self,
         height: Height,

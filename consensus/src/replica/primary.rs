@@ -1,5 +1,5 @@
-//! The primary's duties: reserving heights with leases, requesting batches, and proposing blocks,
-//! including empty ones (R6, R10).
+//! The primary's duties: reserving heights in its vote log (leases), requesting batches of transactions, and
+//! proposing blocks, including empty ones (R6, R10).
 
 use super::blocks::Asked;
 use super::effect::Effect;
@@ -13,21 +13,24 @@ use quorate_types::block::transactions_root;
 use quorate_types::codec::List;
 use quorate_types::{Block, BlockHash, Header, Height, Transaction, View};
 
-/// The number of heights that one lease reserves, so that the primary need not write a vote log
-/// record for each proposal.
+/// The number of heights that the primary reserves at once in its vote log (a lease), so that the primary
+/// need not write a vote log record for each proposal.
 const LEASE_HEIGHTS: u64 = 64;
 
 /// The primary's state in one view: which heights it has proposed, and which it may propose.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Proposing {
-    /// The highest height that a durable lease permits the primary to propose (R10).
+    /// The highest height that a durable reservation in the vote log (a lease) permits the primary to propose
+    /// (R10).
     pub(super) lease: Height,
-    /// The height and the record id of a lease that is not durable yet.
+    /// The highest height and the vote log record id of a reservation of heights to propose (a lease) that is
+    /// not durable yet.
     pub(super) lease_asked: Option<(Height, PersistId)>,
     /// The highest height that was proposed, or may have been before a restart. No height up to it
     /// is proposed again (R10).
     pub(super) proposed_up_to: Height,
-    /// The highest height of the lease that was in the vote log at startup.
+    /// The highest height that the vote log had reserved for proposals (leased) at startup, and that may
+    /// therefore have been proposed before the restart.
     pub(super) inherited: Height,
     /// The parent block for which a batch of transactions has been requested from the driver.
     pub(super) batch_requested: Option<BlockHash>,
@@ -101,8 +104,8 @@ impl Replica {
             && self.epoch.blocks.is_crowded()
     }
 
-    /// Returns how long a non-full batch waits behind an uncommitted block. Pacing never exceeds a
-    /// quarter of the base timeout, because the other replicas' timers are running.
+    /// Returns how long a non-full batch of transactions waits behind an uncommitted block. Pacing never
+    /// exceeds a quarter of the base timeout, because the other replicas' timers are running.
     fn batch_wait_ms(&self) -> u64 {
         let latency_ms = self.commit_ms();
         let paced = distant_wait_ms(latency_ms, self.round_trip_ms, self.settings.window)
@@ -125,8 +128,8 @@ impl Replica {
         [opening, tail, idle].into_iter().flatten().min()
     }
 
-    /// Returns whether a durable lease covers this height. Writes a lease to the vote log before
-    /// the view's first proposal, and renews it before it runs out (R10).
+    /// Returns whether a durable reservation of heights to propose (a lease) covers this height. Writes a
+    /// lease to the vote log before the view's first proposal, and renews it before it runs out (R10).
     fn leased(&mut self, height: Height) -> bool {
         if let Some((max, _)) = self.view.proposing.lease_asked.take_if(|(_, id)| *id <= self.persisted) {
             self.view.proposing.lease = max;

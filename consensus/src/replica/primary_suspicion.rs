@@ -5,17 +5,19 @@ use super::{Phase, Replica};
 use crate::message::{Signed, Suspect, Unsigned};
 use quorate_types::TransactionId;
 
-/// The number of Status messages that a primary may miss before an idle network replaces it.
+/// The number of periodic progress reports (`Status`) that a primary may fail to send before an idle network
+/// replaces it.
 const STATUSES_MISSED: u64 = 3;
 
 impl Replica {
-    /// Sends a Suspect message because pending transactions have waited too long, and continues to
-    /// vote (R39). Returns whether it was sent, which happens at most once per view (R41).
+    /// Sends a complaint about the primary (`Suspect`) because pending transactions have waited too long, and
+    /// continues to vote (R39). Returns whether it was sent, which happens at most once per view (R41).
     pub(super) fn suspect(&mut self) -> bool {
         self.pending.oldest().is_some_and(|transaction| self.suspect_naming(transaction))
     }
 
-    /// Sends a Suspect for this transaction, unless one was already sent in this view. Returns whether it was sent now.
+    /// Sends a complaint (`Suspect`) that the primary is delaying this transaction, unless one was already
+    /// sent in this view. Returns whether it was sent now.
     pub(super) fn suspect_naming(&mut self, transaction: TransactionId) -> bool {
         if self.view.own_suspect.is_some() {
             return false;
@@ -43,9 +45,9 @@ impl Replica {
         }
     }
 
-    /// Returns the time at which a silent primary is replaced even on an idle chain, so that the
-    /// next transaction need not wait. A working primary is never silent, because every validator
-    /// sends a Status regularly.
+    /// Returns the time at which a silent primary is replaced even on an idle chain, so that the next
+    /// transaction need not wait. A working primary is never silent, because every validator sends a progress
+    /// report (`Status`) regularly.
     pub(super) fn silence_ends_at(&self) -> Option<crate::time::Time> {
         let asked = self.view.asked_for() > Some(self.view.number);
         if asked || !self.votes_now() || self.is_primary() {

@@ -182,8 +182,8 @@ impl Replica {
         }
     }
 
-    /// Saves the vote log's contents for the startup check (R47), and notes the other validators'
-    /// signatures in its certificates (R42).
+    /// Saves the vote log's contents for the startup check, which compares them with what peers have seen
+    /// this replica sign (R47), and notes the other validators' signatures in its certificates (R42).
     fn recall_record(&mut self, durable: &DurableState) {
         self.epoch.recorded = Recorded::of(durable);
         if let Some(certificate) = &durable.highest_prepared {
@@ -208,8 +208,8 @@ impl Replica {
         released
     }
 
-    /// Rebuilds the view's chain of accepted blocks from the logged Prepare votes, upward from the
-    /// tip or the anchor block (R14).
+    /// Rebuilds the view's chain of accepted blocks from the logged Prepare votes, upward from the highest
+    /// committed block or the view's starting block (R14).
     pub(super) fn resume_chain(&mut self, mut parent: (Height, BlockHash)) {
         let cast = self.view.own_prepares.values().map(|cast| cast.vote);
         let votes: Vec<_> = cast.filter(|vote| vote.height > parent.0).collect();

@@ -1,4 +1,4 @@
-//! Status messages, retransmission and timer handling, with which a replica catches up and helps
+//! Progress reports (`Status`), retransmission and timer handling, with which a replica catches up and helps
 //! lagging peers (R28–R34, R48).
 
 use super::effect::Effect;
@@ -11,7 +11,8 @@ use quorate_types::{Height, ValidatorIndex};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// The interval between the Status messages of an idle replica, as a multiple of `status_ms`.
+/// The interval between the progress reports (`Status`) of an idle replica, as a multiple of the
+/// retransmission interval `status_ms`.
 pub(super) const IDLE_STATUS_FACTOR: u64 = 4;
 /// Maximum bytes of transactions in the proposals that are relayed to a lagging validator at once (R30).
 pub(super) const HELP_BYTES_MAX: usize = 4 * 1024 * 1024;
@@ -22,18 +23,23 @@ pub(super) enum Help {
     NewView,
     Status,
     Proposals,
-    /// A Status that is sent because the validator has just connected.
+    /// A progress report (`Status`) that is sent because the validator has just connected.
     NewWire,
-    /// A Status that is broadcast because the connection to this validator, the primary, was lost.
+    /// A progress report (`Status`) that is broadcast because the connection to this validator, the primary,
+    /// was lost.
     LostWire,
     Newest,
-    /// A response to a Recall that is older than the validator's latest one.
+    /// A response to a validator's request for the messages that it has signed (`Recall`), if that request is
+    /// not its latest one.
     EarlierNewest,
-    /// The response to the validator's latest Recall, repeated because it has just connected.
+    /// The response to the validator's latest request for the messages that it has signed (`Recall`),
+    /// repeated because it has just connected.
     NewestOnNewWire,
-    /// This replica's Recall, repeated for a validator whose own Recall shows that it has entered the epoch.
+    /// This replica's request for the messages that peers have seen it sign (`Recall`), repeated for a
+    /// validator whose own Recall shows that it has entered the epoch.
     Recall,
-    /// This replica's Recall, repeated because the validator has just connected.
+    /// This replica's request for the messages that peers have seen it sign (`Recall`), repeated because the
+    /// validator has just connected.
     RecallOnNewWire,
 }
 
@@ -44,7 +50,7 @@ pub(super) struct Sent {
     pub(super) helped: BTreeMap<(ValidatorIndex, Help), Time>,
     /// The time of the last response to each peer that is in another epoch.
     pub(super) peers_helped: BTreeMap<Peer, Time>,
-    /// The time at which this replica last broadcast its Status.
+    /// The time at which this replica last broadcast its progress report (`Status`).
     pub(super) status: Option<Time>,
     /// The recent requests for committed blocks: the validator asked, the target height and the time (R34).
     pub(super) syncs: BTreeMap<ValidatorIndex, (Height, Time)>,
@@ -53,7 +59,7 @@ pub(super) struct Sent {
 /// The reason why the view timer is running (R28, R32).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Wait {
-    /// An accepted block, the anchor, or the epoch's first block is not committed.
+    /// An accepted block, the view's starting block, or the epoch's first block is not committed.
     Block,
     /// The mempool has transactions that the next block could include.
     Transactions,
@@ -139,8 +145,8 @@ impl Replica {
         }
     }
 
-    /// Broadcasts a Status and relays the oldest transactions after half the view timeout has
-    /// passed without progress. A primary also resends its proposals (R33).
+    /// Broadcasts a progress report (`Status`) and relays the oldest transactions after half the view timeout
+    /// has passed without progress. A primary also resends its proposals (R33).
     fn on_half_time(&mut self) {
         if self.view.phase != Phase::Normal && mistaken!(self, MuteRelaysNothing) {
             return;
@@ -163,7 +169,8 @@ impl Replica {
         }
     }
 
-    /// Retransmits this replica's unanswered messages and votes, and sends a Status if one is due (R29, R48).
+    /// Retransmits this replica's unanswered messages and votes, and sends a progress report (`Status`) if
+    /// one is due (R29, R48).
     fn resend(&mut self) {
         let waiting = self.waits_for().is_some();
         let idle_ms = IDLE_STATUS_FACTOR * self.settings.status_ms;
@@ -205,8 +212,8 @@ impl Replica {
         (*record <= self.persisted).then(|| Arc::clone(new_view))
     }
 
-    /// Resends this replica's votes that no commit certificate covers yet (R48). A certificate of
-    /// an earlier view does not cover the votes for the view's anchor block (R17).
+    /// Resends this replica's votes that no commit certificate covers yet (R48). A certificate of an earlier
+    /// view does not cover the votes for the block from which the current view started (R17).
     fn resend_votes(&mut self) {
         let open = |height: Height| {
             height > self.epoch.tip.height || self.epoch.commit_view < Some(self.view.number)
@@ -293,8 +300,8 @@ impl Replica {
         }
     }
 
-    /// Relays this view's proposals above the height that a validator has prepared. It is called
-    /// when that validator's Status shows no progress. Any replica that holds a proposal may relay
+    /// Relays this view's proposals above the height that a validator has prepared. It is called when that
+    /// validator's progress report (`Status`) shows no progress. Any replica that holds a proposal may relay
     /// it (R34).
     pub(super) fn help_with_proposals(&mut self, peer: ValidatorIndex, prepared: Height) {
         if prepared >= self.view.accepted_up_to() || !self.may_help(peer, Help::Proposals) {
@@ -313,8 +320,8 @@ impl Replica {
         }
     }
 
-    /// Sends this replica's Status to a validator in a different view or at a different height, so
-    /// that whichever is behind can catch up (R33).
+    /// Sends this replica's progress report (`Status`) to a validator in a different view or at a different
+    /// height, so that whichever is behind can catch up (R33).
     pub(super) fn look_up_to(&mut self, peer: ValidatorIndex) {
         if self.epoch.me.is_some() && self.may_help(peer, Help::Status) {
             let status = self.status();

@@ -7,8 +7,8 @@ use crate::time::Time;
 use quorate_types::Transaction;
 use std::collections::VecDeque;
 
-/// The length of one throughput measurement period, in base timeouts. With a base timeout of one
-/// second, it gives the ten seconds of R41.
+/// The length of one throughput measurement period, as a multiple of the base (minimum) view timeout. With a
+/// base timeout of one second, it gives the ten seconds of R41.
 const RATE_TIMEOUTS: u64 = 10;
 
 /// Returns a block's contribution to throughput: its bytes, plus a fixed amount per transaction for
@@ -29,10 +29,11 @@ pub(super) struct Rate {
     began: Time,
     /// Whether a full block of transactions has been pending throughout the current period.
     pressed: bool,
-    /// The total weight of the blocks that were committed in the current period.
+    /// The total weight (bytes, plus a fixed amount per transaction) of the blocks that were committed in the
+    /// current period.
     weight: u64,
-    /// The number of finished periods in which a full block was always pending, and their total
-    /// committed weight.
+    /// The number of finished periods in which a full block was always pending, and their total committed
+    /// weight (bytes, plus a fixed amount per transaction).
     stretches: (u64, u64),
 }
 
@@ -42,7 +43,8 @@ pub(super) struct Rates {
     stretch_ms: u64,
     /// Maximum number of past views to compare with, which is the number of validators.
     views_max: usize,
-    /// The mean committed weight per period of each recent view.
+    /// The mean throughput of each recent view, in committed bytes per measurement period, with a fixed
+    /// addition per transaction.
     before: VecDeque<u64>,
 }
 
@@ -60,7 +62,8 @@ impl Rate {
         self.weight += weight;
     }
 
-    /// Returns the view's mean committed weight per period, or `None` if no period has been measured.
+    /// Returns the view's mean throughput (the weight of the blocks committed per measurement period), or
+    /// `None` if no period has been measured.
     const fn mean(&self) -> Option<u64> {
         let (count, weight) = self.stretches;
         weight.checked_div(count)
@@ -147,7 +150,8 @@ mod tests {
             self.rate = Rate::new(Time(self.second * 1_000), true);
         }
 
-        /// Commits `weight` during one period, and returns whether that period counted as slow.
+        /// Commits blocks of the total size `weight` during one throughput measurement period, and returns
+        /// whether that period counted as slow.
         fn stretch(&mut self, weight: u64) -> bool {
             self.rate.committed(weight);
             self.second += 1;

@@ -12,17 +12,19 @@ use quorate_types::certificate::{CommitVote, PrepareVote, Signatures};
 use quorate_types::{CommitCertificate, Height, PreparedCertificate, TimestampMs, ValidatorIndex, View};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A startup check in progress, which determines whether this replica's vote log is complete.
+/// A startup check in progress, which determines whether this replica's vote log (its record of own votes)
+/// contains everything that peers have seen it sign.
 #[derive(Clone, Debug)]
 pub(super) struct Recalling {
-    /// The Recall message that this replica sends to its peers.
+    /// This replica's request to its peers for the newest messages that they have seen it sign.
     pub(super) question: Recall,
-    /// The validators that have responded without showing a message that the vote log lacks.
+    /// The validators that have responded without showing a message signed by this replica that its vote log
+    /// lacks.
     pub(super) answered: BTreeSet<ValidatorIndex>,
 }
 
-/// A copy of the vote log as it was at startup, unaffected by later records. It is kept until a
-/// quorum has responded to the Recall.
+/// A copy of the vote log as it was at startup, unaffected by later records. It is kept until a quorum has
+/// responded to the request for what peers have seen this replica sign (`Recall`).
 #[derive(Clone, Debug, Default)]
 pub(super) struct Recorded {
     pub(super) view: View,
@@ -43,8 +45,8 @@ impl Recorded {
         }
     }
 
-    /// Returns a description of a signed message in `seen` that is missing from the vote log, if
-    /// there is one.
+    /// Returns a description of a message in `seen` (what a peer has seen this replica sign) that is missing
+    /// from the vote log, if there is one.
     fn misses(&self, seen: &NewestSigned) -> Option<Lost> {
         let asked = self.changing.as_ref().map_or(self.view, |claims| claims.target.max(self.view));
         let proposal =
@@ -93,7 +95,8 @@ impl Recorded {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Seen {
     newest: BTreeMap<ValidatorIndex, NewestSigned>,
-    /// The clock time and the start number of each validator's latest Recall.
+    /// The clock time and the start counter in each validator's latest request for the messages that it has
+    /// signed (`Recall`).
     recalls: BTreeMap<ValidatorIndex, (TimestampMs, u64)>,
 }
 
@@ -102,7 +105,8 @@ impl Seen {
         self.newest.entry(signer).or_default()
     }
 
-    /// Records a Recall, and returns whether it is the latest one received from that validator.
+    /// Records a validator's request for the messages that it has signed (`Recall`), and returns whether it
+    /// is the latest one received from that validator.
     fn is_latest(&mut self, asker: ValidatorIndex, recall: &Recall) -> bool {
         let asked = (recall.clock, recall.start);
         let latest = self.recalls.entry(asker).or_insert(asked);
@@ -133,9 +137,9 @@ impl Seen {
 }
 
 impl Replica {
-    /// Starts the startup check by broadcasting a Recall, which is resent every `status_ms`. The
-    /// replica does not vote until a quorum has responded, counting its own vote log as one
-    /// response (R47).
+    /// Starts the check for an outdated vote log by broadcasting a request for what peers have seen this
+    /// replica sign (`Recall`), which is resent every `status_ms`. The replica does not vote until a quorum
+    /// has responded, counting its own vote log as one response (R47).
     pub(super) fn begin_recall(&mut self) {
         if self.epoch.me.is_none() || mistaken!(self, VotesUnasked) {
             return;
@@ -152,9 +156,9 @@ impl Replica {
         }
     }
 
-    /// Resends the Recall to a validator that has just become reachable and has not responded. A
-    /// validator misses the Recall while it is disconnected, in the previous epoch or changing its
-    /// network key, and the next block may be waiting for its response.
+    /// Resends the request for what peers have seen this replica sign (`Recall`) to a validator that has just
+    /// become reachable and has not responded. A validator misses the Recall while it is disconnected, in the
+    /// previous epoch or changing its network key, and the next block may be waiting for its response.
     pub(super) fn repeat_recall(&mut self, peer: ValidatorIndex, why: Help) {
         let open = self.epoch.recalling.as_ref().filter(|recalling| !recalling.answered.contains(&peer));
         if let Some(question) = open.map(|recalling| recalling.question)
@@ -219,8 +223,8 @@ impl Replica {
         }
     }
 
-    /// Responds to a restarted validator's Recall with the newest messages that it is known to have
-    /// signed (R47).
+    /// Responds to a restarted validator's request (`Recall`) with the newest messages that it is known to
+    /// have signed (R47).
     pub(super) fn on_recall(&mut self, recall: &Signed<Recall>) {
         let asker = recall.signer;
         // An old Recall has its own rate limit, so that replaying it cannot block a later one.
@@ -238,9 +242,9 @@ impl Replica {
         }
     }
 
-    /// Repeats the response to a validator's latest Recall on a new connection. A connection can
-    /// work in one direction first, so the response may have been lost, which would delay the next
-    /// block by two `status_ms`.
+    /// Repeats the response to a validator's latest request for the messages that it has signed (`Recall`) on
+    /// a new connection. A connection can work in one direction first, so the response may have been lost,
+    /// which would delay the next block by two `status_ms`.
     pub(super) fn repeat_answer(&mut self, asker: ValidatorIndex) {
         let Some(&(clock, start)) = self.epoch.seen.recalls.get(&asker) else { return };
         self.answer_recall(asker, Recall { epoch: self.epoch(), start, clock }, Help::NewestOnNewWire);

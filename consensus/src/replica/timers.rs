@@ -18,8 +18,8 @@ const LATENCIES_MAX: usize = 8;
 pub(super) struct ViewTimer {
     /// The time at which the view times out unless it makes progress (R26, R28).
     pub(super) progress: Option<Time>,
-    /// The time at which half of the view timeout has passed, and the replica sends a Status and
-    /// relays transactions (R33).
+    /// The time at which half of the view timeout has passed, and the replica sends a progress report
+    /// (`Status`) and relays transactions (R33).
     pub(super) half: Option<Time>,
     /// Whether the timer has at any point run for an uncommitted block, and not only for pending
     /// transactions (R39).

@@ -9,31 +9,35 @@ use crate::time::{Now, Time};
 use quorate_types::TransactionId;
 use std::collections::VecDeque;
 
-/// Maximum number of probes that are timed at once. Beyond it, the oldest is dropped.
+/// Maximum number of transactions (probes) that a backup times at once to measure how fast the primary
+/// proposes. Beyond it, the oldest is dropped.
 pub(super) const PROBES_MAX: usize = 128;
-/// The number of probes that may start within one base timeout.
+/// The number of transactions (probes) that a backup may start to time within one base view timeout, to
+/// measure the primary's speed.
 const PROBES_PER_TIMEOUT: u64 = 10;
-/// The number of latest probes that are evaluated. The primary is suspected if more than half of
-/// them were slow.
+/// The number of latest timed transactions (probes) that are evaluated. The primary is suspected if more than
+/// half of them were proposed slowly.
 pub(super) const SAMPLES: u32 = 40;
-/// A probe is slow if it takes more than this many times as long as voting does.
+/// A timed transaction (probe) counts as slow if the primary's proposal of it takes more than this many times
+/// as long as voting does.
 const VOTING_FACTOR: u64 = 3;
-/// A replica forgets its suspicions after this many base timeouts without one.
+/// A replica forgets how often it has suspected primaries of proposing late after this many base view
+/// timeouts without a new suspicion.
 const FORGOTTEN_AFTER_TIMEOUTS: u64 = 600;
 
 /// The probes of one view, which are transactions that a backup times to measure how fast the
 /// primary proposes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Probes {
-    /// The probes that no accepted block contains, with their start times.
+    /// The timed transactions (probes) that no accepted block contains, with their start times.
     pub(super) waiting: VecDeque<(TransactionId, Time)>,
     next_at: Time,
-    /// One bit for each finished probe, which is set if the probe was slow. The lowest bit is the
-    /// latest probe.
+    /// One bit for each timed transaction (probe) that has been proposed, which is set if the primary was
+    /// slow to propose it. The lowest bit is the latest probe.
     slow: u64,
 }
 
-/// How often a replica has recently suspected a primary for its turnaround.
+/// How often a replica has recently suspected a primary of taking too long to propose transactions.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Suspicions {
     count: usize,
@@ -41,7 +45,8 @@ pub(super) struct Suspicions {
 }
 
 impl Replica {
-    /// Offers a transaction as a probe of the primary's speed. If the result is `true`, send it to the primary now.
+    /// Offers a transaction as a probe, which this replica times until the primary proposes it. If the result
+    /// is `true`, send it to the primary now.
     ///
     /// Offer only a transaction that has just become ready for the next block, and only while recent blocks have had ample
     /// room. Call [`Self::withdraw_probe`] if it stops being ready. Probes are optional. Without them, this replica does not
@@ -63,13 +68,14 @@ impl Replica {
         true
     }
 
-    /// Stops timing a probe, because a correct primary could no longer include it (R60).
+    /// Stops timing how long the primary takes to propose this transaction (a probe), because a correct
+    /// primary could no longer include it (R60).
     pub fn withdraw_probe(&mut self, transaction: TransactionId) {
         self.view.probes.waiting.retain(|(probe, _)| *probe != transaction);
     }
 
-    /// Finishes the probes that an accepted block contains, and suspects the primary if most recent
-    /// probes were slow (R60).
+    /// Stops the clock for the timed transactions (probes) that an accepted block contains, and suspects the
+    /// primary if most recent probes were slow (R60).
     pub(super) fn time_probes(&mut self, block: &SealedBlock) {
         if self.pending.is_full() {
             return self.view.probes.waiting.clear();
@@ -106,7 +112,8 @@ impl Replica {
         }
     }
 
-    /// Returns the longest time that the primary may take to propose a probe without counting as slow.
+    /// Returns the longest time that the primary may take to propose a probe (a transaction that this backup
+    /// times) without counting as slow.
     ///
     /// It is based on the Prepare and Commit phases, which take one round trip within a quorum,
     /// plus the time to execute and to sync. It doubles after every f + 1 suspicions, because one

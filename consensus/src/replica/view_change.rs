@@ -1,5 +1,5 @@
-//! Requests a view change with an Ask, and stops voting with a ViewChange once enough validators
-//! agree (R13, R18, R26–R28; PBFT §4.4).
+//! Lets a replica request a view change with an `Ask` message while it keeps voting, and stop voting with a
+//! ViewChange once enough validators agree (R13, R18, R26–R28; PBFT §4.4).
 
 use super::outbox::Withheld;
 use super::{Phase, Replica};
@@ -12,22 +12,22 @@ use std::sync::Arc;
 /// This replica's outstanding view change request, with the condition for withdrawing it (R26).
 #[derive(Clone, Copy, Debug)]
 pub(super) struct OwnAsk {
-    /// The Ask that was sent. It is `None` after a restart, when peers may still hold an unknown
-    /// Ask from before.
+    /// The view change request that was sent. It is `None` after a restart, when peers may still hold an
+    /// unknown Ask from before.
     pub(super) ask: Option<Ask>,
-    /// The height that must be committed before the request is withdrawn.
+    /// The height that must be committed before the view change request is withdrawn.
     pub(super) goal: Height,
 }
 
 impl OwnAsk {
-    /// Returns whether the request is, or may be, for a view above `view`.
+    /// Returns whether this replica's view change request is, or may be, for a view above `view`.
     fn is_above(&self, view: View) -> bool {
         self.ask.is_none_or(|ask| ask.target > view)
     }
 
-    /// Returns the request as it carries over into a newly entered view, or `None` if that view
-    /// satisfies it. Its withdrawal then waits only for the anchor block, not for blocks that the
-    /// view drops.
+    /// Returns this replica's view change request as it carries over into a newly entered view, or `None` if
+    /// that view satisfies it. Its withdrawal then waits only for the view's starting block (anchor), not for
+    /// blocks that the view drops.
     pub(super) fn brought_into(self, view: View, anchor: Anchor) -> Option<Self> {
         self.is_above(view).then_some(Self { goal: anchor.height, ..self })
     }
@@ -55,8 +55,8 @@ impl Replica {
         self.ask(target, self.withdrawal_goal());
     }
 
-    /// Returns the height that must be committed in the current view before an Ask that is sent now
-    /// can be withdrawn (R26).
+    /// Returns the height that must be committed in the current view before a view change request (`Ask`)
+    /// that is sent now can be withdrawn (R26).
     pub(super) fn withdrawal_goal(&self) -> Height {
         self.view.accepted_up_to().max(self.view.anchor.height).max(self.epoch.tip.height.next())
     }
@@ -105,8 +105,8 @@ impl Replica {
         self.view.asks_changed = true;
     }
 
-    /// Acts on the validators' view change requests and Suspect messages after they have changed
-    /// (R26, R27, R39).
+    /// Acts on the validators' view change requests and complaints about the primary (`Suspect`) after they
+    /// have changed (R26, R27, R39).
     pub(super) fn follow_asks(&mut self) {
         if !self.view.asks_changed || !self.may_sign() || self.epoch.has_ended() {
             return;

@@ -9,21 +9,22 @@ use std::sync::Arc;
 
 #[derive(Clone, Debug, Default)]
 struct Latest {
-    /// The counter and the target view of the validator's Ask with the highest counter.
+    /// The counter and the target view of the validator's latest view change request (`Ask`), which is the
+    /// one with the highest counter.
     ask: Option<(AskCounter, View)>,
     /// The validator's ViewChange with the highest target view.
     view_change: Option<Arc<ViewChange>>,
-    /// The highest view that the validator has reported in a Status.
+    /// The highest view that the validator has reported in a progress report (`Status`).
     status: Option<View>,
-    /// The validator's last Status, and the time at which it arrived.
+    /// The validator's last progress report (`Status`), and the time at which it arrived.
     last: Option<(Status, Time)>,
-    /// The highest view whose primary the validator suspects.
+    /// The highest view whose primary the validator has accused of delaying transactions.
     suspects: Option<View>,
 }
 
 impl Latest {
-    /// Returns the view that the validator requests, which is the higher target of its ViewChange
-    /// and its latest Ask (R27).
+    /// Returns the view that the validator requests, which is the higher target of its ViewChange and its
+    /// latest view change request (`Ask`) (R27).
     fn target(&self) -> Option<View> {
         self.changing().max(self.asked())
     }
@@ -37,7 +38,8 @@ impl Latest {
     }
 }
 
-/// The latest view change request, Suspect and Status of each validator.
+/// The latest view change request, complaint about the primary (`Suspect`) and progress report (`Status`) of
+/// each validator.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Asks {
     latest: BTreeMap<ValidatorIndex, Latest>,
@@ -70,14 +72,14 @@ impl Asks {
         None
     }
 
-    /// Stores a validator's Status, and returns its previous one.
+    /// Stores a validator's progress report (`Status`), and returns its previous one.
     pub(super) fn status(&mut self, signer: ValidatorIndex, status: &Status, now: Time) -> Option<Status> {
         let latest = self.latest.entry(signer).or_default();
         latest.status = Some(status.view).max(latest.status);
         latest.last.replace((*status, now)).map(|(before, _)| before)
     }
 
-    /// Returns each validator's last Status, if it arrived at or after `since`.
+    /// Returns each validator's last progress report (`Status`), if it arrived at or after `since`.
     pub(super) fn statuses(&self, since: Time) -> Vec<(ValidatorIndex, Status)> {
         let last = self.latest.iter().filter_map(|(signer, latest)| Some((*signer, latest.last?)));
         last.filter(|(_, (_, at))| *at >= since).map(|(signer, (status, _))| (signer, status)).collect()

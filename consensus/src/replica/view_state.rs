@@ -35,8 +35,8 @@ pub(super) struct ViewState {
 
     /// The first proposal received for each height above the committed tip.
     pub(super) proposals: BTreeMap<Height, Arc<Proposal>>,
-    /// The single chain of blocks that the replica has accepted in this view, upward from the
-    /// anchor block (R3).
+    /// The single chain of blocks that the replica has accepted in this view, upward from the view's starting
+    /// block (R3).
     pub(super) chain: BTreeMap<Height, BlockHash>,
     /// The time at which each uncommitted block was accepted.
     pub(super) accepted_at: BTreeMap<Height, Time>,
@@ -51,7 +51,8 @@ pub(super) struct ViewState {
     /// The outgoing messages that are withheld, each with the vote log record that must become
     /// durable first (R9–R13).
     pub(super) withheld: VecDeque<(PersistId, Withheld)>,
-    /// The lease and proposal state, which is used if this replica is the primary.
+    /// The heights that this replica has proposed and has reserved for proposing, which are used if this
+    /// replica is the primary.
     pub(super) proposing: Proposing,
 
     /// Whether the validators' view change requests have changed since they were last evaluated
@@ -59,7 +60,8 @@ pub(super) struct ViewState {
     pub(super) asks_changed: bool,
     /// This replica's latest view change request, for as long as peers may count it (R26).
     pub(super) own_ask: Option<OwnAsk>,
-    /// The Suspect message that this replica has sent against the view's primary, if any (R39, R41).
+    /// The complaint of delay (`Suspect`) that this replica has sent against the view's primary, if any (R39,
+    /// R41).
     pub(super) own_suspect: Option<Suspect>,
     /// Whether the primary has announced that it gives up this view (R58).
     pub(super) is_given_up: bool,
@@ -117,18 +119,19 @@ impl ViewState {
         self.chain.last_key_value().map_or(Height::ZERO, |(height, _)| *height)
     }
 
-    /// Returns the view that this replica's latest Ask requests.
+    /// Returns the view that this replica's latest view change request (`Ask`) names.
     pub(super) fn asked_for(&self) -> Option<View> {
         self.own_ask?.ask.map(|ask| ask.target)
     }
 
-    /// Cancels all withheld messages except Asks, so that no further vote of this view is sent (R13).
+    /// Cancels all messages that wait for a vote log write, except view change requests (`Ask`), so that no
+    /// further vote of this view is sent (R13).
     pub(super) fn keep_only_asks(&mut self) {
         self.withheld.retain(|(_, message)| matches!(message, Withheld::Ask(_)));
     }
 
-    /// Discards the proposals and votes that a commit at `tip` makes obsolete (R42). Those at the
-    /// anchor's height are kept while it is being voted on (R17).
+    /// Discards the proposals and votes that a commit at `tip` makes obsolete (R42). Those at the height of
+    /// the view's starting block are kept while it is being voted on (R17).
     pub(super) fn forget(&mut self, tip: Height) {
         let anchor = self.anchor.height;
         let open = |height: &Height| *height > tip || *height == anchor;

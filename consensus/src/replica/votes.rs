@@ -17,8 +17,8 @@ struct Slot {
     commit: Option<Signed<CommitVote>>,
 }
 
-/// The received Prepare and Commit votes. It holds at most two per validator for each height in the
-/// caller's window.
+/// The received Prepare and Commit votes. It holds at most two per validator for each height for which the
+/// replica accepts votes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Votes {
     /// The votes, indexed by height and then by validator index.
@@ -217,8 +217,8 @@ impl Votes {
         }
     }
 
-    /// Discards the votes at heights up to `tip`, except at the height where the view's anchor
-    /// block is voted on again (R42).
+    /// Discards the votes at heights up to `tip`, except at the height where the view's starting block
+    /// (anchor) is voted on again (R42).
     pub(super) fn forget(&mut self, tip: Height, anchor: Height) {
         self.slots.retain(|height, _| *height > tip || *height == anchor);
     }

@@ -1,4 +1,5 @@
-//! The final signed statement that a surviving validator writes before it erases its consensus keys.
+//! The final signed statement of its last blocks that a surviving validator writes for disaster recovery,
+//! before it erases its consensus keys.
 
 use super::error::SealError;
 use crate::message::{EpochContext, SealedBlock, Signed, ViewChange, ViewChangeClaims};
@@ -9,20 +10,22 @@ use quorate_types::crypto::{Domain, SecretKey};
 use quorate_types::mistakes::Mistake;
 use quorate_types::{ChainId, CommitCertificate, PublicKey, Signature, ValidatorIndex, View};
 
-/// The bytes with which every encoded [`Seal`] begins.
+/// The bytes with which every encoded disaster recovery statement ([`Seal`]) begins.
 pub const SEAL_MAGIC: &[u8; 8] = b"QUORSEAL";
 const VERSION: u16 = 1;
-/// The target view of the ViewChange in a final signed statement. It is too high for any running chain to reach.
+/// The target view of the ViewChange in a validator's final signed statement for disaster recovery. It is too
+/// high for any running chain to reach.
 pub const SEAL_VIEW: View = View(1 << 62);
-/// The signer index of a [`LastWord`] whose key is not in the validator set of its epoch. The key may be in the
-/// next set.
+/// The signer index of a key's last message for disaster recovery ([`LastWord`]) if the key is not in the
+/// validator set of its epoch. The key may be in the next set.
 pub const NO_SEAT: ValidatorIndex = ValidatorIndex(u16::MAX);
-/// The maximum number of consensus keys in one [`Seal`].
+/// The maximum number of consensus keys in one validator's disaster recovery statement ([`Seal`]).
 pub const SEAL_KEYS_MAX: usize = 64;
-/// The maximum number of blocks in one [`Seal`].
+/// The maximum number of blocks in one validator's disaster recovery statement ([`Seal`]).
 pub const SEAL_BLOCKS_MAX: usize = 1_024;
 
-/// The last message that a consensus key signs, which reports the highest certificates that its validator holds.
+/// The last message that a consensus key signs, for disaster recovery, which reports the highest certificates
+/// that its validator holds.
 ///
 /// The message also declares that the key has signed nothing in any later epoch.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
@@ -30,12 +33,14 @@ pub struct LastWord {
     /// The public consensus key. An index would not identify it, because indices change between epochs and a new
     /// key has none yet.
     pub key: PublicKey,
-    /// The key's ViewChange for the view [`SEAL_VIEW`].
+    /// The key's ViewChange for the view [`SEAL_VIEW`], which never starts. It reports the validator's
+    /// highest certificates.
     pub view_change: ViewChange,
 }
 
 impl LastWord {
-    /// Signs the last message of `key`. The key must never sign anything afterwards.
+    /// Signs the last message of `key`, which reports its validator's highest certificates for disaster
+    /// recovery. The key must never sign anything afterwards.
     ///
     /// `context` is the epoch of the ledger's next block, `tip` is the commit certificate of the ledger's highest
     /// block, and `record` is the state of the key's vote log.
@@ -53,7 +58,8 @@ impl LastWord {
         Self::sign_by(context, tip, record, key.public(), sign)
     }
 
-    /// Signs a last message like [`Self::sign`], but obtains the signature from the function `sign`.
+    /// Signs a key's last message for disaster recovery like [`Self::sign`], but obtains the signature from
+    /// the function `sign`.
     ///
     /// The function must sign the claims with the private half of `key`, in the domain [`Domain::ViewChange`].
     ///
@@ -86,11 +92,13 @@ impl LastWord {
 }
 
 /// A surviving validator's final signed statement, with its highest certificates and its uncommitted blocks.
+/// Disaster recovery uses these statements to find the last block of a chain that has lost its quorum.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Seal {
     /// The id of the chain that has lost its quorum.
     pub chain: ChainId,
-    /// The last message of each consensus key that the validator held.
+    /// The last message of each consensus key that the validator held, which reports the validator's highest
+    /// certificates.
     pub words: List<LastWord, 1, SEAL_KEYS_MAX>,
     /// The stored blocks above the validator's tip. They are not signed, so only those that a certificate leads to
     /// are used (R43).
@@ -98,14 +106,15 @@ pub struct Seal {
 }
 
 impl Seal {
-    /// Encodes the statement in its file format: [`SEAL_MAGIC`], the format version and the contents.
+    /// Encodes the disaster recovery statement in its file format: [`SEAL_MAGIC`], the format version and the
+    /// contents.
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
         encode(&(SEAL_MAGIC, VERSION, self))
     }
 
-    /// Decodes a statement from untrusted bytes, without verifying it. [`Survivors::add`](super::Survivors::add)
-    /// does the verification.
+    /// Decodes a disaster recovery statement from untrusted bytes, without verifying it.
+    /// [`Survivors::add`](super::Survivors::add) does the verification.
     ///
     /// # Errors
     /// Returns [`SealError::Magic`] if the bytes are not a statement, [`SealError::Version`] if the format version

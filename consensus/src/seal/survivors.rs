@@ -1,4 +1,5 @@
-//! Combines final signed statements to determine where the chain ends, and whether there are enough of them.
+//! Combines the surviving validators' signed statements of their last blocks, to determine for disaster
+//! recovery where the chain ends, and whether there are enough statements to rule out a lost committed block.
 
 use super::error::SealError;
 use super::format::{LastWord, NO_SEAT, SEAL_VIEW, Seal};
@@ -10,27 +11,30 @@ use quorate_types::{BlockHash, Epoch, Height, PublicKey, ResultHash, ValidatorIn
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// The number of final signed statements from the validators of one epoch, and the number required (R49).
+/// The number of validators of one epoch that have signed a final statement of their last blocks, and the
+/// number that a safe disaster recovery requires (R49).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Count {
     /// The epoch whose validators are counted.
     pub epoch: Epoch,
-    /// The validators that have signed a statement, in ascending order of index.
+    /// The validators that have signed a final statement for disaster recovery, in ascending order of index.
     pub sealed: Vec<ValidatorIndex>,
-    /// The number of statements required: n − q + 1, plus one for each tolerated Byzantine signer.
+    /// The number of validators' final statements that a safe disaster recovery requires: n − q + 1, plus one
+    /// for each tolerated Byzantine signer.
     pub needed: usize,
 }
 
 impl Count {
-    /// Checks whether there are enough statements, so that every quorum of the epoch includes an honest signer of
-    /// one.
+    /// Checks whether there are enough validators' final statements for a safe disaster recovery, so that
+    /// every quorum of the epoch includes an honest signer of one.
     #[must_use]
     pub const fn is_enough(&self) -> bool {
         self.sealed.len() >= self.needed
     }
 }
 
-/// The final blocks of the old chain, which must be executed on top of the ledger.
+/// The final blocks of the old chain, which disaster recovery must execute on top of the longest surviving
+/// ledger.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Ending {
     /// The blocks above the ledger's tip in ascending order, ending with the last block of the chain. If the list
@@ -45,20 +49,22 @@ pub struct Ending {
     pub given_up: Option<Height>,
 }
 
-/// A collection of verified final signed statements, together with the tip of the ledger that they extend.
+/// A collection of verified statements in which surviving validators report their last blocks for disaster
+/// recovery, together with the tip of the ledger that those blocks extend.
 #[derive(Clone, Debug)]
 pub struct Survivors {
     context: EpochContext,
     tip: (Height, BlockHash),
     tip_result: ResultHash,
-    /// The ViewChange claims from the ledger's epoch. The first entry describes the ledger's own tip.
+    /// The highest certificates that the surviving validators report for the ledger's epoch. The first entry
+    /// describes the ledger's own tip.
     claims: Vec<ViewChangeClaims>,
     keys: BTreeSet<PublicKey>,
     bodies: BTreeMap<BlockHash, SealedBlock>,
 }
 
 impl Survivors {
-    /// Creates an empty collection on top of a ledger.
+    /// Creates an empty collection of disaster recovery statements on top of a ledger.
     ///
     /// `tip` is the highest block of the longest surviving ledger, which may come from any node. `context` is the
     /// epoch of that ledger's next block. Earlier epochs need no statements, because their last blocks are
@@ -77,7 +83,7 @@ impl Survivors {
         }
     }
 
-    /// Verifies a statement and adds it to the collection.
+    /// Verifies a validator's final statement for disaster recovery and adds it to the collection.
     ///
     /// A statement from an earlier epoch still counts for its keys, because they have signed nothing since.
     ///
@@ -88,7 +94,8 @@ impl Survivors {
         self.add_by(seal, strict)
     }
 
-    /// Adds a statement like [`Self::add`], but checks signatures with the function `holds`.
+    /// Adds a validator's disaster recovery statement like [`Self::add`], but checks signatures with the
+    /// function `holds`.
     ///
     /// # Errors
     /// Returns the same errors as [`Self::add`].
@@ -103,8 +110,8 @@ impl Survivors {
         Ok(())
     }
 
-    /// Verifies a key's last message. Returns its claims if the key is in the validator set of the
-    /// ledger's epoch.
+    /// Verifies a key's last message for disaster recovery. Returns the highest certificates that it claims
+    /// if the key is in the validator set of the ledger's epoch.
     fn verify(&self, word: &LastWord, holds: SignatureCheck) -> Result<Option<ViewChangeClaims>, SealError> {
         let (signed, context) = (&word.view_change.claims, &self.context);
         let claims = signed.payload;
@@ -134,13 +141,15 @@ impl Survivors {
         Highest::of(&self.claims).unwrap_or(Highest { key: own.into(), committed: own })
     }
 
-    /// Returns the last block of the chain, selected from the statements and the ledger as in a view change (R19).
+    /// Returns the last block of the chain, selected from the surviving validators' final statements and the
+    /// ledger as in a view change (R19).
     #[must_use]
     pub fn anchor(&self) -> Anchor {
         self.highest().anchor()
     }
 
-    /// Counts the statements for each epoch that needs them. Recovery is safe only if every count is enough.
+    /// Counts the surviving validators' final statements for each epoch that needs them. Disaster recovery is
+    /// safe only if every count is enough.
     ///
     /// The first count is for the ledger's epoch. If executing the [`Ending`] changed the validator set, pass the
     /// new set as `next` to get a second count, because the lost validators may have continued in that epoch.
@@ -158,9 +167,10 @@ impl Survivors {
         [own].into_iter().chain(next.map(|set| count(self.context.epoch.next(), set))).collect()
     }
 
-    /// Returns the blocks from the ledger's tip up to [`Self::anchor`].
+    /// Returns the blocks from the ledger's tip up to the last block of the old chain ([`Self::anchor`]).
     ///
-    /// If there are enough statements, every block that was ever committed is among these blocks or in the ledger.
+    /// If there are enough final statements from surviving validators, every block that was ever committed is
+    /// among these blocks or in the ledger.
     ///
     /// # Errors
     /// Returns [`SealError::Missing`] if a block is unavailable, in which case a longer ledger is needed. Returns
@@ -170,7 +180,8 @@ impl Survivors {
         self.up_to(anchor.height, anchor.block)
     }
 
-    /// Returns the blocks that can be saved when there are too few statements. Other committed blocks may be lost.
+    /// Returns the blocks that disaster recovery can save when too few validators have signed a final
+    /// statement. Other committed blocks may be lost.
     ///
     /// The result includes every committed block for which one of the signers sent a Commit vote, unless
     /// [`Ending::given_up`] is set. It ends with the highest prepared block if that extends the highest committed

@@ -244,7 +244,7 @@ impl<S: Service, D: Storage> Host<S, D> {
         }
     }
 
-    /// Signs operations again with new nonces if a pending operation from before a restart has
+    /// Signs submitted operations again with new nonces if a pending operation from before a restart has
     /// taken their nonce. Their original transactions can never execute.
     fn renumber(&mut self) {
         let next = self.execution.next().get(usize::from(self.me.0)).copied().unwrap_or(Nonce::ZERO);

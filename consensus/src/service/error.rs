@@ -1,4 +1,4 @@
-//! The errors that a host returns.
+//! The errors that a host (one replica of a replicated service) returns.
 
 use super::operation::OPERATION_BYTES_MAX;
 use super::pool::WAITING_MAX;
@@ -51,8 +51,8 @@ pub enum Error {
          the service is deterministic, unchanged, and started from its initial state"
     )]
     Diverged(Height),
-    /// The certificate for the block at this height belongs to such a distant descendant that the proof cannot be
-    /// stored.
+    /// The block at this height is certified only through such a distant descendant that the headers linking
+    /// them cannot be stored.
     ///
     /// The host stops. After a restart, it downloads the block with a shorter proof.
     #[error(

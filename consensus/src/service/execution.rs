@@ -73,8 +73,8 @@ impl<S: Service> Execution<S> {
         }
     }
 
-    /// Returns each host's next nonce after a block, or `None` unless the block is the tip or has
-    /// been executed.
+    /// Returns each host's next nonce after a block, or `None` unless the block is the highest committed one
+    /// or has been executed.
     pub(super) fn next_after(&self, block: BlockHash) -> Option<&[Nonce]> {
         self.state(block).map(|state| &state.next[..])
     }

@@ -16,7 +16,8 @@ struct Waiting {
     transaction: Transaction,
     /// The operation's position in the order of arrival at this mempool.
     arrival: u64,
-    /// Whether the operation is excused, so that leaving it out no longer makes a primary suspect (R40).
+    /// Whether the operation is excused: so many primaries have left it out that doing so no longer counts as
+    /// censorship (R40).
     excused: bool,
 }
 
@@ -35,7 +36,7 @@ pub(super) struct Limits {
 
 #[derive(Debug)]
 pub(super) struct Pool {
-    /// The queue of each host, by validator index.
+    /// The queue of each host's pending operations, by validator index.
     lanes: Vec<Lane>,
     arrivals: u64,
 }
@@ -114,13 +115,14 @@ impl Pool {
         self.ready(next).next().is_some()
     }
 
-    /// Returns the oldest operation that has its host's next nonce and is not excused.
+    /// Returns the oldest operation that has its host's next nonce and whose omission from blocks still
+    /// counts as censorship.
     pub(super) fn oldest(&self, next: &[Nonce]) -> Option<TransactionId> {
         let counted = self.ready(next).filter(|waiting| !waiting.excused);
         counted.min_by_key(|waiting| waiting.arrival).map(|waiting| waiting.transaction.id())
     }
 
-    /// Excuses an operation, so that leaving it out no longer makes a primary suspect (R40).
+    /// Marks an operation so that a primary which leaves it out is no longer suspected of censorship (R40).
     pub(super) fn excuse(&mut self, id: TransactionId) {
         let mut waiting = self.lanes.iter_mut().flat_map(|lane| lane.waiting.values_mut());
         if let Some(waiting) = waiting.find(|waiting| waiting.transaction.id() == id) {
@@ -128,7 +130,8 @@ impl Pool {
         }
     }
 
-    /// Returns whether the executable operations, which have no gaps in their nonces, reach either limit.
+    /// Returns whether the executable operations, which have no gaps in their nonces, reach a block's limit
+    /// on their number or total size.
     pub(super) fn fills(&self, next: &[Nonce], limits: Limits) -> bool {
         let (mut operations, mut bytes) = (0, 0);
         for (lane, next) in self.lanes.iter().zip(next) {

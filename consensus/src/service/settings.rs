@@ -4,8 +4,8 @@ use quorate_types::parameters::Parameters;
 use quorate_types::{ChainId, ValidatorSet};
 use std::sync::Arc;
 
-/// Maximum number of uncommitted blocks in flight. It keeps a proof's path of headers within the
-/// chain's limit.
+/// Maximum number of uncommitted blocks in flight. It keeps the headers that link a block to a descendant's
+/// certificate within their maximum number.
 pub(super) const WINDOW_MAX: u64 = 64;
 
 /// The settings of a network of hosts. They must be the same on every host.

@@ -43,7 +43,7 @@ impl CertifiedBlock {
         self.path.first().map_or(self.certificate.result_hash, |child| child.parent_result)
     }
 
-    /// Returns whether the headers link the block to the certified one (R22).
+    /// Returns whether the headers link the block to the descendant that its commit certificate names (R22).
     pub(super) fn leads_to_certificate(&self) -> bool {
         let mut last = (self.block.height(), self.block.hash());
         for child in self.path.iter() {

@@ -83,7 +83,7 @@ fn claims() -> ViewChangeClaims {
     }
 }
 
-/// Returns the ViewChange claims of a replica that holds no certificate of its epoch.
+/// Returns the signed part of the ViewChange of a replica that holds no certificate of its epoch.
 fn bare_claims() -> ViewChangeClaims {
     let start = CommitClaim {
         view: None,

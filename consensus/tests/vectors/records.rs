@@ -81,7 +81,7 @@ fn records() -> Vec<Record> {
     records
 }
 
-/// Returns the journal file that holds these records, without its trailing zeros.
+/// Returns the on-disk log file (journal) that holds these vote log records, without its trailing zeros.
 fn journal(records: &[Record]) -> Value {
     let disk = MemDisk::new(4_711);
     let (mut journal, _) =

@@ -8,7 +8,7 @@ use crate::{Outgoing, Unsigned};
 use quorate_types::certificate::{CommitVote, PATH_HEADERS_MAX};
 use quorate_types::{Height, ResultHash, ValidatorIndex, View};
 
-/// Returns a backup in view 0 with a window of 4 and block 1 committed. It has voted for blocks 2
+/// Returns a backup in view 0 with up to 4 blocks in flight and block 1 committed. It has voted for blocks 2
 /// and 3 of a branch that will not be committed.
 fn on_losing_branch() -> (Rig, [crate::SealedBlock; 4]) {
     let mut rig = Rig::new(1, 4);
@@ -192,8 +192,8 @@ fn answers_about_unknown_blocks_and_heights_are_harmless() {
     assert_eq!(rig.say(2, ask(u64::MAX, u64::MAX, u64::MAX)), []);
 }
 
-/// A proof's path of headers is bounded, so a certificate too far above the tip waits for closer
-/// certificates.
+/// The chain of headers that links a block to a descendant's certificate has a maximum length, so a
+/// certificate too far above the tip waits for closer certificates.
 #[test]
 fn r22_no_path_is_longer_than_a_proof_may_be() {
     let far = PATH_HEADERS_MAX + 2;

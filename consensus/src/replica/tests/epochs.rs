@@ -12,7 +12,7 @@ fn ending(block: &SealedBlock) -> Input {
     Input::Executed { block: block.hash(), result: result(block.height().0), ends_epoch: true }
 }
 
-/// Returns validator 1 with a window of 4, after it has committed block 1, which ends epoch 0.
+/// Returns validator 1 (with up to 4 blocks in flight), after it has committed block 1, which ends epoch 0.
 fn at_the_end() -> (Rig, SealedBlock) {
     let (mut rig, last) = (Rig::new(1, 4), first(0, 1));
     let effects = rig.certified(&last, &c(0, &last));
@@ -299,7 +299,8 @@ fn r47_a_new_key_has_a_record_of_its_own() {
     assert_eq!((rig.replica.seat(), rig.replica.has_lost_record()), (None, true));
 }
 
-/// A replica that passes through epoch 1 again, with a vote log of epoch 2, must keep its votes of epoch 1.
+/// A replica that has lost its ledger and passes through epoch 1 again, with a vote log of epoch 2, must keep
+/// its votes of epoch 1.
 #[test]
 fn r46_what_is_kept_of_the_epoch_it_goes_through_again_is_not_released() {
     let of = |epoch| DurableState { epoch: Epoch(epoch), starts: 1, ..DurableState::default() };

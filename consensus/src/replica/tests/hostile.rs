@@ -68,8 +68,8 @@ fn old_messages_of_a_dead_primary_do_not_keep_it_alive() {
     assert!(asked);
 }
 
-/// A replica loses its disk after voting in view 1, receives the NewView of view 2 during its
-/// startup check, and restarts. If it had logged view 2, its lost votes of view 1 would look old
+/// A replica loses its disk after voting in view 1, receives the NewView of view 2 during its startup check
+/// for an outdated vote log, and restarts. If it had logged view 2, its lost votes of view 1 would look old
 /// and go undetected.
 #[test]
 fn r47_a_new_view_heard_while_asking_does_not_hide_the_loss_from_the_next_start() {
@@ -109,8 +109,8 @@ fn r47_a_new_view_heard_while_asking_does_not_hide_the_loss_from_the_next_start(
     assert!(rig.replica.has_lost_record(), "{all:?}");
 }
 
-/// When a view change drops a block, its transactions are pending again, even if the last batch
-/// above that block was empty.
+/// When a view change drops a block, its transactions are pending again, even if the last selection of
+/// transactions on top of that block was empty.
 #[test]
 fn r23_r32_what_a_dropped_block_held_waits_again() {
     use crate::message::Suspect;

@@ -14,7 +14,7 @@ fn commit(from: u16, block: &SealedBlock) -> Message {
     signed(from, Unsigned::Commit(commit_vote(0, block)))
 }
 
-/// Delivers a message as a driver does, setting it aside if it is a surplus vote.
+/// Delivers a message as a node does, which stores it unverified if it is a vote that arrives after a quorum.
 fn hear(rig: &mut Rig, from: u16, message: Message) -> Vec<Effect> {
     if rig.replica.set_aside(ValidatorIndex(from), &message) {
         return Vec::new();
@@ -58,7 +58,8 @@ fn r37_r59_a_late_vote_is_half_of_a_proof_whichever_comes_first() {
     }
 }
 
-/// All votes of the slowest validator arrive late, so only these can reveal that its vote log is outdated.
+/// All votes of the slowest validator arrive after the quorum and are stored unverified, so only these votes
+/// can show it after a restart that its vote log is outdated.
 #[test]
 fn r47_r59_who_asks_what_it_signed_is_shown_its_newest_late_votes_and_no_more_are_kept() {
     let (mut rig, chain) = (Rig::new(1, 4), blocks(20));

@@ -140,8 +140,8 @@ fn r19_the_anchor_is_the_highest_key_with_the_highest_certificate_as_floor() {
     assert_eq!(Highest::of([]), None);
 }
 
-/// Returns replica 2 with block 1 committed, and a NewView for view 1 whose anchor is block 3,
-/// prepared in view 0.
+/// Returns replica 2 with block 1 committed, and a NewView for view 1 that starts from block 3, prepared in
+/// view 0.
 fn before_prepared_anchor() -> (Rig, Vec<SealedBlock>, Arc<NewView>) {
     let chain = blocks(4);
     let mut rig = Rig::new(2, 4);
@@ -178,8 +178,8 @@ fn r16_r20_a_prepared_anchor_is_fetched_prepared_and_committed_with_its_ancestor
     assert_eq!(rig.persisted(5), sends);
 }
 
-/// A replica that enters a view 15 heights below the NewView's commit certificate downloads
-/// certified blocks up to it, instead of fetching them one by one from the anchor down.
+/// A replica that enters a view 15 heights below the NewView's commit certificate downloads certified blocks
+/// up to it, instead of fetching them one by one from the view's starting block down.
 #[test]
 fn r21_r34_who_is_far_below_a_prepared_anchor_syncs_first() {
     let chain = blocks(18);

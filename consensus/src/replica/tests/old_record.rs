@@ -29,9 +29,9 @@ fn is_lost(effects: &[Effect]) -> bool {
     effects.iter().any(|e| matches!(e, Effect::RecordLost(_)))
 }
 
-/// The vote log is a backup from view 0, but the replica had signed a ViewChange for view 3. The
-/// loss must be detected even if a NewView for view 3 without that ViewChange arrives before the
-/// Recall responses.
+/// The vote log is a backup from view 0, but the replica had signed a ViewChange for view 3. The loss must be
+/// detected even if a NewView for view 3 without that ViewChange arrives before the peers' reports of what
+/// the replica has signed.
 #[test]
 fn r47_a_new_view_heard_while_asking_hides_no_lost_view_change() {
     let (mut rig, recall) = asking(DurableState::default());
@@ -45,8 +45,8 @@ fn r47_a_new_view_heard_while_asking_hides_no_lost_view_change() {
     assert!(is_lost(&effects), "{effects:?}");
 }
 
-/// A replica that was the primary of view 1 detects its outdated vote log when it receives its own
-/// NewView during the startup check.
+/// A replica that was the primary of view 1 detects its outdated vote log when it receives its own NewView
+/// during the startup check of that log.
 #[test]
 fn r47_the_own_new_view_heard_while_asking_shows_that_it_was_lost() {
     let (mut rig, recall) = asking(DurableState::default());
@@ -58,8 +58,8 @@ fn r47_the_own_new_view_heard_while_asking_shows_that_it_was_lost() {
     assert!(is_lost(&effects), "{effects:?}");
 }
 
-/// A lost Prepare from a view that starts during the startup check must be detected, even if its
-/// height is below the votes that the log holds for the earlier view.
+/// A lost Prepare from a view that starts during the startup check for an outdated vote log must be detected,
+/// even if its height is below the votes that the log holds for the earlier view.
 #[test]
 fn r47_a_prepare_of_a_view_entered_while_asking_is_measured_by_the_recorded_view() {
     let chain = blocks(3);
@@ -78,8 +78,8 @@ fn r47_a_prepare_of_a_view_entered_while_asking_is_measured_by_the_recorded_view
     assert!(is_lost(&effects), "{effects:?}");
 }
 
-/// If only the vote log is outdated, a proposal that no lease covers reveals this, even at or below
-/// the ledger's tip.
+/// If the vote log is outdated but the ledger is not, an own proposal at a height that the log has not
+/// reserved (leased) reveals this, even at or below the ledger's tip.
 #[test]
 fn r47_a_proposal_below_the_tip_that_no_lease_covers_shows_a_loss() {
     let mut rig = Rig::new(0, 4);
@@ -95,8 +95,8 @@ fn r47_a_proposal_below_the_tip_that_no_lease_covers_shows_a_loss() {
     assert!(is_lost(&effects), "{effects:?}");
 }
 
-/// The startup check is repeated in epoch 1, because responses about epoch 0 do not cover what the
-/// lost vote log held for it.
+/// The startup check for an outdated vote log is repeated in epoch 1, because responses about epoch 0 do not
+/// cover what the lost vote log held for it.
 #[test]
 fn r47_what_was_signed_in_the_next_epoch_is_asked_for_too() {
     let (mut rig, recall) = asking(DurableState::default());
@@ -111,8 +111,8 @@ fn r47_what_was_signed_in_the_next_epoch_is_asked_for_too() {
     assert_eq!(recall_of(&effects).map(|r| r.epoch), Some(Epoch(1)), "{effects:?}");
 }
 
-/// A ViewChange stays withheld if the epoch's last block is committed before the ViewChange's
-/// record is durable.
+/// A ViewChange stays withheld if the epoch's last block is committed before the ViewChange's vote log record
+/// is durable.
 #[test]
 fn r12_no_view_change_leaves_before_it_is_durable_when_the_epoch_has_ended() {
     let (mut rig, last) = (Rig::new(1, 4), first(0, 1));
@@ -165,8 +165,8 @@ fn r42_what_a_certificate_from_sync_proves_is_remembered() {
     assert_eq!(newest.seen.commit.as_ref().map(|v| v.payload), Some(commit_vote(0, &block)));
 }
 
-/// A Byzantine validator that replays a peer's old Recall must not use up the rate limit for that
-/// peer's current Recall.
+/// A Byzantine validator that replays a peer's old request for the messages that it has signed (`Recall`)
+/// must not use up the rate limit for that peer's current Recall.
 #[test]
 fn r30_a_repeated_question_takes_no_place_from_the_genuine_one() {
     let mut rig = Rig::new(1, 1);

@@ -1,4 +1,4 @@
-//! Outages in which every failed view leaves a prepared body behind (R43).
+//! Outages in which every failed view leaves a prepared but uncommitted block behind (R43).
 
 use super::fixture::*;
 use crate::replica::blocks::{ABANDONED_MAX, BLOCKS_MAX};

@@ -5,7 +5,8 @@ use crate::replica::{Effect, Input, Pending, Replica};
 use crate::{DurableState, Outgoing, Unsigned};
 use quorate_types::{Height, View};
 
-/// Returns the primary of view 0 with a window of 4, a durable lease, one committed block and one in flight.
+/// Returns the primary of view 0 with a limit of 4 blocks in flight, a durable reservation of heights to
+/// propose (lease), one committed block and one in flight.
 pub(super) fn in_flight() -> (Rig, [crate::SealedBlock; 2]) {
     let mut rig = Rig::new(0, 4);
     let chain = blocks(2);
@@ -35,8 +36,8 @@ fn with_a_block_in_flight_a_batch_waits_until_it_is_full_or_late() {
     assert_eq!(rig.step(full()), [Effect::RequestBatch { parent: two.hash(), height: Height(3) }]);
 }
 
-/// A batch waits for half a commit's latency, because more than two or three blocks in flight would
-/// only delay each other.
+/// A non-full batch of transactions waits for half a commit's latency, because more than two or three blocks
+/// in flight would only delay each other.
 #[test]
 fn with_a_block_in_flight_a_batch_waits_half_of_what_a_commit_takes() {
     let (mut rig, [_, two]) = in_flight();

@@ -8,8 +8,8 @@ use crate::{DurableState, Outgoing, SealedBlock};
 use quorate_types::{Height, ValidatorIndex, View};
 use std::collections::BTreeMap;
 
-/// Starts validator 1 of 4 from `durable` without any responses, and returns it with its Recall and
-/// its effects.
+/// Starts validator 1 of 4 from the vote log `durable`, before any peer has answered its request for the
+/// messages that it has signed (`Recall`). Returns it with that request and its effects.
 fn asking(durable: DurableState) -> (Rig, Recall, Vec<Effect>) {
     let (rig, effects) = Rig::new(1, 1).boot_again(durable, BTreeMap::new());
     let recall = effects.iter().find_map(|effect| match effect {
@@ -73,7 +73,8 @@ fn r47_an_answer_to_an_earlier_question_does_not_count() {
     assert_eq!(rig.say(0, proposal(0, &first(0, 1))), [], "still asking");
 }
 
-/// Starts a replica from `durable`, delivers a Recall response with `seen`, and returns the effects.
+/// Starts a replica from the vote log `durable`, delivers a peer's report of having seen it sign the messages
+/// `seen`, and returns the effects.
 fn after(durable: DurableState, seen: NewestSigned) -> (Rig, Vec<Effect>) {
     let (mut rig, recall, _) = asking(durable);
     let effects = rig.say(3, newest(recall, seen));

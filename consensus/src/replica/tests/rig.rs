@@ -22,7 +22,7 @@ pub(super) struct Rig {
 }
 
 impl Rig {
-    /// Starts validator `me` of 4, and confirms its start record as durable.
+    /// Starts validator `me` of 4, and confirms the vote log record of its start as durable.
     pub(super) fn new(me: u16, window: u64) -> Self {
         Self::of(4, me, window)
     }
@@ -49,8 +49,8 @@ impl Rig {
         Self::boot(config, now, DurableState::default(), tip, BTreeMap::new())
     }
 
-    /// Starts a replica, and passes its startup check with responses that show nothing newer (R47).
-    /// The returned effects omit the Recall.
+    /// Starts a replica, and passes its startup check for an outdated vote log with responses that show
+    /// nothing newer (R47). The returned effects omit the check's request (`Recall`).
     fn boot(
         config: Config,
         now: Now,
@@ -67,7 +67,8 @@ impl Rig {
         (rig, effects)
     }
 
-    /// Delivers a response to a Recall from every other validator (R47).
+    /// Delivers a response from every other validator to the replica's request for the messages that it has
+    /// signed (`Recall`) (R47).
     pub(super) fn answer(&mut self, recall: &Recall, seen: impl Fn(u16) -> NewestSigned) -> Vec<Effect> {
         let asker = self.config.me.unwrap();
         let others = (0..self.config.context.set.quorum().n() as u16).filter(|i| *i != asker.0);
@@ -93,7 +94,8 @@ impl Rig {
         (rig, effects)
     }
 
-    /// Restarts the replica from this vote log, without responding to its Recall.
+    /// Restarts the replica from this vote log, without responding to its request for the messages that peers
+    /// have seen it sign (`Recall`).
     pub(super) fn boot_again(
         self,
         durable: DurableState,
@@ -108,13 +110,15 @@ impl Rig {
         self
     }
 
-    /// Switches the rig to `epoch`, and responds to the replica's Recall in that epoch.
+    /// Switches the rig to `epoch`, and responds to the replica's request for the messages that it has signed
+    /// (`Recall`) in that epoch.
     pub(super) fn settle_recall_of(&mut self, epoch: Epoch) {
         self.config.context.epoch = epoch;
         self.settle_recall();
     }
 
-    /// Responds to the replica's pending Recall on behalf of all other validators (R47).
+    /// Responds to the replica's pending request for the messages that it has signed (`Recall`), on behalf of
+    /// all other validators (R47).
     pub(super) fn settle_recall(&mut self) {
         let question = self.replica.epoch.recalling.as_ref().map(|recalling| recalling.question);
         if let Some(recall) = question {
@@ -127,7 +131,8 @@ impl Rig {
         Self::boot(self.config, self.now, self.durable, self.tip, self.bodies)
     }
 
-    /// Releases the primary's unused lease, as a driver does before a planned shutdown.
+    /// Releases the heights that the primary has reserved in its vote log but not proposed (its lease), as a
+    /// node does before a planned shutdown.
     pub(super) fn give_lease_back(&mut self) -> Vec<Effect> {
         let effects = self.replica.give_lease_back();
         self.note(&effects);
@@ -207,8 +212,8 @@ impl Rig {
         self.step(Input::Certified { block: block.clone(), certificate })
     }
 
-    /// Performs the replica's effects until it emits no more, except for batch requests and
-    /// downloads. Returns all effects in order.
+    /// Performs the replica's effects until it emits no more, except for requests to select transactions or
+    /// to download blocks. Returns all effects in order.
     pub(super) fn settle(&mut self, effects: Vec<Effect>) -> Vec<Effect> {
         let mut all = effects.clone();
         let mut waiting = std::collections::VecDeque::from(effects);
@@ -248,7 +253,8 @@ impl Rig {
         assert_eq!(self.replica.tip().block, block.hash());
     }
 
-    /// Makes the replica enter a view, confirms the record as durable, and returns all immediate effects.
+    /// Makes the replica enter a view, confirms the resulting vote log record as durable, and returns all
+    /// immediate effects.
     pub(super) fn enter(&mut self, new_view: &Arc<NewView>) -> Vec<Effect> {
         let effects = self.hear(Message::NewView(Arc::clone(new_view)));
         let all = self.settle(effects);

@@ -1,5 +1,5 @@
-//! Tests of disaster recovery: final signed statements, the last block that they select, and how
-//! many are needed.
+//! Tests of disaster recovery: the surviving validators' final signed statements of their highest blocks, the
+//! last block that they select, and how many are needed.
 
 use super::fixture::*;
 use crate::message::{EpochContext, Message};

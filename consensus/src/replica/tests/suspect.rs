@@ -80,9 +80,9 @@ fn an_idle_network_asks_when_nothing_is_heard_of_the_primary() {
     assert_eq!(rig.replica.phase(), Phase::Normal);
 }
 
-/// With a window of 1, two non-full blocks trigger the relay, and two more the Suspect. Downloaded
-/// blocks count too, so that a primary cannot avoid suspicion by flooding a replica with empty
-/// blocks until it lags.
+/// With one block in flight at a time, a replica relays a pending transaction after two non-full blocks omit
+/// it, and complains about the primary (`Suspect`) after two more. Downloaded blocks count too, so that a
+/// primary cannot avoid suspicion by flooding a replica with empty blocks until it lags.
 #[test]
 fn r38_blocks_that_come_late_count_as_well() {
     let passes_over = |live: bool| {

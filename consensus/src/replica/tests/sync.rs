@@ -1,4 +1,4 @@
-//! Tests of Status messages, retransmission and catching up (R33, R34, R48).
+//! Tests of progress reports (`Status`), retransmission and catching up (R33, R34, R48).
 
 use super::fixture::*;
 use crate::Unsigned;

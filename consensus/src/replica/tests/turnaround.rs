@@ -7,11 +7,13 @@ use quorate_types::block::transactions_root;
 use quorate_types::codec::List;
 use quorate_types::{Block, Header};
 
-/// The time that a primary may take to propose a probe if voting is instantaneous, in milliseconds.
+/// The time that a primary may take to propose a probe (a transaction that a backup times) if voting is
+/// instantaneous, in milliseconds.
 const ALLOWED_MS: u64 = 3 * TIMEOUT_MS / 8;
 const MAJORITY: usize = SAMPLES as usize / 2 + 1;
 
-/// A backup whose primary proposes one probe in each block.
+/// A backup whose primary proposes one probe (a transaction that the backup times to measure the primary's
+/// speed) in each block.
 struct Backup {
     rig: Rig,
     tip: Option<SealedBlock>,
@@ -23,7 +25,8 @@ impl Backup {
         Self { rig: Rig::new(1, 1), tip: None, voting_ms }
     }
 
-    /// Runs one probe with the given turnaround. Returns whether the primary is suspected afterwards.
+    /// Lets the backup time one transaction (a probe), which the primary proposes after `turnaround_ms`.
+    /// Returns whether the primary is suspected afterwards.
     fn probe(&mut self, turnaround_ms: u64, meanwhile: impl Fn(&mut Rig)) -> bool {
         let rig = &mut self.rig;
         rig.now.time = rig.now.time + TIMEOUT_MS;
@@ -46,7 +49,7 @@ impl Backup {
         rig.replica.view.own_suspect.is_some()
     }
 
-    /// Returns the number of probes after which the primary is suspected.
+    /// Returns the number of timed transactions (probes) after which the primary is suspected of being slow.
     fn suspects_after(
         &mut self,
         turnaround_ms: impl Fn(usize) -> u64,

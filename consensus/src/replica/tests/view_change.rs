@@ -139,8 +139,8 @@ fn asking_beyond(accepted: usize) -> (Rig, crate::SealedBlock) {
     (rig, chain[0].clone())
 }
 
-/// A replica that enters a view late withdraws its Ask if that view has already committed.
-/// Otherwise, one more Ask would end an idle view, as the simulator's guided seed 5888 showed.
+/// A replica that enters a view late withdraws its view change request (`Ask`) if that view has already
+/// committed. Otherwise, one more Ask would end an idle view, as the simulator's guided seed 5888 showed.
 #[test]
 fn r26_a_view_that_has_made_up_before_it_is_entered_withdraws_the_ask() {
     let (mut rig, parent) = asking_beyond(0);
@@ -281,8 +281,8 @@ fn r32_no_timer_runs_for_an_anchor_that_is_committed() {
     assert_eq!(rig.replica.view.timer.progress, None);
 }
 
-/// A prepared block is still reported as in flight in the next view. Strict reads depend on this,
-/// because another node may have committed the block with this replica's vote.
+/// A prepared block is still reported as in flight in the next view. Linearizable (strict) reads depend on
+/// this, because another node may have committed the block with this replica's vote.
 #[test]
 fn what_it_has_prepared_is_in_flight_in_the_next_view_too() {
     let mut rig = Rig::new(2, 1);

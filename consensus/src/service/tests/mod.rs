@@ -1,5 +1,5 @@
-//! Tests of hosts on a small in-memory network. Every test also checks that a host sends a message
-//! only after its records are stored, and never signs conflicting messages.
+//! Tests of hosts on a small in-memory network. Every test also checks that a host sends a message only after
+//! its vote log records are stored, and never signs conflicting messages.
 
 mod crashes;
 mod faults;
