@@ -1,4 +1,4 @@
-//! Answers the requests of other vaults, within limits for each of them.
+//! Answers the requests of other organisations' private data vaults, within limits for each of them.
 
 use crate::checked::Checked;
 use crate::error::{Result, VaultError};
@@ -9,20 +9,23 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use tokio::sync::Semaphore;
 
-/// Maximum number of requests of one vault that are under way. An organisation has at most four vaults.
+/// Maximum number of requests from one peer vault that are under way. An organisation has at most four
+/// vaults.
 const PEER_REQUESTS_MAX: usize = 128;
-/// Maximum number of fetches of one vault that are served at a time, and of its large offers that are fetched at a time.
+/// Maximum number of one peer vault's record downloads that are served at a time. The same limit applies to
+/// the large records that it has offered and that this vault is downloading.
 const PEER_TRANSFERS_MAX: usize = 2;
 
 /// The remaining request capacity of one peer vault.
 struct Allowance {
     requests: Semaphore,
-    /// Fetches and large offers have separate limits, because two vaults' offers wait for each other's fetches.
+    /// The permits for serving the peer's record downloads. They are separate from those for its offers of
+    /// large records, because an offer waits for a download, and two vaults could otherwise block each other.
     fetches: Semaphore,
     large_offers: Semaphore,
 }
 
-/// The allowances of the vaults that have requests under way.
+/// The remaining request capacity of each peer vault that has requests under way.
 #[derive(Default)]
 pub(crate) struct Allowances(Mutex<BTreeMap<PublicKey, Arc<Allowance>>>);
 
@@ -41,7 +44,7 @@ impl Allowances {
     }
 }
 
-/// Answers a request of the vault that has proven the key `from`.
+/// Answers a request of the peer vault that has authenticated with the key `from`.
 pub(crate) async fn answer(
     shared: &Shared,
     allowances: &Allowances,

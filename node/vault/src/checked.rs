@@ -1,4 +1,5 @@
-//! Contents that are known to match their commitment. The store accepts nothing else.
+//! Contents of a private record that are known to match its commitment (hash). The vault's store accepts
+//! nothing else.
 
 use quorate_types::codec::{decode, encode};
 use quorate_types::private::{Contents, commitment};

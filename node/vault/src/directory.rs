@@ -1,5 +1,5 @@
-//! The terms and vault descriptors that a vault has verified itself, and the access decisions that follow from them
-//! (P15, P16).
+//! The collections' terms (members and rules) and the members' vault descriptors (keys and addresses) that a
+//! vault has verified itself, and the access decisions that follow from them (P15, P16).
 
 use crate::error::{Result, VaultError};
 use crate::protocol::{DescriptorId, View};
@@ -9,19 +9,21 @@ use quorate_types::private::{CollectionEntry, Member, Terms, VaultDescriptor};
 use quorate_types::{ChainId, CollectionId, OrganisationId, PublicKey, TimestampMs};
 use std::collections::BTreeMap;
 
-/// A collection of which the vault's organisation is or was a member.
+/// A private data collection of which the vault's organisation is or was a member.
 #[derive(Clone, Debug)]
 pub(crate) struct Collection {
-    /// The collection's number in the store.
+    /// The collection's row id in the vault's database.
     pub(crate) row: i64,
-    /// The highest version of the terms that the vault has seen.
+    /// The highest version of the collection's terms (members and rules) that the vault has seen.
     pub(crate) terms: Terms,
-    /// Whether every member has signed the terms for this chain. Otherwise they are inherited from a predecessor chain, or
-    /// forged, and their version binds nothing.
+    /// Whether every member has signed the collection's terms (members and rules) for this chain. Otherwise
+    /// they are inherited from the chain before a disaster recovery, or forged, and their version does not
+    /// restrict which terms may follow.
     pub(crate) is_signed: bool,
 }
 
-/// Returns the members of `signers` that have a valid signature in the entry.
+/// Counts the member organisations in `signers` that have validly signed the terms in a collection's on-chain
+/// `entry`.
 fn count_signers(chain: ChainId, id: CollectionId, entry: &CollectionEntry, signers: &Terms) -> usize {
     let has_signed = |member: &&Member| {
         let signed = entry.signatures.iter().find(|signed| signed.organisation == member.organisation);
@@ -38,8 +40,9 @@ impl Collection {
         Self { row, terms, is_signed }
     }
 
-    /// Returns whether honest validators could have replaced these terms with `next` in a block after the time `since_ms`.
-    /// Only a vault that has skipped blocks can miss versions, and it then does not know whose majority was needed.
+    /// Returns whether honest validators could have replaced this collection's terms (members and rules) with
+    /// `next` in a block after the time `since_ms`. Only a vault that has skipped blocks can miss versions,
+    /// and it then does not know whose majority had to approve the change.
     pub(crate) fn may_become(
         &self,
         chain: ChainId,
@@ -56,18 +59,21 @@ impl Collection {
     }
 }
 
-/// The name, status and descriptor of a member of one of the vault's collections.
+/// The name, status and vault descriptor (keys and addresses) of a member organisation of one of the vault's
+/// private data collections.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Organisation {
     pub(crate) name: String,
     pub(crate) is_active: bool,
-    /// The descriptor with the highest serial whose signature is valid.
+    /// The organisation's vault descriptor (its vaults' keys and addresses) with the highest serial number
+    /// whose signature is valid.
     pub(crate) descriptor: Option<VaultDescriptor>,
-    /// The time by the node's clock at which that descriptor replaced another one, if it did while the vault was running.
+    /// The time by the node's clock at which the organisation's current vault descriptor replaced an earlier
+    /// one, if it did while this vault was running.
     pub(crate) replaced_ms: Option<TimestampMs>,
 }
 
-/// A member of a collection, with a copy of its name, status and vault descriptor.
+/// A member organisation of a private data collection, with a copy of its name, status and vault descriptor.
 #[derive(Clone, Debug)]
 pub(crate) struct Contact {
     pub(crate) id: OrganisationId,
@@ -88,10 +94,11 @@ impl Contact {
     }
 }
 
-/// The reason that is reported for a member without a vault.
+/// The explanation that clients get for a member organisation that has not published a private data vault on
+/// the chain.
 pub(crate) const NO_VAULT: &str = "it has published no vault";
 
-/// The vault's collections and their members.
+/// The private data collections that the vault takes part in, and their member organisations.
 #[derive(Debug)]
 pub(crate) struct Directory {
     pub(crate) own: OrganisationId,
@@ -109,7 +116,8 @@ impl Directory {
         self.organisations.get(&organisation)?.descriptor.as_ref()
     }
 
-    /// Returns whether the vault's own organisation is a member under these terms.
+    /// Returns whether the vault's own organisation is a member of a private data collection with these
+    /// terms.
     pub(crate) fn is_member(&self, terms: &Terms) -> bool {
         terms.member(self.own).is_some()
     }
@@ -122,13 +130,14 @@ impl Directory {
         self.descriptor(organisation).is_some_and(|descriptor| descriptor.index_of(key).is_some())
     }
 
-    /// Returns the organisation's own descriptor, if it lists this vault's key.
+    /// Returns the organisation's on-chain vault descriptor, if it lists this vault's key.
     pub(crate) fn own_descriptor(&self) -> Result<&VaultDescriptor> {
         let descriptor = self.descriptor(self.own).filter(|_| self.lists(self.own, self.key));
         descriptor.ok_or(VaultError::KeyNotPublished(self.key))
     }
 
-    /// Returns a collection whose data this vault may exchange. Its own organisation has then signed the current terms.
+    /// Returns a collection whose data this vault may exchange. Its own organisation has then signed the
+    /// collection's current terms (members and rules).
     pub(crate) fn shared(&self, id: CollectionId) -> Result<&Collection> {
         let collection = self.collections.get(&id).filter(|one| self.is_member(&one.terms));
         let collection = collection.ok_or(VaultError::NotMember(id))?;
@@ -142,15 +151,15 @@ impl Directory {
         View::new(chain, terms, |member| self.descriptor(member).map(DescriptorId::from))
     }
 
-    /// Returns whether this vault has the same collection terms as the sender of a record, and no older
-    /// descriptor.
+    /// Returns whether this vault has the same collection terms as the sender of a record, and no vault
+    /// descriptor that is older than the sender's. Only then may it store the record.
     pub(crate) fn covers(&self, chain: ChainId, terms: &Terms, sender: &View) -> bool {
         (chain, terms.id()) == (sender.chain, sender.terms) && self.has_descriptors_of(sender)
     }
 
-    /// Returns whether this vault's terms and descriptors are at least as new as those of the vault that
-    /// exported a record. Unsigned terms do not count, because older ones can replace them. A successor chain
-    /// accepts none of its predecessor's signatures.
+    /// Returns whether this vault's collection terms and vault descriptors are at least as new as those of
+    /// the vault that exported a record. Unsigned terms do not count, because older ones can replace them. A
+    /// successor chain accepts none of its predecessor's signatures.
     pub(crate) fn follows(&self, chain: ChainId, collection: &Collection, exported: &View) -> bool {
         let has_terms =
             collection.terms.version > exported.version || collection.terms.id() == exported.terms;
@@ -164,7 +173,8 @@ impl Directory {
         })
     }
 
-    /// Returns the members whose current descriptors list a key.
+    /// Returns the member organisations of a collection whose current vault descriptors list a given vault
+    /// key.
     pub(crate) fn members_with<'a>(
         &'a self,
         terms: &'a Terms,
@@ -183,7 +193,8 @@ impl Directory {
             .collect()
     }
 
-    /// Returns the other vaults of all shared collections, sorted and without duplicates.
+    /// Returns the other vaults of all private data collections that this vault may exchange records of,
+    /// sorted and without duplicates.
     pub(crate) fn peers(&self) -> Vec<Peer> {
         let shared = self.collections.keys().filter_map(|id| self.shared(*id).ok());
         let members = shared.flat_map(|collection| collection.terms.members.iter());

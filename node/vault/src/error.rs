@@ -1,4 +1,4 @@
-//! The errors of a vault. None of them contains a field's name or value.
+//! The errors of a private data vault. None of them contains the name or value of a private record's field.
 
 use quorate_rpc_types::private::{RecordState, SilentMember};
 use quorate_types::private::ContentsError;
@@ -10,7 +10,7 @@ use quorate_types::{CollectionId, Commitment, OrganisationId, PublicKey};
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum VaultError {
-    /// The fields cannot be the contents of a record.
+    /// The given fields do not form a valid private record.
     #[error("{0}")]
     Contents(#[from] ContentsError),
     /// A request parameter other than the record's fields is invalid.
@@ -22,16 +22,18 @@ pub enum VaultError {
     /// The vault's organisation is not a member of the collection.
     #[error("this vault's organisation is not a member of the collection {0}")]
     NotMember(CollectionId),
-    /// The vault's organisation is a member that only reads.
+    /// The vault's organisation is a read-only member of the private data collection.
     #[error("this vault's organisation may read the collection {0}, but not write to it")]
     NotWriter(CollectionId),
-    /// The collection's terms lack a valid signature for this chain, as they do after disaster recovery.
+    /// The collection's terms (members and rules) lack a valid signature for this chain, as they do after
+    /// disaster recovery.
     #[error(
         "the terms of the collection {0} are not signed by all members for this chain. After disaster recovery, the \
          members must sign the next version"
     )]
     TermsNotSigned(CollectionId),
-    /// The vault's key is not in its organisation's descriptor.
+    /// The vault's key is not in its organisation's on-chain vault descriptor, which lists the keys of its
+    /// vaults.
     #[error(
         "this vault's key {0} is not in its organisation's vault descriptor. Check that the node has the right key file, and \
          restart it if you have replaced that. Publish a new key with `quorate private vaults set`"
@@ -51,7 +53,7 @@ pub enum VaultError {
     /// The record to be replaced has already been replaced.
     #[error("the record {0} has already been replaced. Read its successor, and replace that")]
     Replaced(Commitment),
-    /// Too few members stored the record. Nothing has reached the chain.
+    /// Too few members of the collection stored the new private record. Nothing has reached the chain.
     #[error(
         "only {stored} of the {needed} required members stored the record, so nothing was committed. {}",
         missing(.silent)
@@ -61,10 +63,10 @@ pub enum VaultError {
         stored: usize,
         /// The number of members that must store a record, which is the collection's `copies`.
         needed: usize,
-        /// The members that did not store the record.
+        /// The collection's member organisations that did not store the record.
         silent: Vec<SilentMember>,
     },
-    /// The records of this writer have reached a storage limit of the vault.
+    /// The records of this writing organisation have reached a storage limit of the vault.
     #[error("the records of the organisation {0} have reached this vault's limit `{1}`")]
     StorageLimit(OrganisationId, &'static str),
     /// The vault's disk has no more than the reserved space left.

@@ -1,4 +1,4 @@
-//! The interface between a vault and the node on which it runs.
+//! The interface between a private data vault and the node on which it runs.
 
 use quorate_types::private::CollectionEntry;
 use quorate_types::receipt::{Receipt, ReceiptStatus};
@@ -28,7 +28,8 @@ pub trait Host: StateReader + Send + Sync {
     /// Fails if the ledger cannot be read.
     fn changes(&self, height: Height) -> Result<Option<Vec<Change>>, StateError>;
 
-    /// Starts a search for an organisation's collections in a state from which the node has all later blocks.
+    /// Starts a search for an organisation's private data collections. It searches a state snapshot or other
+    /// past state after which the node has every block.
     ///
     /// # Errors
     /// Fails if the node has no such state, or cannot read it.
@@ -44,7 +45,8 @@ pub struct Position {
     pub time_ms: TimestampMs,
 }
 
-/// A search of one state for the collections of a member.
+/// A running search of the chain state at one height for the private data collections to which an
+/// organisation belongs.
 pub struct CollectionScan {
     /// The height of the state.
     pub height: Height,
@@ -58,16 +60,16 @@ pub struct CollectionScan {
 pub enum Change {
     /// An organisation's status or vault descriptor was set.
     Organisation(OrganisationId),
-    /// A collection adopted these terms.
+    /// A private data collection adopted these terms (members and rules).
     Terms(CollectionId, Box<CollectionEntry>),
-    /// A record was committed.
+    /// A private record was committed.
     Record(CollectionId, Commitment),
-    /// A record was erased.
+    /// A private record was erased.
     Erased(CollectionId, Commitment),
 }
 
 impl Change {
-    /// Returns the changes of a committed block in the order of their execution.
+    /// Returns a committed block's changes that concern private data vaults, in the order of their execution.
     #[must_use]
     pub fn of_block(block: &Block, receipts: &[Receipt]) -> Vec<Self> {
         let executed = block.transactions.iter().zip(receipts);

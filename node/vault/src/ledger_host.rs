@@ -1,4 +1,5 @@
-//! The [`Host`] of a vault that runs inside a node.
+//! The [`Host`] implementation that gives a private data vault access to the ledger and clock of the node in
+//! which it runs.
 
 use crate::host::{Change, CollectionScan, Host, Position};
 use crate::settings::millis;

@@ -20,10 +20,12 @@ use std::time::Instant;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
 
-/// The time for which one of several claimed addresses of a key is tried, in seconds.
+/// The time for which the vault dials one address before it tries the next, if several addresses are
+/// published for a peer vault's key, in seconds.
 const SECONDS_PER_ADDRESS: u64 = 6;
 
-/// A message on a direct stream. The sender of a request chooses the number, and the response repeats it.
+/// A message on the ordered stream between two vaults. The sender of a request chooses the number, and the
+/// response repeats it.
 #[derive(BorshSerialize, BorshDeserialize)]
 enum Frame {
     Request(u64, Request),
@@ -44,7 +46,7 @@ pub(crate) struct Connections {
     started: Instant,
 }
 
-/// Removes a request from the waiting ones when its caller stops waiting.
+/// A guard that removes a request from the waiting ones when its caller stops waiting.
 struct Waiting<'a>(&'a Connections, (NetworkKey, u64));
 
 impl Drop for Waiting<'_> {
@@ -54,7 +56,7 @@ impl Drop for Waiting<'_> {
 }
 
 impl Connections {
-    /// Listens without admitting anybody yet.
+    /// Starts to listen for other vaults, with an allowlist of peers that is still empty.
     pub(crate) async fn listen(
         key: &SecretKey,
         chain: ChainId,

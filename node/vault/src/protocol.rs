@@ -1,4 +1,4 @@
-//! The messages between vaults, in the canonical binary encoding.
+//! The messages between private data vaults, in the canonical binary encoding.
 //!
 //! The discriminants never change meaning. A vault ignores a message that it cannot decode.
 
@@ -11,16 +11,17 @@ use quorate_types::private::{
 use quorate_types::{ChainId, CollectionId, Commitment, Digest, Height, OrganisationId, TimestampMs};
 use std::fmt;
 
-/// Maximum size of the contents that an offer carries. The receiver fetches larger contents.
+/// Maximum size of a record's contents that are sent inline with the request to store it (an offer). The
+/// receiver fetches larger contents.
 pub const INLINE_BYTES_MAX: usize = 48 * 1024;
 /// Maximum size of the contents in one response. A slow link still delivers this much before the request times out.
 pub const PART_BYTES_MAX: usize = 512 * 1024;
 /// Maximum number of records in one fetch.
 pub const FETCH_RECORDS_MAX: usize = 256;
-/// Maximum number of signed erasures in a report.
+/// Maximum number of records that a vault's status report lists as ones whose erasure it has consented to.
 pub const REPORTED_ERASURES_MAX: usize = 100;
 
-/// Encoded contents, or a part of them. `Debug` output omits the bytes.
+/// A private record's encoded contents, or a part of them. `Debug` output omits the bytes.
 #[derive(Clone, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Payload<const MAX: usize>(pub Bytes<MAX>);
 
@@ -38,24 +39,27 @@ impl<const MAX: usize> fmt::Debug for Payload<MAX> {
     }
 }
 
-/// The terms and descriptors by which a vault decides who may read a collection.
+/// The versions of a collection's terms (members and rules) and of the members' vault descriptors (keys) by
+/// which a vault decides who may read that collection's private records.
 ///
 /// Contents travel with their sender's view, and a vault stores them only if its own is at least as new. A vault to which
 /// the validators show an old state therefore gets nothing that it could pass to a removed member or a revoked key (P15).
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct View {
-    /// The chain for which the terms and descriptors are signed.
+    /// The chain for which the collection's terms and the members' vault descriptors are signed.
     pub chain: ChainId,
-    /// The version of the terms.
+    /// The version of the collection's terms (members and rules).
     pub version: u32,
-    /// The hash of the terms.
+    /// The hash of the collection's terms (members and rules).
     pub terms: CollectionId,
-    /// The vault descriptors of the members that have one.
+    /// The identifiers of the vault descriptors (key lists) of those collection members that have published
+    /// one.
     pub descriptors: List<DescriptorId, 0, MEMBERS_MAX>,
 }
 
 impl View {
-    /// Creates the view of a vault that has these terms, and finds the members' descriptors with `descriptor`.
+    /// Creates the summary of a vault's access rules for a collection with these terms, and finds the
+    /// members' descriptors with `descriptor`.
     pub fn new(
         chain: ChainId,
         terms: &Terms,
@@ -67,12 +71,13 @@ impl View {
     }
 }
 
-/// The identity of a vault descriptor. An organisation can sign two with one serial, of which the chain adopts only one.
+/// The identity of a vault descriptor, which lists an organisation's vault keys and addresses. An
+/// organisation can sign two with the same serial number, of which the chain adopts only one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct DescriptorId {
     /// The descriptor's organisation.
     pub organisation: OrganisationId,
-    /// The descriptor's serial.
+    /// The vault descriptor's serial number, which rises with each replacement.
     pub serial: u64,
     /// The hash of the descriptor.
     pub hash: Digest,
@@ -85,14 +90,16 @@ impl From<&VaultDescriptor> for DescriptorId {
     }
 }
 
-/// A writer's request to store a pending record and sign a storage receipt.
+/// A writing vault's request that another vault store a private record that is not committed yet, and sign a
+/// storage receipt for it.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Offer {
-    /// The statement to sign.
+    /// The statement that the receiving vault signs to confirm that it has stored the record.
     pub claim: StorageClaim,
     /// The writing organisation, to which the sender's key must belong.
     pub writer: OrganisationId,
-    /// The sender's view of the collection.
+    /// The versions of the collection's terms and of the vault descriptors by which the sender decides who
+    /// may read.
     pub view: View,
     /// The size of the encoded contents.
     pub bytes: u32,
@@ -105,14 +112,15 @@ pub struct Offer {
 #[borsh(use_discriminant = true)]
 #[repr(u8)]
 pub enum Request {
-    /// Offers a pending record. The response is [`Response::Receipt`].
+    /// Asks the vault to store a private record that is not committed yet. The response is
+    /// [`Response::Receipt`].
     Offer(Box<Offer>) = 1,
     /// Requests records of a collection. The response is [`Response::Records`].
     Fetch(CollectionId, List<Commitment, 1, FETCH_RECORDS_MAX>) = 2,
     /// Requests a large record's contents from a byte offset, which is a multiple of [`PART_BYTES_MAX`].
     /// The response is [`Response::Part`].
     FetchPart(CollectionId, Commitment, u32) = 3,
-    /// Passes on the sender's consent to an erasure. The response is [`Response::Consent`].
+    /// Passes on the sender's consent to erasing a private record. The response is [`Response::Consent`].
     Erase(ErasureConsent, VaultSignature) = 4,
     /// Requests the state of a collection. The response is [`Response::Report`].
     Status(CollectionId) = 5,
@@ -125,10 +133,10 @@ pub enum Request {
 pub enum Response {
     /// The request was refused.
     Refused(Refusal) = 0,
-    /// The storage receipt for an offer.
+    /// The storage receipt (a signature) with which the vault confirms that it has stored an offered record.
     Receipt(VaultSignature) = 1,
-    /// The responder's terms and descriptors, and a prefix of the requested records in order. The list ends
-    /// when the response is full, or after a large record.
+    /// The responder's versions of the collection's terms and vault descriptors, and a prefix of the
+    /// requested records in order. The list ends when the response is full, or after a large record.
     Records(View, List<Fetched, 0, FETCH_RECORDS_MAX>) = 2,
     /// The next [`PART_BYTES_MAX`] bytes of a record's contents, or the rest of them.
     Part(Payload<PART_BYTES_MAX>) = 3,
@@ -145,7 +153,8 @@ pub enum Response {
 pub enum Fetched {
     /// The vault does not have the record, or may not send it.
     Absent = 0,
-    /// The record's time, or its deadline if the sender knows it only as pending, and the encoded contents.
+    /// The record's commit time, or its deadline for being committed if the sender knows it only as pending,
+    /// and the encoded contents.
     Contents(Option<TimestampMs>, Payload<PART_BYTES_MAX>) = 1,
     /// The record's time, and the size of contents that must be fetched in parts.
     Large(Option<TimestampMs>, u32) = 2,
@@ -161,11 +170,11 @@ pub struct Report {
     pub height: Height,
     /// Whether the vault is catching up with the chain.
     pub catching_up: bool,
-    /// The number of readable records that the vault lacks.
+    /// The number of committed private records that the vault is entitled to read but has not received.
     pub missing: u64,
     /// The number of erased or expired records that the vault has yet to delete.
     pub to_delete: u64,
-    /// Records that are not erased yet, and whose erasure the vault has signed.
+    /// Records that are not erased yet, and whose erasure the vault has consented to with a signature.
     pub erasures_signed: List<Commitment, 0, REPORTED_ERASURES_MAX>,
 }
 
@@ -183,13 +192,13 @@ pub enum Refusal {
     /// In the responder's view of the chain, the sender is not entitled to make the request.
     #[error("its vault does not share the collection with this vault")]
     NotShared = 3,
-    /// The request is for earlier terms.
+    /// The request is for an earlier version of the collection's terms (members and rules).
     #[error("its vault already has later terms")]
     TermsChanged = 4,
     /// The offered record is already committed, or the record to erase is already erased.
     #[error("its vault has already seen this on the chain")]
     Committed = 5,
-    /// The offer's deadline has passed or is too far ahead.
+    /// The deadline for committing the offered record has passed or is too far ahead.
     #[error("its vault does not accept the deadline")]
     Deadline = 6,
     /// The writer has reached a storage limit, or the disk is nearly full.

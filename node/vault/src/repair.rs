@@ -1,7 +1,7 @@
 //! Fetches the committed records that the vault may read but lacks (P20).
 //!
-//! No member can hold this up for long. Collections take turns page by page, each source has a time limit for a page, and
-//! the quickest source is asked first.
+//! No member can hold this up for long. Collections alternate page by page, each peer vault has a time limit
+//! for a page, and the quickest peer is asked first.
 
 use crate::checked::Checked;
 use crate::error::Result;
@@ -18,13 +18,15 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout};
 
-/// The pause before each pass, in which an offer that is slower than its block can still arrive.
+/// The pause before each pass over the missing records. A record that its writer has sent directly can still
+/// arrive in this time, even though its block came first.
 const SETTLE: Duration = Duration::from_millis(100);
-/// The first pause after a pass that left records missing. It doubles while passes bring nothing.
+/// The first pause after a repair pass that could not fetch all missing records. It doubles while passes
+/// fetch nothing.
 const FIRST_PAUSE: Duration = Duration::from_millis(250);
 const LONGEST_PAUSE: Duration = Duration::from_secs(8);
-/// The time that one source may spend on a page of records, after which it gets no further request for that
-/// page.
+/// The time that one peer vault may spend on supplying a page of missing records, after which it gets no
+/// further request for that page.
 const PAGE_TIME: Duration = Duration::from_secs(4);
 /// The time for which a peer vault is skipped after it timed out, sent wrong data, or responded slowly
 /// without any record.
@@ -35,20 +37,20 @@ const NO_SPACE_PAUSE: Duration = Duration::from_secs(60);
 /// A peer vault's recent performance as a source of missing records.
 #[derive(Clone, Copy, Default)]
 struct Standing {
-    /// The time per stored record in the source's last response.
+    /// The time that the peer vault's last response took per record that was stored from it.
     cost: Duration,
     suspended_until: Option<Instant>,
 }
 
-/// A source's progress through a page.
+/// A peer vault's progress through one page of the missing records that are requested from it.
 #[derive(Clone, Copy)]
 struct Progress {
-    /// The source has yet to be asked for the records with lower numbers.
+    /// The record number below which this peer vault has yet to be asked for missing records.
     before: u64,
     spent: Duration,
 }
 
-/// A source's verified response.
+/// A peer vault's verified response to a request for missing records.
 struct Delivery {
     view: View,
     /// The number of the last record that was answered.
@@ -59,13 +61,14 @@ struct Delivery {
 struct Repair<'a> {
     shared: &'a Shared,
     sources: BTreeMap<PublicKey, Standing>,
-    /// The writers whose records found no space, and until when they are left out.
+    /// The writing organisations whose records exceeded a storage limit, each with the time until which its
+    /// records are not fetched.
     full: BTreeMap<OrganisationId, Instant>,
-    /// The number of records that the current pass has stored.
+    /// The number of missing records that the current repair pass has fetched and stored.
     stored: usize,
 }
 
-/// Repairs the vault for as long as it runs.
+/// Fetches missing records from peer vaults for as long as this vault runs.
 pub(crate) async fn run(shared: &Shared) {
     let mut repair = Repair { shared, sources: BTreeMap::new(), full: BTreeMap::new(), stored: 0 };
     let mut pause = FIRST_PAUSE;
@@ -80,7 +83,7 @@ pub(crate) async fn run(shared: &Shared) {
 }
 
 impl Repair<'_> {
-    /// Tries each missing record at least once. Returns whether nothing was missing.
+    /// Tries to fetch each missing record at least once. Returns whether nothing was missing.
     async fn pass(&mut self) -> Result<bool> {
         // For each collection under way, the next page has the records with lower numbers.
         let mut cursors = BTreeMap::new();
@@ -119,7 +122,8 @@ impl Repair<'_> {
         if wanted.records.is_empty() || self.ask_sources(id, wanted).await { oldest } else { None }
     }
 
-    /// Asks the sources in turn for a page of records. Returns whether any of them responded.
+    /// Asks one peer vault after another for a page of missing records. Returns whether any of them
+    /// responded.
     async fn ask_sources(&mut self, id: CollectionId, Wanted { mut records, sources }: Wanted) -> bool {
         let start = Progress { before: u64::MAX, spent: Duration::ZERO };
         let mut open: BTreeMap<_, _> = sources.into_iter().map(|key| (key, start)).collect();
@@ -165,7 +169,7 @@ impl Repair<'_> {
         }
     }
 
-    /// Makes one request, and verifies the response.
+    /// Requests missing records from one peer vault, and verifies the response.
     async fn fetch(
         &self,
         from: PublicKey,
@@ -198,7 +202,7 @@ impl Repair<'_> {
         Ok(delivery)
     }
 
-    /// Stores fetched records. Returns those that no other source needs to be asked for.
+    /// Stores fetched records. Returns those that no other peer vault needs to be asked for.
     async fn store(&mut self, Delivery { view, records, .. }: Delivery) -> Vec<Commitment> {
         if records.is_empty() {
             return Vec::new();

@@ -16,7 +16,8 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
-/// The number of jobs that can wait for the keeper. The limits on calls and requests bound the senders that wait for room.
+/// The number of jobs that can wait for the vault's database thread (the keeper). The limits on calls and
+/// requests bound the senders that wait for room.
 const QUEUE_JOBS: usize = 1_024;
 
 /// The owner of a vault's thread and tasks. Dropping it stops them without waiting.
@@ -24,7 +25,8 @@ pub struct RunningVault {
     vault: Vault,
     tasks: JoinSet<()>,
     connections: Option<Arc<Connections>>,
-    /// Closed once the keeper has released the store and the host.
+    /// A channel that closes once the vault's database thread has released the database and the node's
+    /// ledger.
     keeper_ended: Option<oneshot::Receiver<()>>,
 }
 
@@ -54,8 +56,8 @@ impl RunningVault {
         Ok(running)
     }
 
-    /// Starts a vault on another transport, with the keeper as a task of the current tokio runtime. That task blocks on the
-    /// disk, so this suits simulations with a paused clock.
+    /// Starts a vault on another transport, with its database loop (the keeper) as a task of the current
+    /// tokio runtime. That task blocks on the disk, so this suits simulations with a paused clock.
     ///
     /// # Errors
     /// Returns [`VaultError::Start`] if the files cannot be opened.

@@ -15,15 +15,17 @@ pub struct Settings {
     pub organisation: OrganisationId,
     /// The vault key, which signs storage receipts and identifies the vault to its peers.
     pub key: SecretKey,
-    /// How far ahead the deadline of a pending record may be. The default is seven days.
+    /// The longest time for which the vault agrees to hold a record that is not committed yet. The default is
+    /// seven days.
     pub deadline_max: Duration,
     /// Maximum bytes stored for each writing organisation. The default is 16 GiB.
     pub writer_bytes_max: u64,
-    /// Maximum bytes of pending records for each writing organisation. The default is 1 GiB.
+    /// Maximum bytes of records that are not committed yet, for each writing organisation. The default is 1
+    /// GiB.
     pub pending_bytes_max: u64,
     /// The free disk space below which the vault stores no more records. The default is 0.
     pub reserve_bytes: u64,
-    /// The pause between two scrubs of all stored records. The default is six hours.
+    /// The pause between two scrubs (integrity checks) of all stored records. The default is six hours.
     pub scrub_pause: Duration,
 }
 

@@ -1,4 +1,5 @@
-//! The state that all tasks of a vault share: the keeper's job queue and the requests to other vaults.
+//! The state that all tasks of a vault share: the job queue of its database thread and the requests to other
+//! vaults.
 
 use crate::error::{Result, VaultError};
 use crate::keeper::{Job, Keeper, Message, Signals};
@@ -14,7 +15,8 @@ use zeroize::Zeroizing;
 
 /// The time that another vault has for one response.
 pub(crate) const RESPONSE_TIMEOUT: Duration = Duration::from_secs(8);
-/// The time for which a write retries a member that is unreachable, busy or behind. It covers a new connection.
+/// The time for which the write of a private record retries another member's vault that is unreachable, busy
+/// or behind. It covers a new connection.
 const PATIENCE: Duration = Duration::from_secs(4);
 
 /// The reason why a request to another vault failed.
@@ -37,7 +39,7 @@ pub(crate) struct Shared {
 }
 
 impl Shared {
-    /// Queues a job, and returns the receiver of its result.
+    /// Queues a job for the vault's database thread, and returns the receiver of its result.
     pub(crate) async fn queue<T: Send + 'static>(
         &self,
         durable: bool,
@@ -48,7 +50,7 @@ impl Shared {
         Ok(result)
     }
 
-    /// Runs a job whose changes, if any, may be lost in a power loss.
+    /// Runs a job on the vault's database thread. Its changes, if any, may be lost in a power loss.
     pub(crate) async fn read<T: Send + 'static>(
         &self,
         work: impl FnOnce(&mut Keeper) -> Result<T> + Send + 'static,
@@ -56,7 +58,7 @@ impl Shared {
         self.queue(false, work).await?.await.map_err(|_| VaultError::Stopped)?
     }
 
-    /// Runs a job, and returns once its changes are on disk.
+    /// Runs a job on the vault's database thread, and returns once its changes are on disk.
     pub(crate) async fn write<T: Send + 'static>(
         &self,
         work: impl FnOnce(&mut Keeper) -> Result<T> + Send + 'static,
@@ -100,7 +102,8 @@ impl Shared {
         }
     }
 
-    /// Fetches contents of the announced size in parts. The caller must verify them.
+    /// Fetches a large record's contents from a peer vault in parts, up to the size that the peer has
+    /// announced. The caller must verify them.
     pub(crate) async fn fetch_parts(
         &self,
         from: PublicKey,

@@ -1,4 +1,4 @@
-//! Asks the members' vaults for their state (P23).
+//! Asks the vaults of a private data collection's members for their status (P23).
 
 use crate::directory::{Contact, NO_VAULT};
 use crate::error::Result;
@@ -14,12 +14,12 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::sync::watch;
 
-/// The time that a vault has for its report.
+/// The time that another vault has to answer a status request.
 const REPORT_TIMEOUT: Duration = Duration::from_secs(3);
-/// The pause between two polls of all members, for the explorer.
+/// The pause between two status polls of all members' vaults, whose results the web explorer shows.
 const POLL_PAUSE: Duration = Duration::from_secs(5);
 
-/// The results of the last poll.
+/// The status of each private data collection, as of the last poll of its members' vaults.
 pub(crate) type Polled = watch::Sender<BTreeMap<CollectionId, CollectionStatus>>;
 
 /// Returns a page of the collections that are `visible`, each with a fresh report of every member's vault unless the
@@ -90,7 +90,8 @@ fn view_of(report: Report) -> VaultReport {
     view
 }
 
-/// Polls all collections for as long as the vault runs, so that a page of the explorer causes no request.
+/// Polls the members' vaults for the status of all collections for as long as the vault runs, so that a page
+/// of the web explorer causes no request.
 pub(crate) async fn poll(shared: &Shared, polled: &Polled) {
     loop {
         let (mut all, mut call) = (BTreeMap::new(), PrivateStatus::default());

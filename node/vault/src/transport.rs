@@ -4,14 +4,15 @@ use crate::protocol::{Request, Response};
 use futures::future::BoxFuture;
 use quorate_types::{OrganisationId, PublicKey};
 
-/// A vault of a member with which this vault shares a collection.
+/// A vault of an organisation with which this vault shares a private data collection.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Peer {
     /// The vault's key.
     pub key: PublicKey,
-    /// The organisation whose descriptor lists the key. Several descriptors can list the same key.
+    /// The organisation whose on-chain vault descriptor lists the key. Several descriptors can list the same
+    /// key.
     pub organisation: OrganisationId,
-    /// The address in that descriptor.
+    /// The network address that the organisation has published for this vault.
     pub address: String,
 }
 

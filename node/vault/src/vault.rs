@@ -37,7 +37,8 @@ pub(crate) struct Inner {
     writing_bytes: Semaphore,
 }
 
-/// A handle to a running vault. It does not authenticate clients, so the caller must check their tokens (P24).
+/// A handle to a running vault, which stores an organisation's private records. It does not authenticate
+/// clients, so the caller must check their API tokens (P24).
 ///
 /// Every call fails with [`VaultError::CatchingUp`], [`VaultError::Busy`], [`VaultError::Storage`] or
 /// [`VaultError::Stopped`] while the vault cannot work. `min_height` in a request is left to the caller.
@@ -82,7 +83,8 @@ impl Vault {
         Ok([self.admit()?, self.0.reads.acquire().await.map_err(|_| VaultError::Stopped)?])
     }
 
-    /// Stores a record in enough members' vaults, and returns the step that commits it.
+    /// Stores a private record in as many members' vaults as its collection requires, and returns the
+    /// transaction step (instruction) that commits it on the chain.
     ///
     /// # Errors
     /// Fails if the record is invalid, if the organisation may not write it, or if too few members store it.
@@ -104,8 +106,8 @@ impl Vault {
         Ok(record)
     }
 
-    /// Returns a record like [`Self::get`], but with its contents in place of the fields, so that the caller can
-    /// [open](Contents::open) them for a disclosure.
+    /// Returns a record like [`Self::get`], but with its contents in place of the fields, so that the caller
+    /// can [open](Contents::open) them to prove chosen fields to an outsider (a disclosure).
     ///
     /// # Errors
     /// Fails if the collection does not exist.
@@ -123,7 +125,8 @@ impl Vault {
         self.0.shared.read(move |keeper| keeper.list(&call)).await
     }
 
-    /// Gives the organisation's consent to an erasure, and returns the step once enough members have agreed.
+    /// Gives the organisation's consent to erasing a private record, and returns the transaction step
+    /// (instruction) that erases it once enough members have agreed.
     ///
     /// # Errors
     /// Fails if the record is not committed, or if the organisation is not a member and does not ask to delete its copy.
@@ -132,7 +135,8 @@ impl Vault {
         write::erase(&self.0.shared, call).await
     }
 
-    /// Returns a page of a collection's records with their seeds.
+    /// Returns a page of a collection's records for a backup, with the random seeds from which their
+    /// commitments can be recomputed.
     ///
     /// # Errors
     /// Fails if the organisation has never been a member of the collection.
@@ -181,7 +185,8 @@ impl Vault {
         status::status(&self.0.shared, call, visible).await
     }
 
-    /// Returns a collection's state as of the last poll, which is a few seconds old. This call does not wait.
+    /// Returns a collection's state as of the last poll of its members' vaults, which is a few seconds old.
+    /// This call does not wait.
     #[must_use]
     pub fn last_status(&self, collection: CollectionId) -> Option<CollectionStatus> {
         self.0.polled.borrow().get(&collection).cloned()

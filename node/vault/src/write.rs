@@ -1,4 +1,5 @@
-//! Collects the members' signatures for a new record or an erasure (P17, P23).
+//! Collects the signatures of a collection's members that are needed to commit a new private record or to
+//! erase one (P17, P23).
 
 use crate::checked::Checked;
 use crate::directory::{Contact, NO_VAULT};
@@ -17,13 +18,15 @@ use std::time::Duration;
 use tokio::sync::oneshot;
 use tokio::time::timeout;
 
-/// The additional time that a member has for each part of a large record that it must fetch.
+/// The additional time that another member's vault gets to confirm a write, for each part of a large record
+/// that it must download.
 const PART_TIME: Duration = Duration::from_millis(2_500);
-/// How long a write that has enough receipts waits for another, to replace that of a member whose descriptor
-/// has just changed.
+/// How long a write that has enough storage receipts waits for one more. That one replaces the receipt of a
+/// member whose vault descriptor has just changed, which another change would invalidate.
 const PREFERENCE_TIME: Duration = Duration::from_millis(250);
 
-/// Stores a record here and in enough other vaults, and returns the step that commits it.
+/// Stores a private record here and in as many other vaults as its collection requires, and returns the
+/// transaction step (instruction) that commits it.
 pub(crate) async fn put(shared: &Shared, call: PrivatePut) -> Result<PrivatePutView> {
     let PrivatePut { collection, fields, actor, replaces, until_ms, .. } = call;
     let mut seed = [0; 32];
@@ -70,7 +73,8 @@ pub(crate) async fn put(shared: &Shared, call: PrivatePut) -> Result<PrivatePutV
     Ok(PrivatePutView::new(claim.commitment, step.by(actor)))
 }
 
-/// Offers a record to every vault of the active members. Returns as soon as `copies` − 1 other members have signed.
+/// Asks every vault of the collection's active members to store a new record. Returns as soon as `copies` − 1
+/// other members have signed a storage receipt.
 async fn collect_receipts(shared: &Shared, plan: &WritePlan, offer: Offer) -> Result<Vec<VaultSignature>> {
     let parts =
         if offer.bytes as usize > INLINE_BYTES_MAX { offer.bytes.div_ceil(PART_BYTES_MAX as u32) } else { 0 };
@@ -116,7 +120,7 @@ async fn collect_receipts(shared: &Shared, plan: &WritePlan, offer: Offer) -> Re
     Ok(receipts)
 }
 
-/// Verifies a receipt, because a false one would make the writer's transaction fail.
+/// Verifies another vault's storage receipt, because a false one would make the writer's transaction fail.
 fn receipt(
     shared: &Shared,
     member: &Contact,
@@ -131,7 +135,8 @@ fn receipt(
     }
 }
 
-/// Gives this organisation's consent to an erasure, and exchanges it for that of the other members.
+/// Gives this organisation's consent to erasing a private record, and exchanges it for that of the other
+/// members.
 pub(crate) async fn erase(shared: &Shared, call: PrivateErase) -> Result<PrivateEraseView> {
     let PrivateErase { collection, commitment, own_copy, .. } = call;
     let (silent, deleted) =
@@ -148,7 +153,7 @@ pub(crate) async fn erase(shared: &Shared, call: PrivateErase) -> Result<Private
     Ok(view)
 }
 
-/// Sends the consent to all vaults of a member. It is enough if one of them responds.
+/// Sends this vault's consent to an erasure to all vaults of a member. It is enough if one of them responds.
 async fn tell_member(shared: &Shared, plan: &ErasurePlan, member: &Contact) -> Result<(), SilentMember> {
     let keys = member.keys().filter(|key| *key != shared.key);
     let told = join_all(keys.map(|key| tell_vault(shared, plan, key))).await;

@@ -1,4 +1,4 @@
-//! A peer that uses the protocol of vaults without a store or any access checks.
+//! A peer that uses the network protocol of private data vaults without a store or any access checks.
 
 use quorate_p2p::{Config, Event, Network, NetworkKey, PeerAddress};
 use quorate_types::codec::{List, decode, encode};
@@ -9,7 +9,7 @@ use quorate_vault::protocol::{FETCH_RECORDS_MAX, Fetched, PART_BYTES_MAX, Payloa
 use std::error::Error;
 use std::net::SocketAddr;
 
-/// The time that the peer states for every record.
+/// The timestamp that this example's peer reports for every private record that it serves.
 pub(crate) const TIME_MS: TimestampMs = TimestampMs(1_000);
 
 /// Connects to vaults with the given key, and answers each of their fetches with the result of `contents_of`.

@@ -1,4 +1,5 @@
-//! A synthetic chain with one collection of two members. Its record entries are in a file, so it needs constant memory.
+//! A synthetic chain with one private data collection of two member organisations. Its record entries are in
+//! a file, so it needs constant memory.
 
 use crate::raw_peer::TIME_MS;
 use quorate_types::codec::{List, Text, decode, encode};
@@ -18,9 +19,9 @@ use std::path::Path;
 use std::time::UNIX_EPOCH;
 
 pub(crate) const CHAIN: ChainId = ChainId([1; 32]);
-/// The member whose vault is measured.
+/// The index of the member organisation whose private data vault is measured.
 pub(crate) const READER: u8 = 0;
-/// The member that wrote all records.
+/// The index of the member organisation that wrote all private records.
 pub(crate) const WRITER: u8 = 1;
 /// The size of a slot of the hash table: a record's number, its commitment and the previous commitment.
 const SLOT_BYTES: usize = 8 + 32 + 32;
@@ -55,7 +56,8 @@ pub(crate) struct SyntheticChain {
     pub(crate) records: u64,
     writer: OrganisationId,
     entries: BTreeMap<StateKey, StateValue>,
-    /// A hash table with linear probing. The slot after its end holds the last record.
+    /// A file that holds the records' chain entries as a hash table with linear probing. The slot after its
+    /// end holds the last record.
     table: File,
 }
 
@@ -97,7 +99,7 @@ impl SyntheticChain {
         Ok(Self { collection, records, writer: organisation(WRITER), entries, table })
     }
 
-    /// Writes the entries of all records.
+    /// Writes the on-chain entries of all private records to the hash table.
     pub(crate) fn fill(&self) -> Result<(), Box<dyn Error>> {
         let mut slot = (0, Commitment::NONE, Commitment::NONE);
         for number in 1..=self.records {

@@ -1,13 +1,14 @@
-//! Measures the peak memory of a process that runs nothing but a vault. It needs Linux.
+//! Measures the peak memory of a process that runs nothing but a private data vault. It needs Linux.
 //!
 //! ```text
 //! vault_memory RECORDS [BASE_PORT] [--whole-scrub]
 //! ```
 //!
-//! The vault starts empty, with the real store and TCP transport. It fetches all records of 1 KiB from a peer in the parent
-//! process, and then searches all of them. The scrub runs all the time, at its fixed pace of 500 records a second. With
-//! `--whole-scrub`, the program damages the last record and waits until the scrub has found it and the vault has repaired
-//! it. The files are in `TMPDIR`, and take about 2 GB for a million records.
+//! The vault starts empty, with the real store and TCP transport. It fetches all records of 1 KiB from a peer
+//! in the parent process, and then searches all of them. The scrub (the background check for damaged records)
+//! runs all the time, at its fixed pace of 500 records a second. With `--whole-scrub`, the program damages
+//! the last record and waits until the scrub has found it and the vault has repaired it. The files are in
+//! `TMPDIR`, and take about 2 GB for a million records.
 
 mod chain;
 #[path = "../raw_peer/mod.rs"]

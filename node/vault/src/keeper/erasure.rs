@@ -1,4 +1,5 @@
-//! The jobs that give, receive and collect consent to an erasure (P10, P23).
+//! The vault's jobs that give, receive and collect the member organisations' consent to erase a private
+//! record (P10, P23).
 
 use super::Keeper;
 use crate::directory::Contact;
@@ -12,7 +13,7 @@ use quorate_types::state::PrivateReader;
 use quorate_types::{CollectionId, Commitment, Instruction, PublicKey};
 use std::collections::BTreeMap;
 
-/// This vault's consent to an erasure, and the members to send it to.
+/// This vault's consent to erasing a private record, and the member organisations to send it to.
 pub(crate) struct ErasurePlan {
     pub(crate) consent: ErasureConsent,
     pub(crate) signature: VaultSignature,
@@ -22,20 +23,23 @@ pub(crate) struct ErasurePlan {
 /// The result of an operator's request to erase a record.
 pub(crate) enum Consent {
     Given(Box<ErasurePlan>),
-    /// There is nothing to sign. `deleted` tells whether the vault has deleted its own copy instead.
+    /// The request needs no signed consent to an erasure. `deleted` tells whether the vault has deleted its
+    /// own copy of the record instead.
     NotNeeded {
         deleted: bool,
     },
 }
 
 impl Keeper {
-    /// Returns whether the chain lists a record that it has not erased. The vault's own row cannot answer
-    /// that, because disaster recovery can lose the block that committed or erased a record.
+    /// Returns whether the chain lists this private record as committed and not erased. The vault's own
+    /// database row cannot answer that, because disaster recovery can lose the block that committed or erased
+    /// a record.
     fn needs_erasure(&self, id: CollectionId, commitment: Commitment) -> Result<bool> {
         Ok(self.host.record_entry(id, commitment)?.is_some_and(|entry| !entry.erased))
     }
 
-    /// Returns the row of a record that was committed on this chain or its predecessor.
+    /// Returns the database row of a private record that was committed on this chain or on the chain before a
+    /// disaster recovery.
     fn committed(&self, id: CollectionId, commitment: Commitment) -> Result<Record> {
         match self.store.record(self.known(id)?.row, commitment)? {
             Some(record) if record.time_ms.is_some() => Ok(record),
@@ -46,8 +50,8 @@ impl Keeper {
         }
     }
 
-    /// Records the operator's consent, unless the record can only be deleted locally or is already erased. The job must be
-    /// durable.
+    /// Records the operator's consent to erase a private record, unless the record can only be deleted
+    /// locally or is already erased. The caller must sync this change to disk before it replies.
     pub(crate) fn consent(
         &self,
         id: CollectionId,
@@ -94,7 +98,8 @@ impl Keeper {
         descriptor.is_some_and(|descriptor| consent.verify(self.chain, descriptor, signed))
     }
 
-    /// Stores the consent of the vault with the key `from`, and responds with this vault's own, if it has been given.
+    /// Stores the consent to an erasure from the vault with the key `from`, and responds with this vault's
+    /// own consent, if it has been given.
     pub(crate) fn receive_consent(
         &self,
         from: PublicKey,
@@ -122,7 +127,8 @@ impl Keeper {
         }))
     }
 
-    /// Returns one signature for each member that has agreed, in ascending order. Signatures of revoked keys are left out.
+    /// Returns one signature for each member that has agreed to erase the record, in ascending order of
+    /// organisation. Signatures of revoked keys are left out.
     pub(super) fn consents(&self, id: CollectionId, record: &Record) -> Result<Vec<VaultSignature>> {
         let Ok(collection) = self.directory.shared(id) else { return Ok(Vec::new()) };
         let consent = ErasureConsent {

@@ -1,4 +1,5 @@
-//! Applies committed blocks. Where blocks are missing, it compares the store with the state instead (P15, P20, P22).
+//! Applies committed blocks to the private data vault. Where blocks are missing, it compares the vault's
+//! database with the chain state instead (P15, P20, P22).
 
 use super::Keeper;
 use crate::directory::{Collection, Organisation};
@@ -9,13 +10,14 @@ use quorate_types::private::{CollectionEntry, CollectionHead, RecordEntry, Vault
 use quorate_types::state::{AccountStatus, PrivateReader};
 use quorate_types::{CollectionId, Commitment, Height, OrganisationId, TimestampMs};
 
-/// Maximum number of blocks that one round applies.
+/// Maximum number of blocks that the vault applies in one round of its main loop.
 const ROUND_BLOCKS_MAX: u64 = 1_024;
-/// The number of changes after which a round reads no further block, and of records that it compares.
+/// The work limit of one round of the vault's main loop. After this many changes it reads no further block,
+/// and it compares at most this many records with the chain state.
 const ROUND_CHANGES: usize = 4_096;
 
 impl Keeper {
-    /// Loads everything that the keeper holds in memory from the store.
+    /// Loads everything that the vault's main thread (the keeper) holds in memory from the database.
     pub(super) fn load(&mut self) -> Result<()> {
         (self.height, self.applied_ms) = self.store.bind(self.directory.own, self.chain, self.host.now())?;
         self.store.prepare_keys()?;
@@ -53,7 +55,8 @@ impl Keeper {
         Ok(!self.comparing.is_empty())
     }
 
-    /// Searches one batch of a state for the organisation's collections. At its end, all collections are compared.
+    /// Searches the next part of the chain state for the organisation's private data collections. When the
+    /// search ends, the records of all collections are compared with the state.
     fn search(&mut self) -> Result<()> {
         let mut scan = self.scan.take().map_or_else(|| self.host.scan(self.directory.own), Ok)?;
         if let Some(found) = scan.batches.next() {
@@ -102,7 +105,8 @@ impl Keeper {
         Ok(())
     }
 
-    /// Starts the search of a later state, because the ledger no longer has the block after `applied`.
+    /// Starts to search a later chain state for the organisation's collections, because the ledger no longer
+    /// has the block after `applied`.
     fn skip_blocks(&mut self, applied: Height) -> Result<()> {
         let scan = self.host.scan(self.directory.own)?;
         if scan.height <= applied {
@@ -133,7 +137,8 @@ impl Keeper {
         self.host.record_entry(id, commitment)?.ok_or_else(lacking)
     }
 
-    /// Brings a record's row up to date with its state entry. `is_member` decides whether an erasure is carried out.
+    /// Brings a private record's database row up to date with its entry in the chain state. An erased record
+    /// is deleted only if the organisation is a member of the collection (`is_member`).
     fn reconcile(
         &self,
         collection: &Collection,
@@ -183,7 +188,8 @@ impl Keeper {
         self.host.collection_entry(id)?.map_or(Ok(()), |entry| self.adopt_terms(id, &entry, true))
     }
 
-    /// Adopts terms that concern the organisation, unless they cannot follow the ones that the vault has (P15).
+    /// Adopts a collection's new terms (members and rules) if they concern the vault's organisation, unless
+    /// they are not a valid successor of the terms that the vault has (P15).
     fn adopt_terms(
         &mut self,
         id: CollectionId,
@@ -225,7 +231,8 @@ impl Keeper {
         Ok(())
     }
 
-    /// Reads an organisation's status and descriptor. A descriptor counts only with a valid signature and a higher serial.
+    /// Reads an organisation's status and vault descriptor from the chain state. A descriptor counts only
+    /// with a valid signature and a higher serial number than the known one.
     pub(super) fn refresh(&mut self, id: OrganisationId) -> Result<()> {
         let is_valid = |entry: &VaultsEntry| entry.descriptor.verify_for(id, self.chain, &entry.signature);
         // The stored descriptor is verified too, because an intruder may have added a key to it.
@@ -256,7 +263,8 @@ impl Keeper {
         self.store.set_comparing(collection.row, true)
     }
 
-    /// Compares a bounded number of records with the state, from each collection's head back to its first record (P9).
+    /// Compares a bounded number of the vault's records with the chain state, from each collection's newest
+    /// record back to its first record (P9).
     fn compare(&mut self) -> Result<()> {
         let mut budget = ROUND_CHANGES;
         while budget > 0

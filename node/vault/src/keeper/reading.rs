@@ -1,4 +1,5 @@
-//! The jobs that read contents, for the vault's own clients and for the members' vaults (P16, P18, P25).
+//! The vault's jobs that read the contents of private records, for the vault's own clients and for the
+//! members' vaults (P16, P18, P25).
 
 use super::Keeper;
 use crate::directory::Collection;
@@ -17,12 +18,13 @@ use zeroize::Zeroizing;
 
 /// Maximum number of records that one page of a search examines.
 const EXAMINED_RECORDS_MAX: u64 = 5_000;
-/// The number of stored bytes after which a page examines no further record.
+/// The number of stored bytes after which one page of a list or search examines no further record.
 const EXAMINED_BYTES: u64 = 16 * 1024 * 1024;
-/// The number of stored bytes after which a page returns no further record.
+/// The number of stored bytes after which one page of results returns no further record.
 const PAGE_BYTES: u64 = 1024 * 1024;
 
-/// A record's time, or its deadline while it is pending, and its encoded contents.
+/// A private record's commit time, or its deadline for being committed while it is pending, and its encoded
+/// contents.
 type Readable = (Option<TimestampMs>, Zeroizing<Vec<u8>>);
 
 fn unexamined(record: &Record, state: RecordState) -> UnexaminedRecord {
@@ -32,7 +34,8 @@ fn unexamined(record: &Record, state: RecordState) -> UnexaminedRecord {
 }
 
 impl Keeper {
-    /// Returns a record's contents if its state allows that. With `retained`, this includes a retained record.
+    /// Returns a record's contents if the record's state allows the vault to serve them. With `retained`,
+    /// this includes an erased record that the vault keeps because its organisation had left the collection.
     fn served(&self, record: &mut Record, retained: bool) -> Result<Option<Contents>> {
         let is_served = match self.state_of(record) {
             RecordState::Available | RecordState::Pending => true,
@@ -47,7 +50,8 @@ impl Keeper {
         encoded.map(|encoded| decode(&encoded).map_err(undecodable)).transpose()
     }
 
-    /// Returns a record's row. For a collection that the organisation never belonged to, there is none.
+    /// Returns a private record's database row. For a collection that the organisation never belonged to,
+    /// there is none.
     fn row(&self, id: CollectionId, commitment: Commitment) -> Result<Option<Record>> {
         match self.known(id) {
             Err(VaultError::NotMember(_)) => Ok(None),
@@ -55,12 +59,13 @@ impl Keeper {
         }
     }
 
-    /// Describes a record without its fields.
+    /// Returns a private record's state and metadata, without its fields.
     pub(super) fn describe(&self, id: CollectionId, commitment: Commitment) -> Result<PrivateRecord> {
         self.view(id, commitment, self.row(id, commitment)?.as_ref())
     }
 
-    /// Combines a record's row with its entry in the latest state, which can be a block ahead of the row.
+    /// Builds a client's description of a private record from its database row and its entry in the latest
+    /// chain state, which can be a block ahead of the row.
     fn view(
         &self,
         id: CollectionId,
@@ -192,13 +197,15 @@ impl Keeper {
         Ok(page)
     }
 
-    /// Returns the active members for which the vault with the key `from` acts.
+    /// Returns the active member organisations of the collection for which the vault with the key `from`
+    /// acts.
     fn readers(&self, collection: &Collection, from: PublicKey) -> Vec<Member> {
         let members = self.directory.members_with(&collection.terms, from);
         members.filter(|member| self.directory.is_active(member.organisation)).copied().collect()
     }
 
-    /// Returns a record's time and encoded contents if one of `readers` may read them.
+    /// Returns a record's time and encoded contents if one of the member organisations in `readers` may read
+    /// them.
     fn read_for(
         &self,
         collection: &Collection,

@@ -1,4 +1,4 @@
-//! The keeper's reports to its operator, to the members' vaults and to the metrics (P23).
+//! The private data vault's status reports to its operator, to the members' vaults and to the metrics (P23).
 
 use super::Keeper;
 use crate::directory::{Collection, Contact};
@@ -14,7 +14,7 @@ const STATUS_COLLECTIONS_MAX: usize = 32;
 const DISPUTED: &str = "the node's state has other terms than the last ones that this vault could verify, and the vault still \
                         goes by those. Stop the node, and compare its blocks with those of the other members";
 
-/// A collection's state in this vault, before the other vaults have been asked.
+/// A private data collection's status in this vault, before the other vaults have been asked for theirs.
 pub(crate) struct LocalStatus {
     pub(crate) status: CollectionStatus,
     pub(crate) report: Report,
@@ -77,7 +77,8 @@ impl Keeper {
         Ok((view, collections))
     }
 
-    /// Returns whether the state that the vault has applied has other terms than those that the vault accepts.
+    /// Returns whether the chain state that the vault has applied shows other terms (members and rules) for a
+    /// collection than those that the vault has verified and accepted.
     fn is_disputed(&self, id: CollectionId, collection: &Collection) -> Result<bool> {
         let differs = self.host.collection_entry(id)?.is_none_or(|entry| entry.terms != collection.terms);
         Ok(differs && self.is_level && self.host.tip() == self.tip)

@@ -15,16 +15,19 @@ pub(crate) struct Wanted {
     pub(crate) sources: Vec<PublicKey>,
 }
 
-/// The origin of a record's contents, with the terms and descriptors that the origin knew.
+/// The origin of a record's contents, which is a peer vault or an export, with the collection terms and vault
+/// descriptors that this origin knew.
 #[derive(Clone, Copy)]
 pub(crate) enum Source<'a> {
     Vault(&'a View),
-    /// An operator's import, which may restore a record that the vault would not fetch.
+    /// An exported record that the operator imports. It may restore a record that the vault would not fetch
+    /// from its peers.
     Export(&'a View),
 }
 
 impl Keeper {
-    /// Stores the contents of a committed record. `time_ms` is the record's time as the source knows it.
+    /// Stores the contents of a committed record. `time_ms` is the record's time as the supplying vault or
+    /// export reports it.
     pub(crate) fn restore(
         &self,
         contents: &Checked,
@@ -70,7 +73,8 @@ impl Keeper {
         Ok(ImportOutcome::Stored)
     }
 
-    /// Prepares an import. It looks up the descriptors that the exports name, because one of those members may join again.
+    /// Prepares an import of exported private records. It looks up the vault descriptors that the exports
+    /// name, because a former member among them may join the collection again.
     pub(crate) fn prepare_import<'a>(
         &mut self,
         id: CollectionId,
@@ -88,7 +92,8 @@ impl Keeper {
         Ok(())
     }
 
-    /// Returns the shared collections in which the vault lacks records.
+    /// Returns the private data collections in which the vault lacks records that it may fetch from its
+    /// peers.
     pub(crate) fn incomplete_collections(&self) -> Result<Vec<CollectionId>> {
         self.ready()?;
         let mut incomplete = Vec::new();

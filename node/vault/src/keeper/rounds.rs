@@ -1,26 +1,28 @@
-//! The main loop of the vault's keeper thread, and the jobs that other tasks give it.
+//! The main loop of the vault's keeper thread, which owns the vault's database, and the jobs that other tasks
+//! give it.
 
 use super::Keeper;
 use crate::error::{Result, VaultError};
 use tokio::sync::{mpsc, oneshot};
 
-/// Maximum number of jobs that share one transaction and its sync.
+/// Maximum number of jobs that share one transaction of the vault's database and its sync to disk.
 const ROUND_JOBS_MAX: usize = 256;
 
-/// A request to the keeper.
+/// A request to the keeper, the thread that owns the vault's database.
 pub(crate) enum Message {
     Job(Job),
-    /// Applies new blocks, and does the upkeep that is due.
+    /// Applies new blocks, and does the periodic deletions and integrity checks that are due.
     Tick,
     Stop,
 }
 
 /// Sends a job's result, or the error with which its transaction failed.
 type Reply = Box<dyn FnOnce(Option<&VaultError>) + Send>;
-/// Runs a job. It also returns a storage error, which fails the whole transaction.
+/// A closure that runs a job on the vault's database thread. It returns the job's reply, and any storage
+/// error, which fails the whole database transaction.
 type Work = Box<dyn FnOnce(&mut Keeper) -> (Reply, Option<VaultError>) + Send>;
 
-/// A function that runs on the keeper's thread.
+/// A function that runs on the keeper's thread, which owns the vault's database.
 pub(crate) struct Job {
     /// Whether the job's changes must be on disk before its result is sent.
     durable: bool,
@@ -48,8 +50,8 @@ impl Job {
 }
 
 impl Keeper {
-    /// Runs the keeper's rounds until it receives a stop message. It blocks on the disk, so a node gives it a
-    /// thread of its own.
+    /// Runs the main loop of the vault's database thread (the keeper) until it receives a stop message. It
+    /// blocks on the disk, so a node gives it a thread of its own.
     pub(crate) async fn run(mut self, mut messages: mpsc::Receiver<Message>) {
         let mut has_more = true;
         loop {
@@ -71,8 +73,8 @@ impl Keeper {
         }
     }
 
-    /// Applies new blocks, runs the jobs and does the upkeep that is due. Returns whether more work is
-    /// waiting.
+    /// Applies new blocks, runs the queued jobs, and does the periodic deletions and integrity checks that
+    /// are due. Returns whether more work is waiting.
     fn round(&mut self, jobs: Vec<Job>, is_second_over: bool) -> bool {
         let failed_before = self.failure.clone();
         if is_second_over && self.failure.take().is_some() {
@@ -94,7 +96,8 @@ impl Keeper {
         has_more && self.failure.is_none()
     }
 
-    /// Runs a step unless the storage has failed, and records its failure.
+    /// Runs one part of the vault's main loop unless the storage has already failed, and records the error if
+    /// that part fails.
     fn attempt(&mut self, step: impl FnOnce(&mut Self) -> Result<bool>) -> bool {
         self.failure.is_none() && step(self).map_err(|error| self.failure = Some(error)).unwrap_or(false)
     }

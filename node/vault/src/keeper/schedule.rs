@@ -1,18 +1,19 @@
-//! The timing and progress of the keeper's periodic work.
+//! The timing and progress of the vault's periodic work, which deletes due records and checks stored ones for
+//! damage.
 
 use quorate_types::TimestampMs;
 
-/// The number of ticks in a second.
+/// The number of timer ticks per second that wake the vault's main loop.
 pub(crate) const TICKS_PER_SECOND: u32 = 20;
 
-/// The progress of the periodic work.
+/// The progress of the vault's periodic deletions and integrity checks.
 #[derive(Debug, Default)]
 pub(super) struct Schedule {
     ticks: u32,
-    /// Whether the last round left records that are due.
+    /// Whether the last round of the vault's main loop left records that are due for deletion.
     pub(super) is_deleting: bool,
     pub(super) scrub_slot: i64,
-    /// The time by the node's clock at which the last scrub ended.
+    /// The time by the node's clock at which the last scrub (integrity check of all stored records) ended.
     pub(super) scrubbed_ms: Option<TimestampMs>,
 }
 

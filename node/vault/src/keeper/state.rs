@@ -1,4 +1,5 @@
-//! The keeper's state, and the checks that all its jobs share.
+//! The state of the keeper, which is the thread that owns the vault's database, and the checks that all its
+//! jobs share.
 
 use super::schedule::Schedule;
 use crate::directory::{Collection, Directory};
@@ -17,7 +18,7 @@ use std::sync::Arc;
 use tokio::sync::{Notify, watch};
 use zeroize::Zeroizing;
 
-/// The channels on which the keeper informs the vault's tasks.
+/// The channels on which the vault's database thread (the keeper) informs its asynchronous tasks.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Signals {
     /// The vaults with which this one may be connected.
@@ -28,13 +29,13 @@ pub(crate) struct Signals {
 }
 
 impl Signals {
-    /// Changes a counter of the figures.
+    /// Changes one of the counters in the vault's metrics.
     pub(crate) fn count(&self, change: impl FnOnce(&mut Figures)) {
         self.figures.send_modify(change);
     }
 }
 
-/// The state of a vault.
+/// The state of a private data vault, which belongs to the one thread that accesses its database.
 pub(crate) struct Keeper {
     pub(super) settings: Settings,
     pub(super) host: Arc<dyn Host>,
@@ -42,19 +43,21 @@ pub(crate) struct Keeper {
     pub(super) store: Store,
     pub(super) signals: Signals,
     pub(super) directory: Directory,
-    /// The last block that was applied, or `None` until the collections have been searched for.
+    /// The last block that was applied, or `None` until the vault has searched the chain state for its
+    /// organisation's collections.
     pub(super) height: Option<Height>,
-    /// The time of the latest block that was the tip when the vault had applied it.
+    /// The timestamp of the last block with which the vault had caught up with its node's tip.
     pub(super) applied_ms: TimestampMs,
-    /// The node's latest block at the start of this round.
+    /// The node's latest block at the start of this round of the vault's main loop.
     pub(super) tip: Position,
-    /// Whether the vault has applied `tip`, and the node has caught up.
+    /// Whether the vault has applied its node's latest block, and the node has caught up with the network.
     pub(super) is_level: bool,
     pub(super) scan: Option<CollectionScan>,
-    /// The collections whose records are being compared with the state, each with the rest of its list once that has begun.
+    /// The collections whose records are being compared with the chain state, each with the part of its
+    /// on-chain record list that remains once its comparison has begun.
     pub(super) comparing: BTreeMap<CollectionId, Option<CollectionHead>>,
-    /// The storage error of the last round. After an error, the in-memory state is reloaded before the next
-    /// round.
+    /// The storage error of the last round of the vault's main loop. After an error, the in-memory state is
+    /// reloaded before the next round.
     pub(super) failure: Option<VaultError>,
     pub(super) upkeep: Schedule,
 }
@@ -108,7 +111,8 @@ impl Keeper {
         }
     }
 
-    /// Returns a collection of which the organisation is or was a member, once its records agree with the state.
+    /// Returns a private data collection of which the organisation is or was a member, once the vault has
+    /// compared its records with the chain state.
     pub(super) fn known(&self, id: CollectionId) -> Result<&Collection> {
         self.ready()?;
         match self.directory.collections.get(&id) {

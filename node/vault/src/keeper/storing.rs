@@ -1,4 +1,5 @@
-//! The jobs that store pending records: the organisation's own writes and the members' offers (P17, P19).
+//! The vault's jobs that store private records before they are committed: those that its own organisation
+//! writes, and those that other members offer (P17, P19).
 
 use super::Keeper;
 use super::restoring::Source;
@@ -12,25 +13,28 @@ use quorate_rpc_types::private::RecordState;
 use quorate_types::private::{StorageClaim, VaultSignature, VaultStatement};
 use quorate_types::{AccountId, CollectionId, Commitment, OrganisationId, PublicKey, TimestampMs};
 
-/// The default time for which storage receipts are valid, in milliseconds.
+/// The default time for which the vaults' signed receipts for storing a new record are valid, and within
+/// which the record must be committed, in milliseconds.
 const DEFAULT_DEADLINE_MS: u64 = 3_600_000;
-/// The time for which other members' receipts are preferred to those of a member that replaced its descriptor, in
-/// milliseconds.
+/// The time after a member has replaced its vault descriptor during which a writer prefers other members'
+/// storage receipts, in milliseconds.
 const UNSETTLED_MS: u64 = 24 * 3_600_000;
 
-/// The statement that the members must sign for a new record, and the members to ask.
+/// The storage claim that a collection's members must sign to confirm that they hold a new private record,
+/// and the members to ask.
 pub(crate) struct WritePlan {
     pub(crate) claim: StorageClaim,
     pub(crate) copies: usize,
     pub(crate) members: Vec<Contact>,
     pub(crate) view: View,
-    /// The members that have just replaced their vault descriptors. Another replacement would invalidate
-    /// their receipts.
+    /// The members that have just replaced their vault descriptors (key lists). Another replacement would
+    /// invalidate the storage receipts that they sign.
     pub(crate) unsettled: Vec<OrganisationId>,
 }
 
 impl Keeper {
-    /// Checks a write of the vault's own organisation. The record must then be passed to [`Self::hold`].
+    /// Checks a new private record that the vault's own organisation wants to write. The record must then be
+    /// passed to [`Self::hold`].
     pub(crate) fn plan_write(
         &self,
         record: &Checked,
@@ -85,7 +89,8 @@ impl Keeper {
         }
     }
 
-    /// Returns the latest deadline that the vault accepts. It bounds a record's time, so the block time must not affect it.
+    /// Returns the latest deadline for committing a pending record that the vault accepts. It bounds the
+    /// record's timestamp, so the block time must not affect it.
     fn latest_deadline(&self) -> TimestampMs {
         TimestampMs(self.host.now().0.saturating_add(millis(self.settings.deadline_max)))
     }
@@ -108,7 +113,8 @@ impl Keeper {
         if self.store.free_bytes()? < needed { Err(VaultError::DiskFull) } else { Ok(()) }
     }
 
-    /// Stores a pending record until its deadline, and signs the storage receipt. The job must be durable.
+    /// Stores an uncommitted private record until its deadline, and signs the storage receipt. The caller
+    /// must sync this change to disk before it replies.
     pub(crate) fn hold(&self, claim: &StorageClaim, contents: &Checked) -> Result<VaultSignature> {
         let row = self.shared(claim.collection)?.row;
         let stored = self.store.record(row, claim.commitment)?;
@@ -130,7 +136,8 @@ impl Keeper {
         signed.ok_or(VaultError::KeyNotPublished(self.directory.key))
     }
 
-    /// Deletes a record of a failed write. It cannot be committed, because the writer's receipt never left this vault.
+    /// Deletes a record of a failed write. It cannot be committed, because the writer's own storage receipt,
+    /// which the transaction needs, never left this vault.
     pub(crate) fn abandon(&self, claim: &StorageClaim) -> Result<()> {
         let stored = self.store.record(self.known(claim.collection)?.row, claim.commitment)?;
         let Some(record) = stored.filter(|record| record.number.is_none()) else { return Ok(()) };
@@ -139,7 +146,8 @@ impl Keeper {
         self.store.remove(&records[0])
     }
 
-    /// Checks whether the vault with the key `from` may offer this record. Returns the refusal if it may not.
+    /// Checks whether the vault with the key `from` may ask this vault to store this new private record.
+    /// Returns the refusal if it may not.
     pub(crate) fn check_offer(&self, from: PublicKey, offer: &Offer) -> Result<Option<Refusal>> {
         let Offer { claim, writer, bytes, .. } = *offer;
         let collection = self.shared(claim.collection)?;
@@ -159,7 +167,8 @@ impl Keeper {
         }))
     }
 
-    /// Stores an offered record and signs its receipt. The job must be durable.
+    /// Stores a new private record that another member has offered, and signs a storage receipt for it. The
+    /// caller must sync this change to disk before it replies.
     pub(crate) fn accept_offer(
         &self,
         from: PublicKey,

@@ -1,15 +1,17 @@
-//! The keeper's periodic work: deleting records that are due, and scrubbing the others (P19, P20, P22).
+//! The vault's periodic work: deleting erased, expired and abandoned records, and checking the others for
+//! damage (P19, P20, P22).
 
 use super::Keeper;
 use crate::error::Result;
 use crate::settings::millis;
 use crate::store::Erasure;
 
-/// Maximum number of records that one round deletes.
+/// Maximum number of records that the vault deletes in one round of its main loop.
 const ROUND_DELETIONS_MAX: u64 = 256;
-/// The number of records that the scrub reads in a second.
+/// The number of records that the scrub (the background check for damage) reads in a second.
 const SCRUB_RECORDS: u64 = 500;
-/// The number of bytes after which the scrub reads no further record in that second.
+/// The number of bytes after which the scrub (the background check for damage) reads no further record in
+/// that second.
 const SCRUB_BYTES: u64 = 4 * 1024 * 1024;
 
 impl Keeper {
@@ -32,7 +34,8 @@ impl Keeper {
         Ok(self.upkeep.is_deleting)
     }
 
-    /// Deletes erased and expired records, and pending ones whose receipts have run out. Returns whether more are due.
+    /// Deletes erased and expired records, and uncommitted ones whose deadline has passed. Returns whether
+    /// more are due.
     fn delete_due(&self) -> Result<bool> {
         let mut due = self.store.due(self.settled_time(), ROUND_DELETIONS_MAX)?;
         let deleted = self.store.destroy_contents(&mut due)?;
@@ -48,7 +51,7 @@ impl Keeper {
         Ok(due.len() as u64 == ROUND_DELETIONS_MAX)
     }
 
-    /// Decrypts the next records, which authenticates them.
+    /// Checks the next stored records for damage by decrypting them, which authenticates their contents.
     fn scrub(&mut self) -> Result<()> {
         let now = self.host.now();
         if self

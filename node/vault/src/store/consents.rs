@@ -1,4 +1,5 @@
-//! The members' consent to erasures under a collection's current terms (P23).
+//! Stores the member organisations' consent to erase private records, which counts only under a collection's
+//! current terms (P23).
 
 use super::database::{Store, decoded, integer};
 use super::records::Record;
@@ -16,13 +17,15 @@ impl Store {
         )
     }
 
-    /// Saves a verified signature of another vault, in place of an earlier one of its organisation.
+    /// Saves another vault's verified signature of consent to erase a record, in place of an earlier one of
+    /// its organisation.
     pub(crate) fn save_consent(&self, record: &Record, signed: &VaultSignature) -> Result<()> {
         let values = params![record.collection, record.row, signed.organisation.0, encode(signed)];
         self.execute("REPLACE INTO consents VALUES (?, 0, ?, ?, ?)", values)
     }
 
-    /// Returns the signatures for a record. `None` stands for this vault's own consent, which comes first.
+    /// Returns the members' signatures of consent to erase a record. `None` stands for this vault's own
+    /// consent, which comes first.
     pub(crate) fn consents(&self, record: &Record) -> Result<Vec<Option<VaultSignature>>> {
         let sql = "SELECT signature FROM consents WHERE collection = ? AND own IN (0, 1) AND record = ? ORDER BY own DESC";
         self.all(sql, params![record.collection, record.row], |row| decoded(row, 0))

@@ -40,8 +40,8 @@ impl Store {
         Ok(self.first("SELECT max(slot) FROM contents", [], |row| Ok(row.get(0)?))?.flatten())
     }
 
-    /// Checks that the key file belongs to the database, and replaces all unused keys. A transaction that failed may have
-    /// left contents in the database's log under one of those.
+    /// Checks that the file of per-record encryption keys belongs to the database, and replaces all unused
+    /// keys. A transaction that failed may have left contents in the database's log under one of those keys.
     pub(crate) fn prepare_keys(&self) -> Result<()> {
         let last_slot = self.last_slot()?;
         if let Some(slot) = last_slot {
@@ -87,7 +87,8 @@ impl Store {
         Ok(slots.len())
     }
 
-    /// Returns up to `limit` records with contents, in the order of their slots from `first_slot`.
+    /// Returns up to `limit` records with contents, in the order of their slots in the encryption key file,
+    /// starting from `first_slot`.
     pub(crate) fn stored_from(&self, first_slot: i64, limit: u64) -> Result<Vec<Record>> {
         let sql = "SELECT records.* FROM contents JOIN records ON records.row = contents.record
                    WHERE contents.slot >= ? ORDER BY contents.slot LIMIT ?";

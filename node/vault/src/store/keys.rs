@@ -1,4 +1,5 @@
-//! The file of record keys. It starts with a random id of 32 bytes, and the key of slot n follows at offset 32 (n + 1).
+//! The file of encryption keys, one for each stored private record. It starts with a random id of 32 bytes,
+//! and the key of slot n follows at offset 32 (n + 1).
 
 use crate::error::{Result, VaultError};
 use ring::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
@@ -11,7 +12,7 @@ const KEY_BYTES: u64 = 32;
 /// The number of bytes by which the file grows.
 const GROWTH_BYTES: usize = 64 * 1024;
 
-/// The open key file.
+/// The open file of encryption keys, which has one slot for each stored private record.
 pub(super) struct KeyFile(File);
 
 fn offset(slot: i64) -> u64 {

@@ -1,4 +1,4 @@
-//! The vault's position in the chain, and the highest terms and descriptors that it has seen.
+//! The vault's position in the chain, and the newest collection terms and vault descriptors that it has seen.
 
 use super::database::{Store, damaged_row, decoded, integer, number};
 use crate::error::{Result, VaultError};
@@ -15,11 +15,13 @@ pub(crate) struct StoredCollection {
     pub(crate) is_comparing: bool,
 }
 
-/// The time for which a vault keeps a record that a successor chain lacks, in milliseconds (30 days).
+/// The time for which a vault keeps a record that is missing from the new chain after a disaster recovery, in
+/// milliseconds (30 days).
 const ORPHAN_MS: u64 = 30 * 86_400_000;
 
 impl Store {
-    /// Binds the store to an organisation and a chain. Returns the last height that was applied, and its saved time.
+    /// Binds the vault's database to an organisation and a chain. Returns the last height that was applied,
+    /// and the block time that was saved with it.
     pub(crate) fn bind(
         &self,
         organisation: OrganisationId,
@@ -68,7 +70,8 @@ impl Store {
         })
     }
 
-    /// Saves new terms, and drops the consent that was given under earlier ones. Returns the collection's row.
+    /// Saves a collection's new terms (members and rules), and drops the consent to erasures that was given
+    /// under earlier ones. Returns the collection's row id.
     pub(crate) fn save_terms(&self, id: CollectionId, entry: &CollectionEntry) -> Result<i64> {
         let sql =
             "INSERT INTO collections VALUES (NULL, ?1, ?2, 0) ON CONFLICT (id) DO UPDATE SET entry = ?2";

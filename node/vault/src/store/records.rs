@@ -12,7 +12,8 @@ use rusqlite::{Row, params};
 pub(crate) enum Erasure {
     #[default]
     None = 0,
-    /// The record was erased while the organisation was not a member, so the vault keeps it.
+    /// The record was erased while the organisation was not a member of its collection, so the vault keeps
+    /// it.
     Retained = 1,
     Erased = 2,
 }
@@ -117,14 +118,15 @@ impl Store {
         self.all(sql, [collection, integer(after), integer(limit)], Record::read)
     }
 
-    /// Returns up to `limit` wanted records with numbers below `before`, newest first.
+    /// Returns up to `limit` records that the vault still has to fetch, with numbers below `before`, newest
+    /// first.
     pub(crate) fn wanted_before(&self, collection: i64, before: u64, limit: u64) -> Result<Vec<Record>> {
         let sql = "SELECT * FROM records INDEXED BY records_wanted
                    WHERE wanted = 1 AND collection = ? AND number < ? ORDER BY number DESC LIMIT ?";
         self.all(sql, [collection, integer(before), integer(limit)], Record::read)
     }
 
-    /// Returns up to `limit` records that are due at the time `at`, oldest first.
+    /// Returns up to `limit` records that are due for deletion at the time `at`, oldest first.
     pub(crate) fn due(&self, at: TimestampMs, limit: u64) -> Result<Vec<Record>> {
         let sql = "SELECT * FROM records INDEXED BY records_due WHERE due_ms <= ? ORDER BY due_ms LIMIT ?";
         self.all(sql, [integer(at.0), integer(limit)], Record::read)

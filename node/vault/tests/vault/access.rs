@@ -1,4 +1,5 @@
-//! Access to a record's contents, even if all validators forge the state (P15, P16, P18).
+//! Tests that a vault restricts access to a private record's contents, even if all validators forge the state
+//! (P15, P16, P18).
 
 use crate::world::site::DiskImage;
 use crate::world::{
@@ -30,7 +31,8 @@ fn entry(chain: ChainId, id: CollectionId, terms: &Terms, signers: &[usize]) -> 
     CollectionEntry { terms: terms.clone(), signatures, payer: account(0) }
 }
 
-/// Checks that vault 0 sends nothing to a site, also after a restart.
+/// Checks that vault 0 sends none of the record's contents to the vault at index `site`, also after a
+/// restart.
 async fn assert_withheld(world: &mut World, site: usize, id: CollectionId, record: Commitment) {
     for _ in 0..2 {
         settle().await;

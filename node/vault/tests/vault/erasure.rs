@@ -13,7 +13,7 @@ use quorate_vault::protocol::{Refusal, Request, Response};
 use std::ffi::OsStr;
 use std::time::Duration;
 
-/// Returns a world of three members with one record.
+/// Returns a simulated network with a collection of three member organisations and one private record.
 async fn with_record(change: impl FnOnce(&mut Terms)) -> (World, CollectionId, Commitment) {
     let (world, mut first) = (World::new(3), terms(0..3, 3));
     change(&mut first);

@@ -20,7 +20,8 @@ use std::time::Duration;
 use tokio::task::unconstrained;
 use tokio::time::timeout;
 
-/// Begins calls without letting the vault run. Each keeps its place until it is awaited or dropped.
+/// Begins calls without letting the vault run. Each counts towards the limit of concurrent calls until it is
+/// awaited or dropped.
 fn begin<F: Future>(count: usize, call: impl Fn() -> F) -> Vec<Pin<Box<F>>> {
     let mut calls: Vec<_> = (0..count).map(|_| Box::pin(call())).collect();
     assert!(

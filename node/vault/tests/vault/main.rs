@@ -1,4 +1,5 @@
-//! Tests of the vault in a simulated world, and one over TCP. Their names start with the rule that they check.
+//! Tests of the vault in a simulated chain and network, and one over TCP. Their names start with the rule
+//! that they check.
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
 

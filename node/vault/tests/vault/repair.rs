@@ -1,4 +1,5 @@
-//! Repair, the scrub and disaster recovery (P14, P20).
+//! Tests of fetching missing records, of the background check for damaged ones, and of disaster recovery
+//! (P14, P20).
 
 use crate::world::faults::Fault;
 use crate::world::site::DiskImage;

@@ -21,7 +21,7 @@ fn free_addresses() -> Vec<SocketAddr> {
     addresses.filter(|address| TcpListener::bind(address).is_ok()).take(3).collect()
 }
 
-/// Returns a chain on which three organisations have published these addresses.
+/// Returns a chain on which three organisations have published these addresses for their vaults.
 fn chain_with(addresses: &[SocketAddr]) -> World {
     let world = World::new(0);
     for (index, address) in addresses.iter().enumerate() {

@@ -1,4 +1,5 @@
-//! Writing a record: offers, receipts, pending records and their deadlines (P17 to P19).
+//! Tests of writing a private record: requests to store it, storage receipts, and the deadline for committing
+//! it (P17 to P19).
 
 use crate::world::faults::Fault;
 use crate::world::site::DiskImage;

@@ -1,4 +1,4 @@
-//! The random actions of a run, and the healing that ends it.
+//! The random actions of the randomised vault test, and the removal of all faults at its end.
 
 use super::run::{BYZANTINE, Run, SITES};
 use crate::world::faults::Fault;
@@ -142,7 +142,7 @@ impl Run {
         }
     }
 
-    /// Starts a write, and kills a vault after a random number of the tasks' turns.
+    /// Starts a write, and kills a vault after a random number of yields to the other tasks.
     async fn crash(&mut self, site: usize) -> &'static str {
         self.start_write();
         for _ in 0..1 + self.below(8) {
@@ -169,7 +169,8 @@ impl Run {
         self.world.sites[site].restart_from(image).await;
     }
 
-    /// Replaces a site's key. The Byzantine member chooses a low one, so that the others ask it first, and starts lying.
+    /// Replaces the key of one simulated vault. The Byzantine member chooses a key that sorts early, so that
+    /// the others ask it first, and starts sending wrong responses.
     pub(super) async fn rotate_key(&mut self, site: usize) -> &'static str {
         let candidates = (0..if site == BYZANTINE { 16 } else { 1 })
             .map(|number| vault_key(16 * self.keys.len() + number));
@@ -188,7 +189,8 @@ impl Run {
         "rotate the key"
     }
 
-    /// Ends all faults of a site, except for the lies of the Byzantine member.
+    /// Ends all injected faults of one simulated vault and its node, except for the wrong responses of the
+    /// Byzantine member.
     fn mend(&mut self, site: usize) -> &'static str {
         let (key, node) = (self.world.sites[site].key(), self.world.sites[site].node.clone());
         let is_behind = node.height() < self.world.chain.height() || !self.world.sites[site].is_running();
@@ -214,7 +216,8 @@ impl Run {
         "end the faults"
     }
 
-    /// Ends all faults, and lets the clients' calls finish. The Byzantine member goes on lying.
+    /// Ends all injected faults, and lets the clients' calls finish. The Byzantine member keeps sending wrong
+    /// responses.
     pub(super) async fn heal(&mut self) {
         for site in 0..SITES {
             self.mend(site);

@@ -1,4 +1,5 @@
-//! The Byzantine member, which lies, copies pending records, and asks for records that it may not read.
+//! The Byzantine member of the randomised vault test, which sends wrong responses, copies pending records,
+//! and asks for records that it may not read.
 
 use super::run::{BYZANTINE, Record, Run, SITES, Write};
 use crate::world::faults::Fault;
@@ -65,7 +66,8 @@ impl Run {
         }
     }
 
-    /// Commits another writer's pending digest under the Byzantine member's name. The writer's step must still succeed.
+    /// Front-runs another writer, by committing a copy of its pending private record under the Byzantine
+    /// member's name. The original writer's transaction must still succeed.
     async fn front_run(&mut self) {
         let is_target = |run: &Self, record: &Record| {
             record.step.is_some()
@@ -86,7 +88,8 @@ impl Run {
         self.commit(index);
     }
 
-    /// Offers contents under the Byzantine member's name, and submits the step. Returns whether it succeeded.
+    /// Asks the vaults to store these contents as the Byzantine member's record, and submits the transaction
+    /// step that commits it. Returns whether it succeeded.
     async fn write_copy(&mut self, collection: CollectionId, contents: &Contents) -> bool {
         let (world, writer) = (&self.world, organisation(BYZANTINE));
         let (offer, key) =

@@ -18,7 +18,8 @@ const DEFAULT_SEEDS: u64 = 8;
 /// The number of actions in one seed.
 const ACTIONS: usize = 150;
 
-/// The effects that the default seeds must have, so that no part of the test passes without checking anything.
+/// The events that must occur in the runs with the default random seeds, so that no part of the test passes
+/// without checking anything.
 const EFFECTS: &[&str] = &[
     "small record committed",
     "large record committed",

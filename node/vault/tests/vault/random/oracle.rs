@@ -1,4 +1,5 @@
-//! The properties of a run. They are computed from the chain's states, without any code of the vault.
+//! The properties that each run of the randomised vault test must satisfy. They are computed from the chain's
+//! states, without any code of the vault.
 //!
 //! - A vault sends contents only to a key that may read them, in the state that its node had at that time.
 //! - A client gets the right fields or none, and none once its node has applied an erasure or an expiry.
@@ -14,7 +15,8 @@ use quorate_vault::VaultError;
 use std::time::Duration;
 
 impl Run {
-    /// Returns the version of the terms under which a record was offered.
+    /// Returns the version of the collection's terms under which a record was first sent to other vaults for
+    /// storage.
     fn offered_version(&self, commitment: Commitment) -> Option<u32> {
         let offered = self.world.network.traffic().offers.get(&commitment).map(|(version, _)| *version);
         offered.or_else(|| {
@@ -101,7 +103,7 @@ impl Run {
         Some(view)
     }
 
-    /// Checks the state after healing.
+    /// Checks the vaults' final state, after all injected faults have been removed.
     pub(super) async fn check_outcome(&mut self) {
         self.world.chain.commit_empty();
         let mut lacking = self.required_copies().await;
@@ -128,7 +130,7 @@ impl Run {
         self.check_transmissions();
     }
 
-    /// Returns each pair of a site and a record that the site must end up with.
+    /// Returns each pair of a vault's index and the index of a record that this vault must end up with.
     async fn required_copies(&mut self) -> Vec<(usize, usize)> {
         tokio::time::sleep(Duration::from_millis(100)).await;
         let (mut required, now) = (Vec::new(), self.world.chain.time_of(self.world.chain.height()));
@@ -176,7 +178,8 @@ impl Run {
         self.add("record repaired", figures.repaired_total);
     }
 
-    /// Returns whether a state exists in which a record is erased and a site's organisation is not a member.
+    /// Returns whether the chain has a state in which a record is erased and the organisation of the vault at
+    /// index `site` is not a member of its collection.
     fn was_outside_after_erasure(&self, site: usize, index: usize) -> bool {
         let (id, commitment) = (self.records[index].write.collection, self.records[index].commitment);
         (0..=self.world.chain.height().0).map(|height| self.world.chain.at(Height(height))).any(|state| {

@@ -13,12 +13,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use tokio::task::JoinHandle;
 
 pub(super) const SITES: usize = 5;
-/// The site of the Byzantine member.
+/// The index of the Byzantine member's simulated vault and node.
 pub(super) const BYZANTINE: usize = 4;
 
 pub(super) type Counts = BTreeMap<&'static str, u64>;
 
-/// The conditions at the start of a write.
+/// The conditions at the start of a simulated client's write of a private record.
 #[derive(Clone)]
 pub(super) struct Write {
     pub(super) site: usize,
@@ -26,17 +26,17 @@ pub(super) struct Write {
     pub(super) fields: Fields,
     /// The height of the writer's node.
     pub(super) height: Height,
-    /// Each site's count of lost or restored disks ([`Run::disks`]) when the write started.
+    /// Each simulated vault's count of lost or restored disks ([`Run::disks`]) when the write started.
     pub(super) disks: [u32; SITES],
 }
 
-/// A record for which receipts were collected.
+/// A private record for which the writer has collected the vaults' storage receipts.
 #[derive(Clone)]
 pub(super) struct Record {
     pub(super) write: Write,
     pub(super) commitment: Commitment,
     pub(super) signers: Vec<OrganisationId>,
-    /// The step that commits the record, until it is submitted.
+    /// The transaction step (instruction) that commits the record, until it is submitted.
     pub(super) step: Option<Step>,
 }
 
@@ -44,7 +44,7 @@ pub(super) struct Run {
     pub(super) world: World,
     random: StdRng,
     pub(super) collections: [CollectionId; 2],
-    /// Every vault key that was ever used, with its site.
+    /// Every vault key that was ever used, with the index of the simulated vault that used it.
     pub(super) keys: Vec<(PublicKey, usize)>,
     pub(super) records: Vec<Record>,
     pub(super) writes: Vec<(Write, JoinHandle<Result<PrivatePutView, VaultError>>)>,
@@ -52,12 +52,12 @@ pub(super) struct Run {
     pub(super) erasures: Vec<(usize, Height, JoinHandle<Option<Step>>)>,
     /// The erasures that each organisation's operator has requested.
     pub(super) consents: BTreeSet<(Commitment, OrganisationId)>,
-    /// For each site, the number of times that its disk was lost or restored.
+    /// For each simulated vault, the number of times that its disk was lost or restored.
     pub(super) disks: [u32; SITES],
     pub(super) backups: [Option<DiskImage>; SITES],
-    /// The last block that changed terms, a descriptor or an organisation's status.
+    /// The last block that changed a collection's terms, a vault descriptor or an organisation's status.
     pub(super) access_changed: Height,
-    /// The number of transmissions that the oracle has checked.
+    /// The number of transmissions of record contents between vaults that the oracle has checked.
     pub(super) checked_transmissions: usize,
     counts: Counts,
 }
@@ -110,7 +110,7 @@ impl Run {
         self.pick(&fit)
     }
 
-    /// Returns the sites of a collection's current members.
+    /// Returns the indexes of the simulated vaults of a collection's current members.
     pub(super) fn members(&self, id: CollectionId) -> Vec<usize> {
         let terms = self.world.terms(id);
         (0..SITES).filter(|site| terms.member(organisation(*site)).is_some()).collect()

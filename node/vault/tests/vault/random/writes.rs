@@ -54,7 +54,8 @@ impl Run {
         self.erasures.push((index, height, tokio::spawn(erase)));
     }
 
-    /// Takes the results of the calls that have ended. Most steps are submitted at once.
+    /// Collects the results of the simulated clients' finished calls. Most of the transaction steps that they
+    /// return are submitted at once.
     pub(super) async fn collect(&mut self) {
         for (write, call) in self.writes.extract_if(.., |(_, call)| call.is_finished()).collect::<Vec<_>>() {
             match call.await.unwrap() {
@@ -83,7 +84,8 @@ impl Run {
         }
     }
 
-    /// Returns the signers of a step's receipts. All of them must be valid in the state of the writer's node.
+    /// Returns the signers of the storage receipts in the instruction that commits a record. All of them must
+    /// be valid in the state of the writer's node.
     fn verified_signers(&self, write: &Write, put: &PrivatePutView) -> Vec<OrganisationId> {
         let Instruction::PutPrivate { collection, replaces, until_ms, ref receipts, .. } =
             put.step.instruction
@@ -102,7 +104,8 @@ impl Run {
         receipts.iter().map(|receipt| receipt.organisation).collect()
     }
 
-    /// Submits a record's step. It may fail only for a reason that the writer's vault could not know.
+    /// Submits the transaction step (instruction) that commits a private record. It may fail only for a
+    /// reason that the writer's vault could not know.
     pub(super) fn commit(&mut self, index: usize) {
         let step = self.records[index].step.take().unwrap();
         let write = self.records[index].write.clone();

@@ -28,7 +28,7 @@ struct History {
     skipped: Duration,
 }
 
-/// The committed blocks, and the true time.
+/// The committed blocks of a simulated chain, and the true time, from which a node's clock can differ.
 pub(crate) struct Chain {
     pub(crate) id: ChainId,
     started: Instant,
@@ -119,7 +119,8 @@ impl Chain {
         self.append(self.next_time(), [], Vec::new());
     }
 
-    /// Commits a block with one transaction of the first account, in which each step's actor has signed.
+    /// Commits a block with one transaction of the first account, signed by every account that one of its
+    /// instructions acts for.
     pub(crate) fn submit(&self, steps: Vec<Step>) -> Result<(), ExecutionError> {
         let body = TransactionBody::new(self.id, account(0), Nonce(0), vec![steps[0].instruction.clone()]);
         let body = TransactionBody { instructions: List::new(steps).unwrap(), ..body.unwrap() };

@@ -21,7 +21,8 @@ pub(crate) fn contents(value: impl Into<Vec<u8>>) -> Contents {
     fields(value).into_contents([7; 32]).unwrap()
 }
 
-/// Returns the offer that a vault of `writer` would make under the current terms, with a deadline in a minute.
+/// Returns the request to store a record (an offer) that a vault of `writer` would send under the
+/// collection's current terms, with a deadline in a minute.
 pub(crate) fn offer(world: &World, writer: usize, collection: CollectionId, contents: &Contents) -> Offer {
     let claim = StorageClaim {
         collection,
@@ -44,7 +45,7 @@ pub(crate) fn offer(world: &World, writer: usize, collection: CollectionId, cont
 }
 
 impl World {
-    /// Stores a pending record.
+    /// Stores a private record through a vault, without committing it on the chain.
     pub(crate) async fn put(
         &self,
         site: usize,
@@ -59,7 +60,7 @@ impl World {
         put.commitment
     }
 
-    /// Stores and commits a record, and lets the vaults settle.
+    /// Stores and commits a record, and lets the vaults catch up with it.
     pub(crate) async fn write(&self, site: usize, id: CollectionId, value: impl Into<Vec<u8>>) -> Commitment {
         let commitment = self.commit(self.put(site, id, value).await.unwrap());
         settle().await;

@@ -15,11 +15,11 @@ pub(crate) enum Fault {
     DropResponses,
     /// The vault handles each request, but never responds.
     Stall,
-    /// The vault's receipts and consents have invalid signatures.
+    /// The vault's storage receipts and consents to erasures have invalid signatures.
     FalseSignatures,
     /// The vault changes the last byte of all contents that it serves.
     WrongBytes,
-    /// The vault signs receipts, but claims not to have any record.
+    /// The vault signs storage receipts, but claims not to have any record.
     Withhold,
     /// The vault claims that each record is larger than any valid one.
     Oversize,

@@ -1,5 +1,5 @@
-//! The on-chain actions of organisations and chain admins: publishing vaults, agreeing on terms and freezing
-//! members.
+//! The on-chain actions of organisations and chain admins: publishing vault keys, agreeing on a collection's
+//! terms and freezing members.
 
 use super::{ORGANISATIONS, World, identity, organisation};
 use quorate_types::codec::{List, Text};
@@ -7,13 +7,15 @@ use quorate_types::private::{Member, Terms, TermsSignatures, VaultAddress, Vault
 use quorate_types::state::{AccountStatus, PrivateReader};
 use quorate_types::{ChainId, CollectionId, Instruction, PublicKey, TimestampMs};
 
-/// Returns members that write, and that read all records.
+/// Returns a collection's member list in which each of these organisations may write, and may read all
+/// records.
 pub(crate) fn members(indexes: impl IntoIterator<Item = usize>) -> List<Member, 1, 16> {
     let member = |index| Member { organisation: organisation(index), writes: true, since_ms: TimestampMs(0) };
     List::new(indexes.into_iter().map(member).collect()).unwrap()
 }
 
-/// Returns first terms under which one member can erase a record, and records never expire.
+/// Returns a collection's first terms (members and rules) under which one member can erase a record, and
+/// records never expire.
 pub(crate) fn terms(indexes: impl IntoIterator<Item = usize>, copies: u8) -> Terms {
     Terms {
         name: Text::new("invoices").unwrap(),
@@ -62,7 +64,8 @@ impl World {
         id
     }
 
-    /// Adopts the next version of a collection's terms in the last block that their deadline allows.
+    /// Adopts the next version of a collection's terms (members and rules), in the last block before the
+    /// deadline for adopting them.
     pub(crate) fn amend(&self, id: CollectionId, change: impl FnOnce(&mut Terms)) {
         let previous = self.terms(id);
         let mut terms =

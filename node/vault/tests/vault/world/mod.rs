@@ -1,6 +1,7 @@
 //! A simulated world for vaults: a chain, one node for each vault, and a network, all on tokio's paused clock.
 //!
-//! Site n belongs to organisation n. A pause in these tests is simulated time, so it does not depend on the machine.
+//! A *site* is one vault with its node and disk. Site n belongs to organisation n. A pause in these tests is
+//! simulated time, so it does not depend on the machine.
 
 pub(crate) mod chain;
 mod clients;
@@ -28,7 +29,8 @@ use tempfile::TempDir;
 /// The number of organisations on the chain.
 pub(crate) const ORGANISATIONS: usize = 6;
 
-/// The identity keys in ascending order, so that lists of organisations are in the order of their sites.
+/// The identity keys in ascending order, so that lists of organisations are in the order of their simulated
+/// vaults' indexes.
 static IDENTITIES: LazyLock<Vec<SecretKey>> = LazyLock::new(|| {
     let mut keys: Vec<_> = (1..=ORGANISATIONS as u8).map(|seed| SecretKey::from_seed(&[seed; 32])).collect();
     keys.sort_by_key(SecretKey::public);
@@ -47,7 +49,7 @@ pub(crate) fn account(index: usize) -> AccountId {
     identity(index).public().into()
 }
 
-/// Returns a vault key. Site n starts with key n.
+/// Returns a vault key. The simulated vault with index n starts with key n.
 pub(crate) fn vault_key(number: usize) -> SecretKey {
     let mut seed = [0xee; 32];
     seed[..8].copy_from_slice(&(number as u64).to_le_bytes());
@@ -63,7 +65,8 @@ pub(crate) async fn pass_seconds(seconds: u64) {
     tokio::time::sleep(Duration::from_secs(seconds)).await;
 }
 
-/// Lets healthy vaults apply the latest block, fetch what they lack, delete what is due and publish their figures.
+/// Lets healthy vaults apply the latest block, fetch what they lack, delete what is due and publish their
+/// metrics.
 pub(crate) async fn settle() {
     pass_seconds(2).await;
 }
@@ -87,7 +90,8 @@ impl World {
         world
     }
 
-    /// Creates a world with a collection of the first `members` organisations. One member can erase a record.
+    /// Creates a simulated network with a private data collection of the first `members` organisations. One
+    /// member can erase a record.
     pub(crate) async fn with_collection(sites: usize, members: usize, copies: u8) -> (Self, CollectionId) {
         let world = Self::new(sites);
         let id = world.create(terms(0..members, copies));
@@ -95,7 +99,7 @@ impl World {
         (world, id)
     }
 
-    /// Starts another vault of an organisation without publishing its key. Returns the index of its site.
+    /// Starts another vault of an organisation without publishing its key. Returns the new vault's index.
     pub(crate) fn add_site(&mut self, owner: usize) -> usize {
         let index = self.sites.len();
         let directory = self.directory.path().join(index.to_string());
@@ -105,7 +109,8 @@ impl World {
         index
     }
 
-    /// Moves all sites to the chain that disaster recovery makes of the state at `height`.
+    /// Moves all simulated vaults and their nodes to the chain that disaster recovery makes of the state at
+    /// `height`.
     pub(crate) async fn recover_from(&mut self, height: Height) {
         self.chain = Arc::new(self.chain.successor(height));
         for site in &mut self.sites {

@@ -19,7 +19,7 @@ pub(crate) struct Transmission {
     pub(crate) to: PublicKey,
     pub(crate) collection: CollectionId,
     pub(crate) commitment: Commitment,
-    /// The heights of the sender's node while the sender could have decided to send.
+    /// The range of heights that the sending vault's node had while that vault handled the request.
     pub(crate) heights: RangeInclusive<u64>,
 }
 
@@ -38,7 +38,8 @@ pub(crate) struct Traffic {
     endpoints: BTreeMap<PublicKey, Arc<Endpoint>>,
     pub(crate) faults: BTreeMap<PublicKey, Fault>,
     pub(crate) transmissions: Vec<Transmission>,
-    /// For each record, the version of the terms and the height of the writer's node when it was first offered.
+    /// For each record, the version of its collection's terms and the height of the writer's node when it was
+    /// first sent to another vault for storage.
     pub(crate) offers: BTreeMap<Commitment, (u32, Height)>,
     /// The number of records in each fetch between vaults.
     pub(crate) fetch_sizes: Vec<usize>,
