@@ -1,4 +1,5 @@
-//! The sending accounts. Their keys are derived from the funding account's key, so later runs reuse them.
+//! The accounts that send the benchmark's transactions. Their keys are derived from the funding account's
+//! key, so later runs reuse them.
 
 use crate::error::BenchError;
 use crate::target_network::{Network, Node};
@@ -16,16 +17,17 @@ use std::time::{Duration, Instant};
 /// The maximum amount with which a sending account is funded, in units of the native asset. Each account pays
 /// one unit per transfer and receives as much.
 const FUNDS: u128 = 1_000;
-/// The balance below which an account is funded, unless there are very many accounts.
+/// The balance below which a sending account receives new funds before a run, unless there are very many
+/// accounts.
 const FUNDS_LOW: u128 = 20;
 /// The minimum total balance of all sending accounts if there are very many. It is several times the capacity
 /// of a mempool.
 const FUNDS_LOW_TOTAL: u128 = 400_000;
 /// The number of funding transactions that are pending at a time, because a mempool limits those of one account.
 const FUNDING_BATCH: usize = 128;
-/// The time without progress after which funding fails.
+/// The time without progress after which funding the sending accounts fails.
 const PATIENCE: Duration = Duration::from_secs(20);
-/// The number of accounts that are processed between two checks of the stop signal.
+/// The number of accounts that are prepared for a run between two checks of the stop signal.
 const LOOK_EVERY: usize = 64;
 
 /// An account that sends benchmark transactions.
@@ -46,8 +48,8 @@ pub(crate) struct Account {
 pub(crate) struct Accounts(pub(crate) Vec<Account>);
 
 impl Accounts {
-    /// Derives the keys, queries the accounts, and funds those whose balance is too low. The first `wallets`
-    /// accounts are Ethereum wallets.
+    /// Derives the sending accounts' keys, queries their nonces and balances, and funds those whose balance
+    /// is too low. The first `wallets` accounts are Ethereum wallets.
     ///
     /// # Errors
     /// Fails if a request fails, the funds are insufficient, or the chain accepts no new accounts.
@@ -146,7 +148,8 @@ fn share(held: u128, count: usize, low: u128) -> Result<u128, BenchError> {
     )))
 }
 
-/// Funds these accounts, with as many transfers per transaction as fit, and waits for the commits.
+/// Funds the given sending accounts, with as many transfers per transaction as fit, and waits for the
+/// commits.
 fn fund(
     network: &Network,
     poor: &[AccountId],

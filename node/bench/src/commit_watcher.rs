@@ -23,7 +23,7 @@ pub(crate) struct Follower<'a> {
     pub(crate) from: Height,
     /// The mapping from transaction ids to their numbers in the run.
     pub(crate) numbers: &'a Numbers,
-    /// The schedule, which gives the time at which each transaction was due.
+    /// The benchmark's schedule, which gives the time at which each transaction was due.
     pub(crate) schedule: Schedule,
     /// When the run started.
     pub(crate) start: Instant,

@@ -20,14 +20,14 @@ const CREATION_CODE: &str = include_str!("erc20/token.hex");
 /// The selector of `transfer(address,uint256)`.
 const TRANSFER: [u8; 4] = [0xa9, 0x05, 0x9c, 0xbb];
 const DEPLOY_GAS: u64 = 1_000_000;
-/// The gas limit of a transfer to an account that has no tokens yet.
+/// The gas limit of an ERC-20 transfer to an account that has no tokens yet.
 const FIRST_TRANSFER_GAS: u64 = 60_000;
 /// The gas limit of a transfer between holders, which uses about 34,500 gas.
 const TRANSFER_GAS: u64 = 40_000;
 /// The tokens that each sender gets. No run can use them up.
 const SHARE: u128 = 1 << 64;
 
-/// A deployed token.
+/// The ERC-20 token contract that the `erc20` workload has deployed.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Token {
     chain: ChainId,
@@ -36,7 +36,7 @@ pub(crate) struct Token {
     address: Option<Address>,
 }
 
-/// Checks that the workload can run, and returns the EVM chain id.
+/// Checks that the `erc20` workload can run on this network, and returns the EVM chain id.
 pub(crate) fn chain_id(options: &Options, network: &Network) -> Result<u64, BenchError> {
     if options.mix != [Kind::Erc20] || options.payload > 0 {
         return Err(BenchError::Invalid(
@@ -56,7 +56,8 @@ pub(crate) fn chain_id(options: &Options, network: &Network) -> Result<u64, Benc
 }
 
 impl Token {
-    /// Deploys a new token from the first account, and gives a share to every other one.
+    /// Deploys a new ERC-20 token from the first sending account, and gives some tokens to every other
+    /// sending account.
     pub(crate) fn deploy(
         network: &Network,
         evm_chain_id: u64,

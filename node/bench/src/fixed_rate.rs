@@ -38,7 +38,7 @@ pub(crate) struct Bench<'a> {
     pub(crate) options: &'a Options,
     pub(crate) network: &'a Network,
     pub(crate) accounts: Accounts,
-    /// The contract of the `erc20` workload.
+    /// The token contract of the `erc20` workload.
     pub(crate) token: Option<Token>,
     pub(crate) hostile: Vec<Hostile>,
     pub(crate) lanes: usize,

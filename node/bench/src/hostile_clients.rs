@@ -12,20 +12,21 @@ use quorate_types::instruction::Instruction;
 use quorate_types::{Amount, AssetId, ChainId, Nonce, Transaction, TransactionBody};
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// The maximum number of hostile connections.
+/// The maximum number of connections that send invalid transactions during a benchmark.
 pub const HOSTILE_MAX: u32 = 64;
 /// The number of transactions in one hostile request.
 const REQUEST: u64 = 256;
-/// The number of prepared requests of each kind, which are sent repeatedly. All their nonces are within the
-/// range that a mempool accepts.
+/// The number of prepared hostile requests of each kind (invalid signatures, nonce gaps, duplicates), which
+/// are sent repeatedly. All their nonces are within the range that a mempool accepts.
 const REQUESTS: u64 = 8;
 
 /// The counts of the transactions that hostile clients have sent, by outcome.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Hostilities {
-    /// Transactions sent.
+    /// The number of transactions that the hostile clients have sent.
     pub(crate) sent: u64,
-    /// The number of transactions that a node accepted, and that wait behind the nonce gap.
+    /// The number of hostile transactions that a node accepted into its mempool, where they wait for a
+    /// missing nonce.
     pub(crate) taken: u64,
     /// The number of transactions that were rejected individually.
     pub(crate) refused: u64,
@@ -44,7 +45,7 @@ impl Hostilities {
     }
 }
 
-/// A hostile client with its prepared requests.
+/// A benchmark client that sends invalid transactions, with the requests that it has prepared.
 #[derive(Debug)]
 pub(crate) struct Hostile {
     requests: Vec<Vec<u8>>,

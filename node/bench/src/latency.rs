@@ -71,13 +71,13 @@ pub(crate) struct Timeline {
     pub(crate) all: Latencies,
     /// The statistics of each completed second.
     pub(crate) seconds: Vec<Second>,
-    /// Commits that were seen within the run's duration.
+    /// The number of commits that were seen within the run's scheduled duration.
     pub(crate) in_time: u64,
     /// The longest time in which a transaction was due and no commit was seen. Latencies far above it were spent in a queue.
     pub(crate) pause: Duration,
     window: Duration,
     current: Latencies,
-    /// When the block before the last was seen, and the last.
+    /// The times at which the last two blocks were seen, the earlier one first.
     blocks_seen: [Duration; 2],
 }
 

@@ -22,17 +22,17 @@ pub struct Options {
     pub accounts: u32,
     /// The size of a memo or of a data entry's value, in bytes.
     pub payload: usize,
-    /// The kinds of transaction, which are sent in turn.
+    /// The kinds of transaction, which are sent in rotation.
     pub mix: Vec<Kind>,
     /// The number of connections. The default is two per node.
     pub clients: Option<u32>,
     /// The maximum number of transactions that are submitted and not yet committed. The default is no limit.
     pub in_flight: Option<u32>,
-    /// The number of hostile connections.
+    /// The number of additional connections that send invalid transactions.
     pub hostile: u32,
     /// The time without any commit after which the remaining transactions count as lost.
     pub settle: Duration,
-    /// Whether to search for the highest sustained rate.
+    /// Whether to search for the highest transaction rate that the network sustains.
     pub find_peak: bool,
     /// The file for the HTML report.
     pub report: Option<PathBuf>,

@@ -10,15 +10,15 @@ use std::time::Duration;
 
 /// The maximum number of rates that the search tries.
 const STEPS_MAX: usize = 16;
-/// The lowest rate that is tried.
+/// The lowest rate that the peak search tries, in transactions per second.
 const RATE_LOWEST: u32 = 10;
 /// The highest rate that the search tries, in transactions per second.
 const RATE_HIGHEST: u32 = 1_000_000;
 /// The search ends when the lowest failed rate is at most this many percent above the highest sustained one.
 const NEAR_PERCENT: u32 = 6;
 
-/// The number of runs per rate, of which the majority decides. A single run may fail because of a snapshot
-/// merge or other load on the machine.
+/// The number of runs per rate, of which the majority decides whether the rate is sustained. A single run may
+/// fail because of a snapshot merge or other load on the machine.
 const TRIALS: usize = 3;
 
 /// How long after the end of its schedule a trial run may still send overdue transactions.
@@ -50,7 +50,7 @@ impl Search {
     }
 }
 
-/// The runs at one rate.
+/// The numbers of trial runs that have sustained or failed one transaction rate.
 #[derive(Clone, Copy, Debug, Default)]
 struct Trials {
     sustained: usize,
@@ -72,7 +72,7 @@ impl Trials {
 }
 
 /// Searches for the peak rate. Returns the best run at the highest sustained rate, or the run with the most
-/// commits if no rate was sustained, together with all steps.
+/// commits if no rate was sustained, together with the result of each rate that was tried.
 pub(crate) fn find(bench: &mut Bench<'_>) -> Result<(Figures, Vec<Step>), BenchError> {
     let (mut search, mut trials, mut steps) = (Search::default(), Trials::default(), Vec::new());
     // The best run overall with its rate's verdict, and the best run at the current rate.

@@ -26,7 +26,7 @@ pub(crate) struct Usage {
 }
 
 impl Usage {
-    /// Processor time on average, percent of one core.
+    /// Returns the process's mean CPU usage, in percent of one core.
     pub(crate) fn cpu_mean(&self) -> f64 {
         self.cpu_percent.iter().sum::<f64>() / self.cpu_percent.len().max(1) as f64
     }

@@ -15,9 +15,9 @@ pub(crate) struct Figures {
     pub(crate) rate: u32,
     /// The length of the period in which transactions were scheduled.
     pub(crate) duration: Duration,
-    /// The time until all transactions were settled or the run was stopped.
+    /// The time until all transactions had a final outcome or the run was stopped.
     pub(crate) elapsed: Duration,
-    /// Whether it was stopped early.
+    /// Whether the run was stopped early.
     pub(crate) interrupted: bool,
     /// The number of transactions with each outcome.
     pub(crate) account: Account,
@@ -33,8 +33,8 @@ pub(crate) struct Figures {
     pub(crate) usages: Vec<(String, Usage)>,
     /// The mean size of a transaction, in bytes.
     pub(crate) transaction_bytes: f64,
-    /// The throughput that signature operations alone would allow, in transactions per second. It is measured
-    /// only if all nodes run on this machine.
+    /// The throughput that signing and verifying transactions alone would allow, in transactions per second.
+    /// It is measured only if all nodes run on this machine.
     pub(crate) signatures_per_s: Option<f64>,
 }
 
@@ -334,7 +334,8 @@ pub(crate) mod tests {
     }
 }
 
-/// The share of the offered rate that must be committed while it is offered, percent.
+/// The percentage of the offered transaction rate that must be committed during a run for that rate to count
+/// as sustained.
 const FOLLOWS_PERCENT: f64 = 97.0;
 
 /// The result of one rate that the peak search has tried.
@@ -342,11 +343,11 @@ const FOLLOWS_PERCENT: f64 = 97.0;
 pub(crate) struct Step {
     /// The offered rate, in transactions per second.
     pub(crate) rate: u32,
-    /// Commits each second.
+    /// The measured throughput, in committed transactions per second.
     pub(crate) committed_per_s: f64,
-    /// Median latency, ms.
+    /// The median commit latency, in milliseconds.
     pub(crate) p50_ms: f64,
-    /// 99th percentile, ms.
+    /// The 99th percentile of the commit latency, in milliseconds.
     pub(crate) p99_ms: f64,
     /// Whether the network sustained the offered rate.
     pub(crate) sustained: bool,

@@ -1,7 +1,8 @@
 //! The due time and the sender of each transaction.
 //!
-//! Transaction k is due k/rate seconds after the start. Lane l sends transactions l, l + lanes, l + 2·lanes and so on.
-//! Accounts also take turns, and each lane has a whole number of them, so an account always uses the same lane.
+//! Transaction k is due k/rate seconds after the start. Connection (lane) l sends transactions l, l + lanes,
+//! l + 2·lanes and so on. Accounts also take turns, and each lane has a whole number of them, so an account
+//! always uses the same lane.
 
 use std::time::Duration;
 
@@ -20,7 +21,7 @@ impl Schedule {
         Self { rate, count: usize::try_from(count).unwrap_or(usize::MAX), lanes: lanes.max(1) }
     }
 
-    /// How many transactions there are.
+    /// Returns the total number of transactions in the run.
     pub(crate) const fn count(self) -> usize {
         self.count
     }
@@ -42,7 +43,8 @@ impl Schedule {
         (self.count + self.lanes - 1 - lane) / self.lanes
     }
 
-    /// Returns the run-wide number of the transaction at a position in a lane.
+    /// Returns the run-wide number of the transaction at a position in the sequence that one connection
+    /// (lane) sends.
     pub(crate) const fn number(self, lane: usize, place: usize) -> usize {
         lane + place * self.lanes
     }

@@ -1,7 +1,8 @@
 //! One sending connection (a *lane*). It submits all due transactions in one request, and retries temporary rejections.
 //!
-//! Only one request is in flight at a time. Transactions that become due meanwhile wait for the next request, and that wait
-//! counts as latency. If a node does not respond, the lane sends its open transactions to the next node.
+//! Only one request is in flight at a time. Transactions that become due meanwhile wait for the next request,
+//! and that wait counts as latency. If a node does not respond, the lane sends its open (submitted but not
+//! yet committed or rejected) transactions to the next node.
 //!
 //! With `--in-flight`, each lane has a sliding window that starts at its oldest open transaction.
 
@@ -22,54 +23,59 @@ const REQUEST_BYTES_MAX: usize = 900 * 1024;
 const SLEEP_MAX: Duration = Duration::from_millis(50);
 /// The pause after a node has failed to respond.
 const PAUSE: Duration = Duration::from_millis(200);
-/// The time between two checks of a full window.
+/// The time between two checks of whether a connection that has reached its `--in-flight` limit may send
+/// again.
 const WINDOW_PAUSE: Duration = Duration::from_millis(2);
 
-/// A limit on the open transactions of one lane.
+/// A sliding window that limits how many transactions one sending connection has submitted without a final
+/// outcome.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Window {
-    /// The maximum number of transactions from the oldest open one to the newest submitted one.
+    /// The maximum number of transactions from the oldest one without a final outcome to the newest submitted
+    /// one.
     pub(crate) size: usize,
-    /// The time after which a lane ends if its window is full and does not move.
+    /// The time after which a sending connection gives up if its window of uncommitted transactions stays
+    /// full.
     pub(crate) patience: Duration,
 }
 
 /// One sending connection of the benchmark, with its transactions and schedule.
 pub(crate) struct Lane<'a> {
-    /// The index of this lane.
+    /// The index of this sending connection (lane).
     pub(crate) number: usize,
-    /// The signed transactions that this lane sends.
+    /// The signed transactions that this connection sends.
     pub(crate) work: &'a LaneWork,
     /// The schedule, which gives the time at which each transaction is due.
     pub(crate) schedule: Schedule,
-    /// All nodes. The lane's index selects the one that it starts with.
+    /// All nodes. The connection's index selects the node to which it sends first.
     pub(crate) nodes: &'a [Node],
     /// The state of each transaction of the run.
     pub(crate) tally: &'a Tally,
     /// When the run starts.
     pub(crate) start: Instant,
-    /// The deadline at which the lane stops, even if it has unsent transactions.
+    /// The deadline at which the connection stops, even if it has unsent transactions.
     pub(crate) end: Instant,
-    /// The limit on open transactions, if there is one.
+    /// The limit on transactions that are submitted but not yet committed or rejected, if there is one.
     pub(crate) window: Option<Window>,
-    /// Set to stop the lane immediately.
+    /// Set to stop this sending connection immediately.
     pub(crate) stop: &'a AtomicBool,
 }
 
 /// The progress of one sending connection.
 #[derive(Default)]
 struct Progress {
-    /// The position in the lane of the next transaction that has never been submitted.
+    /// The position in this connection's sequence of the next transaction that has never been submitted.
     next: usize,
-    /// The place of the oldest open transaction, which is tracked only with a window.
+    /// The position of the connection's oldest transaction without a final outcome. It is tracked only with
+    /// `--in-flight`.
     oldest: usize,
-    /// The time since which the window has been full.
+    /// The time since which the connection has been at its `--in-flight` limit of uncommitted transactions.
     full_since: Option<Instant>,
-    /// The transactions to retry, as the retry time and the position in the lane.
+    /// The transactions to retry, as the retry time and the position in the connection's sequence.
     again: BTreeSet<(Instant, usize)>,
     /// The reason for each transaction's last rejection, by transaction number.
     reasons: BTreeMap<usize, String>,
-    /// The number of times that the lane has switched to another node.
+    /// The number of times that the connection has switched to another node.
     turns: usize,
 }
 
@@ -99,7 +105,8 @@ impl Lane<'_> {
         progress.reasons
     }
 
-    /// Moves the window past the transactions that are committed or rejected.
+    /// Moves the sliding window of in-flight transactions past the transactions that are committed or
+    /// rejected.
     fn slide_window(&self, progress: &mut Progress, now: Instant) {
         if self.window.is_none() {
             return;
@@ -195,7 +202,8 @@ impl Lane<'_> {
     }
 
     /// Handles a request that failed as a whole. A busy node is retried later. After any other failure, the
-    /// lane resends all its open transactions to the next node, because the failed node may have lost them.
+    /// connection resends all its uncommitted transactions to the next node, because the failed node may have
+    /// lost them.
     fn turn(&self, progress: &mut Progress, places: &[usize], error: &ClientError) {
         let again = Instant::now() + PAUSE;
         let reason = error.reason().unwrap_or("unreachable").to_owned();
@@ -223,7 +231,8 @@ mod tests {
     /// Ninety transactions of this size, with their length prefixes, fill a request exactly.
     const BYTES: usize = REQUEST_BYTES_MAX / 90 - 4;
 
-    /// Calls `test` with a lane whose transactions become due within one second from its start.
+    /// Calls `test` with a sending connection (lane) whose transactions become due within one second from its
+    /// start.
     fn with_lane(test: impl FnOnce(&Lane<'_>)) {
         let mut work = LaneWork::default();
         (0..COUNT).for_each(|_| work.push(&[0; BYTES]));

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 /// The duration of the signature throughput measurement.
 const FOR: Duration = Duration::from_millis(500);
-/// Signatures verified together, as a busy node does.
+/// The number of signatures that are verified in one batch, as a busy node does.
 const TOGETHER: usize = 256;
 
 /// Measures the transactions per second that signature operations alone would allow if `validators`

@@ -33,7 +33,7 @@ pub(crate) struct Node {
 pub(crate) struct Network {
     /// The nodes that answer.
     pub(crate) nodes: Vec<Node>,
-    /// The chain.
+    /// The id of the chain that the nodes belong to.
     pub(crate) chain: ChainId,
     /// The key of the account that funds the sending accounts.
     pub(crate) funder: SecretKey,

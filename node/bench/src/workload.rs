@@ -36,7 +36,7 @@ pub(crate) struct LaneWork {
 }
 
 impl LaneWork {
-    /// The transactions at these places, encoded as the inside of a borsh list.
+    /// Returns the transactions at these positions, encoded as a Borsh list without its leading count.
     pub(crate) fn stretch(&self, places: std::ops::Range<usize>) -> &[u8] {
         let end =
             |place: usize| place.checked_sub(1).and_then(|last| self.ends.get(last)).copied().unwrap_or(0);
@@ -91,13 +91,13 @@ impl Work {
 /// The settings from which all transactions of a run are built.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Recipe<'a> {
-    /// The chain.
+    /// The id of the chain for which the transactions are signed.
     pub(crate) chain: ChainId,
     /// The kinds of transaction, which are used in rotation.
     pub(crate) mix: &'a [Kind],
-    /// Bytes of memo or value.
+    /// The size of each transfer's memo or data entry's value, in bytes.
     pub(crate) payload: usize,
-    /// The contract of the `erc20` workload.
+    /// The token contract of the `erc20` workload.
     pub(crate) token: Option<Token>,
 }
 
@@ -184,8 +184,8 @@ fn random_value(account: AccountId, nonce: Nonce, bytes: usize) -> Vec<u8> {
     value
 }
 
-/// Builds transaction `number`. Its receiver is the next account of the same lane, so that each account
-/// receives funds as fast as it spends them.
+/// Builds transaction `number`. Its receiver is the next account that uses the same connection, so that each
+/// account receives funds as fast as it spends them.
 fn make(
     recipe: Recipe<'_>,
     accounts: &[Account],
