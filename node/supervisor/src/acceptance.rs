@@ -1,4 +1,5 @@
-//! Decides which files become clean copies: at the supervisor's start, and when the operator runs `--accept`.
+//! Decides which files the supervisor copies into its own directory as trusted ("clean") copies, from which
+//! the node starts. It does so at the supervisor's start, and when the operator runs `--accept`.
 //!
 //! A file that a setting names is copied if the node could write it. Other files are read in place, so a certificate that
 //! root renews in its own directory needs no acceptance.
@@ -22,22 +23,25 @@ use std::time::Duration;
 const LAUNCH: &str = "launch.json";
 /// The maximum size of a file that a setting names, in bytes.
 const NAMED_FILE_BYTES_MAX: u64 = 1024 * 1024;
-/// How long a new program may take for its trial run.
+/// How long a new `quorate` executable may take for the trial run that precedes its acceptance as a clean
+/// copy.
 const TRIAL_PATIENCE: Duration = Duration::from_secs(30);
-/// The number of bytes of a failed trial run's log that are shown.
+/// The number of bytes of the log that are shown when a new executable fails its trial run.
 const TRIAL_LOG_BYTES: u64 = 2048;
 
 /// How the supervisor starts the node.
 #[derive(Serialize, Deserialize)]
 struct Launch {
     sandbox: Sandbox,
-    /// The files that the node's options and environment name, by setting.
+    /// The paths of the files, such as certificates, that the node's options and environment refer to, keyed
+    /// by setting.
     named: BTreeMap<String, Vec<PathBuf>>,
 }
 
 impl Directory {
-    /// Records the paths of the originals and how the node is started. `options` has the settings from the node's command
-    /// line. The first call copies all files as clean, and later calls copy only files that no setting has named before.
+    /// Records the paths of the files of which the supervisor keeps clean (trusted) copies, and records how
+    /// the node is started. `options` has the settings from the node's command line. The first call copies
+    /// all files as clean, and later calls copy only files that no setting has named before.
     pub fn adopt(
         &self,
         program: PathBuf,
@@ -63,8 +67,9 @@ impl Directory {
         staged.commit()
     }
 
-    /// Accepts the current `program`, `config`, `tokens`, `webhooks` or `files` as clean, and returns the files that changed. Each must
-    /// be named, so that an upgrade cannot also accept an intruder's tokens.
+    /// Accepts the current `program`, `config`, `tokens`, `webhooks` or `files` as the trusted copies from
+    /// which the node starts, and returns the files that changed. Each must be named, so that an upgrade
+    /// cannot also accept an intruder's tokens.
     ///
     /// # Errors
     /// Fails without changing anything if a file is invalid, or if a new program fails its trial run.
@@ -94,8 +99,8 @@ impl Directory {
 }
 
 impl Launch {
-    /// Copies the named files that have no copy yet, or all of them if `again` is set. Removes the copies that no setting
-    /// names any more.
+    /// Copies the files that the node's settings refer to and that have no copy yet, or all of them if
+    /// `again` is set. Removes the copies that no setting names any more.
     fn take_named(
         &self,
         staged: &mut Staged<'_>,
@@ -148,7 +153,8 @@ impl Launch {
         Ok(content)
     }
 
-    /// Runs the staged program with the node's user and root directory, and has it load the staged files.
+    /// Runs the candidate executable with the node's user and root directory, and has it load the candidate
+    /// configuration files, before they become the trusted copies.
     fn try_program(&self, staged: &Staged<'_>) -> Result<(), SupervisorError> {
         self.sandbox.share(staged.path(), 0o750)?;
         let failed = || SupervisorError::file("create a temporary file in", staged.path());
@@ -182,7 +188,8 @@ mod tests {
     use super::*;
     use std::fs;
 
-    /// Returns a supervisor's directory that has adopted a home whose options name `ca.pem`.
+    /// Returns a supervisor's directory that holds trusted copies of the files of a node whose options name
+    /// `ca.pem`.
     fn adopted(home: &Path) -> Directory {
         let folder = Directory::make(&home.join("supervisor")).unwrap();
         folder.write(DIGESTS, &Digests::new(home.join(PROGRAM), home.to_owned())).unwrap();

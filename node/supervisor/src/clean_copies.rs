@@ -1,4 +1,5 @@
-//! The supervisor's own directory, which holds the clean copies and which the node cannot write.
+//! The supervisor's own directory, which holds the clean (trusted) copies of the node's program and
+//! configuration. The node cannot write it.
 //!
 //! | Entry | Content |
 //! | --- | --- |
@@ -26,13 +27,14 @@ use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 use tempfile::TempDir;
 
-/// The program's name among the copies.
+/// The file name of the node's executable among the supervisor's trusted copies.
 pub(crate) const PROGRAM: &str = "quorate";
-/// The files whose clean copies an operator may replace with `--accept`.
+/// The files whose trusted copies in the supervisor's directory an operator may replace with `--accept`.
 pub(crate) const CHANGING: [&str; 4] = [PROGRAM, "config.toml", "tokens.toml", webhooks::FILE];
-/// The files that are copied only once, because they identify the chain.
+/// The files that the supervisor copies into its own directory only once, because they identify the chain.
 pub(crate) const LASTING: [&str; 2] = ["genesis.json", "genesis.state"];
-/// The start of the name of each copy of a file that a setting names.
+/// The file name prefix of the supervisor's copies of files that the node's settings refer to, such as
+/// certificates.
 const NAMED_PREFIX: &str = "file-";
 pub(crate) const DIGESTS: &str = "digests.json";
 
@@ -46,10 +48,11 @@ pub(crate) struct Digest {
 pub(crate) struct Digests {
     pub(crate) program: PathBuf,
     pub(crate) home: PathBuf,
-    /// The original of each copy of a file that a setting names.
+    /// The original path of each copied file that the node's settings refer to, keyed by the copy's name.
     #[serde(default)]
     pub(crate) named: BTreeMap<String, PathBuf>,
-    /// The expected digest of each clean copy. A file without an entry must not exist.
+    /// The expected digest of each trusted copy in the supervisor's directory. A file without an entry must
+    /// not exist.
     files: BTreeMap<String, Digest>,
 }
 
@@ -117,7 +120,8 @@ fn sync(folder: &Path) -> Result<(), SupervisorError> {
     File::open(folder).and_then(|folder| folder.sync_all()).map_err(SupervisorError::file("sync", folder))
 }
 
-/// The supervisor's own directory.
+/// The supervisor's own directory, which holds its state and the trusted copies of the node's program and
+/// configuration.
 #[derive(Debug)]
 pub struct Directory {
     path: PathBuf,
@@ -155,7 +159,7 @@ impl Directory {
         &self.path
     }
 
-    /// Returns the directory with the clean copies.
+    /// Returns the directory with the trusted copies of the node's program and configuration.
     pub fn clean(&self) -> PathBuf {
         self.path.join("clean")
     }
@@ -167,7 +171,8 @@ impl Directory {
         Ok(Some(file.map_err(SupervisorError::file("write", &path))?).filter(|file| file.try_lock().is_ok()))
     }
 
-    /// Returns the file that exists while a recovery has been requested and has not begun.
+    /// Returns the path of the marker file that exists while a proactive recovery has been requested and has
+    /// not begun.
     pub fn request(&self) -> PathBuf {
         self.path.join("now")
     }
@@ -201,7 +206,7 @@ impl Directory {
         self.read(DIGESTS)?.ok_or_else(none)
     }
 
-    /// Begins a change of the clean copies.
+    /// Starts preparing a new version of the trusted copies of the node's program and configuration.
     pub(crate) fn stage(&self, digests: Digests) -> Result<Staged<'_>, SupervisorError> {
         let new = tempfile::Builder::new().permissions(Permissions::from_mode(0o700)).tempdir_in(&self.path);
         let new = new.map_err(SupervisorError::file("create a temporary directory in", &self.path))?;
@@ -214,8 +219,8 @@ impl Directory {
         Ok(Staged { folder: self, new, digests, touched: Vec::new(), changed: Vec::new() })
     }
 
-    /// Verifies the clean copies against their digests, and reports the originals that differ from them. Call
-    /// it before starting anything from the copies.
+    /// Verifies the trusted copies of the node's files against their digests, and reports the originals that
+    /// differ from them. Call it before starting anything from the copies.
     pub(crate) fn check(&self) -> Result<Vec<String>, SupervisorError> {
         let (digests, mut found) = (self.digests()?, Vec::new());
         for name in CHANGING.into_iter().chain(LASTING).chain(digests.named.keys().map(String::as_str)) {
@@ -257,12 +262,13 @@ impl Directory {
     }
 }
 
-/// The next version of the clean copies, in a directory of its own. Dropping it changes nothing.
+/// The next version of the supervisor's trusted copies of the node's files, in a directory of its own.
+/// Dropping it changes nothing.
 pub(crate) struct Staged<'a> {
     folder: &'a Directory,
     new: TempDir,
     pub(crate) digests: Digests,
-    /// The copies that were made or removed.
+    /// The names of the trusted copies that this change has written or removed.
     touched: Vec<String>,
     changed: Changed,
 }
@@ -275,7 +281,7 @@ impl Staged<'_> {
         self.new.path()
     }
 
-    /// Replaces the copy `name` with `content`, or removes it if there is none.
+    /// Replaces the staged copy of the file `name` with `content`, or removes it if there is none.
     pub(crate) fn put(
         &mut self,
         name: &str,
@@ -298,7 +304,8 @@ impl Staged<'_> {
         Ok(())
     }
 
-    /// Copies the originals with these names, and returns the resulting settings.
+    /// Copies the node's files with these names into the staging directory, and returns the configuration
+    /// that they contain.
     pub(crate) fn take(&mut self, names: &[&str]) -> Result<ConfigFile, SupervisorError> {
         for &name in names {
             let from = self.digests.original(name);
@@ -322,7 +329,8 @@ impl Staged<'_> {
         })
     }
 
-    /// Makes the staged files the clean copies. Each is replaced atomically, because a running node reloads some of them.
+    /// Makes the staged files the trusted copies from which the node starts. Each is replaced atomically,
+    /// because a running node reloads some of them.
     pub(crate) fn commit(self) -> Result<Changed, SupervisorError> {
         let clean = self.folder.clean();
         for name in &self.touched {

@@ -1,4 +1,5 @@
-//! Removes anything from the node's directory that could block a clean start or let an intruder back in.
+//! Removes anything from the node's directory that could block its restart during proactive recovery or let
+//! an intruder back in.
 
 use crate::error::SupervisorError;
 use quorate_config::{ConfigFile, newcomers_folder, webhooks};
@@ -14,7 +15,8 @@ use std::path::{Path, PathBuf};
 /// The directory depth to which the node's home is cleaned up. It exceeds the depth of the node's own files.
 const LEVELS: usize = 6;
 
-/// Cleans up the node's directory, and returns the findings. `clean` is the directory of the clean copies.
+/// Cleans up the node's directory, and returns a description of each problem that it found. `clean` is the
+/// directory of the supervisor's trusted copies of the node's files.
 pub(crate) fn tidy(home: &Path, clean: &Path) -> Result<Vec<String>, SupervisorError> {
     let mut trapped = false;
     // The vault's records and key stay, because nothing could replace them. The vault checks its records itself.
@@ -159,7 +161,8 @@ pub(crate) fn is_of_machine(error: &LedgerError) -> bool {
     error.lack().is_some() || matches!(error, LedgerError::Locked(_))
 }
 
-/// Removes the network keys whose consensus key is gone, once new keys exist.
+/// Removes each of the node's peer-to-peer keys whose matching consensus key file is gone. It runs after a
+/// key rotation has created new keys.
 pub(crate) fn remove_lone_network_keys(home: &Path) -> Result<(), SupervisorError> {
     let is_lone = |(rest, path): &(String, PathBuf)| {
         let consensus = path.with_file_name(format!("{}{rest}", KeyKind::Consensus));

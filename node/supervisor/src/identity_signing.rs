@@ -1,5 +1,5 @@
-//! The two signatures that a recovery needs from the identity key: on the new validator descriptor, and on the key
-//! rotation (R52).
+//! The two signatures that a proactive recovery needs from the validator's long-term identity key: on the new
+//! validator descriptor, and on the key rotation (R52).
 //!
 //! A signing command receives the bytes on standard input and prints their Ed25519 signature, as 64 bytes or in hex.
 
@@ -13,8 +13,8 @@ use quorate_types::{ChainId, PublicKey, Signature, TimestampMs};
 use std::io::Read;
 use std::path::PathBuf;
 
-/// The maximum size of a message to sign, in bytes. It exceeds the size of both messages that a recovery
-/// needs.
+/// The maximum size of a message to sign, in bytes. It exceeds the size of the validator descriptor and of
+/// the key rotation, which a proactive recovery needs signed.
 const MESSAGE_BYTES: u64 = 4 * 1024;
 
 /// The location of the validator's identity key.
@@ -33,8 +33,9 @@ pub(crate) fn signature_in(answer: &[u8]) -> Option<Signature> {
     bytes.map(Signature)
 }
 
-/// Signs a current key rotation of the key's own validator, and rejects everything else. A caller therefore gains no vote
-/// on other validators or parameters, and no signature that stays valid after the next rotation (R53).
+/// Uses an identity key to sign an up-to-date request to rotate its own validator's keys, and rejects
+/// everything else. A caller therefore gains no vote on other validators or parameters, and no signature that
+/// stays valid after the next rotation (R53).
 pub fn sign_renewal(
     key: &SecretKey,
     input: impl Read,

@@ -1,5 +1,5 @@
-//! The last stage of a recovery: generates new keys after the clean start (R54), and waits until a certificate has their
-//! signature.
+//! The last stage of a proactive recovery: generates new validator keys after the node has restarted from
+//! trusted files (R54), and waits until a commit certificate has their signature.
 
 use crate::error::SupervisorError;
 use crate::identity_signing::{Identity, sign_renewal, signature_in};
@@ -67,8 +67,9 @@ impl Supervisor {
         }
     }
 
-    /// Saves this validator's entry in the validator set as the clean node reports it, unless the node is
-    /// behind the trusted checkpoint. Returns `false` if the validator has been removed from the set.
+    /// Saves this validator's entry in the validator set as the freshly restarted and verified node reports
+    /// it, unless the node is behind the trusted checkpoint. Returns `false` if the validator has been
+    /// removed from the set.
     fn learn(&mut self) -> Awaited<bool> {
         let (is_level, chain) = (self.is_level().is_ok(), ChainState::ask(&self.orders.node).map_err(words)?);
         let Some((place, validator)) = chain.set.seat_of(self.memory.validator.identity) else {
@@ -263,9 +264,9 @@ impl Supervisor {
         Ok(())
     }
 
-    /// Waits until a commit certificate contains a signature by the new key. A certificate has only a
-    /// quorum's signatures and an idle chain produces no new one, so the account sends payments to itself
-    /// meanwhile.
+    /// Waits until a commit certificate contains a signature by the validator's new consensus key. A
+    /// certificate has only a quorum's signatures and an idle chain produces no new one, so the supervisor's
+    /// account sends payments to itself meanwhile.
     fn wait_for_signature(&mut self) -> Result<(), Break> {
         let (began, mut paid, mut pause) = (Instant::now(), Instant::now(), SEND_EVERY / 2);
         self.wait(|this| {

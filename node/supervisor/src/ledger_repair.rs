@@ -1,4 +1,5 @@
-//! Repairs the ledger after a clean node has failed, by discarding as little as possible.
+//! Repairs the ledger after the node has failed to start from trusted files during proactive recovery, by
+//! discarding as little as possible.
 //!
 //! The node then rebuilds or fetches the missing part. A journal is moved aside and never deleted, because an archive
 //! node's old blocks may exist nowhere else.
@@ -29,7 +30,8 @@ pub(crate) enum Doubt {
     /// The state store is suspected, because the ledger failed its audit or crashed the process that opened
     /// it.
     Store,
-    /// The journal is suspected, because the ledger failed again with a store that was rebuilt from it.
+    /// The block journal is suspected, because the ledger failed again with a state store that was rebuilt
+    /// from it.
     Journal,
 }
 
@@ -42,7 +44,8 @@ impl Doubt {
     }
 }
 
-/// Repairs the ledger as far as `doubt` requires, and returns the findings.
+/// Repairs the ledger as far as the suspected damage (`doubt`) requires, and returns a description of each
+/// problem that it found.
 pub(crate) fn mend(home: &Path, clean: &Path, doubt: Doubt) -> Result<Vec<String>, SupervisorError> {
     let (document, data) = (load_genesis(clean)?.0, home.join("data"));
     let (genesis, mut found) = (document.load_state(&clean.join("genesis.json"))?, Vec::new());

@@ -1,10 +1,11 @@
-//! Proactive recovery (R54, R55): a parent process that restarts a node from clean copies on a schedule and rotates its keys.
+//! Proactive recovery (R54, R55): a parent process that restarts a node on a schedule from clean (trusted)
+//! copies of its program and configuration, and rotates its keys.
 //!
 //! The supervisor assumes that the node is compromised until a clean node has verified its ledger. It therefore never writes in
 //! the node's directory itself, and no response of the node can delay a recovery for longer than R55 allows.
 //!
-//! [`Supervisor::run`] alternates between `schedule.rs`, which waits for this validator's turn, and `recovery.rs`, which runs the
-//! stages of one recovery.
+//! [`Supervisor::run`] alternates between `schedule.rs`, which waits for this validator's scheduled recovery
+//! time, and `recovery.rs`, which runs the stages of one recovery.
 
 mod acceptance;
 mod clean_copies;

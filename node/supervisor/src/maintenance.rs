@@ -1,7 +1,8 @@
 //! Maintenance operations in the node's directory.
 //!
-//! An intruder may have left symbolic links and other traps there. Each operation therefore runs in a process of the clean
-//! program with the node's privileges, reads its request from standard input and writes its result to standard output.
+//! An intruder may have left symbolic links and other traps there. Each operation therefore runs in a process
+//! of the supervisor's trusted copy of the program with the node's privileges, reads its request from
+//! standard input and writes its result to standard output.
 
 use crate::error::SupervisorError;
 use crate::home_cleanup::tidy;
@@ -18,21 +19,25 @@ use std::path::Path;
 /// The hidden subcommand with which the supervisor runs a maintenance operation.
 pub const COMMAND: &str = "supervised-chore";
 
-/// The start of the error for a request that this release does not know. All releases have the same.
+/// The start of the error message for a maintenance request that this release does not know. It is the same
+/// in all releases, so that the supervisor can recognise it.
 pub(crate) const NO_CHORE: &str = "no chore";
 
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) enum Chore {
-    /// Loads the clean copies without touching the node's directory, and returns `true`.
+    /// Loads the supervisor's copies of the configuration files to check that they are valid, and returns
+    /// `true`. It does not touch the node's directory.
     Trial,
-    /// Cleans up the node's directory before a clean start, and returns the findings.
+    /// Cleans up the node's directory before the restart of a proactive recovery, and returns a description
+    /// of each problem that it found.
     Tidy,
-    /// Repairs the ledger after a clean start has failed, and returns the findings.
+    /// Repairs the ledger after the restart of a proactive recovery has failed, and returns a description of
+    /// each problem that it found.
     Mend(Doubt),
     /// Creates a new consensus key and network key, and returns their seeds.
     MakeKeys,
-    /// Records that this descriptor is now in the validator set, and removes all other keys except the
-    /// previous one, which the node erases itself (R46).
+    /// Records that this validator descriptor is now in the validator set, and removes all other keys except
+    /// the previous consensus key (the second field), which the node erases itself (R46).
     Settle(Box<Card>, PublicKey),
 }
 

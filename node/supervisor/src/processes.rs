@@ -120,7 +120,7 @@ impl Processes {
         self.node.as_mut()?.try_wait().ok()?
     }
 
-    /// Ends the node and all its descendants, and returns the findings.
+    /// Ends the node and all its descendants, and returns a description of each problem that it noticed.
     ///
     /// It never blocks on one process. A traced process cannot be reaped before its tracer has let it go, and it may stop on
     /// its way out without releasing its children. So all descendants are killed first, and then reaped in any order.

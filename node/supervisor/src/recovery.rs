@@ -14,8 +14,8 @@ use quorate_rpc_client::types::sync::SyncOf;
 use serde_json::json;
 use std::time::{Duration, Instant};
 
-/// The maximum number of clean starts in one recovery: with the ledger as it is, after checking it, with a
-/// rebuilt state store, and with a new journal.
+/// The maximum number of times that one proactive recovery starts the node: with the ledger as it is, after
+/// checking it, with a rebuilt state store, and with a new journal.
 const STARTS: usize = 4;
 /// How long the node may take to catch up before its key rotation is submitted through other members' nodes.
 /// An attacker with its old network key may be keeping it from connecting.

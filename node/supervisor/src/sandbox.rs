@@ -1,4 +1,5 @@
-//! The user and root directory with which the node and the maintenance processes run.
+//! The operating system user and the root directory with which the supervised node and the maintenance
+//! processes run.
 
 use crate::clean_copies::{Directory, PROGRAM};
 use crate::error::SupervisorError;
@@ -21,7 +22,8 @@ const INHERITED: [&str; 7] = ["QUORATE_", "MIMALLOC_", "OTEL_", "RUST_", "LD_", 
 const SANDBOX: &str = "bwrap";
 /// The supervisor's own environment variables, which the node does not inherit although their prefix matches.
 const WITHHELD: [&str; 3] = ["QUORATE_TOKEN", "QUORATE_VAULT_TOKEN", "QUORATE_VIA_TOKEN"];
-/// The paths of the node's home directory and of the clean copies inside the sandbox.
+/// The paths of the node's home directory and of the trusted copies of its program and configuration inside
+/// the sandbox.
 const INSIDE: [&str; 2] = ["/quorate/home", "/quorate/clean"];
 /// The top-level directories that the sandbox does not take from the operator's root directory.
 const NOT_TAKEN: [&str; 6] = ["dev", "proc", "quorate", "run", "sys", "tmp"];
@@ -146,7 +148,8 @@ impl Sandbox {
         self.other_user().is_some()
     }
 
-    /// Gives the node read access to the clean copies. Fails if it could write them or the supervisor's program.
+    /// Gives the node read access to the trusted copies of its program and configuration. Fails if it could
+    /// write them or the supervisor's program.
     pub fn prepare(&self, folder: &Directory) -> Result<(), SupervisorError> {
         let refuse = |why: String| Err(SupervisorError::Invalid(why));
         let owner =

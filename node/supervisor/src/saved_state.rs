@@ -15,7 +15,8 @@ use std::path::Path;
 const FILE: &str = "memory.json";
 
 /// The state that a supervisor saves across restarts. Except for `peers`, it all comes from trusted sources:
-/// the first start, the local clock, or a clean node with a verified ledger.
+/// the first start, the local clock, or a node that has just restarted from trusted files and verified its
+/// ledger.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct Memory {
     /// This validator's entry in the validator set, as it was last seen.
@@ -31,7 +32,7 @@ pub(crate) struct Memory {
     pub(crate) peers: Vec<String>,
     /// Whether the identity key file was accessible while the node may have been compromised.
     pub(crate) identity_was_here: bool,
-    /// The recovery that is under way.
+    /// The progress of the proactive recovery that is under way, if there is one.
     pub(crate) unfinished: Option<Recovered>,
     pub(crate) last: Option<Recovered>,
 }

@@ -1,4 +1,4 @@
-//! Keeps the node running between two recoveries, until it is this validator's turn (R55).
+//! Keeps the node running between two proactive recoveries, until this validator's next one is due (R55).
 
 use crate::error::SupervisorError;
 use crate::identity_signing::Identity;
@@ -11,8 +11,8 @@ use std::time::{Duration, Instant};
 
 /// The interval at which the supervisor checks the node and the clock between recoveries.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
-/// A node that exits twice within this time is recovered instead of just restarted. A node may also be
-/// unresponsive for this long after a start.
+/// A node that exits twice within this time gets a full proactive recovery instead of a plain restart. A node
+/// may also be unresponsive for this long after a start.
 const SETTLED_AFTER: Duration = Duration::from_secs(60);
 /// How long the disk with the identity key may stay attached after a recovery, in milliseconds.
 const TAKEN_AWAY_MS: u64 = 600_000;
@@ -74,8 +74,8 @@ impl Supervisor {
         Ok(self.keep()?)
     }
 
-    /// Updates this validator's next turn and its peers from the node's report. Returns another validator
-    /// that is unreachable or is recovering, if there is one.
+    /// Updates this validator's next scheduled recovery time and its peers from the node's report. Returns
+    /// another validator that is unreachable or is recovering, if there is one.
     fn hear(&mut self, view: &RecoveryView) -> Option<String> {
         let own = self.own_seat(view)?;
         self.due = Rota { seats: view.seats.len(), ..self.rota() }.due(own.validator, self.memory.since_ms);

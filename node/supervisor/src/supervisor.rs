@@ -51,7 +51,8 @@ pub struct Options {
 pub(crate) enum Break {
     /// The supervisor is to stop.
     Stop,
-    /// A recovery has lasted a whole recovery interval, so its node no longer counts as clean.
+    /// A proactive recovery has lasted as long as the interval between two recoveries, so the node may have
+    /// been compromised again.
     Overdue,
     /// The node has ended by itself.
     Ended(ExitStatus),
@@ -83,16 +84,18 @@ pub struct Supervisor {
     pub(crate) stage: Option<(&'static str, Instant)>,
     /// The validators that other members' nodes report, as peers to admit during a recovery.
     pub(crate) named: Vec<String>,
-    /// The condition that the recovery is waiting for. See [`Notice::waits`].
+    /// The condition that the recovery is waiting for. The node shows it to its operator. See
+    /// [`Notice::waits`].
     pub(crate) waits: Option<String>,
-    /// The new network key that the node should try. See [`Notice::network`].
+    /// The new peer-to-peer key with which the node should try to connect during a key rotation. See
+    /// [`Notice::network`].
     pub(crate) network: Option<PublicKey>,
     shown: Option<Notice>,
     stop: Arc<AtomicBool>,
 }
 
 impl Options {
-    /// Creates the options without other members' nodes to fall back on.
+    /// Creates the options without other members' nodes through which to submit a key rotation.
     pub const fn new(
         every: Duration,
         arguments: Vec<OsString>,
@@ -151,7 +154,8 @@ impl Supervisor {
         }
     }
 
-    /// Returns the recovery schedule, based on the number of validators that a clean node has reported.
+    /// Returns the recovery schedule, based on the number of validators that the node reported after it had
+    /// restarted from trusted files.
     pub(crate) fn rota(&self) -> Rota {
         let every_ms = u64::try_from(self.orders.every.as_millis()).unwrap_or(u64::MAX);
         Rota { began: self.genesis_ms, every_ms, seats: self.memory.seats }
