@@ -16,7 +16,7 @@ const IDLE_MS: u32 = 1_000;
 #[derive(Clone, Debug)]
 pub(crate) struct ChainSettings {
     pub(crate) protocol_version: u16,
-    /// The contract settings, or `None` if the chain starts before protocol version 3.
+    /// The EVM's settings, or `None` if the chain starts before protocol version 3.
     pub(crate) contracts: Option<ContractSettings>,
     pub(crate) parameters: Parameters,
 }
@@ -24,8 +24,8 @@ pub(crate) struct ChainSettings {
 impl ChainSettings {
     /// Checks the options, and fills in the defaults.
     ///
-    /// Only a devnet with the Ethereum API or with vaults produces empty blocks by default. Other devnets keep a constant height while
-    /// they are idle, which scripts and benchmarks rely on.
+    /// Only a devnet with the Ethereum API or with private data vaults produces empty blocks by default.
+    /// Other devnets keep a constant height while they are idle, which scripts and benchmarks rely on.
     pub(crate) fn new(options: &Options, serves_ethereum: bool) -> Result<Self, DevnetError> {
         let protocol_version = options.protocol_version.unwrap_or(RULES_LATEST);
         if !(1..=RULES_LATEST).contains(&protocol_version) {

@@ -44,7 +44,7 @@ pub(crate) enum Answer {
     Started {
         /// The process id.
         pid: u32,
-        /// The devnet's ports.
+        /// The devnet's number of validators and its ports.
         plan: Plan,
     },
     /// The request was rejected for this reason.

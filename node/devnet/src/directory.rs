@@ -100,7 +100,7 @@ impl Folder {
         }
     }
 
-    /// Notes that generation is complete.
+    /// Writes the marker file which records that all of the devnet's keys and files have been generated.
     pub(crate) fn mark_generated(&self, plan: Plan) -> Result<(), DevnetError> {
         let json = serde_json::to_vec(&plan).map_err(|error| DevnetError::State(error.to_string()))?;
         Ok(replace(&self.absolute.join(MARKER), &json)?)

@@ -38,7 +38,8 @@ struct Line {
 }
 
 impl Line {
-    /// Returns the time at which these bytes will have passed.
+    /// Returns the time at which a chunk of this many bytes will have been transmitted over the
+    /// bandwidth-limited connection.
     fn pass(&self, bytes: usize) -> Instant {
         let mut free_at = self.free_at.lock().unwrap_or_else(PoisonError::into_inner);
         *free_at = Instant::now().max(*free_at)
@@ -135,7 +136,8 @@ impl Links {
         Ok(Some(Self { plan, sites: delays.into_iter().zip(rates).map(site).collect() }))
     }
 
-    /// Returns the other validators, each with the address at which `from` dials it. These ports follow the validators' own.
+    /// Returns the other validators, each with the address at which `from` dials it. These ports follow the
+    /// validators' own ports.
     fn doors(&self, from: u16) -> impl Iterator<Item = (u16, SocketAddr)> {
         let Plan { validators, base_port, .. } = self.plan;
         let ports = base_port + self.plan.port_count() + from * (validators - 1)..;

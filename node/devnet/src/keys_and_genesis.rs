@@ -1,4 +1,5 @@
-//! Generates the keys, demo accounts, genesis document and configuration files, with the code that members use.
+//! Generates the keys, demo accounts, genesis document and configuration files, with the code that the
+//! members of a real network use.
 
 use crate::chain_settings::ChainSettings;
 use crate::directory::Folder;
@@ -65,7 +66,7 @@ pub(crate) fn generate(folder: &Folder, plan: Plan, settings: ChainSettings) -> 
     folder.mark_generated(plan)
 }
 
-/// Writes the configuration and the genesis document into a validator's directory if they are missing.
+/// Writes the node's configuration and the genesis document into a validator's directory if they are missing.
 pub(crate) fn furnish(dir: &Path, plan: Plan, index: u16) -> Result<(), DevnetError> {
     let home = dir.join(Plan::name(index));
     std::fs::create_dir_all(&home).map_err(DevnetError::file("create the directory", &home))?;
@@ -84,7 +85,8 @@ pub(crate) fn furnish(dir: &Path, plan: Plan, index: u16) -> Result<(), DevnetEr
         .try_for_each(|(path, text)| replace(path, text.as_bytes()))?)
 }
 
-/// Copies a validator's identity key to `identities/`, unless the copy exists or the key is gone.
+/// Copies a validator's identity key to `identities/`, unless the copy exists or the key has been deleted
+/// from the validator's directory.
 pub(crate) fn keep_identity(dir: &Path, index: u16) -> Result<(), DevnetError> {
     let copy = identity_path(dir, index);
     match KeyFile::load(&KeyKind::Identity.path(&dir.join(Plan::name(index))), KeyKind::Identity) {

@@ -32,7 +32,8 @@ pub struct Manifest {
     /// The settings for Ethereum tools, if the chain started with protocol version 3.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ethereum: Option<Ethereum>,
-    /// The organisations, vaults and collection, if the devnet was created with `--private`.
+    /// The organisations, their private data vaults and their collection of records, if the devnet was
+    /// created with `--private`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub private: Option<PrivateSetup>,
 }
@@ -45,7 +46,7 @@ pub struct Ethereum {
     pub url: Option<String>,
     /// The EVM chain id in the genesis document.
     pub chain_id: u64,
-    /// The contract mode in the genesis document.
+    /// The contract mode (whether the EVM is enabled, and who may deploy contracts) in the genesis document.
     pub contracts: ContractMode,
     /// The BIP-39 phrase from which the accounts are derived.
     pub mnemonic: String,

@@ -24,12 +24,13 @@ pub struct Options {
     pub ethereum_port: Option<u16>,
     /// The protocol version with which a new chain starts. The default is the latest.
     pub protocol_version: Option<u16>,
-    /// The contract mode with which a new chain starts. The default is `open`.
+    /// The contract mode (whether the EVM is enabled, and who may deploy contracts) with which a new chain
+    /// starts. The default is `open`.
     pub contracts: Option<ContractMode>,
     /// The chain parameter `max_idle_ms` of a new chain. The default is 1000 if the Ethereum API is served or `private`
     /// is set, and 0 otherwise.
     pub max_idle_ms: Option<u32>,
-    /// Whether a new devnet gets three organisations with vaults, and a collection of private records. An existing devnet
-    /// keeps its vaults without this option.
+    /// Whether a new devnet gets three organisations with private data vaults, and a collection of private
+    /// records. An existing devnet keeps its vaults without this option.
     pub private: bool,
 }

@@ -8,7 +8,8 @@ pub(crate) fn genesis_path(dir: &Path) -> PathBuf {
     dir.join("genesis.json")
 }
 
-/// Returns the path at which a validator's identity key outlives its node's directory.
+/// Returns the path of the copy of a validator's identity key, which survives the deletion of the node's
+/// directory.
 pub(crate) fn identity_path(dir: &Path, index: u16) -> PathBuf {
     dir.join("identities").join(Plan::name(index) + ".json")
 }

@@ -1,4 +1,5 @@
-//! The three organisations of `quorate devnet --private`, and the files of their vaults.
+//! The three organisations of `quorate devnet --private`, and the files of their vaults (stores of private
+//! records).
 //!
 //! Each organisation is that of one of the first three validators, and its vault runs in that validator's node.
 
@@ -18,55 +19,59 @@ use std::path::{Path, PathBuf};
 
 /// The names of the organisations' accounts and tokens, in the order of their validators.
 pub(crate) const NAMES: [&str; 3] = ["seller", "buyer", "outsider"];
-/// The number of organisations that are members of the collection. They come first in [`NAMES`].
+/// The number of organisations that are members of the devnet's private data collection. They come first in
+/// [`NAMES`].
 const MEMBERS: u8 = 2;
 const COLLECTION_NAME: &str = "invoices";
-/// The deadline of the collection's first terms, which is the start of the year 2100. A constant deadline gives the
-/// collection the same id at every start.
+/// The deadline for adopting the first terms (members and rules) of the devnet's private data collection,
+/// which is the start of the year 2100. A constant deadline gives the collection the same id at every start.
 const TERMS_UNTIL: TimestampMs = TimestampMs(4_102_444_800_000);
 
-/// The organisations and the collection of a devnet that was created with `--private`.
+/// The organisations and the private data collection of a devnet that was created with `--private`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct PrivateSetup {
-    /// The id of the collection that the first two organisations share.
+    /// The id of the private data collection that the first two organisations share.
     pub collection: CollectionId,
-    /// The name with which the collection was created.
+    /// The name with which the private data collection was created.
     pub collection_name: String,
-    /// The seller, the buyer and the outsider.
+    /// The three demo organisations: the seller, the buyer and the outsider, which is not a member of their
+    /// collection.
     pub organisations: Vec<DemoOrganisation>,
 }
 
-/// An organisation of a devnet, with its vault, account and token.
+/// An organisation of a devnet, with its private data vault, its account and its API token.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct DemoOrganisation {
-    /// The name of the organisation's account and token: `seller`, `buyer` or `outsider`.
+    /// The name of the organisation's account and API token: `seller`, `buyer` or `outsider`.
     pub name: String,
     /// The organisation's id.
     pub id: OrganisationId,
-    /// The index of the validator whose node runs the vault.
+    /// The index of the validator whose node runs the organisation's private data vault.
     pub validator: u16,
-    /// The URL of that node's client API.
+    /// The URL of the client API of the node that runs the organisation's private data vault.
     pub rpc: String,
-    /// The `address:port` on which other vaults connect.
+    /// The `address:port` on which other organisations' private data vaults connect to this one's.
     pub vault_address: String,
-    /// The public key with which the vault was created.
+    /// The public key with which the organisation's private data vault was created.
     pub vault_key: PublicKey,
     /// The file with the organisation's identity key.
     pub identity_file: PathBuf,
     /// The address of the organisation's funded account.
     pub account: AccountId,
-    /// The key file of that account.
+    /// The key file of the organisation's funded account.
     pub key_file: PathBuf,
-    /// The file with a token that may read, write and erase in all collections of the vault.
+    /// The file with an API token that may read, write and erase private records in all collections of the
+    /// organisation's vault.
     pub token_file: PathBuf,
-    /// Whether the organisation is a member of the collection under its first terms.
+    /// Whether the organisation is a member of the private data collection as it was first created.
     pub member: bool,
 }
 
 impl PrivateSetup {
-    /// Reads the setup from the keys in a devnet's directory. Returns `None` if the devnet has no vaults.
+    /// Reads the private data setup from the keys in a devnet's directory. Returns `None` if the devnet has
+    /// no vaults.
     pub(crate) fn load(dir: &Path, plan: Plan) -> Result<Option<Self>, DevnetError> {
         let mut organisations = Vec::new();
         for (index, name) in (0..).zip(NAMES) {
@@ -91,7 +96,7 @@ impl PrivateSetup {
     }
 }
 
-/// Returns the terms with which the collection is created.
+/// Returns the terms (members and rules) with which the devnet's private data collection is created.
 pub(crate) fn first_terms(organisations: &[DemoOrganisation]) -> Result<Terms, DevnetError> {
     let member =
         |one: &DemoOrganisation| Member { organisation: one.id, writes: true, since_ms: TimestampMs::ZERO };
@@ -120,13 +125,14 @@ pub(crate) fn token_path(dir: &Path, name: &str) -> PathBuf {
     dir.join("tokens").join(name)
 }
 
-/// Returns the path at which a vault key outlives its node's directory.
+/// Returns the path of the copy of a private data vault's key, which survives the deletion of the node's
+/// directory.
 fn vault_key_copy(dir: &Path, index: u16) -> PathBuf {
     dir.join("identities").join(Plan::name(index) + "-vault.json")
 }
 
-/// Creates the vault key and the token that a node's directory lacks, and returns the `[vault]` table of its configuration.
-/// The result is empty for a node without a vault.
+/// Creates the private data vault's key and API token that a node's directory lacks, and returns the
+/// `[vault]` table of its configuration. The result is empty for a node without a vault.
 pub(crate) fn furnish(dir: &Path, plan: Plan, index: u16) -> Result<String, DevnetError> {
     let Some((address, name)) = plan.vault(index).zip(NAMES.get(usize::from(index))) else {
         return Ok(String::new());

@@ -1,4 +1,5 @@
-//! Publishes a devnet's vault descriptors and its collection, and waits until the members' vaults reach each other.
+//! Publishes the keys and addresses of a devnet's private data vaults and their collection on the chain, and
+//! waits until the vaults of the collection's members reach each other.
 
 use crate::error::DevnetError;
 use crate::private_data::{DemoOrganisation, PrivateSetup, first_terms, unencodable};
@@ -12,7 +13,8 @@ use quorate_types::private::{VaultAddress, VaultDescriptor};
 use quorate_types::{ChainId, CollectionId, Instruction, Transaction, TransactionBody};
 use std::time::{Duration, Instant};
 
-/// How long the start waits for the vaults. A user may have stopped one or revoked its key, which must not block the devnet.
+/// How long the start waits for the private data vaults to reach each other. A user may have stopped one or
+/// revoked its key, which must not block the devnet.
 const VAULTS_TIMEOUT: Duration = Duration::from_secs(45);
 
 /// The state of the private data setup after one attempt.
@@ -22,7 +24,8 @@ pub(crate) enum Progress {
     Waiting(&'static str),
     /// The setup cannot succeed, for the given reason.
     Failed(String),
-    /// The collection exists. The flag tells whether the members' vaults have reached each other.
+    /// The private data collection exists. `connected` tells whether its members' vaults have reached each
+    /// other.
     Done { connected: bool },
 }
 
@@ -30,7 +33,7 @@ pub(crate) enum Progress {
 pub(crate) struct PrivateStart {
     setup: PrivateSetup,
     chain: ChainId,
-    /// The time at which the collection was first seen on the chain.
+    /// The time at which the private data collection was first seen on the chain.
     published: Option<Instant>,
 }
 
@@ -39,7 +42,8 @@ impl PrivateStart {
         Self { setup, chain, published: None }
     }
 
-    /// Makes one attempt at the next step through `node`. Repeating it is safe, also after a restart of the devnet.
+    /// Makes one attempt at the next step of the private data setup through `node`. Repeating it is safe,
+    /// also after a restart of the devnet.
     pub(crate) fn advance(&mut self, node: &Client) -> Progress {
         let Some(published) = self.published else {
             match self.publish(node) {
@@ -58,7 +62,8 @@ impl PrivateStart {
         }
     }
 
-    /// Commits the descriptors and the collection in one transaction, unless the collection exists.
+    /// Commits the vault descriptors (keys and addresses) and the private data collection in one transaction,
+    /// unless the collection exists.
     fn publish(&self, node: &Client) -> Result<(), DevnetError> {
         let Some(sender) = self.setup.organisations.first() else { return Ok(()) };
         // If an earlier attempt commits after this line, the new transaction has a used nonce.
@@ -104,7 +109,8 @@ fn is_race(reason: Option<&str>) -> bool {
     )
 }
 
-/// Returns whether an organisation's vault works, and gets a report from a vault of every member.
+/// Returns whether an organisation's private data vault works, and gets a status report from a vault of every
+/// member of the collection.
 fn is_connected(one: &DemoOrganisation, collection: CollectionId) -> Result<bool, DevnetError> {
     let token = read_as(&one.token_file, FileKind::SECRET)?.trim().to_owned();
     let node = Client::with_access(&one.rpc, Access { token: Some(token), ca: None, certificate: None })?;

@@ -19,9 +19,10 @@ const REPORTS_MAX: usize = 16;
 /// The result of one round of polling the validators for readiness.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Report {
-    /// Only `ready` validators vote and see a quorum, and `quorum` are needed.
+    /// Only `ready` validators are voting and connected to a quorum, while `quorum` of them are needed to
+    /// commit a block.
     Waiting { ready: usize, quorum: usize },
-    /// A quorum of validators is ready. This is the last report of a devnet without vaults.
+    /// A quorum of validators is ready. This is the last report of a devnet without private data.
     Ready,
     /// A quorum is ready, and the setup of private data has reached this state.
     Private(Progress),

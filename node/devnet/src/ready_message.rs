@@ -66,7 +66,8 @@ fn for_ethereum_tools(manifest: &Manifest) -> Vec<String> {
     lines
 }
 
-/// Returns the lines with the vaults and the collection, and three commands that show who can read a record.
+/// Returns the lines with the private data vaults and their collection, and three commands that show who can
+/// read a record.
 fn for_private_data(setup: &PrivateSetup, folder: &Folder) -> Vec<String> {
     let [seller, buyer, outsider] = &setup.organisations[..] else { return Vec::new() };
     let PrivateSetup { collection, collection_name, .. } = setup;

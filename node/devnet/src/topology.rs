@@ -17,9 +17,10 @@ const VALIDATORS: u16 = 4;
 const BASE_PORT: u16 = 26600;
 /// The first port of the Ethereum API on a devnet with the default base port.
 const ETHEREUM_PORT: u16 = 8545;
-/// The number of validators that run a vault in a devnet with private data.
+/// The number of validators that run a vault (a store of private records) in a devnet with private data.
 const VAULTS: u16 = 3;
-/// The number of ports that are set aside for the vaults. It is even, so that every API keeps an even offset.
+/// The number of ports that are set aside for the private data vaults. It is even, so that every validator's
+/// API port keeps an even offset from the base port.
 const VAULT_PORTS: u16 = 4;
 /// The format version of the stored `Plan`.
 const VERSION: u32 = 1;
@@ -43,14 +44,15 @@ pub(crate) struct Plan {
     /// The first port of the Ethereum API, if it is served. It can change between starts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) ethereum_port: Option<u16>,
-    /// The port of the first vault, if the devnet has vaults. It follows the ports of the validators that the devnet was
-    /// created with.
+    /// The port of the first private data vault, if the devnet has vaults. It follows the ports of the
+    /// validators that the devnet was created with.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) vault_port: Option<u16>,
 }
 
 impl Plan {
-    /// Combines the options with the plan of an existing devnet. Fails if they contradict each other.
+    /// Combines the options with the size and ports of an existing devnet. Fails if they contradict each
+    /// other.
     pub(crate) fn new(options: &Options, generated: Option<Self>) -> Result<Self, DevnetError> {
         let base_port = options.base_port.or(generated.map(|plan| plan.base_port)).unwrap_or(BASE_PORT);
         // Devnets with their own base ports run side by side, so they must not share a default port.
@@ -116,7 +118,8 @@ impl Plan {
         Ok(self)
     }
 
-    /// Returns the plan with one more validator. Fails if that validator's ports are in use.
+    /// Returns the devnet's size and ports with one more validator. Fails if that validator's ports are in
+    /// use.
     pub(crate) fn one_more(self) -> Result<Self, DevnetError> {
         let grown = Self { validators: self.validators + 1, ..self }.checked()?;
         grown.check_ports_from(self.validators).map(|()| grown)
@@ -132,7 +135,7 @@ impl Plan {
         format!("validator-{index}")
     }
 
-    /// Returns the number of consecutive ports that the validators and vaults take.
+    /// Returns the number of consecutive ports that the validators and private data vaults take.
     pub(crate) const fn port_count(self) -> u16 {
         2 * self.validators + if self.vault_port.is_some() { VAULT_PORTS } else { 0 }
     }
@@ -146,7 +149,7 @@ impl Plan {
         }
     }
 
-    /// Returns the address of the vault in a validator's node, if it has one.
+    /// Returns the address of the private data vault in a validator's node, if it has one.
     pub(crate) fn vault(self, index: u16) -> Option<SocketAddr> {
         Some((Ipv4Addr::LOCALHOST, self.vault_port.filter(|_| index < VAULTS)? + index).into())
     }

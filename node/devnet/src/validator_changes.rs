@@ -1,4 +1,5 @@
-//! Adds a validator to a running devnet or restarts one, with the commands that members use. Each is printed before it runs.
+//! Adds a validator to a running devnet or restarts one, with the commands that the operators of a real
+//! network use. Each is printed before it runs.
 
 use crate::control_socket::{self, Request};
 use crate::error::DevnetError;
@@ -114,7 +115,8 @@ impl<'a> Operator<'a> {
         Ok(self.output.answer(&text, &json!({ "index": index, "pid": pid, "rpc": self.plan.url(index) }))?)
     }
 
-    /// Reports a restart. The command does not wait for a vote, which may never come if the peers are down.
+    /// Reports a validator's restart to the user. The command does not wait for the validator to vote, which
+    /// may never happen if the peers are down.
     fn report_restart(&self, index: u16, pid: u32) -> Result<(), DevnetError> {
         self.report(index, pid, "is running again, and its API responds")?;
         Ok(self.output.text(&format!(
@@ -190,7 +192,7 @@ pub fn join(dir: &Path, output: Output) -> Result<(), DevnetError> {
     operator.report(index, pid, &format!("has joined the validator set, and serves its API at {rpc}"))
 }
 
-/// Checks whether a validator has lost its keys or their vote log.
+/// Checks whether a validator has lost its keys or their vote log (double-sign protection).
 fn is_wiped(home: &Path) -> bool {
     let found = HotKeys::found(home);
     found.is_ok_and(|keys| {
