@@ -13,8 +13,8 @@ use zeroize::{Zeroize, Zeroizing};
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct AccountKeyFile {
-    /// The key's name, which also shows its kind. It is the address of the account that was created with this key. The
-    /// name of an Ed25519 key is its public key.
+    /// The key's name, a 32-byte identifier that also shows its signature algorithm. It is the address of the
+    /// account that was created with this key. The name of an Ed25519 key is its public key.
     pub public: PublicKey,
     /// Where the secret key is kept.
     pub source: KeySource,
@@ -72,7 +72,8 @@ struct Form {
     pkcs11: Option<Pkcs11Key>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     command: Option<Vec<String>>,
-    /// Only consensus keys have this field. It is read so that they are rejected for their kind.
+    /// The vote log reference, which only validators' consensus key files have. It is parsed so that such a
+    /// file is rejected as the wrong kind of key, and not for an unknown field.
     #[serde(default, skip_serializing)]
     vote_record: Option<String>,
 }

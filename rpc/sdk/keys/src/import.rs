@@ -85,7 +85,8 @@ fn check_kind(found: KeyKind, expected: Option<KeyKind>) -> Result<(), KeyError>
     })
 }
 
-/// Returns the name of an Ed25519 public key, or of an ECDSA public key in either SEC1 form.
+/// Returns the key name (the 32-byte identifier on the chain) of an Ed25519 public key, or of an ECDSA public
+/// key in either SEC1 form.
 pub(crate) fn name_of_point(kind: KeyKind, point: &[u8]) -> Option<PublicKey> {
     match kind {
         KeyKind::Ed25519 => point.try_into().ok().map(PublicKey),

@@ -126,7 +126,7 @@ impl OpenKey {
         })
     }
 
-    /// Returns the key's name, which is the public key for Ed25519.
+    /// Returns the key's name (its 32-byte identifier on the chain), which is the public key for Ed25519.
     #[must_use]
     pub const fn public(&self) -> PublicKey {
         self.public
@@ -155,7 +155,8 @@ impl OpenKey {
         self.witness(message).map(|witness| plain_signature(&witness))
     }
 
-    /// Signs a transaction's signed bytes. This blocks while a token or a command works.
+    /// Signs the bytes that a transaction's signatures cover. This blocks while a PKCS#11 token or a command
+    /// works.
     ///
     /// # Errors
     /// Fails if the token or the command fails, or if it signs with another key than the file names.

@@ -99,7 +99,7 @@ impl Token {
         Ok(Self { location: location.clone(), session: Mutex::new(session), secret_key, key_type })
     }
 
-    /// Returns the key's name.
+    /// Returns the name of the token's key, which is its 32-byte identifier on the chain.
     pub(crate) fn public_key(&self) -> Result<PublicKey, KeyError> {
         let session = self.session.lock().unwrap_or_else(PoisonError::into_inner);
         let object = find(&session, &self.location, ObjectClass::PUBLIC_KEY, self.key_type)?;

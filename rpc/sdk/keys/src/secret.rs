@@ -45,7 +45,7 @@ impl AccountSecret {
         key.ok_or_else(|| KeyError(format!("the secret key is 0 or too large for {}", kind_label(kind))))
     }
 
-    /// Returns the key with these bytes if it has the given name.
+    /// Returns the secret key with these bytes if its public identifier is `name`.
     pub(crate) fn named(name: PublicKey, secret: &[u8]) -> Option<Self> {
         Self::from_bytes(KeyKind::of(name), secret.try_into().ok()?).ok().filter(|key| key.public() == name)
     }
@@ -70,7 +70,7 @@ impl AccountSecret {
         }
     }
 
-    /// Signs a transaction's signed bytes. The same bytes always give the same signature.
+    /// Signs the bytes that a transaction's signatures cover. The same bytes always give the same signature.
     #[must_use]
     pub fn witness(&self, message: &[u8]) -> KeyWitness {
         match self {

@@ -58,13 +58,14 @@ impl Contract {
         Self { address, abi }
     }
 
-    /// Describes the ERC-20 token of a linked asset.
+    /// Describes the ERC-20 token of a native asset that is linked to an Ethereum address.
     #[must_use]
     pub fn of_asset(asset: AssetId) -> Self {
         Self::new(asset_address(asset), Abi::asset().clone())
     }
 
-    /// Returns the step that deploys an artifact through the CREATE2 factory, and the contract that it will create.
+    /// Returns the transaction step (instruction) that deploys an artifact through the CREATE2 factory, and
+    /// the contract that it will create.
     ///
     /// # Errors
     /// Fails if the arguments do not fit the constructor, or if the code is too large.
@@ -79,8 +80,9 @@ impl Contract {
         Ok((Self::new(contract_address(&code, salt), artifact.abi.clone()), step))
     }
 
-    /// Returns the step that calls the function with a name or signature, and sends it `value` native units. Use it to
-    /// combine the call with other steps, or for a multisig account. Its gas limit is estimated when it is sent.
+    /// Returns the transaction step (instruction) that calls the function with a name or signature, and sends
+    /// it `value` native units. Use it to combine the call with other steps, or for a multisig account. Its
+    /// gas limit is estimated when it is sent.
     ///
     /// # Errors
     /// Fails if the function is unknown, or if the arguments do not fit it.

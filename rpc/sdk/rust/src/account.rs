@@ -28,7 +28,7 @@ pub struct SendOptions {
     pub idempotency_key: Option<IdempotencyKey>,
     /// The last height at which the transaction can be committed. By default, it never expires.
     pub valid_until: Option<Height>,
-    /// An account whose quota pays for the transaction. It must sign too.
+    /// An account whose resource quota pays for the transaction. It must sign too.
     pub sponsor: Option<AccountId>,
     /// The keys of the sponsor and of other accounts that act in the transaction.
     pub co_signers: Vec<Arc<dyn Signer>>,
@@ -66,7 +66,7 @@ impl Plan {
 }
 
 impl Client {
-    /// Returns the account whose address is the name of the signer's key.
+    /// Returns the account whose address is the identifier (key name) of the signer's key.
     pub fn account(&self, signer: Arc<dyn Signer>) -> Account {
         self.account_at(signer.public_key().into(), vec![signer])
     }
@@ -164,7 +164,8 @@ impl Account {
         }
     }
 
-    /// Adds the steps that enforce the idempotency key, or else the step that makes the transaction unique.
+    /// Prepares a transaction from the caller's steps (instructions). It adds the steps that enforce the
+    /// idempotency key, or without a key a step that makes the transaction unique.
     pub(crate) async fn plan(&self, steps: Vec<Step>, options: SendOptions) -> Result<Plan, Error> {
         let allowed = INSTRUCTIONS_MAX - if options.idempotency_key.is_some() { GUARD_STEPS } else { 1 };
         if !(1..=allowed).contains(&steps.len()) {

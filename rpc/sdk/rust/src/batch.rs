@@ -95,8 +95,9 @@ impl Account {
         recorded
     }
 
-    /// Sends the plans at the given positions, and records their results. An error means that no further batch should be
-    /// tried. A plan without a result has not been executed and never will be.
+    /// Sends the prepared transactions (plans) at the given positions, and records their results. An error
+    /// means that no further batch should be tried. A plan without a result has not been executed and never
+    /// will be.
     async fn send_batch(&self, plans: &[Plan], batch: &[usize], results: &mut Results) -> Result<(), Error> {
         let (client, before) = (&self.client, self.sync_nonces().await?.height);
         let reserved: Vec<_> = batch.iter().map(|_| Reserved::next(&self.nonces)).collect();
@@ -142,7 +143,7 @@ fn not_sent(cause: &Error) -> Error {
     }
 }
 
-/// Groups the positions of the plans that can be sent in batches.
+/// Groups the positions of the prepared transactions that can be sent in batches.
 fn batches(plans: &[Plan], recorded: &[bool]) -> Vec<Vec<usize>> {
     let (mut batches, mut bytes): (Vec<Vec<usize>>, _) = (Vec::new(), 0);
     for (index, plan) in plans.iter().enumerate() {

@@ -20,7 +20,8 @@ fn unsettled() -> Error {
 }
 
 impl Client {
-    /// Reads a state variable by its path, such as `balances[0x…]` or `deals[3].amount`. A linked asset needs no layout.
+    /// Reads a state variable by its path, such as `balances[0x…]` or `deals[3].amount`. A native asset's
+    /// ERC-20 address needs no layout.
     ///
     /// The slots are verified if the client has a genesis document. The layout is your assumption, because the chain
     /// stores no names or types.

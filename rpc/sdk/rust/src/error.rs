@@ -38,7 +38,7 @@ pub enum ErrorKind {
     NeverCommitted,
     /// The transaction may have been committed, or may still be. [`Error::transaction`] identifies it.
     OutcomeUnknown,
-    /// The idempotency key was already used for other steps.
+    /// The idempotency key was already used for a transaction with different steps (instructions).
     IdempotencyConflict,
     /// The payment was already made, but no node still has its receipt.
     AlreadyExecuted,
@@ -59,7 +59,8 @@ struct Details {
     is_retry_safe: bool,
 }
 
-/// Errors that describe one node, and that another node may therefore not have.
+/// The reasons of API errors that describe one node's condition, and that another node may therefore not
+/// have.
 const NODE_REASONS: [&str; 20] = [
     "behind",
     "busy",

@@ -123,7 +123,7 @@ fn incomplete(first: Height) -> Error {
     RpcError { code: PRUNED, message, data: json!({ "reason": "pruned", "first": first }) }.into()
 }
 
-/// A statement with all its movements.
+/// An account statement with all its movements (debits and credits), joined from all pages.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct WholeStatement {
@@ -132,12 +132,14 @@ pub struct WholeStatement {
     pub statement: Statement,
     /// Whether the statement was verified against the genesis document.
     pub verified: bool,
-    /// A sentence for each claim that is not proven. Show these wherever you show the statement.
+    /// A sentence for each part of the account statement that its proof does not cover. Show these wherever
+    /// you show the statement.
     pub unproven: Vec<&'static str>,
 }
 
 impl WholeStatement {
-    /// Verifies the proof file of a statement offline. Check that its account, asset and period are the expected ones.
+    /// Verifies the proof file of an account statement offline. Check that its account, asset and period are
+    /// the expected ones.
     ///
     /// # Errors
     /// Fails if the file is the proof of something else, or with [`ErrorKind::Unverified`] if it is not valid.
@@ -165,7 +167,8 @@ impl WholeStatement {
 }
 
 impl Client {
-    /// Returns the items of all pages of a list, or the movements of a statement. They are not verified.
+    /// Returns the items of all pages of a list, or the movements of an account statement. They are not
+    /// verified.
     #[must_use]
     pub fn list<C: ListCall>(&self, call: C) -> Items<C> {
         Items { client: self.clone(), call, page: Vec::new().into_iter(), has_more: true, first_block: None }
@@ -195,8 +198,9 @@ impl Client {
         Ok(found.height)
     }
 
-    /// Returns a whole statement, which is verified if the client has a genesis document. The fields `cursor`, `limit`
-    /// and `prove` are ignored. To read a long statement in constant memory, use [`Self::list`].
+    /// Returns a whole account statement (the balances, debits and credits of a period), which is verified if
+    /// the client has a genesis document. The fields `cursor`, `limit` and `prove` are ignored. To read a
+    /// long statement in constant memory, use [`Self::list`].
     ///
     /// # Errors
     /// Fails if no node has the history of the whole period. A verifying client also fails if the period has more

@@ -34,7 +34,8 @@ impl From<Status> for TxStatusView {
 
 /// The successful payment with an idempotency key.
 pub(crate) struct Payment {
-    /// The hash of the payment's steps.
+    /// The hash of the payment's steps (instructions), which detects the reuse of its idempotency key for a
+    /// different payment.
     pub(crate) fingerprint: Digest,
     pub(crate) status: Status,
 }

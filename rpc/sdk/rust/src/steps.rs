@@ -25,7 +25,7 @@ fn bytes<const MAX: usize>(name: &str, value: impl AsRef<[u8]>) -> Result<Bytes<
         .map_err(|error| Error::invalid(format_args!("invalid {name}: {error}")))
 }
 
-/// Makes a step act for another account, which must then sign the transaction too.
+/// Makes a transaction step (instruction) act for another account, which must then sign the transaction too.
 #[must_use]
 pub fn by(actor: AccountId, step: Step) -> Step {
     step.instruction.by(actor)
@@ -54,7 +54,7 @@ pub fn mint(to: AccountId, amount: &AssetAmount) -> Step {
     Instruction::Mint { asset: amount.asset.id, to, amount: amount.units }.into()
 }
 
-/// Burns an amount of the actor's balance.
+/// Returns a step that burns an amount from the balance of the account that it acts for.
 #[must_use]
 pub fn burn(amount: &AssetAmount) -> Step {
     Instruction::Burn { asset: amount.asset.id, amount: amount.units }.into()
@@ -83,7 +83,7 @@ pub fn register_account(account: AccountId, organisation: Option<OrganisationId>
     Instruction::RegisterAccount { account, organisation, roles }.into()
 }
 
-/// Replaces an account's keys, which can be in any order, and its threshold.
+/// Replaces an account's keys, which can be in any order, and the number of signatures that it requires.
 pub fn set_account_keys(
     account: AccountId,
     mut keys: Vec<AccountKey>,
@@ -186,7 +186,8 @@ pub fn link_account(account: AccountId) -> Step {
     Instruction::LinkAddress { kind: LinkKind::Account, id: Digest(account.0) }.into()
 }
 
-/// Links an asset to its reserved Ethereum address. The actor must be the asset's issuer.
+/// Links a native asset to its reserved Ethereum address, where it is an ERC-20 token. The account that the
+/// step acts for must be the asset's issuer.
 #[must_use]
 pub fn link_asset(asset: &Asset) -> Step {
     Instruction::LinkAddress { kind: LinkKind::Asset, id: Digest(asset.id.0) }.into()
@@ -198,8 +199,8 @@ pub fn require_private(collection: CollectionId, commitment: Commitment) -> Step
     Instruction::RequirePrivate { collection, commitment }.into()
 }
 
-/// Creates a collection or replaces its terms, with signatures from [`sign_terms`](crate::private::sign_terms). The members
-/// and the signatures can be in any order.
+/// Creates a private data collection or replaces its terms (members and rules), with signatures from
+/// [`sign_terms`](crate::private::sign_terms). The members and the signatures can be in any order.
 pub fn set_collection(
     collection: CollectionId,
     mut terms: Terms,

@@ -1,6 +1,7 @@
 //! The operations that encode, send, read and decode contract calls with an ABI.
 //!
-//! Hosts keep no state for a contract, so each operation gets the address as `contract` and the ABI's text as `abi`.
+//! The host languages (TypeScript and Python) keep no state for a contract, so each operation gets the
+//! address as `contract` and the ABI's text as `abi`.
 
 use crate::tasks::{Outcome, argument, bytes, error_json};
 use crate::{marked, rehearsal};
@@ -23,7 +24,7 @@ fn abi(arguments: &Value) -> Result<Abi, Error> {
     Abi::parse(&argument::<String>(arguments, "abi")?).map_err(invalid("ABI"))
 }
 
-/// Reads the arguments `contract` and `abi`. A linked asset needs no ABI.
+/// Reads the arguments `contract` and `abi`. A native asset's ERC-20 address needs no ABI.
 pub(crate) fn contract(arguments: &Value) -> Result<Contract, Error> {
     let address: Address = argument(arguments, "contract")?;
     match (arguments["abi"].is_null(), address.is_asset()) {

@@ -11,7 +11,8 @@ pub(crate) type Reply = Result<Value, Value>;
 
 #[derive(Clone, Copy)]
 struct Port {
-    /// The index of the Ethereum API in the host's list of nodes, where it follows the native ones.
+    /// The index of the Ethereum API in the host language's list of node URLs, where it follows those of the
+    /// native API.
     node: usize,
     /// The path to append to the URL. It is empty if the URL has a path of its own, which may carry a token
     /// and must be used unchanged.

@@ -1,4 +1,5 @@
-//! The two functions that the host calls. Frames pass through the module's exported memory.
+//! The two functions that the host language calls in this WebAssembly module. Its messages (frames) pass
+//! through the exported memory.
 
 #![allow(unsafe_code, reason = "an export has its own name, which `no_mangle` keeps")]
 

@@ -52,7 +52,8 @@ thread_local! {
     static BASE: Table<8> = Table::new(ED25519_BASEPOINT_POINT);
 }
 
-/// Gives the same result as [`crypto::strict`].
+/// Verifies an Ed25519 signature, using a precomputed table for a frequently seen key. Gives the same result
+/// as [`crypto::strict`].
 pub(crate) fn strict(key: PublicKey, message: &[u8], signature: &Signature) -> bool {
     KNOWN.with_borrow_mut(|known| {
         let uses = match known.get(&key) {

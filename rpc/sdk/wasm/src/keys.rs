@@ -8,7 +8,7 @@ use quorate_sdk::types::crypto::KeyKind;
 use quorate_sdk::types::transaction::wallet_message;
 use serde_json::{Value, json};
 
-/// Runs the operation, or returns `None` if it is not one of this module.
+/// Runs the SDK operation with this name, or returns `None` if it is not one of this module.
 pub(crate) fn run(operation: &str, arguments: &Value) -> Option<Outcome> {
     let operation: fn(&Value) -> Outcome = match operation {
         "public_key" => |arguments| Ok(json!(secret_key(arguments)?.public())),
@@ -53,7 +53,8 @@ fn sign(arguments: &Value) -> Outcome {
     argument::<Vec<String>>(arguments, "messages")?.iter().map(sign).collect()
 }
 
-/// Returns `public`, `kind` and one of `seed`, `pkcs11`, `command` and, if the passphrase is missing, `encrypted`.
+/// Parses a key file, and returns a JSON object with `public`, `kind` and one of `seed`, `pkcs11`, `command`
+/// and, if the passphrase is missing, `encrypted`.
 fn read_key_file(arguments: &Value) -> Outcome {
     let parse = if arguments["identity"] == true {
         AccountKeyFile::identity_from_json

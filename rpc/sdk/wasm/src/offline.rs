@@ -18,7 +18,7 @@ use quorate_sdk::types::{
 use quorate_sdk::{Asset, Error, ErrorKind, TransactionFile, WholeStatement};
 use serde_json::{Value, json};
 
-/// Runs the operation, or returns `None` if it is not one of this module.
+/// Runs the SDK operation with this name, or returns `None` if it is not one of this module.
 pub(crate) fn run(operation: &str, arguments: &Value) -> Option<Outcome> {
     let operation: fn(&Value) -> Outcome = match operation {
         "address" => |arguments| {
@@ -90,7 +90,7 @@ fn encode_body(arguments: &Value) -> Outcome {
     Ok(json!(EncodedTxView::new(chain, &body, None, describe(&body, &[]))))
 }
 
-/// Attaches signatures to a body. With `chain_id`, it verifies them, and they can be of any kind.
+/// Attaches signatures to a transaction body. With `chain_id`, it verifies them, and they can be of any kind.
 fn assemble(arguments: &Value) -> Outcome {
     let body: TransactionBody = decode(&bytes(arguments, "body")?)?;
     let chain: Option<ChainId> = argument(arguments, "chain_id")?;

@@ -1,7 +1,8 @@
 //! The operations on private data.
 //!
-//! The host runs those that start with `private_` on a driver whose only node is the vault, so the token and the records
-//! cannot reach the client's nodes. Each gets the vault's settings as `vault`. Field values are in the API's JSON form.
+//! The host language runs those that start with `private_` on a separate request driver whose only node is
+//! the one with the organisation's vault, so the API token and the records cannot reach the client's nodes.
+//! Each gets the vault's settings as `vault`. Field values are in the API's JSON form.
 
 use crate::contract_proofs::file_text;
 use crate::tasks::{EffectHost, EffectSigner, Outcome, argument};

@@ -1,4 +1,5 @@
-//! Simulates a contract call before it is signed, to find its gas limit and two mistakes that lose funds.
+//! Simulates a contract call before it is signed, to find its gas limit and two mistakes that lose funds:
+//! calling an address without code, and giving something to the CREATE2 factory.
 
 use quorate_sdk::api::At;
 use quorate_sdk::api::block::ReceiptView;

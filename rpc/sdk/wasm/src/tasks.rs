@@ -1,4 +1,5 @@
-//! Runs the SDK's futures step by step, and turns their I/O into effects for the host.
+//! Runs the SDK's futures step by step, and turns their I/O into effects: requests that the host language
+//! (TypeScript or Python) performs.
 
 use quorate_sdk::api::building::KeySignature;
 use quorate_sdk::api::key_signature::plain_signature;
@@ -46,7 +47,8 @@ struct EffectResult {
 
 thread_local! {
     static TASKS: RefCell<BTreeMap<u64, Task>> = const { RefCell::new(BTreeMap::new()) };
-    /// The frame of the effect that the running task has requested.
+    /// The encoded message with which the running task asks the host language for an HTTP request, a pause or
+    /// a signature.
     static EFFECT: Cell<Vec<u8>> = const { Cell::new(Vec::new()) };
     /// The result with which the running task is resumed.
     static RESULT: Cell<Option<EffectResult>> = const { Cell::new(None) };
@@ -116,7 +118,8 @@ fn millis(time: Duration) -> u64 {
     u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
 }
 
-/// Hands an effect to the host, and completes when the host resumes the task.
+/// Hands an effect (an HTTP request, a pause or a request for signatures) to the host language, and completes
+/// when the host resumes the task.
 async fn perform(header: Value, body: Vec<u8>) -> EffectResult {
     EFFECT.set([header.to_string().as_bytes(), b"\n", &body].concat());
     poll_fn(|_| RESULT.take().map_or(Poll::Pending, Poll::Ready)).await

@@ -15,7 +15,8 @@ use quorate_sdk::types::validator::{Card, ValidatorSet};
 use quorate_sdk::types::{BlockResult, CertifiedHeader, CommitCertificate, Digest, Header};
 use serde_json::{Value, json};
 
-/// Returns the members of `vector` that follow from its other members. `kind` is the name of its list in `tests/vectors`.
+/// Returns the JSON fields of the test vector `vector` that can be computed from its other fields. `kind` is
+/// the name of its list in `tests/vectors`.
 pub(crate) fn check(arguments: &Value) -> Outcome {
     let vector = &arguments["vector"];
     let member = |name| bytes(vector, name);

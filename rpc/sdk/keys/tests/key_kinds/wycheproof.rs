@@ -69,7 +69,7 @@ fn check(file: &str, key: &[u8], test: &Value) -> &'static str {
     if is_accepted { "valid, accepted" } else { "valid with a high s, rejected until normalised" }
 }
 
-/// Returns whether recovering the key needs more than the parity that a witness has.
+/// Returns whether recovering the key needs more than the parity that a transaction's signature has.
 fn has_large_x(key: &[u8], hash: Word, r: Word, s: Word) -> bool {
     use k256::ecdsa::{RecoveryId, Signature, VerifyingKey};
     let signature = Signature::from_scalars(r.0, s.0).unwrap();

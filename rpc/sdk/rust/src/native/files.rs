@@ -21,7 +21,8 @@ pub fn signer_from_file(path: impl AsRef<Path>) -> Result<Arc<dyn Signer>, Error
     Ok(signer_from_key(OpenKey::load(path.as_ref(), &SecretSource::default(), &SecretSource::default())?))
 }
 
-/// Opens an organisation's identity key, which signs vault descriptors and the terms of collections.
+/// Opens an organisation's identity key, which signs its vault descriptors and the terms (members and rules)
+/// of private data collections.
 ///
 /// # Errors
 /// Fails in the same cases as [`signer_from_file`].
@@ -42,7 +43,7 @@ pub fn signer_from_key(key: OpenKey) -> Arc<dyn Signer> {
     }
 }
 
-/// A key in a token or behind a command, which signs on a blocking thread.
+/// A key in a PKCS#11 token or behind an external signing command, which signs on a blocking thread.
 struct BlockingSigner(Arc<OpenKey>);
 
 impl Signer for BlockingSigner {

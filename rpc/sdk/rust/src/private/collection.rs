@@ -1,4 +1,4 @@
-//! Writes, reads, searches and erases the records of one collection.
+//! Writes, reads, searches and erases the records of one private data collection.
 
 use super::records::Records;
 use super::vault::Vault;
@@ -32,7 +32,8 @@ impl PutOptions {
     }
 }
 
-/// A collection as your own vault serves it. [`Vault::collection`] creates it.
+/// A private data collection, as your organisation's vault (its store of private records) serves it.
+/// [`Vault::collection`] creates it.
 #[derive(Clone, Debug)]
 pub struct Collection {
     pub(super) vault: Vault,
@@ -74,8 +75,9 @@ impl Collection {
         self.vault.call(C::METHOD, &params).await
     }
 
-    /// Stores a record in enough members' vaults, and returns its commitment and the step that commits it. Only `actor`
-    /// can use that step. Nothing reaches the chain, so it is safe to repeat the call, which gives another commitment.
+    /// Stores a private record in as many members' vaults as the collection requires, and returns its
+    /// commitment and the transaction step (instruction) that commits it. Only `actor` can use that step.
+    /// Nothing reaches the chain, so it is safe to repeat the call, which gives another commitment.
     ///
     /// # Errors
     /// Fails if the record is invalid, if too few members store it, or if the vault returns any other step than the
@@ -127,7 +129,8 @@ impl Collection {
         Ok(record)
     }
 
-    /// Returns the commitment of the record that a step commits to this collection, if it does.
+    /// Returns the commitment of the private record that a transaction step commits to this collection, if it
+    /// does.
     #[must_use]
     pub fn committed_by(&self, step: &Step) -> Option<Commitment> {
         match step.instruction {
@@ -138,7 +141,8 @@ impl Collection {
         }
     }
 
-    /// Returns the record that a step commits, with its fields. Check them before you sign another member's transaction.
+    /// Returns the private record that a transaction step commits, with its fields. Check them before you
+    /// sign another member's transaction.
     ///
     /// # Errors
     /// Fails with [`ErrorKind::InvalidInput`] if the step does not commit a record to this collection, or names another
@@ -186,8 +190,8 @@ impl Collection {
         Records::new(self.vault.clone(), request)
     }
 
-    /// Gives your organisation's consent to erase a record, which cannot be withdrawn. Once enough members have agreed,
-    /// the result has the step that erases it, which any account can send.
+    /// Gives your organisation's consent to erase a record, which cannot be withdrawn. Once enough members
+    /// have agreed, the result has the transaction step that erases it, which any account can send.
     ///
     /// # Errors
     /// Fails if the record is not committed, or if the vault returns any other step than the requested one.

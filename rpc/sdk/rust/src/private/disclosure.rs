@@ -14,8 +14,8 @@ use serde_json::{Value, json};
 #[derive(Clone, Copy, Debug, Default)]
 #[non_exhaustive]
 pub struct DiscloseOptions {
-    /// Whether to add the proof of the committing transaction, which shows who signed storage receipts. It also reveals
-    /// the transaction's other steps.
+    /// Whether to add the proof of the committing transaction, which shows who signed storage receipts
+    /// (confirmations that their vaults stored the record). It also reveals the transaction's other steps.
     pub receipts: bool,
 }
 

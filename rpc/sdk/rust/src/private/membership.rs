@@ -1,4 +1,5 @@
-//! Signs vault descriptors and the terms of collections with an organisation's identity key.
+//! Signs vault descriptors (lists of vault keys and addresses) and the terms (members and rules) of private
+//! data collections with an organisation's identity key.
 
 use crate::error::{Error, ErrorKind};
 use crate::host::Signer;
@@ -7,7 +8,8 @@ use quorate_types::crypto::{Domain, KeyKind, signed_bytes};
 use quorate_types::private::{Terms, TermsSignature, VaultDescriptor};
 use quorate_types::{ChainId, CollectionId, Instruction, OrganisationId, Signature, Step, TimestampMs};
 
-/// Signs a vault descriptor, whose vaults can be in any order, and returns the `set_vaults` step. This needs no node.
+/// Signs a vault descriptor, which lists the keys and addresses of an organisation's private data vaults in
+/// any order, and returns the `set_vaults` transaction step. This needs no node.
 ///
 /// Every listed key can read your records. Take the keys from your own configuration, and never from a node's response.
 ///
@@ -34,8 +36,9 @@ pub async fn sign_vaults(
     Ok(Instruction::SetVaults { descriptor, signature }.into())
 }
 
-/// Signs terms, whose members can be in any order, and returns the collection's id with the signature. This needs no
-/// node. Pass the id and all signatures to [`steps::set_collection`](crate::steps::set_collection).
+/// Signs the terms (members and rules) of a private data collection, whose members can be in any order, and
+/// returns the collection's id with the signature. This needs no node. Pass the id and all signatures to
+/// [`steps::set_collection`](crate::steps::set_collection).
 ///
 /// `collection` is `None` for version 1, whose hash is the id. Confirm each member's id with that member before you
 /// sign, because chain admins choose the display names. Every listed member will read records, so never copy the

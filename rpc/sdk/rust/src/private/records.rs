@@ -28,7 +28,8 @@ pub struct RecordsPage {
 }
 
 impl Vault {
-    /// Returns one page of a list or a search, with the unexamined records in their places.
+    /// Returns one page of a list or a search, with the records whose fields the vault cannot read listed in
+    /// order among the matches.
     ///
     /// # Errors
     /// Fails if the request is rejected, or if the node does not respond.

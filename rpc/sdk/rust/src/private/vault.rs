@@ -1,4 +1,5 @@
-//! The connection to the one node that receives private calls.
+//! The connection to the one node that receives the API calls for private data, because it runs your
+//! organisation's vault.
 
 use crate::client::Client;
 use crate::error::{Error, ErrorKind};
@@ -12,7 +13,8 @@ use serde_json::{Value, json};
 /// The errors with which a node refuses a call that it has not started, and that pass by themselves.
 const WAITING_REASONS: [&str; 4] = ["behind", "busy", "rate_limited", "vault_catching_up"];
 
-/// The vault of your own organisation. [`Client::vault`] creates it, and clones share its connections.
+/// The connection to your own organisation's vault, which stores its private records. [`Client::vault`]
+/// creates it, and clones share its connections.
 ///
 /// A call never fails over and follows no redirect. It waits for a vault that is busy or behind, for at most the
 /// `timeout` of the node's client.
@@ -54,7 +56,8 @@ impl Vault {
         self.call(C::METHOD, &json!(call)).await
     }
 
-    /// Returns the state of this vault and of the other members' vaults, for all collections that the token names.
+    /// Returns the state of this vault and of the other members' vaults, for all collections that the API
+    /// token gives access to.
     ///
     /// # Errors
     /// Fails if the request is rejected, or if the node does not respond.

@@ -1,5 +1,5 @@
-//! The rules that keep private calls on one node, and signatures on descriptors and terms. `tests/sdk` runs the calls
-//! themselves against a devnet.
+//! The rules that keep private data calls on one node, and the signatures on vault descriptors and collection
+//! terms. `tests/sdk` runs the calls themselves against a devnet.
 
 use quorate_sdk::api::private::PrivateStatus;
 use quorate_sdk::private::{sign_terms, sign_vaults};
