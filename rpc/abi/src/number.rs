@@ -59,7 +59,7 @@ pub(crate) fn decimal(mut word: Word) -> String {
     }
 }
 
-/// Converts a length or an offset.
+/// Converts an EVM word that holds a length or an offset, or returns `None` if it is too large.
 pub(crate) fn to_usize(word: Word) -> Option<usize> {
     usize::try_from(word.to_u128()?).ok()
 }

@@ -121,7 +121,7 @@ impl fmt::Display for Scalar {
     }
 }
 
-/// Parses an Ethereum address, or returns the one of a native account.
+/// Parses an Ethereum address, or returns the Ethereum address that stands for a native Quorate account.
 fn address(text: &str) -> Result<Address, String> {
     if text.starts_with("0x") {
         return text.parse::<Address>().map_err(|error| error.to_string());

@@ -84,7 +84,8 @@ impl Abi {
         Ok(Self { items })
     }
 
-    /// Returns the ABI of every linked asset, which is ERC-20 with the errors of ERC-6093 and `HolderFrozen`.
+    /// Returns the ABI that contracts see for every native asset that is linked to an Ethereum address. It is
+    /// ERC-20 with the errors of ERC-6093 and `HolderFrozen`.
     #[must_use]
     pub fn asset() -> &'static Self {
         &ASSET
@@ -220,8 +221,8 @@ impl Abi {
         self.select(ItemKind::Function, input)?.0.decode_result(output).ok()
     }
 
-    /// Decodes revert data, or returns `None` if it matches no error. `Error(string)`, `Panic(uint256)` and the errors of
-    /// linked assets are always known.
+    /// Decodes revert data, or returns `None` if it matches no error. `Error(string)`, `Panic(uint256)` and
+    /// the errors of native assets that are linked to an ERC-20 address are always known.
     #[must_use]
     pub fn decode_revert(&self, data: &[u8]) -> Option<Decoded> {
         let found = [&*BUILT_IN_ERRORS, self, Self::asset()]

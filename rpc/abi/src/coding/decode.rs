@@ -12,7 +12,8 @@ use std::fmt;
 /// The maximum ratio between the size of a decoded value and the size of its data. Without it, offsets that point at
 /// the same bytes could make a kilobyte decode to gigabytes.
 const INFLATION_MAX: usize = 16;
-/// The size that a decoded value may have in any case, which covers long names around little data.
+/// The size in bytes that a decoded value may have however short its encoded data is, which covers long names
+/// around little data.
 const FREE_BYTES: usize = 4_096;
 
 /// A decoded call, result, log or error. It is displayed like `Transfer(from: 0x…, value: 5)`, which is safe to print.
@@ -195,7 +196,7 @@ impl Decoder {
     }
 }
 
-/// Counts the parts of a type that [`Type::is_dynamic`] visits at most.
+/// Counts the parts of a type (its nested elements and fields) that [`Type::is_dynamic`] visits at most.
 fn width(kind: &Type) -> usize {
     match kind {
         Type::Array(element, Some(_)) => 1 + width(element),

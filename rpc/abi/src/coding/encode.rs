@@ -7,7 +7,8 @@ use crate::storage::path::string_end;
 use quorate_types::Word;
 use serde_json::Value;
 
-/// Encodes one value for each parameter. `what` is `argument` or `field`.
+/// Encodes one value for each parameter. `what` is the word that error messages use for a value, `argument`
+/// or `field`.
 pub(super) fn encode(params: &[Param], values: &[Value], what: &str) -> Result<Vec<u8>, AbiError> {
     if params.len() != values.len() {
         let plural = if params.len() == 1 { "" } else { "s" };
@@ -29,7 +30,8 @@ fn length(number: usize) -> [u8; 32] {
     Word::from(number as u128).0
 }
 
-/// Puts the static parts and the offsets of the dynamic parts first, and then the dynamic parts.
+/// Joins ABI-encoded parts, each with a flag that tells whether it is dynamic. Puts the static parts and the
+/// offsets of the dynamic parts first, and then the dynamic parts.
 fn join(parts: Vec<(bool, Vec<u8>)>) -> Vec<u8> {
     let heads: usize =
         parts.iter().map(|(is_dynamic, bytes)| if *is_dynamic { 32 } else { bytes.len() }).sum();

@@ -50,7 +50,7 @@ pub struct Comparison {
 }
 
 impl Compiled {
-    /// Takes the contract of `published` from solc's standard JSON output.
+    /// Takes the contract that the `published` metadata describes from solc's standard JSON output.
     ///
     /// # Errors
     /// Fails if the compiler reported an error, or if the output lacks the contract.
@@ -140,7 +140,8 @@ impl Compiled {
     }
 }
 
-/// Copies the value at the first place from `code` to all places in `digits`, so that they must all have this value.
+/// Copies the value of an immutable variable or library address from its first position in the deployed
+/// `code` to all its positions in the compiled `digits`, so that they must all have this value.
 fn fill<const N: usize>(digits: &mut [u8], places: &[Place], code: &[u8]) -> Option<[u8; N]> {
     let value = *code.get(places.first()?.start..)?.first_chunk::<N>()?;
     for place in places {

@@ -1,4 +1,4 @@
-//! The data entries of a publication.
+//! The on-chain data entries (key-value pairs) in which an account publishes a contract's ABI and sources.
 //!
 //! The *head* has the key `quorate/contract/0x<code hash>`. It is a JSON object with the size and the Keccak-256 hash of
 //! up to two *blobs*, which are the interface and the sources. Each blob is split into entries with the keys
@@ -16,7 +16,8 @@ use std::collections::BTreeMap;
 const INTERFACE_BYTES_MAX: usize = 1 << 20;
 /// Maximum size of all source files together as JSON, in bytes.
 const SOURCES_BYTES_MAX: usize = 2 << 20;
-/// The version of the head's format.
+/// The version of the format of the head, which is the data entry that describes a published ABI and its
+/// sources.
 const VERSION: u32 = 1;
 
 /// The key of a data entry.
@@ -26,7 +27,8 @@ pub type Value = Bytes<DATA_VALUE_BYTES_MAX>;
 /// The contents of source files, by the paths that the metadata gives them.
 pub type Sources = BTreeMap<String, String>;
 
-/// Returns the key of the entry that announces a publication for the code with this hash.
+/// Returns the key of the data entry that describes the published ABI and sources for the code with this
+/// hash.
 #[must_use]
 pub fn head_key(code_hash: Word) -> Key {
     key(code_hash, "")
@@ -37,7 +39,7 @@ fn key(code_hash: Word, suffix: &str) -> Key {
     Bytes::new(format!("quorate/contract/{code_hash}{suffix}").into_bytes()).unwrap_or_default()
 }
 
-/// The format of a publication's interface.
+/// The format of a contract's published interface.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
@@ -84,7 +86,8 @@ impl Blob {
     }
 }
 
-/// The entry that announces a publication.
+/// The on-chain data entry that describes a contract's published ABI and sources, with their sizes and
+/// hashes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Head {
@@ -120,13 +123,15 @@ impl Head {
         }
     }
 
-    /// Returns the keys of all entries of the publication except the head.
+    /// Returns the keys of all data entries that hold the published ABI and sources, except for the key of
+    /// this head entry.
     pub fn part_keys(self, code_hash: Word) -> impl Iterator<Item = Key> {
         [self.interface].into_iter().chain(self.sources).flat_map(move |blob| blob.keys(code_hash))
     }
 }
 
-/// The contents that an account publishes for a contract's code.
+/// The ABI or compiler metadata, and the sources, that an account publishes on the chain for a contract's
+/// code.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Publication {
@@ -151,7 +156,8 @@ impl Publication {
         Self { kind: Kind::Metadata, interface: json, sources }
     }
 
-    /// Returns the data entries in the order in which to write them. The last one is the head.
+    /// Returns the data entries in the order in which to write them. The last one is the head, which
+    /// describes the others.
     ///
     /// # Errors
     /// Fails if the publication is too large.

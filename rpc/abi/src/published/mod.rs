@@ -21,14 +21,15 @@ pub use entries::{Blob, Head, Key, Kind, Publication, Sources, Value, head_key};
 pub use metadata::Metadata;
 pub use trailer::{HashCheck, check_hash, ipfs_hash};
 
-/// The reason why a publication cannot be written, read or compiled. The message is safe to print.
+/// The reason why a contract's published ABI or sources cannot be written, read or compiled. The message is
+/// safe to print.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 #[non_exhaustive]
 pub struct PublicationError(String);
 
 impl PublicationError {
-    /// The number of characters that a message keeps, because it can quote a publication.
+    /// The number of characters that an error message keeps, because it can quote untrusted published text.
     const CHARACTERS: usize = 600;
 
     fn new(message: impl std::fmt::Display) -> Self {

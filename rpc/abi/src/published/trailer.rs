@@ -31,7 +31,8 @@ pub fn check_hash(code: &[u8], metadata: &str) -> HashCheck {
     }
 }
 
-/// The parts of a trailer that depend on more than the program.
+/// The parts of solc's CBOR trailer at the end of a contract's code that can differ between builds of the
+/// same program.
 #[derive(Default)]
 pub(super) struct Trailer<'a> {
     /// The IPFS hash of the metadata, if the trailer has one.

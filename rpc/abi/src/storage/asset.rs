@@ -1,4 +1,4 @@
-//! The storage layout of every linked asset (C21).
+//! The storage layout of every native asset that is linked to an ERC-20 address (C21).
 
 use quorate_types::Address;
 use quorate_types::contracts::AssetSlot;

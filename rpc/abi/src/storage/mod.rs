@@ -28,7 +28,8 @@ use quorate_types::{Address, Word};
 use reader::Reader;
 use serde_json::Value;
 
-/// The maximum number of requests for one variable: one for each level of its value, and some more in case it grows.
+/// The maximum number of storage requests that reading one Solidity variable may take: one for each level of
+/// its value, and some more in case it grows.
 pub const ROUNDS_MAX: usize = VALUE_DEPTH_MAX + 8;
 
 const GIVEN: &str = "The chain stores only slots. The variable's name and type come from your layout, which is not \
@@ -60,7 +61,8 @@ pub struct Variable {
     pub value: Value,
     /// The structure of [`Self::value`] with an ABI type in place of each single value, such as `uint64` or `string`.
     pub value_types: Value,
-    /// Sentences that tell the user what the value's meaning depends on. Show them with a proven value.
+    /// A notice that tells the user where the storage layout came from, and what the value's meaning
+    /// therefore depends on. Show it with a proven value.
     pub assumption: &'static str,
 }
 
@@ -107,8 +109,9 @@ impl Layout {
         Ok(Self { variables: variables.clone(), types: layout["types"].clone(), assumption: GIVEN })
     }
 
-    /// Returns the layout of a linked asset. Its variables are `balanceOf[holder]` or `balances[holder]`,
-    /// `allowance[owner][spender]`, `status[holder]`, `totalSupply`, `symbol` and `decimals`.
+    /// Returns the layout of a native asset that is linked to an ERC-20 address. Its variables are
+    /// `balanceOf[holder]` or `balances[holder]`, `allowance[owner][spender]`, `status[holder]`,
+    /// `totalSupply`, `symbol` and `decimals`.
     #[must_use]
     pub fn asset() -> Self {
         let (variables, types) = asset::layout();
@@ -204,8 +207,8 @@ pub fn known_slots(view: &Value) -> Result<Vec<(Word, Word)>, AbiError> {
 
 /// Decodes a variable from the verified result of the API method `contract_storage`.
 ///
-/// The slots are computed from the layout and the path, so the path may come from an untrusted proof file. The layout
-/// must not. A linked asset needs none.
+/// The slots are computed from the layout and the path, so the path may come from an untrusted proof file.
+/// The layout must not. A native asset's ERC-20 address needs none.
 ///
 /// # Errors
 /// Fails like [`known_slots`], [`Layout::of`] and [`Layout::read`].

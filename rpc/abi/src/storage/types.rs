@@ -34,11 +34,12 @@ pub(super) enum Shape<'a> {
         key: &'a str,
         value: &'a str,
     },
-    /// A linked asset's table, whose slot is the sum of its own slot and an address.
+    /// A per-holder table of a native asset's ERC-20 view. An entry's slot is the sum of the table's slot and
+    /// the holder's address.
     ByHolder {
         value: &'a str,
     },
-    /// A linked asset's symbol, which has its length in the last byte.
+    /// The symbol in a native asset's ERC-20 view, which has its length in the last byte.
     Symbol,
 }
 
