@@ -18,10 +18,11 @@ use std::collections::BTreeMap;
 
 pub(crate) struct Indexer<'a> {
     store: &'a Store,
-    /// The Merkle tree of the indexed state. It is absent if only the lists are indexed.
+    /// The Merkle tree of the indexed state. It is absent if only the lists of assets, accounts and the like
+    /// are indexed, without history.
     tree: Option<PastTree<'a>>,
-    /// Whether an account has a native balance, and its organisation, as last written to the lists. A transfer between
-    /// these accounts need not write their list entries again.
+    /// Whether an account has a native balance, and its organisation, as last written to the index's lists of
+    /// accounts and holders. A transfer between these accounts need not write their list entries again.
     listed: HashMap<AccountId, (bool, Option<OrganisationId>)>,
     terms: TermFinder,
     batch: Batch,
@@ -134,7 +135,8 @@ impl<'a> Indexer<'a> {
         Ok(())
     }
 
-    /// Accounts are never removed. Queries skip the rare account that has left its organisation by becoming a contract.
+    /// Adds an account to the index's lists. Accounts are never removed from them. Queries skip the rare
+    /// account that has left its organisation by becoming a contract.
     fn list_account(&mut self, id: AccountId, account: &Account) {
         let has_balance = account.balance.0 > 0;
         let listed = (has_balance, account.organisation);

@@ -30,8 +30,8 @@ pub(crate) enum Table {
     /// All private data collections, keyed by collection id.
     #[cfg(feature = "v0_5")]
     Collections = 8,
-    /// The collections of which an organisation is or was a member, keyed by organisation id and collection
-    /// id.
+    /// The private data collections of which an organisation is or was a member, keyed by organisation id and
+    /// collection id.
     #[cfg(feature = "v0_5")]
     Memberships = 9,
     /// The accounts that have published an ABI or sources for a contract, keyed by the code hash as text and
@@ -159,12 +159,15 @@ impl Position {
     }
 }
 
-/// Decides which entries a merge keeps when the blocks up to `floor` are pruned. It must see the keys in ascending order.
+/// Decides which entries a merge of the index's sorted files keeps when the blocks up to `floor` are pruned.
+/// It must see the keys in ascending order.
 pub(crate) struct Pruner {
     floor: Height,
-    /// Whether the merge includes the oldest run. Otherwise deletions must stay, because an older run may have the entry.
+    /// Whether the merge includes the oldest run (sorted index file). Otherwise deletions must stay, because
+    /// an older run may have the entry.
     is_oldest: bool,
-    /// The table and id whose version at the floor was kept last.
+    /// The table and id of the last entry for which the merge has kept the version that was valid at the
+    /// pruning height.
     settled: Vec<u8>,
 }
 

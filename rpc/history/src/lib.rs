@@ -51,13 +51,15 @@ use tokio::sync::watch;
 
 /// Queries do not wait for an index that is more than this many blocks behind.
 const WAIT_BLOCKS: u64 = 1_000;
-/// The interval at which a waiting query wakes the follower, whose block may not have been durable the last time.
+/// The interval at which a waiting query wakes the indexing thread, whose block may not have been durable the
+/// last time.
 const WAKE_EVERY: Duration = Duration::from_millis(2);
 
 /// The settings of an index.
 #[non_exhaustive]
 pub struct Options {
-    /// Whether to index the history as well as the lists.
+    /// Whether to index past states and transactions, as well as the lists of current assets, accounts and
+    /// other entries.
     pub history: bool,
     /// The free disk space that the index leaves to the ledger, in bytes.
     pub reserve_bytes: u64,
@@ -72,8 +74,9 @@ pub struct Options {
 }
 
 impl Options {
-    /// Creates the settings for an index of the lists in `directory`, whose parent must exist. `genesis` loads the state
-    /// at height 0, and is called only when the index is built.
+    /// Creates the settings for an index of the lists of current state entries, without history, in
+    /// `directory`, whose parent must exist. `genesis` loads the state at height 0, and is called only when
+    /// the index is built.
     pub fn new(
         directory: PathBuf,
         genesis: impl Fn() -> Result<GenesisState, String> + Send + Sync + 'static,
@@ -111,7 +114,8 @@ pub struct History {
 }
 
 impl History {
-    /// Returns whether the history is indexed as well as the lists.
+    /// Returns whether past states and transactions are indexed, as well as the lists of current state
+    /// entries.
     #[must_use]
     pub const fn has_history(&self) -> bool {
         self.with_history

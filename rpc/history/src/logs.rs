@@ -14,7 +14,7 @@ pub fn of_receipt(receipt: &Receipt) -> impl Iterator<Item = Cow<'_, Log>> {
     receipt.events.iter().flat_map(of_event)
 }
 
-/// Returns the logs of a contract call, or the `Transfer` log of a native movement.
+/// Returns the logs of a contract call, or the `Transfer` log of a native transfer, mint or burn.
 pub fn of_event(event: &Event) -> impl Iterator<Item = Cow<'_, Log>> {
     emitted(event).iter().map(Cow::Borrowed).chain(movement(event).and_then(transfer_log).map(Cow::Owned))
 }
@@ -37,7 +37,8 @@ struct Movement {
     amount: Amount,
 }
 
-/// Returns the movement of an asset other than the native unit, which has no ERC-20 address.
+/// Returns the transfer, mint or burn that an event reports. Returns `None` for the chain's native unit,
+/// which has no ERC-20 address.
 fn movement(event: &Event) -> Option<Movement> {
     let movement = match *event {
         Event::Transferred { from, to, asset, amount } => {

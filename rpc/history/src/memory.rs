@@ -8,7 +8,8 @@ const LARGEST_MEMTABLE_BYTES: usize = 64 * 1024 * 1024;
 pub(crate) struct MemoryLimit(pub(crate) usize);
 
 impl MemoryLimit {
-    /// Returns the memory budget of the cache of page keys, in bytes.
+    /// Returns the memory budget of the cache of the index files' page directories, which hold each page's
+    /// last key, in bytes.
     pub(crate) const fn page_keys(self) -> usize {
         self.0 / 8
     }

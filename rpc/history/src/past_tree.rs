@@ -32,7 +32,8 @@ struct Leaves<'a> {
 }
 
 impl Leaves<'_> {
-    /// Returns the current pairs below a prefix in ascending order.
+    /// Returns the current pairs of key hash and value hash below a prefix of the Merkle tree, in ascending
+    /// order.
     fn below(&self, prefix: &Prefix) -> impl Iterator<Item = std::result::Result<Pair, tree::Error>> {
         let (low, high) = prefix.range();
         let high = Table::Current.key(&[&high.0]);
@@ -133,7 +134,7 @@ pub(crate) fn entry(store: &Store, key: &KeyHash, height: Height) -> Result<Opti
     version.filter(|bytes| !bytes.is_empty()).map(|bytes| store.decode(&bytes)).transpose()
 }
 
-/// Reads the digest of a node as of `height`, and whether it has children.
+/// Reads the digest of a Merkle tree node as of `height`, and whether it has children.
 pub(crate) fn node(store: &Store, prefix: &Prefix, height: Height) -> Result<(Digest, bool)> {
     store.decode(&store.version(Table::Nodes, &node_id(prefix), height)?.ok_or_else(incomplete)?)
 }

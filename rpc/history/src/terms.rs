@@ -55,7 +55,7 @@ impl Term {
         Self(short_hash(7, &[&digest.0]))
     }
 
-    /// Records that the transaction at `position` has this term.
+    /// Records that the transaction at `position` has this search term.
     pub(crate) fn post(self, position: Position, batch: &mut Batch) {
         batch.put(Table::Postings, &[&self.0, &position.bytes()], &());
     }
@@ -65,7 +65,8 @@ impl Term {
     }
 }
 
-/// The terms of an account that every native transfer has. Each is computed when it is first needed.
+/// The search terms under which every native transfer of an account is indexed. Each is computed when it is
+/// first needed.
 #[derive(Default)]
 struct AccountTerms {
     account: Option<Term>,
@@ -74,7 +75,8 @@ struct AccountTerms {
     native_holding: Option<Term>,
 }
 
-/// Finds the terms of transactions. It remembers those of the accounts that it has seen, because hashing them is expensive.
+/// Finds the search terms of transactions. It remembers those of the accounts that it has seen, because
+/// hashing them is expensive.
 #[derive(Default)]
 pub(crate) struct TermFinder {
     accounts: HashMap<AccountId, AccountTerms>,
@@ -83,7 +85,7 @@ pub(crate) struct TermFinder {
 }
 
 impl TermFinder {
-    /// Returns the terms of a transaction, possibly with duplicates.
+    /// Returns the search terms of a transaction, possibly with duplicates.
     pub(crate) fn terms_of(
         &mut self,
         row: &TransactionRow,
@@ -151,7 +153,7 @@ pub(crate) fn row(store: &Store, position: Position) -> Result<Option<Transactio
     }
 }
 
-/// The positions of the transactions with one term, or of all transactions, in one direction.
+/// The positions of the transactions with one search term, or of all transactions, in one direction.
 pub(crate) struct Postings<'a> {
     store: &'a Store,
     term: Option<Term>,

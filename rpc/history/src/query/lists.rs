@@ -21,7 +21,7 @@ use quorate_types::{AccountId, AssetId, OrganisationId};
 /// The maximum number of keys that one page examines, including deleted ones.
 const EXAMINED_MAX: usize = 10_000;
 
-/// The keys of one page.
+/// The range of index keys from which one page of a list is read.
 struct Range<'a> {
     /// The common prefix that identifies the list, which is stripped from the returned keys.
     list: Vec<u8>,
@@ -205,7 +205,7 @@ impl Query<'_> {
         })
     }
 
-    /// Lists all collections, or those of which an organisation is a member.
+    /// Lists all private data collections, or those of which an organisation is a member.
     ///
     /// # Errors
     /// Fails like [`Self::list_assets`], or if the organisation does not exist.

@@ -7,7 +7,7 @@ use crate::store::Store;
 use crate::terms::{Postings, Term};
 use quorate_types::{Address, Height, Word};
 
-/// A search with more pairs of address and topic than this uses only the addresses.
+/// A log search with more pairs of address and topic than this looks up only the addresses in the index.
 const PAIRS: usize = 1_000;
 
 /// A forward search for the blocks that may have matching logs.

@@ -119,8 +119,8 @@ impl<'a> Query<'a> {
         self.past().ok().filter(|store| self.floor(Some(store)) == self.floor(None))
     }
 
-    /// Returns the lowest height whose state can be read from `index`. The blocks above it can be searched. The floor
-    /// rises when the node prunes, so check it after reading.
+    /// Returns the lowest height whose state can be read from `index`. The blocks above it can be searched.
+    /// This height rises when the node prunes, so check it after reading.
     fn floor(&self, index: Option<&Store>) -> Height {
         self.reader.first_block().previous().max(index.map_or(Height::ZERO, |store| store.coverage().floor))
     }

@@ -15,7 +15,8 @@ use std::time::Instant;
 
 /// The maximum number of words in a memo search.
 const WORDS_MAX: usize = 16;
-/// A page ends early once it has more movements than this, because one contract call can have over a thousand.
+/// A page ends early once it has more movements (transfers, mints and burns) than this, because one contract
+/// call can have over a thousand.
 const PAGE_MOVEMENTS: usize = 10_000;
 
 /// The conditions of a search.
@@ -53,7 +54,7 @@ impl<'a> Filter<'a> {
     }
 
     /// Checks the condition that search terms cannot express: with a receiver or a memo, all conditions on
-    /// movements must hold for the same movement.
+    /// movements (transfers, mints and burns) must hold for the same movement.
     fn accepts(&self, row: &TransactionRow) -> bool {
         let call = self.call;
         let matches = |movement: &Movement| {
@@ -72,17 +73,18 @@ impl<'a> Filter<'a> {
     }
 }
 
-/// The outcome of examining one position.
+/// The outcome of examining one transaction position in the chain during a search.
 enum Step {
-    /// The transaction at the position has all terms.
+    /// The transaction at the position has all search terms.
     Found(TransactionRow),
-    /// No transaction before this other position has all terms.
+    /// No transaction before this other position has all search terms.
     Skip(Position),
-    /// No further transaction has all terms.
+    /// No further transaction has all search terms.
     End,
 }
 
-/// The posting lists of all terms. Each list in turn skips to the position that the others have reached.
+/// The posting lists of all terms of a search, each of which lists the positions of the matching
+/// transactions. Each list in turn skips to the position that the others have reached.
 struct Intersection<'a> {
     store: &'a Store,
     lists: Vec<Postings<'a>>,

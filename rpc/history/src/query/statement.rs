@@ -10,10 +10,12 @@ use quorate_rpc_types::statement::{
 use quorate_types::codec::{decode, encode};
 use quorate_types::{Amount, AssetId, Height};
 
-/// A page ends early once it has this many movements, because one transaction can have many.
+/// A page of an account statement ends early once it has this many movements (debits and credits), because
+/// one transaction can have many.
 const PAGE_MOVEMENTS: usize = 2_000;
 
-/// The progress of a statement. It fixes the closing block, so that all pages belong to the same statement.
+/// The progress of a paged account statement. It fixes the closing block, so that all pages belong to the
+/// same statement.
 #[derive(Clone, Copy, borsh::BorshSerialize, borsh::BorshDeserialize)]
 struct Progress {
     closing: Height,
@@ -24,7 +26,7 @@ struct Progress {
 }
 
 impl Progress {
-    /// Returns a checksum that detects a cursor from another statement.
+    /// Returns a checksum that detects a cursor from a request for another account statement.
     fn checksum(&self, call: &StatementOf) -> [u8; 16] {
         let period = (call.from.map(|from| from.start()), call.to.map(|to| to.end()));
         short_hash(8, &[&encode(&(self, call.address, call.asset.unwrap_or(AssetId::NATIVE), period))])
@@ -42,7 +44,8 @@ impl Progress {
 }
 
 impl Query<'_> {
-    /// Returns a statement with its balances and without movements. `pinned` overrides the closing block.
+    /// Returns an account statement with its opening and closing balances, but without its debits and
+    /// credits. `pinned` overrides the closing block.
     pub(super) fn balances(&self, call: &StatementOf, pinned: Option<(Height, bool)>) -> Result<Statement> {
         let index = Some(self.past()?);
         let asset = call.asset.unwrap_or(AssetId::NATIVE);
@@ -71,7 +74,7 @@ impl Query<'_> {
         Ok(statement)
     }
 
-    /// Returns one page of a statement, or the whole statement with its proof.
+    /// Returns one page of an account statement, or the whole statement with its proof.
     ///
     /// # Errors
     /// Fails if the history is not indexed, the account or asset does not exist, any part of the period is pruned, a

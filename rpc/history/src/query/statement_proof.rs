@@ -1,4 +1,4 @@
-//! Collects the evidence with which a statement can be verified offline.
+//! Collects the evidence with which an account statement can be verified offline.
 
 use super::Query;
 use super::merkle_paths::MerklePaths;
@@ -18,10 +18,10 @@ use quorate_types::{BlockResult, CertifiedHeader, Epoch, Height};
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-/// The maximum size of a proof's blocks, transactions and movements in their binary encoding. As JSON they take up to
-/// three times as much, which still fits into a response.
+/// The maximum size of the blocks, transactions and balance movements in an account statement's proof, in
+/// their binary encoding. As JSON they take up to three times as much, which still fits into a response.
 const EVIDENCE_BYTES_MAX: usize = 10 * 1024 * 1024;
-/// The time limit for collecting a statement's evidence. It is below the time limit of a request.
+/// The time limit for collecting the proofs of an account statement. It is below the time limit of a request.
 const EVIDENCE_TIME: Duration = Duration::from_secs(15);
 
 fn too_large() -> HistoryError {
@@ -86,8 +86,8 @@ impl Query<'_> {
         Ok(boundary)
     }
 
-    /// Returns the transactions of the period that changed the balance, that debited the account in any asset, or that
-    /// it sent.
+    /// Returns the transactions of an account statement's period that changed its balance, that debited the
+    /// account in any asset, or that it sent.
     fn positions(&self, statement: &Statement) -> Result<Vec<Position>> {
         let store = self.past()?;
         let mut positions = BTreeSet::new();
@@ -107,7 +107,7 @@ impl Query<'_> {
         Ok(positions.into_iter().collect())
     }
 
-    /// Appends the movements to the statement, and returns their proofs.
+    /// Appends the period's debits and credits to an account statement, and returns their proofs.
     fn prove_movements(&self, statement: &mut Statement) -> Result<Vec<BlockEvidence>> {
         let store = self.past()?;
         let mismatch = || damaged("the indexed movements of a statement do not match the blocks");

@@ -1,4 +1,4 @@
-//! The directory at the end of a run, which finds the page of a key.
+//! The directory at the end of a run (a sorted index file), which finds the page of a key.
 //!
 //! ```text
 //! directory = count(u32) item… crc32
@@ -15,13 +15,15 @@ use std::ops::Range;
 use std::os::unix::fs::FileExt;
 use std::sync::Arc;
 
-/// The number of pages in a section.
+/// The number of pages in a section, which is the part of an index file's page directory that is loaded and
+/// cached as a unit.
 const SECTION_PAGES: usize = 64;
 
-/// Recently used sections, by the numbers of the run and of the section.
+/// Recently used sections of page directories, by the numbers of the run (sorted index file) and of the
+/// section.
 pub(super) type SectionCache = Cache<(u64, usize), Arc<Section>>;
 
-/// The directory items of consecutive pages of a run.
+/// The directory items of consecutive pages of a run (sorted index file).
 #[derive(Debug)]
 pub(super) struct Section {
     bytes: Vec<u8>,
@@ -43,7 +45,7 @@ impl Section {
     }
 }
 
-/// The part of a section of the run's page directory that stays in memory.
+/// The part of a section of an index file's page directory that stays in memory.
 #[derive(Debug)]
 struct Summary {
     last_key: Box<[u8]>,
@@ -54,7 +56,8 @@ struct Summary {
     checksum: u32,
 }
 
-/// The directory of an open run. Methods that return `None` have found it damaged or unreadable.
+/// The page directory of an open run (sorted index file). Methods that return `None` have found it damaged or
+/// unreadable.
 #[derive(Debug)]
 pub(super) struct Directory {
     run: u64,
@@ -66,7 +69,7 @@ pub(super) struct Directory {
     cache: Arc<SectionCache>,
 }
 
-/// Encodes the item of a page.
+/// Encodes a page's item in the page directory, which is its last key and its end offset.
 pub(super) fn write_item(output: &mut impl io::Write, last_key: &[u8], end: u64) -> io::Result<()> {
     borsh::to_writer(output, &(last_key, end))
 }

@@ -1,4 +1,5 @@
-//! The manifest, which names the runs that make up the index. Replacing it is the only commit point.
+//! The manifest, which names the runs (sorted files) that make up the index. Replacing it is the only commit
+//! point.
 
 use super::page::{seal, unseal};
 use super::run::RunId;
@@ -17,13 +18,14 @@ const NAME: &str = "manifest";
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(crate) struct Coverage {
     pub(crate) chain: ChainId,
-    /// Whether the index has the history as well as the lists.
+    /// Whether the index has past states and transactions, as well as the lists of current state entries.
     pub(crate) history: bool,
     /// The lowest height whose state is indexed. The transactions are indexed from the next height on.
     pub(crate) floor: Height,
-    /// The last height whose entries are all in runs, or `None` while the initial state is imported.
+    /// The last height whose entries are all in sorted files on disk, or `None` while the initial state is
+    /// imported.
     pub(crate) durable: Option<Height>,
-    /// The hash of the block at that height, if the ledger still had it.
+    /// The hash of the block at the last durably indexed height, if the ledger still had it.
     pub(crate) block: Option<BlockHash>,
 }
 
@@ -51,7 +53,8 @@ pub(super) fn write(directory: &Path, coverage: Coverage, runs: &[RunId]) -> Res
     Ok(File::open(directory)?.sync_all()?)
 }
 
-/// Removes the runs that are not in `keep`. Other files stay, because the directory may be a mount point.
+/// Removes the runs (sorted index files) that are not in `keep`. Other files stay, because the directory may
+/// be a mount point.
 pub(super) fn remove_runs(directory: &Path, keep: &[RunId]) -> Result<()> {
     for entry in fs::read_dir(directory)? {
         let path = entry?.path();

@@ -13,15 +13,17 @@ use quorate_types::codec::encode_into;
 use std::cmp::Ordering;
 use std::ops::Range;
 
-/// The number of key bytes in a slot. The frequent keys, which are those of search terms and state entries, fit completely.
+/// The number of key bytes that a memtable entry (slot) stores inline. The frequent keys, which are those of
+/// search terms and state entries, fit completely.
 const HEAD_BYTES: usize = 43;
-/// Levels are merged up to this number of entries, which keeps the time for which readers wait below a millisecond.
+/// The memtable's sorted levels are merged up to this number of entries, which keeps the time for which
+/// readers wait below a millisecond.
 const LEVEL_ENTRIES: usize = 64 * 1024;
 /// The value length that marks a deletion.
 const DELETED: u32 = u32::MAX;
 
-/// An entry of the memtable, whose value is in a shared buffer. A key that is longer than its head precedes
-/// the value there.
+/// An entry of the memtable, whose value is in a shared buffer. A key that is longer than the inline `head`
+/// field precedes the value there.
 #[derive(Clone, Copy, Debug)]
 struct Slot {
     /// The start of the key, padded with zeros.
@@ -42,7 +44,7 @@ impl Slot {
             .then(|| &buffer[self.value_start as usize..][..self.value_length as usize])
     }
 
-    /// Returns 16 bytes of the head as a number.
+    /// Returns 16 bytes of the key's inline prefix as a number.
     fn number(&self, start: usize) -> u128 {
         self.head[start..].first_chunk().copied().map_or(0, u128::from_be_bytes)
     }

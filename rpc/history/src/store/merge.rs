@@ -1,4 +1,5 @@
-//! Merges runs of similar size so that their number stays logarithmic, and rewrites old runs to drop pruned history.
+//! Merges runs (sorted index files) of similar size so that their number stays logarithmic, and rewrites old
+//! runs to drop pruned history.
 
 use super::cursor::Merged;
 use super::run::{ForwardCursor, Run, RunId};
@@ -10,15 +11,17 @@ use quorate_types::Height;
 use std::ops::Range;
 use std::sync::Arc;
 
-/// The number of runs of one tier that are merged into one.
+/// The number of runs (sorted index files) of one size tier that are merged into one.
 const FAN_IN: usize = 4;
 /// The size of the runs in the lowest tier. Each further tier is [`FAN_IN`] times as large.
 const TIER_BYTES: u64 = 64 * 1024;
-/// Old runs are rewritten when pruned history is estimated to take one part in this many of the index.
+/// Old runs (sorted index files) are rewritten when pruned history is estimated to take one part in this many
+/// of the index.
 const PRUNED_PARTS: u64 = 4;
 
-/// Finds neighbouring runs that include [`FAN_IN`] of one tier and none of a higher one. Runs of alternating sizes can
-/// have no such group, so beyond a certain number the smallest neighbours are merged instead.
+/// Finds neighbouring runs (sorted index files) to merge, which include [`FAN_IN`] of one size tier and none
+/// of a higher one. Runs of alternating sizes can have no such group, so beyond a certain number the smallest
+/// neighbours are merged instead.
 fn choose(sizes: &[u64]) -> Option<Range<usize>> {
     let tiers: Vec<_> = sizes.iter().map(|bytes| (bytes / TIER_BYTES).max(1).ilog(FAN_IN as u64)).collect();
     for tier in 0..=*tiers.iter().max()? {

@@ -32,7 +32,7 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 
-/// Indexing pauses at this number of runs until a merge has finished.
+/// Indexing pauses at this number of runs (sorted files on disk) until a merge has finished.
 const RUNS_MAX: usize = 64;
 
 /// A key and its value. A value of `None` is a deletion.
@@ -225,8 +225,9 @@ impl Store {
         Ok(disk.f_bavail.saturating_mul(disk.f_frsize) >= needed)
     }
 
-    /// Returns the value of the first key at or after `key` that shares its first `shared` bytes, in the newest level or
-    /// run that has one. Those of blocks above `height` are skipped. The table must have no deletions.
+    /// Returns the value of the first key at or after `key` that shares its first `shared` bytes, in the
+    /// newest memtable level or sorted file that has one. Levels and files of blocks above `height` are
+    /// skipped. The table must have no deletions.
     pub(crate) fn find(&self, key: &[u8], shared: usize, height: Height) -> Result<Option<Vec<u8>>> {
         self.find_with(key, shared, height, |_, value| value.to_vec())
     }

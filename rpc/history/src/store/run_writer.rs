@@ -1,4 +1,4 @@
-//! [`RunWriter`], which writes a run in a fixed amount of memory.
+//! [`RunWriter`], which writes a run (sorted index file) in a fixed amount of memory.
 
 use super::directory::{SectionCache, write_item};
 use super::page::{append, seal};
@@ -11,7 +11,8 @@ use std::sync::Arc;
 
 /// A page ends with the first entry that reaches this size.
 const PAGE_BYTES: usize = 8 * 1024;
-/// A run is synced after this many bytes, so that a large one never delays a sync of the journal for long.
+/// A run (sorted index file) is synced after this many bytes, so that a large one never delays a sync of the
+/// ledger's block journal for long.
 const SYNC_BYTES: u64 = 8 * 1024 * 1024;
 
 /// Writes a run. If it is dropped before [`Self::finish`] succeeds, it removes the file.

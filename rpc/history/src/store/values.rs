@@ -1,4 +1,5 @@
-//! Reads and decodes the values of versioned tables.
+//! Reads and decodes the values of the index's versioned tables, which keep a value for each height at which
+//! it changed.
 
 use super::Store;
 use super::cache::Cache;

@@ -30,7 +30,7 @@ impl Term {
         Self(short_hash(35, &[&topic.0]))
     }
 
-    /// Returns a transaction's terms for contracts and logs.
+    /// Returns a transaction's search terms for contracts and logs.
     pub(super) fn of_contracts(transaction: &Transaction, receipt: &Receipt) -> Vec<Self> {
         let sources = log_sources([receipt]);
         let mut addresses: BTreeSet<_> = sources.iter().map(|(address, _)| *address).collect();
@@ -46,7 +46,8 @@ impl Term {
         addresses.into_iter().map(Self::contract).chain(logs).collect()
     }
 
-    /// Returns the terms that are stored once per block, because log queries read whole blocks.
+    /// Returns the search terms for logs that are stored once per block, because log queries read whole
+    /// blocks.
     pub(crate) fn of_block(receipts: &[Receipt]) -> BTreeSet<Self> {
         let terms = |(address, topic): (Address, Option<Word>)| {
             [Some(Self::log_address(address)), topic.map(Self::log_topic)].into_iter().flatten()

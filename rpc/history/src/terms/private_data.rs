@@ -6,18 +6,18 @@ use quorate_types::receipt::{Event, Receipt};
 use quorate_types::{CollectionId, Commitment};
 
 impl Term {
-    /// Returns the search term for transactions that set the collection's terms, or committed or erased one
-    /// of its records.
+    /// Returns the search term for transactions that set a private data collection's members and rules, or
+    /// committed or erased one of its records.
     pub(crate) fn collection(collection: CollectionId) -> Self {
         Self(short_hash(48, &[&collection.0]))
     }
 
-    /// Returns the search term for transactions that committed or erased the record.
+    /// Returns the search term for transactions that committed or erased the private record.
     pub(crate) fn record(commitment: Commitment) -> Self {
         Self(short_hash(49, &[&commitment.0]))
     }
 
-    /// Returns a transaction's terms for collections and records.
+    /// Returns a transaction's search terms for private data collections and their records.
     pub(super) fn of_private_data(receipt: &Receipt) -> impl Iterator<Item = Self> {
         let records = receipt.events.iter().filter_map(|event| match event {
             Event::PrivatePut { commitment, .. } | Event::PrivateErased { commitment, .. } => {

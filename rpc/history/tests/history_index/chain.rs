@@ -123,7 +123,7 @@ pub(crate) struct Chain {
     pub(crate) states: Vec<State>,
     pub(crate) rows: Vec<TransactionRow>,
     pub(crate) random: StdRng,
-    /// The memory of the index. The default is so small that every few blocks make a run.
+    /// The memory of the index. The default is so small that every few blocks are flushed to a new file.
     pub(crate) memory_bytes: usize,
     pending: Vec<Transaction>,
     nonces: BTreeMap<u8, u64>,

@@ -76,7 +76,8 @@ fn an_index_of_a_different_history_of_the_same_chain_is_replaced() {
     }
 }
 
-/// Returns the first height that a request for pruned history names.
+/// Checks that requests for pruned history fail, and returns the lowest readable height that their error
+/// reports.
 fn check_pruned(chain: &Chain) -> u64 {
     let query = chain.query();
     let Err(HistoryError::Pruned { first, .. }) = query.state_at(Height(1)) else {

@@ -1,4 +1,5 @@
-//! Statements add up, and their verification detects altered, added and omitted movements.
+//! Tests that account statements add up, and that their verification detects altered, added and omitted
+//! movements.
 
 use crate::chain::{ACCOUNTS, Chain, euro, id, pay, trusted};
 use crate::model::{request, time};
@@ -85,7 +86,8 @@ fn statements_of_random_periods_match_the_model_and_verify() {
     }
 }
 
-/// Account 0 receives 5, sends 5, receives 7 and co-signs a debit of 7, in blocks 2 to 5 of 7.
+/// Returns the request and the proven response of a statement in which account 0 receives 5, sends 5,
+/// receives 7 and co-signs a debit of 7, in blocks 2 to 5 of 7.
 fn four_movements() -> (Value, Value) {
     let mut chain = Chain::new(0);
     chain.start_index(true);
@@ -98,7 +100,8 @@ fn four_movements() -> (Value, Value) {
     proven(&chain.query(), json!({ "address": id(0), "from": time(2, 0), "to": time(6, 0) }))
 }
 
-/// Removes movements with their proofs, and corrects the running balances as a forger would.
+/// Removes debits or credits with their proofs from an account statement, and corrects the running balances
+/// as a forger would.
 fn omit(answer: &Value, positions: &[usize]) -> Value {
     let mut answer = answer.clone();
     for position in positions.iter().rev() {
