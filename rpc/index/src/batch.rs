@@ -31,9 +31,11 @@ pub(crate) struct Movement {
 /// A fact from which the indexer derives the accounts that exist without an `account_registered` event.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Implicit {
-    /// The chain parameter `open` was set to this value.
+    /// The chain parameter `open`, which allows accounts to be created without an admin, was set to this
+    /// value.
     Open(bool),
-    /// A contract call credited an empty wallet account. If it was unknown, it became a member on an open chain.
+    /// A contract call credited an empty Ethereum wallet account. If the account was unknown and the chain is
+    /// open to new accounts, it was created with the role `member`.
     Funded(AccountId, Height),
     /// Contracts were enabled, so this preinstalled contract exists.
     Preinstalled(AccountId, Height),
@@ -90,7 +92,7 @@ pub(crate) struct Rows {
     pub(crate) events: Vec<Row>,
     pub(crate) movements: Vec<Movement>,
     pub(crate) changes: Changes,
-    /// The facts about implicit accounts, in the order of the chain.
+    /// The facts about accounts that exist without an `account_registered` event, in the order of the chain.
     pub(crate) implicit: Vec<Implicit>,
     /// The changes to collections and private records, in the order of the chain.
     pub(crate) private: Vec<PrivateChange>,

@@ -189,7 +189,8 @@ impl Database {
         Ok(amounts)
     }
 
-    /// Adds the rows of collections and private records to `changes`. It numbers new records and sets their expiry times.
+    /// Adds the rows of private data collections and private records to `changes`. It numbers new records and
+    /// sets their expiry times.
     fn add_private_rows(&mut self, all: &[PrivateChange], changes: &mut Changes) -> Result<(), IndexError> {
         let ids = || all.iter().map(|change| change.collection);
         let key = |id: CollectionId| vec![Id(id.0)];
@@ -232,7 +233,8 @@ impl Database {
         Ok(())
     }
 
-    /// Returns the rows of the movements with their running balances, and adds the new balances and supplies to `changes`.
+    /// Returns the rows of the transfers, mints and burns with their running balances, and adds the new
+    /// balances and supplies to `changes`.
     fn settle(&mut self, movements: Vec<Movement>, changes: &mut Changes) -> Result<Vec<Row>, IndexError> {
         if movements.is_empty() {
             return Ok(Vec::new());

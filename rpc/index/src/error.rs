@@ -54,7 +54,8 @@ pub enum IndexError {
          Use --rpc with a node that has this block, such as an archive node"
     )]
     Pruned(Height),
-    /// The chain starts from a predecessor's state, which the API does not serve.
+    /// The chain starts from the state of an earlier chain after a disaster recovery, which the API does not
+    /// serve.
     #[error(
         "this chain began with a disaster recovery, so its opening balances are not in its blocks. Pass \
          --genesis genesis.json, with the file genesis.state from a node's directory beside it"
@@ -79,7 +80,7 @@ pub enum IndexError {
         "the index is inconsistent: {0}. Another program may have changed its tables. Index into a new database"
     )]
     Inconsistent(String),
-    /// The genesis document or the inherited state cannot be read.
+    /// The genesis document or the state that the chain inherited in a disaster recovery cannot be read.
     #[error(transparent)]
     Genesis(#[from] GenesisError),
     /// A request to the node failed.

@@ -21,7 +21,7 @@ const BATCH_INTERVAL: Duration = Duration::from_secs(1);
 /// How often a request is repeated at once if the node is busy or limits the request rate, before the failure is reported.
 const QUIET_RETRIES: usize = 3;
 
-/// The part of a response that the indexer reads.
+/// The part of a node's response for one block that the indexer reads.
 #[derive(Deserialize)]
 struct Proven {
     proof: Proof,

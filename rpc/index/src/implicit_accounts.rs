@@ -9,8 +9,9 @@ use crate::tables::Value::Id;
 use quorate_types::state::{Account, Roles};
 use std::collections::BTreeMap;
 
-/// Inserts the accounts that the table lacks, and records the parameter `open`. Call it before applying the other changes
-/// of the same blocks, because those may update or replace these rows.
+/// Inserts the accounts that the table lacks, and records the chain parameter `open`, which allows accounts
+/// to be created without an admin. Call it before applying the other changes of the same blocks, because
+/// those may update or replace these rows.
 pub(crate) fn write(store: &mut dyn Store, facts: &[Implicit]) -> Result<(), IndexError> {
     if facts.is_empty() {
         return Ok(());

@@ -124,7 +124,8 @@ fn records(table: &Table, rows: &[Row]) -> String {
     format!("[{}]", rows.iter().map(|row| format!("{{{}}}", record(row))).collect::<Vec<_>>().join(","))
 }
 
-/// Returns the SQL for the rows in the first parameter.
+/// Returns the SQL for a table expression that yields the rows which the statement's first parameter holds as
+/// JSON.
 fn given(table: &Table) -> String {
     format!("json_populate_recordset(NULL::{}, $1::json) AS given", table.name)
 }

@@ -1,4 +1,5 @@
-//! The rows of collections and private records. They hold only the public facts, because contents never reach the chain.
+//! The rows of private data collections and private records. They hold only the public facts, because
+//! contents never reach the chain.
 //!
 //! A record's number and expiry time depend on its collection's stored row, so its row is built when the batch is written.
 
@@ -8,7 +9,7 @@ use quorate_types::private::{RecordEntry, Terms};
 use quorate_types::receipt::Event;
 use quorate_types::{CollectionId, Commitment, Header, Height, Instruction, OrganisationId, TimestampMs};
 
-/// A change to a collection or one of its records.
+/// A change to a private data collection or one of its records.
 #[derive(Debug)]
 pub(crate) struct PrivateChange {
     pub(crate) collection: CollectionId,
@@ -24,7 +25,8 @@ pub(crate) enum PrivateChangeKind {
 }
 
 impl PrivateChange {
-    /// Returns the change that an event reports, if any. `instruction` is the one that emitted the event.
+    /// Returns the change to a private data collection or record that an event reports, if any. `instruction`
+    /// is the one that emitted the event.
     pub(crate) fn of_event(
         header: &Header,
         event: &Event,

@@ -50,7 +50,8 @@ pub(crate) fn account_row(address: AccountId, account: &Account, height: Height)
     row
 }
 
-/// Returns an asset's row with a supply of zero. Movements add the supply.
+/// Returns an asset's row with a supply of zero. The supply is added later from the asset's mints, burns and
+/// genesis balances.
 pub(crate) fn asset_row(id: AssetId, asset: &Asset, height: Height) -> Row {
     vec![
         Id(id.0),
@@ -245,7 +246,8 @@ fn add_movements(rows: &mut Rows, event: &Event, step: Option<&Step>, height: He
     }
 }
 
-/// Notes the accounts that an event may have created, and the parameter that decides their roles.
+/// Notes the accounts that an event may have created, and the chain parameter `open`, which decides their
+/// roles.
 fn add_implicit(facts: &mut Vec<Implicit>, event: &Event, step: Option<&Step>, height: Height) {
     match (event, step.map(|step| &step.instruction)) {
         (_, Some(Instruction::SetParameters { parameters, .. })) => {

@@ -29,7 +29,8 @@ pub(crate) struct Sqlite {
     path: PathBuf,
     /// The locked file beside the database, once this indexer has claimed it.
     lock: Option<File>,
-    /// The database file and its write-ahead log, with their identities at the time of the claim.
+    /// The database file and its write-ahead log, with their identities at the time at which this indexer
+    /// locked the database.
     files: Vec<(PathBuf, Option<FileIdentity>)>,
 }
 

@@ -23,7 +23,8 @@ pub(crate) trait Store {
     /// Tries to become the database's only indexer until this connection ends. Returns `false` if there is another one.
     fn claim(&mut self) -> Result<bool, IndexError>;
 
-    /// Fails if the claimed database is no longer the one at its location. Call it outside a transaction.
+    /// Fails if the database that this indexer has locked is no longer the one at its location. Call it
+    /// outside a transaction.
     fn check_in_place(&mut self) -> Result<(), IndexError> {
         Ok(())
     }

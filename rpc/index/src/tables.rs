@@ -23,8 +23,8 @@ pub(crate) enum Value {
 pub(crate) type Row = Vec<Value>;
 
 impl Value {
-    /// Converts a height, count or timestamp. Only a collection's lifetime and a record's expiry time can exceed 2^63 - 1,
-    /// and are then stored as that value.
+    /// Converts a height, count or timestamp. Only the lifetime of a private data collection's records and
+    /// one record's expiry time can exceed 2^63 - 1, and are then stored as that value.
     pub(crate) fn integer(value: impl TryInto<i64>) -> Self {
         Self::Integer(value.try_into().unwrap_or(i64::MAX))
     }
