@@ -1,4 +1,5 @@
-//! Keeps undelivered blocks from being pruned, by registering one consumer of the ledger for each target.
+//! Keeps undelivered blocks from being pruned, by registering one ledger consumer (a named position that
+//! pruning must not pass) for each webhook target.
 //!
 //! The consumers are derived from the saved cursors, and are never read back as positions. So deleting `data/consumers`,
 //! as proactive recovery does, loses nothing.
@@ -12,13 +13,13 @@ const PREFIX: &str = "quorate-webhook.";
 const _: () =
     assert!(PREFIX.len() + crate::target::NAME_BYTES_MAX <= quorate_ledger::CONSUMER_NAME_BYTES_MAX);
 
-/// Returns whether a consumer of the ledger belongs to a webhook target.
+/// Returns whether a ledger consumer (a named position that holds back pruning) belongs to a webhook target.
 pub fn is_webhook(consumer: &Consumer) -> bool {
     consumer.name.starts_with(PREFIX)
 }
 
-/// Makes the ledger's consumers match the cursors from which delivery would continue after a crash. It does no I/O unless
-/// a target is new, removed or moved back.
+/// Makes the ledger's consumers, which hold back pruning, match the cursors from which delivery would
+/// continue after a crash. It does no I/O unless a target is new, removed or moved back.
 pub(crate) fn update(reader: &Reader, durable: &BTreeMap<String, Progress>) -> Result<(), StreamError> {
     let consumers = reader.consumers();
     let mut wanted: BTreeMap<_, _> = durable

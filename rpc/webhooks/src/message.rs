@@ -29,7 +29,7 @@ impl Message {
     /// is the same after a restart and on every node.
     ///
     /// # Errors
-    /// Fails if the notice cannot be written as JSON.
+    /// Fails if the notification cannot be written as JSON.
     pub fn of_notice(chain: ChainId, notice: &Notice) -> Result<Self, serde_json::Error> {
         let (kind, time) = match notice {
             Notice::Transaction { transaction, .. } => ("transaction.committed", transaction.timestamp_ms),
@@ -71,7 +71,8 @@ impl Message {
     }
 }
 
-/// Returns the notices of a block that match a filter and come after a cursor. Each is built when it is requested.
+/// Returns the event notifications of a block that match a filter and come after a cursor. Each is built when
+/// it is requested.
 pub(crate) fn notices<'a>(
     block: &'a CommittedBlock,
     filter: &'a Filter,

@@ -27,7 +27,8 @@ pub enum Stop {
         /// The last missing block.
         to: Height,
     },
-    /// The target's `since` is a position in another chain, such as the one before a disaster recovery.
+    /// The webhook target's start cursor (`since`) is a position in another chain, such as the one before a
+    /// disaster recovery.
     OtherChain,
 }
 
@@ -76,9 +77,10 @@ pub struct Pending {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Progress {
-    /// The `since` setting with which delivery started.
+    /// The `since` setting (the start cursor) with which delivery started.
     since: Cursor,
-    /// The `revision` setting with which delivery started.
+    /// The `revision` setting with which delivery started. The operator changes that number to restart
+    /// delivery.
     revision: u64,
     /// The position up to which the receiver has accepted all matching events.
     pub cursor: Cursor,
@@ -93,7 +95,8 @@ pub struct Progress {
 }
 
 impl Progress {
-    /// Returns `known` if it applies to the target's settings, or else the state at the target's start position.
+    /// Returns the saved progress `known` if it still applies to the webhook target's settings, or else the
+    /// state at the target's start position.
     pub(crate) fn of(target: &Target, chain: ChainId, known: Option<Self>) -> Self {
         let settings = target.settings();
         let mut progress = known.filter(|known| known.is_of(target)).unwrap_or(Self {

@@ -57,7 +57,7 @@ pub struct Webhooks {
     budget: Arc<ReadBudget>,
     running: BTreeMap<String, Running>,
     monitor: Monitor,
-    /// The content of the file, if there is a usable one.
+    /// The content of the cursor file `data/webhooks.json`, if there is a usable one.
     saved: Option<SavedProgress>,
     saved_at: Instant,
     reminded_at: Instant,
@@ -148,7 +148,8 @@ impl Webhooks {
         *self.monitor.0.lock().unwrap_or_else(PoisonError::into_inner) = report;
     }
 
-    /// Does all work that can fail. A failure does not stop the node, and the work is repeated a second later.
+    /// Does the periodic work of webhook delivery that can fail, such as saving the cursors. A failure does
+    /// not stop the node, and the work is repeated a second later.
     fn maintain(&mut self) {
         let results = [self.save(), self.hold_blocks(), self.start_threads()];
         let problem = results.into_iter().find_map(Result::err);

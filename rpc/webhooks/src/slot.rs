@@ -80,8 +80,8 @@ impl Slot {
         self.settings_changed.notify_all();
     }
 
-    /// Records a result that was obtained with `target`, unless the operator has moved the cursor in the meantime. Returns
-    /// whether `target` is still current.
+    /// Records the result of a delivery that used the settings `target`, unless the operator has moved the
+    /// cursor in the meantime. Returns whether `target` is still current.
     pub(crate) fn record(&self, target: &Arc<Target>, change: impl FnOnce(&mut Status)) -> bool {
         let mut state = self.lock();
         if state.status.progress.is_of(target) {

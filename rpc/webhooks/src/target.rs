@@ -13,7 +13,8 @@ use ureq::http::Uri;
 use ureq::tls::{Certificate, RootCerts};
 use url::{Host, Url};
 
-/// The maximum number of targets of one node. Each takes a thread, a connection and one of the ledger's consumer slots.
+/// The maximum number of targets of one node. Each takes a thread, a connection and one of the ledger's
+/// limited slots for consumers that hold back pruning.
 pub const TARGETS_MAX: usize = 16;
 /// The maximum number of secrets of one target. Every request is signed with each of them.
 pub const SECRETS_MAX: usize = 4;

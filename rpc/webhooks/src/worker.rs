@@ -32,7 +32,7 @@ enum Next {
     Nothing,
 }
 
-/// Delivers events until the slot is closed.
+/// Delivers events until the webhook target is removed or the node stops.
 pub(crate) fn run(slot: &Slot, ledger: &SharedLedger, budget: &ReadBudget, chain: ChainId) {
     while let Some(target) = slot.target() {
         let worker = Worker { slot, ledger, budget, chain, sender: Sender::new(&target), target };
