@@ -65,7 +65,7 @@ struct Message {
     signer: u8,
     height: u64,
     signature: Signature,
-    /// The client's signature, which a Proposal passes on.
+    /// The client's signature of its request, which a Proposal passes on.
     request: Signature,
 }
 
@@ -129,7 +129,7 @@ impl Validator {
         self.broadcast(kind, height, Signature([0; 64]))
     }
 
-    /// Handles a message, and returns whether its height is now committed.
+    /// Handles a consensus message, and returns whether the message's height is now committed.
     fn hear(&mut self, Message { kind, signer, height, signature, request }: Message) -> Outcome<bool> {
         if height <= self.tip {
             return Ok(false);

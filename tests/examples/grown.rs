@@ -117,8 +117,9 @@ fn commit(ledger: &mut Ledger, keys: &[SecretKey], transactions: Vec<Transaction
     failed.map_or(Ok(()), |receipt| Err(format!("{receipt:?}").into()))
 }
 
-/// Writes the tip's Commit into each validator's vote log. A validator that finds its signature in the tip
-/// but not in its log would treat the log as lost (R47).
+/// Writes the Commit vote for the highest block into each validator's vote log (its double-sign protection).
+/// A validator that finds its signature in that block's certificate but not in its log would treat the log as
+/// lost (R47).
 fn record_vote(dir: &Path, tip: &CommitCertificate) -> Outcome<()> {
     let state = DurableState { commits: [(tip.height, tip.vote())].into(), ..DurableState::default() };
     for index in 0..4 {

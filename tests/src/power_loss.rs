@@ -38,7 +38,8 @@ pub enum Loss {
     Names,
 }
 
-/// Returns the path of the shim. It is built on first use, unless `QUORATE_TEST_SHIM` names it, as `tests/run` does.
+/// Returns the path of the shim, the `LD_PRELOAD` library that records which writes are durable. It is built
+/// on first use, unless `QUORATE_TEST_SHIM` names it, as `tests/run` does.
 ///
 /// # Errors
 /// When cargo can't be run or the build fails.
@@ -55,9 +56,9 @@ fn find_or_build_shim() -> io::Result<PathBuf> {
     }
 }
 
-/// Makes `command` run under the shim, which tracks the durable contents of the files below `root` in the
-/// directory `shadow`. Both directories are created if needed. The contents of `root` count as durable when
-/// `shadow` is created. `shadow` must lie outside `root`.
+/// Makes `command` run under the power-loss shim (an `LD_PRELOAD` library), which tracks the durable contents
+/// of the files below `root` in the directory `shadow`. Both directories are created if needed. The contents
+/// of `root` count as durable when `shadow` is created. `shadow` must lie outside `root`.
 ///
 /// # Errors
 /// Fails on a file system error, or if [`shim_library`] fails.
@@ -72,7 +73,8 @@ pub fn preload(command: &mut Command, root: &Path, shadow: &Path) -> io::Result<
     Ok(())
 }
 
-/// Recreates the shadow directory so that all current contents of `root` count as durable.
+/// Recreates the shadow directory, which records what would survive a power loss, so that all current
+/// contents of `root` count as durable.
 ///
 /// # Errors
 /// Fails on a file system error.
@@ -141,7 +143,7 @@ struct Restore<'a> {
     shadow: &'a Path,
     /// The current path of each file that exists before the power loss.
     live: BTreeMap<Key, PathBuf>,
-    /// State of the random choices; `None` drops everything unsynced.
+    /// State of the generator that chooses which unsynced writes survive. `None` drops everything unsynced.
     random: Option<u64>,
     /// Whether unsynced file contents survive in full.
     keeps_content: bool,
@@ -170,7 +172,8 @@ impl Restore<'_> {
         Ok(())
     }
 
-    /// The entries that a directory has after the loss.
+    /// Returns the entries that a directory has after the power loss, given its synced and its current
+    /// entries.
     fn names(&mut self, durable: Vec<Entry>, live: Vec<Entry>) -> Vec<Entry> {
         if self.random.is_none() {
             return durable;

@@ -1,10 +1,12 @@
-//! Signing slots, in each of which an honest validator signs at most one message.
+//! Signing slots, which are positions such as the Prepare for one view and height, in each of which an honest
+//! validator signs at most one message.
 
 use quorate_consensus::Message;
 use quorate_consensus::message::AskCounter;
 use quorate_types::{Height, View};
 
-/// A slot of an epoch, in which a validator signs at most one payload.
+/// A position within an epoch, such as the Prepare for one view and height, in which a validator signs at
+/// most one payload.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Slot {
     /// The proposal for a view and height.
@@ -13,7 +15,7 @@ pub enum Slot {
     Prepare(View, Height),
     /// The Commit for a view and height.
     Commit(View, Height),
-    /// The Ask with a given counter value.
+    /// The view change request (`Ask`) with a given counter value.
     Ask(AskCounter),
     /// The ViewChange for a target view.
     ViewChange(View),
@@ -22,7 +24,8 @@ pub enum Slot {
 }
 
 impl Slot {
-    /// Returns the slot that a message occupies, or `None` for messages that may be signed repeatedly.
+    /// Returns the position (such as kind, view and height) for which a validator may sign only this one
+    /// message, or `None` for messages that may be signed repeatedly.
     pub(crate) fn of(message: &Message) -> Option<Self> {
         Some(match message {
             Message::Proposal(p) => Self::Proposal(p.view, p.block.height()),

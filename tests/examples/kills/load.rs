@@ -111,7 +111,7 @@ fn confirm(run: &Run, nodes: &[Client], queue: Receiver<Transaction>) -> Result<
     Ok(acknowledged)
 }
 
-/// Returns the acknowledged transactions that a node lacks or has at a different position.
+/// Returns the acknowledged transactions that a node lacks or has at a different position in the chain.
 pub(crate) fn missing(
     run: &Run,
     node: &Client,

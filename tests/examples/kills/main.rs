@@ -95,7 +95,7 @@ impl Run {
         self.ended.load(Ordering::Acquire) || self.is_halted()
     }
 
-    /// Polls `look` until it returns a value. Fails after the deadline or if the run is aborted.
+    /// Polls the closure `look` until it returns a value. Fails after the deadline or if the run is aborted.
     fn wait_for<T>(&self, what: &str, mut look: impl FnMut() -> Option<T>) -> Result<T, Failure> {
         let deadline = Instant::now() + DEADLINE;
         loop {
@@ -176,7 +176,8 @@ fn measure(arguments: &Arguments, run: &Run) -> Result<Report, Failure> {
     Ok(Report::new(kills, timeout_base_ms, acknowledged.len(), lost, load_averages))
 }
 
-/// Performs the kills while the clients submit. Returns the measurements and the acknowledged transfers.
+/// Repeatedly kills the primary while the clients submit transfers. Returns the measurements and the
+/// acknowledged transfers.
 fn under_load(
     arguments: &Arguments,
     run: &Run,
@@ -219,7 +220,7 @@ fn under_load(
     })
 }
 
-/// Counts the acknowledged transfers that some validator lacks or has at a different position.
+/// Counts the acknowledged transfers that some validator lacks or has at a different position in the chain.
 fn lost(run: &Run, net: &Net, acknowledged: &[CommittedView]) -> Result<usize, Failure> {
     let nodes = net.clients()?;
     run.wait_for("all validators have the same tip", || {

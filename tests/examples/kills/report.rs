@@ -8,8 +8,8 @@ use std::fmt;
 /// Time that a fail-over may take in addition to the view timeout, in milliseconds.
 const BEYOND_TIMEOUT_MS: u64 = 200;
 
-/// The measurements of one kill. Times are in milliseconds since the kill, as one surviving validator
-/// reported them.
+/// The measurements of one kill of the primary. Times are in milliseconds since the kill, as one surviving
+/// validator reported them.
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct Kill {
     /// The killed validator, which was the primary of `view`.
@@ -17,11 +17,12 @@ pub(crate) struct Kill {
     pub(crate) view: View,
     /// The view of the first commit after the fail-over.
     pub(crate) later_view: View,
-    /// Time of the old view's last commit, or 0 if none was seen after the kill.
+    /// Milliseconds from the kill of the primary to the old view's last commit, or 0 if none was seen after
+    /// the kill.
     pub(crate) last_old_commit_ms: u64,
-    /// Time at which a later view was entered.
+    /// Milliseconds from the kill of the primary until a later view was entered.
     pub(crate) view_ms: u64,
-    /// Time of the first commit in a later view.
+    /// Milliseconds from the kill of the primary to the first commit in a later view.
     pub(crate) commit_ms: u64,
     /// The longest gap between two commits, up to the first commit in a later view.
     pub(crate) gap_ms: u64,
@@ -51,7 +52,8 @@ impl fmt::Display for Kill {
     }
 }
 
-/// The summary of all kills. Percentiles refer to the time from the kill to the first commit in a later view.
+/// The summary of all kills of the primary. Percentiles refer to the time from the kill to the first commit
+/// in a later view.
 #[derive(Debug, Serialize)]
 pub(crate) struct Report {
     p50_ms: u64,
@@ -62,11 +64,13 @@ pub(crate) struct Report {
     gap_max_ms: u64,
     back_gap_max_ms: u64,
     timeout_base_ms: u64,
-    /// Number of kills after which a later view committed within the view timeout plus [`BEYOND_TIMEOUT_MS`].
+    /// Number of kills of the primary after which a later view committed within the view timeout plus
+    /// [`BEYOND_TIMEOUT_MS`].
     within: usize,
     beyond_timeout_ms: u64,
     acknowledged: usize,
-    /// Acknowledged transfers that were not found at the end.
+    /// Number of transfers that were acknowledged as committed, but were missing on a validator at the end of
+    /// the run.
     pub(crate) lost: usize,
     /// The machine's load averages before the start and at the end.
     load_averages: [String; 2],

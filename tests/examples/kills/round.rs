@@ -12,8 +12,8 @@ use std::time::{Duration, Instant};
 
 /// How often the surviving validator is asked for its tip.
 const POLL_EVERY: Duration = Duration::from_millis(4);
-/// Each kill is delayed by this much more than the previous one, up to [`PHASES`] times, so that they hit all
-/// phases of a block.
+/// Each kill of the primary is delayed by this much more than the previous one, up to [`PHASES`] times, so
+/// that the kills hit all phases of a block.
 const PHASE_STEP: Duration = Duration::from_millis(7);
 const PHASES: u32 = 13;
 
@@ -131,8 +131,8 @@ pub(crate) fn kill_primary(run: &Run, net: &mut Net, number: u32) -> Result<Kill
     })
 }
 
-/// Waits for a commit of a block that this primary proposed in this view, and then for an extra delay.
-/// Returns false if the view ends first.
+/// Waits for a commit of a block that this primary proposed in this view, and then for an extra delay, which
+/// varies the moment of the next kill. Returns false if the view ends first.
 fn commits_for_a_while(
     watch: &mut Watch<'_>,
     view: View,

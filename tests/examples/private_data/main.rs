@@ -1,4 +1,5 @@
-//! Measures private records against payments, on four validators of which three run a vault. It needs Linux.
+//! Measures the speed of private data records against that of payments, on four validators of which three run
+//! a vault (a store of private records). It needs Linux.
 //!
 //! `tests/speed/private_data.sh PROGRAM` runs this benchmark and the one of a vault's memory.
 
@@ -78,7 +79,7 @@ fn milliseconds(work: impl FnOnce()) -> f64 {
     started.elapsed().as_secs_f64() * 1_000.0
 }
 
-/// Times transfers and records in turn, each from the first request to the commit.
+/// Times transfers and private data records in turn, each from the first request to the commit.
 fn measure_latency(options: &Options, writer: &mut Writer, collection: CollectionId) {
     let (mut transfers, mut records, mut ratios) = (Vec::new(), Vec::new(), Vec::new());
     for _ in 0..options.runs.get() {
@@ -109,7 +110,7 @@ fn rate(options: &Options, writers: &mut [Writer], work: &(impl Fn(&mut Writer) 
     done as f64 / started.elapsed().as_secs_f64()
 }
 
-/// Measures payments with and without vaults in turn. The nodes restart before every run.
+/// Measures payments with and without private data vaults in turn. The nodes restart before every run.
 fn measure_payments(options: &Options, network: &mut Consortium, writers: &mut [Writer]) {
     let files: Vec<_> = network.homes.iter().map(|home| home.join("config.toml")).collect();
     let configs: Vec<_> = files.iter().map(|file| fs::read_to_string(file).unwrap()).collect();

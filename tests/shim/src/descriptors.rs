@@ -1,5 +1,5 @@
-//! Maps file descriptors to tracked files. It uses no locks, because a child process may call it between fork
-//! and exec.
+//! Maps file descriptors to the files whose unsynced writes the power-loss shim tracks. It uses no locks,
+//! because a child process may call it between fork and exec.
 
 use std::ptr;
 use std::sync::atomic::{AtomicBool, AtomicPtr, Ordering};

@@ -1,4 +1,5 @@
-//! The C library functions that the shim intercepts.
+//! The C library functions that the power-loss shim (an `LD_PRELOAD` library) intercepts to track unsynced
+//! writes.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -8,7 +9,7 @@ use crate::descriptors;
 use crate::kernel::{self, Pointer};
 use crate::tracked::{self, Tracked};
 
-/// Starts tracking a newly opened descriptor, and returns it.
+/// Starts tracking unsynced writes through a newly opened descriptor, and returns it.
 fn opened(fd: c_int, flags: c_int) -> c_int {
     if fd >= 0 {
         let synchronous = flags & (libc::O_SYNC | libc::O_DSYNC) != 0;
@@ -21,7 +22,7 @@ fn opened(fd: c_int, flags: c_int) -> c_int {
     fd
 }
 
-/// Records a write at a known offset.
+/// Marks the range of a write at a known offset as unsynced, and returns the write's result `count`.
 fn wrote_at(fd: c_int, count: ssize_t, offset: off64_t) -> ssize_t {
     if let (Some(file), Ok(count), Ok(start)) =
         (descriptors::get(fd), u64::try_from(count), u64::try_from(offset))
@@ -31,7 +32,8 @@ fn wrote_at(fd: c_int, count: ssize_t, offset: off64_t) -> ssize_t {
     count
 }
 
-/// Records a write at the descriptor's current position.
+/// Marks the range of a write at the descriptor's current position as unsynced, and returns the write's
+/// result `count`.
 fn wrote_here(fd: c_int, count: ssize_t) -> ssize_t {
     if let (Some(file), Ok(bytes)) = (descriptors::get(fd), u64::try_from(count))
         && let Some(end) = kernel::position(fd)
@@ -56,7 +58,8 @@ fn wrote_somewhere(fd: c_int) {
     }
 }
 
-/// Kills the process if this is the sync that `QUORATE_SHIM_KILL_AT_SYNC` names.
+/// Counts a sync, and kills the process if the count reaches the number in the environment variable
+/// `QUORATE_SHIM_KILL_AT_SYNC`.
 fn count_sync() {
     static SYNCS: AtomicU64 = AtomicU64::new(0);
     let number = SYNCS.fetch_add(1, Ordering::Relaxed) + 1;
@@ -282,13 +285,15 @@ pub unsafe extern "C" fn fallocate64(fd: c_int, mode: c_int, offset: off64_t, co
     unsafe { fallocate(fd, mode, offset, count) }
 }
 
-/// Intercepts fsync(2) to copy the synced data into the shadow directory.
+/// Intercepts fsync(2) to copy the synced data into the shadow directory, which holds what a power loss would
+/// leave.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn fsync(fd: c_int) -> c_int {
     synced(fd, || unsafe { libc::syscall(libc::SYS_fsync, fd) } as c_int)
 }
 
-/// Intercepts fdatasync(2) to copy the synced data into the shadow directory.
+/// Intercepts fdatasync(2) to copy the synced data into the shadow directory, which holds what a power loss
+/// would leave.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn fdatasync(fd: c_int) -> c_int {
     synced(fd, || unsafe { libc::syscall(libc::SYS_fdatasync, fd) } as c_int)

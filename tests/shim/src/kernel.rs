@@ -1,4 +1,5 @@
-//! Direct system calls for the shim's own file access. They bypass its hooks, so it cannot recurse.
+//! Direct system calls for the power-loss shim's own file access. They bypass its hooks on the C library, so
+//! it cannot recurse.
 
 use std::ffi::{CStr, CString};
 
@@ -24,7 +25,8 @@ impl Drop for OwnFile {
     }
 }
 
-/// Prints an error and ends the process, because a test must not continue with a wrong shadow.
+/// Prints an error and ends the process, because a test must not continue with a wrong shadow (the shim's
+/// copy of the data that would survive a power loss).
 pub(crate) fn fatal(what: &str) -> ! {
     let message = format!("quorate-shim: {what}: {}\n", std::io::Error::last_os_error());
     // SAFETY: the buffer is valid for its length.

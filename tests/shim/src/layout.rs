@@ -8,9 +8,11 @@
 
 use std::fmt;
 
-/// The shadow's subdirectory for the durable content of files.
+/// The subdirectory for the synced content of files in the shadow directory, which holds what a power loss
+/// would leave.
 pub(crate) const INODES: &str = "inodes";
-/// The shadow's subdirectory for the durable entries of directories.
+/// The subdirectory for the synced entries of directories in the shadow directory, which holds what a power
+/// loss would leave.
 pub(crate) const NAMES: &str = "names";
 
 /// A file's identity. It includes the creation time, to distinguish a later file that reuses the inode
@@ -49,7 +51,8 @@ pub(crate) struct Entry {
     pub(crate) name: Vec<u8>,
 }
 
-/// Encodes directory entries. Each consists of `d` or `f`, the key and the name, and ends with a zero byte.
+/// Encodes directory entries. Each consists of `d` or `f`, the file's identity (`Key`) and its name, and ends
+/// with a zero byte.
 pub(crate) fn encode(entries: &[Entry]) -> Vec<u8> {
     let mut out = Vec::new();
     for entry in entries {

@@ -1,4 +1,5 @@
-//! Tracks the unsynced ranges of each file, and copies them to the shadow directory on a sync.
+//! Tracks the unsynced ranges of each file, and copies them to the shadow directory on a sync. That directory
+//! holds what a power loss would leave.
 
 use std::collections::{BTreeMap, HashMap};
 use std::ffi::CStr;
@@ -18,16 +19,19 @@ const COPY_BYTES: usize = 64 * 1024;
 const PATH_BYTES_MAX: usize = 4096;
 
 struct Config {
-    /// The tracked directory as an absolute path, with links resolved and no trailing slash.
+    /// The directory below which unsynced writes are tracked, as an absolute path, with links resolved and no
+    /// trailing slash.
     root: Vec<u8>,
     shadow: String,
 }
 
-/// A tracked file or directory. It is never freed, because a closed file can still have unsynced data.
+/// A file or directory whose unsynced changes the power-loss shim tracks. It is never freed, because a closed
+/// file can still have unsynced data.
 pub(crate) struct Tracked {
     key: Key,
     directory: bool,
-    /// Held while a sync copies, so that another sync doesn't return before it is done.
+    /// Held while a sync copies the file's unsynced data to the shadow directory (the record of durable
+    /// data), so that another sync doesn't return before it is done.
     syncing: Mutex<()>,
     /// The unsynced byte ranges, as a map from start to end offset.
     dirty: Mutex<BTreeMap<u64, u64>>,
@@ -61,7 +65,8 @@ fn config() -> Option<&'static Config> {
     config.as_ref()
 }
 
-/// Returns the tracked file behind a new descriptor, if it is below the root.
+/// Returns the tracked file behind a new descriptor, if it is below the directory in which the shim tracks
+/// unsynced writes.
 pub(crate) fn find(fd: c_int) -> Option<&'static Tracked> {
     let config = config()?;
     let mut buffer = [0; PATH_BYTES_MAX];
@@ -127,7 +132,7 @@ impl Tracked {
     }
 
     /// Runs the real sync and, if it succeeds, copies the file's content or the directory's entries to the
-    /// shadow.
+    /// shadow directory, which holds what a power loss would leave.
     pub(crate) fn sync(&self, fd: c_int, real: impl FnOnce() -> c_int) -> c_int {
         let _syncing = lock(&self.syncing);
         if self.directory {

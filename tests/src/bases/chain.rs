@@ -1,4 +1,5 @@
-//! A chain whose state grows and shrinks, and whose validators change.
+//! The reference chain of the state snapshot simulation, whose state grows and shrinks, and whose validators
+//! change.
 
 use crate::sim::Random;
 use quorate_journal::MemDisk;
@@ -93,7 +94,8 @@ impl Chain {
         &self.blocks[height as usize - 1]
     }
 
-    /// Returns the trusted checkpoint that a member would publish for the epoch of the block at `height`.
+    /// Returns the trusted checkpoint (epoch and validator set hash) that a validator's operator would
+    /// publish for the epoch of the block at `height`.
     #[must_use]
     pub fn pin(&self, height: u64) -> Pin {
         let (epoch, set) = self.reader.validators_at(Height(height)).unwrap().unwrap();

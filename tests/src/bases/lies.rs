@@ -1,35 +1,36 @@
-//! Byzantine sources of state snapshots. The node's example `false_source` injects the same faults on a real
-//! network.
+//! Byzantine peers that serve false state snapshots. The node's example `false_source` injects the same
+//! faults on a real network.
 
 use quorate_ledger::transfer::{Ask, Offer};
 use quorate_types::codec::{List, decode, encode};
 
-/// A state transfer source: a function from a request to the encoded response, or to `None` for no response.
+/// A peer that serves state snapshots, modelled as a function from a request to the encoded response, or to
+/// `None` for no response.
 pub type Source<'a> = Box<dyn FnMut(Ask) -> Option<Vec<u8>> + 'a>;
 
-/// A way in which a Byzantine source falsifies its responses.
+/// A way in which a Byzantine peer that serves state snapshots falsifies its responses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Lie {
-    /// Flips one bit of an entry in each range of the snapshot.
+    /// Flips one bit of an entry in each range (separately verifiable part) of the state snapshot.
     Entry,
-    /// Sends each range of the snapshot one byte short.
+    /// Sends each range (separately verifiable part) of the state snapshot one byte short.
     Size,
-    /// Offers its snapshots, and then answers no other request.
+    /// Offers its state snapshots to the downloading node, and then answers no other request.
     Silence,
-    /// Sends ranges of a different snapshot than the requested one.
+    /// Sends parts of a different state snapshot than the requested one.
     OtherBase,
-    /// Flips one bit in the snapshot's table of ranges.
+    /// Flips one bit in the table that lists the state snapshot's parts (ranges).
     Table,
-    /// Offers its snapshots with a wrong size.
+    /// Offers its state snapshots to the downloading node with a wrong size.
     Offer,
 }
 
 impl Lie {
-    /// Every kind of false response.
+    /// Every kind of false response to a request for a state snapshot.
     pub const ALL: [Self; 6] =
         [Self::Entry, Self::Size, Self::Silence, Self::OtherBase, Self::Table, Self::Offer];
 
-    /// Wraps an honest source so that it falsifies its responses in this way.
+    /// Wraps an honest server of state snapshots so that it falsifies its responses in this way.
     #[must_use]
     pub fn told_by(self, mut honest: Source<'_>) -> Source<'_> {
         Box::new(move |ask| {

@@ -1,5 +1,5 @@
 //! A simulated node's disk and ledger. The size limits are so small that a hundred blocks fill many journal
-//! segments, state snapshots and index runs.
+//! segments, state snapshots and index files.
 
 use super::chain::Chain;
 use super::lies::Source;
@@ -24,7 +24,7 @@ pub(super) const BASES: &str = "chain/bases";
 #[derive(Debug)]
 pub struct Machine<'a> {
     chain: &'a Chain,
-    /// The simulated disk. The store loses power together with it.
+    /// The simulated disk. The ledger's state store loses power together with it.
     pub disk: MemDisk,
     store: FragileStore,
     /// Snapshot and pruning options that take effect at the next start.
@@ -121,7 +121,8 @@ impl<'a> Machine<'a> {
         shelf
     }
 
-    /// Returns an honest state transfer source for this machine, which works even if the ledger is not open.
+    /// Returns a function that honestly serves this machine's state snapshots to a peer. It works even if the
+    /// ledger is not open.
     #[must_use]
     pub fn source(&self) -> Source<'static> {
         match self.reader() {
@@ -133,8 +134,8 @@ impl<'a> Machine<'a> {
         }
     }
 
-    /// Commits blocks up to height `last`, without syncing the last one. Appends some bodies long before
-    /// their commit.
+    /// Commits blocks up to height `last`, without syncing the last one. Appends some block bodies to the
+    /// journal long before their commit.
     ///
     /// # Errors
     /// Returns the ledger's error if opening or writing fails.
@@ -158,8 +159,8 @@ impl<'a> Machine<'a> {
         Ok(())
     }
 
-    /// Compresses one closed segment, makes all snapshots that are due, and prunes. Asserts that pruning
-    /// follows R56 and keeps the configured number of blocks.
+    /// Compresses one closed journal segment, makes all state snapshots that are due, and prunes. Asserts
+    /// that pruning deletes only what rule R56 permits and keeps the configured number of blocks.
     ///
     /// # Errors
     /// Fails if compressing, making a snapshot or pruning fails.
@@ -188,7 +189,8 @@ impl<'a> Machine<'a> {
         }
     }
 
-    /// Commits blocks up to `height`, then compresses, makes snapshots and prunes.
+    /// Commits blocks up to `height`, then compresses the journal, makes state snapshots and prunes old
+    /// blocks.
     ///
     /// # Errors
     /// Fails if a commit or the maintenance after it fails.
@@ -257,8 +259,8 @@ impl<'a> Machine<'a> {
         assert_eq!((verified.findings.listed(), verified.tip.0), (&[][..], tip));
     }
 
-    /// Stops the machine and deletes its store. With `silently`, the store instead loses only its Merkle tree
-    /// and one entry that no block changes.
+    /// Stops the machine and deletes its state store. With `silently`, the store instead loses only its
+    /// Merkle tree and one entry that no block changes.
     pub fn damage_store(&mut self, silently: bool) {
         self.stop(PowerLoss::Keep);
         let old = std::mem::replace(&mut self.store, FragileStore::beside(&self.disk));
@@ -273,13 +275,14 @@ impl<'a> Machine<'a> {
         self.store.checkpoint(applied, &old.manifest()).unwrap();
     }
 
-    /// Returns the number of entries in one of the store's tables.
+    /// Returns the number of entries in one of the state store's tables.
     #[must_use]
     pub fn stored(&self, table: Table) -> usize {
         self.store.range(table, &[], &[255; 99], usize::MAX).unwrap().len()
     }
 
-    /// Returns the number of entries in the index runs of the last checkpoint.
+    /// Returns the number of entries in the ledger's sorted index files (runs), as of the state store's last
+    /// checkpoint.
     #[must_use]
     pub fn indexed(&self) -> u64 {
         self.store.manifest().runs().iter().map(|run| run.entries).sum()

@@ -1,4 +1,5 @@
-//! A state transfer in simulated time, in which each source sends its responses one at a time.
+//! The download of a state snapshot in simulated time, in which each serving peer sends its responses one at
+//! a time.
 
 use super::lies::Source;
 use quorate_ledger::transfer::{Ask, Need, Transfer, choose};

@@ -1,5 +1,5 @@
-//! Four pruning machines and the faults that a seed injects into them. After each fault, all machines must
-//! return to the tip with undamaged data.
+//! Four simulated nodes (machines) that prune old blocks, and the faults that a seed injects into them. After
+//! each fault, all machines must return to the tip with undamaged data.
 
 use super::chain::Chain;
 use super::lies::{Lie, Source};
@@ -119,7 +119,7 @@ impl<'a> World<'a> {
         self.count(if has_lied { "lying disks" } else { "quiet turns" });
     }
 
-    /// Deletes the stores of all machines. In half of the cases, also damages a different byte in each
+    /// Deletes the state stores of all machines. In half of the cases, also damages a different byte in each
     /// machine's snapshots. Then no ledger opens, and the machines must repair each other's snapshots.
     fn damage_all_stores(&mut self) {
         let with_bases = self.random.chance(50);
@@ -149,8 +149,8 @@ impl<'a> World<'a> {
         self.count("all stores damaged at once");
     }
 
-    /// Retries recovery until the machine is at the tip. The first attempts may lose power at any write, and
-    /// may lose their sources.
+    /// Retries the repair of a damaged or lagging machine until it has the chain's latest block. The first
+    /// attempts may lose power at any write, and may lose the peers from which they download.
     fn heal(&mut self, one: &mut Machine<'a>) {
         for attempt in 0.. {
             assert!(
@@ -177,8 +177,8 @@ impl<'a> World<'a> {
         }
     }
 
-    /// Makes one recovery attempt, as the node's background thread does. Returns whether the machine is then
-    /// at the tip and undamaged.
+    /// Makes one attempt to repair a damaged or lagging machine, as the node's background thread does.
+    /// Returns whether the machine is then at the tip and undamaged.
     fn recover(&mut self, one: &mut Machine<'a>, is_hard: bool) -> Result<bool, LedgerError> {
         if let Err(error) = one.start() {
             let shelf = one.shelf();

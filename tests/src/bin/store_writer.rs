@@ -18,8 +18,8 @@ use std::path::Path;
 
 /// Size of the store's page cache. It is smaller than the data, so that some pages are read again.
 const CACHE_BYTES: u64 = 1024 * 1024;
-/// Number of rounds between two checkpoints. The values of a checkpoint are overwritten several times before
-/// the next.
+/// Number of rounds of writing every key between two checkpoints (durable points) of the store. The values of
+/// a checkpoint are overwritten several times before the next.
 const ROUNDS: u64 = 4;
 
 fn main() -> Result<(), Box<dyn Error>> {

@@ -21,10 +21,11 @@ pub(super) const RECEIVERS: u8 = 40;
 const BALANCE: u128 = 5_000;
 /// Number of data entry keys per sender.
 pub(super) const DATA_KEYS: u64 = 6;
-/// A second asset, which senders hold from the start; the first of them issues it.
+/// A second asset besides the native one. The test chain's sending accounts hold it from genesis, and the
+/// first of them is its issuer.
 pub(super) const COUPON: AssetId = AssetId([0xc0; 32]);
 
-/// The ids of all senders, followed by those of all receivers.
+/// The ids of the test chain's sending accounts, followed by those of the accounts that only receive.
 static ACCOUNTS: LazyLock<Vec<AccountId>> = LazyLock::new(|| {
     let seeds = (0..SENDERS).chain((0..RECEIVERS).map(|number| 0x40 + number));
     seeds.map(|seed| key(seed).public().into()).collect()

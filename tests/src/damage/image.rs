@@ -12,15 +12,15 @@ use std::fmt::Debug;
 use std::path::Path;
 use std::sync::Arc;
 
-/// Number of scripted chains that consecutive crash images cycle through.
+/// Number of scripted test chains that consecutive crash images (simulated power losses) cycle through.
 const STORIES: u64 = 8;
-/// Maximum number of further power losses during the recovery of one crash image.
+/// Maximum number of further power losses while the ledger recovers from the first simulated one.
 const AGAIN_MAX: u64 = 3;
 /// Number of bytes by which a journal segment is larger than its largest record.
 const SEGMENT_OVERHEAD_BYTES: u64 = 1_024;
 
-/// The data that all crash images of a campaign share: the scripted chains and their numbers of write
-/// operations.
+/// The data that all crash images (simulated power losses) of a campaign share: the scripted test chains and
+/// their numbers of write operations.
 #[derive(Debug)]
 pub struct Images {
     told: Vec<Told>,
@@ -35,28 +35,31 @@ struct Told {
     bug: Option<CompressionBug>,
     /// Number of write operations on the disk and the store during the whole scripted chain.
     points: u64,
-    /// Every body that is ever appended, committed or not.
+    /// The hash of every block whose body the test script appends to the journal, committed or not.
     bodies: BTreeSet<BlockHash>,
 }
 
-/// Statistics of one crash image, or the sum over several.
+/// Statistics of one crash image (a simulated power loss and the ledger's recovery from it), or the sum over
+/// several.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Tally {
-    /// Number of crash images.
+    /// Number of crash images (simulated power losses with recovery) that were checked.
     pub images: u64,
     /// Total number of power losses.
     pub losses: u64,
     /// Number of power losses that occurred while the ledger was being opened.
     pub in_recovery: u64,
-    /// Number of recoveries that discarded a partially written end of the journal.
+    /// Number of recoveries from a power loss that discarded a partially written end of the journal.
     pub torn_tails: u64,
-    /// Number of recoveries that replayed commits into the store.
+    /// Number of recoveries from a power loss that replayed committed blocks from the journal into the state
+    /// store.
     pub replays: u64,
-    /// Number of recoveries that loaded the saved Merkle tree instead of rebuilding it from the state.
+    /// Number of recoveries from a power loss that loaded the saved Merkle tree instead of rebuilding it from
+    /// the state.
     pub kept_trees: u64,
-    /// Number of recoveries that found more committed blocks than had been acknowledged.
+    /// Number of recoveries from a power loss that found more committed blocks than had been acknowledged.
     pub ahead: u64,
-    /// Number of recoveries that found a compressed segment.
+    /// Number of recoveries from a power loss that found a compressed journal segment.
     pub compressed: u64,
 }
 
@@ -93,14 +96,15 @@ impl Images {
         self
     }
 
-    /// Returns the number of consecutive crash images that covers every write operation of every scripted
-    /// chain.
+    /// Returns the number of consecutive crash images (simulated power losses) that it takes to cut the power
+    /// once at every write of every scripted test chain.
     #[must_use]
     pub fn points(&self) -> u64 {
         self.told.iter().map(|told| told.points).max().unwrap_or(0) * STORIES
     }
 
-    /// Describes at which write of which scripted chain the crash image `number` loses power.
+    /// Describes at which write of which scripted test chain the simulated power loss (crash image) with this
+    /// number occurs.
     #[must_use]
     pub fn describe(&self, number: u64) -> String {
         let (told, point) = self.place(number);
@@ -113,8 +117,9 @@ impl Images {
         (told, 1 + number / STORIES % told.points)
     }
 
-    /// Creates the crash image `number`, recovers the ledger and checks it. If `mistaken` is set, the store
-    /// has an injected bug: it records a checkpoint before the data is durable.
+    /// Creates the crash image `number` (the disk contents after a simulated power loss), recovers the ledger
+    /// and checks it. If `mistaken` is set, the store has an injected bug: it records a checkpoint before the
+    /// data is durable.
     ///
     /// # Errors
     /// Returns a description of the first check that failed.

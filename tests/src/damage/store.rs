@@ -16,10 +16,10 @@ type Pairs = Vec<(Vec<u8>, Vec<u8>)>;
 struct State {
     now: Entries,
     durable: Entries,
-    /// All writes since the last checkpoint, in order.
+    /// All writes since the store's last checkpoint (durable point), in order.
     unsynced: Vec<(Key, Option<Vec<u8>>)>,
     applied: Note<(Applied, Manifest)>,
-    /// A [`TreeFile`]'s bytes.
+    /// The bytes of the file in which the store saves the state's Merkle tree ([`TreeFile`]).
     tree: Note<Vec<u8>>,
     damaged: Note<String>,
 }

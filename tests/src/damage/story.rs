@@ -17,7 +17,7 @@ pub struct Plan {
     pub seed: u64,
     /// Number of blocks to commit.
     pub heights: u64,
-    /// Percentage of heights that are followed by a checkpoint.
+    /// Percentage of heights that are followed by a checkpoint, which makes the state store durable.
     pub checkpoint_percent: u64,
     /// Number of heights per epoch.
     pub epoch_heights: u64,
@@ -26,7 +26,7 @@ pub struct Plan {
 /// One scripted operation on the ledger.
 #[derive(Clone, Debug)]
 pub enum Step {
-    /// A block's body is appended; it may be one that is never committed.
+    /// A block's body is appended to the ledger's journal; it may be one that is never committed.
     Body(Block),
     /// All appended data is synced to disk.
     Sync(Height),
@@ -38,14 +38,14 @@ pub enum Step {
     Write(Height, usize),
     /// This many steps of the background integrity check (scrub) are run.
     Scrub(Height, usize),
-    /// The store makes a checkpoint at this height.
+    /// The state store makes its writes durable (a checkpoint) at this height.
     Checkpoint(Height),
-    /// A closed segment is compressed, if there is one and the ledger has compaction turned on.
+    /// A closed journal segment is compressed, if there is one and the ledger has compaction turned on.
     Compress(Height),
 }
 
 impl Step {
-    /// The height that the step is about.
+    /// The height that this scripted ledger operation refers to.
     #[must_use]
     pub const fn height(&self) -> Height {
         match self {

@@ -50,7 +50,7 @@ fn short(value: &impl Debug) -> String {
     format!("{value:?}").chars().take(160).collect()
 }
 
-/// Height and index in the block.
+/// The position of a transaction: its block's height, and its index in that block.
 type Place = (Height, u32);
 
 /// The expected contents of the ledger at one height.
@@ -98,13 +98,14 @@ impl Truth {
         Height(self.0.len() as u64 - 1)
     }
 
-    /// The block of a height; `None` for genesis and above the last.
+    /// Returns the expected block at a height, or `None` for genesis and for heights above the scripted
+    /// chain's last.
     #[must_use]
     pub fn block(&self, height: Height) -> Option<&Arc<CommittedBlock>> {
         self.moment(height)?.block.as_ref()
     }
 
-    /// The tip as it was at a height.
+    /// Returns the tip that the ledger is expected to report after committing this height.
     #[must_use]
     pub fn tip(&self, height: Height) -> Option<&Tip> {
         self.moment(height).map(|moment| &moment.tip)

@@ -28,7 +28,7 @@ const BATCH_MAX: u64 = 5;
 const VALUE_BYTES_MAX: u64 = 2_400;
 /// Maximum number of state entries in one write to the store. Most blocks change more entries than this.
 const SLICE_ENTRIES_MAX: u64 = 24;
-/// Maximum number of consecutive scrub steps.
+/// Maximum number of consecutive steps of the ledger's background integrity check (scrub) in a test script.
 const SCRUB_STEPS_MAX: u64 = 12;
 
 impl Story {
@@ -89,8 +89,8 @@ impl Writer {
         self.commits(&blocks, plan)
     }
 
-    /// Commits a run of executed blocks. Some get their own certificate, and others are proven by the last
-    /// block's (R22).
+    /// Commits a run of executed blocks. Some get their own certificate, and others are proven by the
+    /// certificate of the last block, which descends from them (R22).
     fn commits(&mut self, blocks: &[(Block, BlockResult)], plan: &Plan) -> Result<(), Failure> {
         for (place, (block, _)) in blocks.iter().enumerate() {
             let own = self.random.chance(50);
@@ -109,7 +109,7 @@ impl Writer {
     }
 
     /// Adds the operations that a ledger's background threads perform between commits, such as store writes
-    /// and scrubs.
+    /// and integrity checks (scrubs).
     fn between_commits(&mut self, height: Height, plan: &Plan) -> Result<(), Failure> {
         while self.random.chance(50) {
             let entries = 1 + self.random.below(SLICE_ENTRIES_MAX) as usize;
@@ -218,8 +218,8 @@ impl Writer {
         Ok(Instruction::PutData { namespace, key, value: Bytes::new(value)? })
     }
 
-    /// Returns an instruction that mints, burns or freezes the second asset. Minting succeeds only for the
-    /// issuer.
+    /// Returns an instruction that mints, burns or freezes the test chain's non-native asset. Minting
+    /// succeeds only for the issuer.
     fn supply(&mut self, number: u8) -> Instruction {
         let amount = Amount(u128::from(1 + self.random.below(40)));
         match self.random.below(2) {

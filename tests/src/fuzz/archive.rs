@@ -68,7 +68,7 @@ static HONEST: LazyLock<Honest> = LazyLock::new(|| {
     Honest { bytes, blocks, hashes }
 });
 
-/// The genuine archive, for the corpus.
+/// Returns the undamaged archive (exported blocks) of the test chain, as a seed for the fuzz corpus.
 pub(super) fn honest() -> &'static [u8] {
     &HONEST.bytes
 }
@@ -85,7 +85,7 @@ fn read(bytes: &[u8]) -> (Height, Vec<ArchivedBlock>, usize) {
     (reader.first(), blocks, reader.offset() as usize)
 }
 
-/// The genuine archive with a few bytes changed, cut or doubled.
+/// Returns the test chain's valid block archive with a few bytes changed, cut or doubled.
 fn damaged(script: &mut Script<'_>) -> Vec<u8> {
     let mut bytes = HONEST.bytes.clone();
     for _ in 0..=script.below(3) {

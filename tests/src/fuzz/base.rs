@@ -1,4 +1,5 @@
-//! Fuzz target for the responses of a state snapshot source, which are also the contents of a backup.
+//! Fuzz target for the responses of a peer that serves state snapshots, which are also the contents of a
+//! backup.
 
 use crate::bases::{Chain, Machine, Source, transfer};
 use quorate_journal::PowerLoss;
@@ -9,7 +10,7 @@ use quorate_types::codec::{decode, encode};
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-/// Height up to which the source makes snapshots. A low height keeps the responses short.
+/// Height up to which the serving node makes state snapshots. A low height keeps the responses short.
 const BASE_BELOW: u64 = 13;
 const TRUSTED: u64 = 20;
 
@@ -18,8 +19,8 @@ static CHAIN: LazyLock<Chain> = LazyLock::new(|| {
         |chain: &Chain| chain.pin(8).epoch.0 == 1 && chain.pin(BASE_BELOW).epoch < chain.pin(TRUSTED).epoch;
     (0..).map(|seed| Chain::new(seed, true)).find(changes_early).unwrap()
 });
-/// The honest source. Its snapshots are from an epoch between the first and the trusted one, so that a
-/// transfer uses every kind of request.
+/// The ledger of the honest node that serves state snapshots. Its snapshots are from an epoch between the
+/// first and the one that the downloading node trusts, so that a transfer uses every kind of request.
 static SOURCE: LazyLock<Reader> = LazyLock::new(|| {
     let mut source = Machine::new(&CHAIN, None);
     source.advance(BASE_BELOW).unwrap();
@@ -27,7 +28,8 @@ static SOURCE: LazyLock<Reader> = LazyLock::new(|| {
     source.reader().unwrap()
 });
 
-/// Runs a state transfer from `source` to a new machine. Returns the machine if it obtained a snapshot.
+/// Downloads a state snapshot from the peer `source` to a new simulated machine. Returns the machine if it
+/// obtained a snapshot.
 fn take(source: Source<'_>) -> Option<Machine<'static>> {
     let machine = Machine::new(&CHAIN, None);
     let trust = Some(CHAIN.pin(TRUSTED));

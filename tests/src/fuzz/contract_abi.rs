@@ -1,4 +1,5 @@
-//! The paths of storage variables, storage layouts, signatures and ABI-encoded data.
+//! Fuzz targets for the parsers of contract tooling: paths of Solidity storage variables, storage layouts,
+//! function signatures and ABI-encoded data.
 
 use quorate_abi::storage::{Layout, ROUNDS_MAX, SLOTS_MAX};
 use quorate_abi::{Abi, AbiError};
@@ -24,7 +25,8 @@ fn printable<T>(result: Result<T, AbiError>) -> Option<T> {
     result.inspect_err(|error| assert_printable(&error.to_string())).ok()
 }
 
-/// Reads the path on the first line. The rest is a layout, or else decides the values of slots.
+/// Fuzzes the lookup of a Solidity storage variable, whose path is on the input's first line. The rest is a
+/// storage layout, or else decides the values of the storage slots.
 ///
 /// A path must need a bounded number of slots and requests, and must not be readable without each of its slots.
 pub fn storage_path(input: &[u8]) {
@@ -52,7 +54,8 @@ pub fn storage_path(input: &[u8]) {
     }
 }
 
-/// Parses the signature on the first line. The rest is both call data and the text of an argument.
+/// Fuzzes ABI encoding with the Solidity function signature on the input's first line. The rest is both call
+/// data and the text of an argument.
 ///
 /// Decoded arguments must be printable and must encode to data that decodes to the same arguments.
 pub fn contract_abi(input: &[u8]) {

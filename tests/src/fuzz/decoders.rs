@@ -47,8 +47,8 @@ pub fn message(data: &[u8]) {
     assert!(again.is_some() || matches!(message, Message::Certificate(_)));
 }
 
-/// Fuzzes vote log records. The encoding must be canonical. Applying the record, compacting the state and
-/// starting a replica from it must not panic.
+/// Fuzzes the records of the vote log, in which a validator persists what it has signed. The encoding must be
+/// canonical. Applying the record, compacting the state and starting a replica from it must not panic.
 pub fn record(data: &[u8]) {
     let Some(record) = canonical::<Record>(data) else { return };
     let mut state = DurableState::default();

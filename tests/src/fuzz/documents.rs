@@ -1,4 +1,5 @@
-//! Fuzz targets for files that operators exchange: genesis documents, validator descriptors and keys.
+//! Fuzz targets for files that operators exchange: genesis documents, validator descriptors (signed name,
+//! address and public keys) and key files.
 
 use super::script::Script;
 use quorate_genesis::{Genesis, KeyFile, KeyKind, is_host_port, member, vote_record};
@@ -47,8 +48,8 @@ impl Drop for Folder {
     }
 }
 
-/// Fuzzes key files, validator descriptors and the vote log's marker file, selected by the first byte. A file
-/// that is accepted must be valid.
+/// Fuzzes key files, validator descriptors (signed name, address and public keys) and the vote log's marker
+/// file, selected by the first byte. A file that is accepted must be valid.
 pub fn member_files(data: &[u8]) {
     let mut script = Script::new(data);
     let kind = script.byte();

@@ -17,7 +17,7 @@ use quorate_types::{
 };
 use std::sync::{Arc, LazyLock};
 
-/// The chain that genuine signatures are for.
+/// The chain id that valid signatures in the fuzz targets must cover.
 pub(super) const CHAIN: ChainId = ChainId([0x51; 32]);
 /// Number of validators. A certificate needs the signatures of three.
 pub(super) const VALIDATORS: u16 = 4;
@@ -205,7 +205,8 @@ fn newest(newest: &Newest, context: &EpochContext) -> bool {
         })
 }
 
-/// Whether one validator signed two different payloads for one slot.
+/// Returns whether one validator validly signed two different payloads for the same position in the current
+/// epoch. `slot` gives a payload's position, such as its view and height.
 fn pair<T: BorshSerialize + PartialEq, S: PartialEq>(
     domain: Domain,
     (first, second): (&Signed<T>, &Signed<T>),

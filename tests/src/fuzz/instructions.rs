@@ -23,13 +23,14 @@ use quorate_types::{
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
-/// Number of keys. The accounts of the first few exist at genesis.
+/// Number of account keys that the fuzz input can sign with. The accounts of the first few exist at genesis.
 const KEYS: usize = 10;
 /// Total supply of the native asset.
 const NATIVE: u128 = 1_000;
 /// Maximum number of blocks per input.
 const BLOCKS_MAX: usize = 24;
-/// The first byte of an input that starts with two organisations and the latest rules, and has mostly private data steps.
+/// The first byte that marks a fuzz input for private data. Its chain starts with two organisations and the
+/// latest protocol version, and most of its instructions are about private data.
 pub(super) const MOSTLY_PRIVATE: u8 = 255;
 
 static PEOPLE: LazyLock<Vec<PublicKey>> =
@@ -277,7 +278,7 @@ pub fn instructions(data: &[u8]) {
     instruction_events(data);
 }
 
-/// Runs the target [`instructions`], and returns the names of the events that occurred.
+/// Runs the fuzz target [`instructions`], and returns the names of the events that its transactions emitted.
 pub fn instruction_events(data: &[u8]) -> BTreeSet<&'static str> {
     let mut script = Script::new(data);
     let (mut parameters, mut state, mut events) = (parameters(), genesis(), BTreeSet::new());

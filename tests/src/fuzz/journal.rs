@@ -18,7 +18,7 @@ use std::sync::{Arc, LazyLock};
 
 const SEGMENT_BYTES: u64 = 4096;
 const OPTIONS: Options = Options { segment_bytes: SEGMENT_BYTES, record_bytes_max: 1024 };
-/// Maximum number of segments per input.
+/// Maximum number of journal segment files per fuzz input.
 const SEGMENTS_MAX: u64 = 3;
 const FOLDER: &str = "/journal";
 
@@ -35,7 +35,7 @@ fn write(disk: &MemDisk, number: u64, bytes: &[u8]) {
     file.sync_all().expect("a disk without limits");
 }
 
-/// Builds a segment whose fields are chosen by the fuzz input, but whose checksums are all valid.
+/// Builds a journal segment whose fields are chosen by the fuzz input, but whose checksums are all valid.
 fn forge(script: &mut Script<'_>, number: u64, sequence: &mut u64) -> Vec<u8> {
     let mut header = [0; SEGMENT_HEADER_BYTES as usize];
     let lies = script.byte();

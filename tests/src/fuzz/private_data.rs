@@ -1,6 +1,8 @@
-//! Private data: steps for the target `instructions`, the invariants of their entries, and a target for records' contents.
+//! Fuzzing of private data: its instructions for the fuzz target `instructions`, the invariants of the state
+//! entries that they write, and a fuzz target for the contents of private records.
 //!
-//! The messages between vaults are fuzzed in `node/vault/tests/vault/fuzz.rs`, because this crate must not link libp2p.
+//! The messages between vaults (the organisations' stores of private records) are fuzzed in
+//! `node/vault/tests/vault/fuzz.rs`, because this crate must not link libp2p.
 
 use super::decoders::canonical;
 use super::genuine::CHAIN;
@@ -15,7 +17,8 @@ use quorate_types::state::{PrivateReader, StateKey, StateReader, StateValue};
 use quorate_types::{AccountId, CollectionId, Commitment, Digest, Instruction, OrganisationId, TimestampMs};
 use std::sync::LazyLock;
 
-/// The identity keys of the two organisations in `instructions.rs`, in ascending order. They also serve as vault keys.
+/// The identity keys of the two organisations in `instructions.rs`, in ascending order. They also serve as
+/// the keys of their private data vaults.
 static IDENTITIES: LazyLock<[SecretKey; 2]> = LazyLock::new(|| {
     let mut keys = [60, 61].map(|seed| SecretKey::from_seed(&[seed; 32]));
     keys.sort_by_key(SecretKey::public);
@@ -26,7 +29,8 @@ fn organisation(index: usize) -> OrganisationId {
     OrganisationId(IDENTITIES[index].public().0)
 }
 
-/// Returns whether to deviate from a valid step, which happens for one byte value in 16.
+/// Returns whether the fuzz input makes a generated private data instruction deviate from a valid one, which
+/// happens for one byte value in 16.
 fn deviates(script: &mut Script<'_>) -> bool {
     script.byte() >= 240
 }
@@ -132,7 +136,8 @@ pub(super) fn step(script: &mut Script<'_>, state: &impl StateReader, actor: Acc
     }
 }
 
-/// Asserts that a block changes an entry only as the rules allow.
+/// Asserts that a block changed a private data entry of the state only as permitted. None is deleted,
+/// versions only rise, and a record can only be marked as replaced or erased.
 pub(super) fn check_change(before: Option<&StateValue>, after: Option<&StateValue>) {
     match (before, after) {
         (Some(StateValue::Vaults(old)), Some(StateValue::Vaults(new))) => {
@@ -152,7 +157,8 @@ pub(super) fn check_change(before: Option<&StateValue>, after: Option<&StateValu
     }
 }
 
-/// Asserts that each collection's list leads from its head through all its records, and that its terms are signed.
+/// Asserts that each private data collection's linked list leads from its head through all its records, and
+/// that every member organisation has signed the collection's terms (its members and rules).
 pub(super) fn check_collections<'a>(
     state: &impl StateReader,
     keys: impl Iterator<Item = &'a StateKey> + Clone,
@@ -178,7 +184,8 @@ pub(super) fn check_collections<'a>(
     }
 }
 
-/// Decodes a record's contents. If they decode, they have no other encoding, and each opening proves their digest.
+/// Fuzzes the contents of a private data record. If they decode, they have no other encoding, and revealing
+/// all fields or a single one (an opening) proves their digest.
 pub fn private_contents(data: &[u8]) {
     let Some(contents) = canonical::<Contents>(data) else { return };
     assert_eq!(contents.encoded_len(), data.len());
@@ -197,14 +204,14 @@ pub fn private_contents(data: &[u8]) {
     }
 }
 
-/// Returns contents with 1 to 40 fields.
+/// Returns encoded contents of private data records with 1 to 40 fields, as fuzz seeds.
 pub(super) fn contents_seeds() -> Vec<Vec<u8>> {
     let field = |index: u8| Field::new(format!("é{index}"), vec![index; usize::from(index % 7)]).unwrap();
     let contents = |count: u8| encode(&Contents::new([count; 32], (0..count).map(field).collect()).unwrap());
     [1, 2, 3, 5, 17, 40].map(contents).into()
 }
 
-/// Returns one instruction of each kind.
+/// Returns one private data instruction of each kind, for the fuzz seeds.
 pub(super) fn seed_instructions() -> Vec<Instruction> {
     let (collection, script) = (first_terms().id(), &mut Script::new(&[]));
     let (written_by, digest, until_ms) = (organisation(0), Digest([1; 32]), TimestampMs(9));

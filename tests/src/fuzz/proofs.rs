@@ -133,8 +133,8 @@ pub fn certificates(data: &[u8]) {
     certified_header(&mut script, commit, top, holds);
 }
 
-/// Checks the proof of a header and its result through the certificate of the descendant at `top` (R22),
-/// first as built and then with some bytes changed.
+/// Checks the proof of a header and its execution result through the certificate of the descendant at `top`
+/// (R22), first as built and then with some bytes changed.
 fn certified_header(script: &mut Script<'_>, commit: CommitCertificate, top: usize, holds: bool) {
     let chain = &*TRUE_CHAIN;
     let bottom = script.below(top + 1);

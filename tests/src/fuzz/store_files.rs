@@ -1,12 +1,14 @@
-//! The files of the state store that Quorate decodes itself: index runs, and sled's log and snapshot.
+//! Fuzz target for the files of the state store that Quorate decodes itself: sorted index files (runs), and
+//! the log and snapshot of the sled database.
 
-/// Decodes any bytes without a panic or an endless search.
+/// Fuzzes the decoders of the state store's files. No input may cause a panic or an endless search.
 pub fn store_files(data: &[u8]) {
     // Most inputs are no valid file.
     let _ = quorate_ledger::decode_store_files(data);
 }
 
-/// Returns a leaf page, a leaf with a root above it, and a snapshot with one blob.
+/// Returns fuzz seeds: an index file with one leaf page, one with a root page above the leaf, and a sled
+/// snapshot with one blob.
 pub(super) fn seeds() -> Vec<Vec<u8>> {
     let page = |depth: u8, value: u8| {
         let mut page = [&[depth, 1, 0, 0][..], &[7; 32], &[value; 8]].concat();

@@ -1,5 +1,6 @@
-//! Fuzz target for the files that members exchange in disaster recovery: final signed statements, and the old
-//! chain's last state and history.
+//! Fuzz target for the files that operators exchange to start a new chain after losing a quorum (disaster
+//! recovery): each surviving validator's signed statement of its last block, and the old chain's last state
+//! and history.
 
 use quorate_consensus::seal::{LastWord, Seal, Survivors};
 use quorate_consensus::{CommittedTip, DurableState, EpochContext, SealedBlock};
@@ -17,12 +18,14 @@ use std::ops::ControlFlow;
 use std::path::Path;
 use std::sync::{Arc, LazyLock};
 
-/// A chain that ended with its first block.
+/// A test chain that ended with its first block, and the valid files from which disaster recovery starts a
+/// new chain.
 struct Genuine {
     at_genesis: Survivors,
     predecessor: Predecessor,
     block: PastBlock,
-    /// The genuine files: final signed statement, state, history and the successor's genesis document.
+    /// The valid files of a disaster recovery: a validator's signed statement of its last block, the old
+    /// chain's state and history, and the new chain's genesis document.
     files: [Vec<u8>; 4],
 }
 
@@ -89,8 +92,9 @@ pub(super) fn seeds() -> Vec<Vec<u8>> {
     (0..).zip(&GENUINE.files).map(|(kind, file)| [&[kind], &file[..]].concat()).collect()
 }
 
-/// Fuzzes one kind of disaster recovery file, selected by the first byte: a final signed statement, a state,
-/// a history or the successor's genesis document. Exactly the genuine files must be accepted.
+/// Fuzzes one kind of disaster recovery file, selected by the first byte: a validator's signed statement of
+/// its last block, the old chain's state or history, or the new chain's genesis document. Exactly the genuine
+/// files must be accepted.
 pub fn succession(data: &[u8]) {
     let Some((kind, bytes)) = data.split_first() else { return };
     let Genuine { at_genesis, predecessor, block, files } = &*GENUINE;

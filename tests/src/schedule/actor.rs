@@ -11,7 +11,8 @@ use quorate_types::{BlockHash, Epoch, Height, TimestampMs, Transaction, Transact
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
-/// Number of pending transactions at which the mempool holds more than one block can take.
+/// Number of pending transactions at which the simulated mempool counts as holding more than fits into one
+/// block.
 const FULL: usize = 8;
 /// Wall clock time at the start of a schedule, in Unix milliseconds.
 pub(super) const CLOCK_START_MS: u64 = 1_700_000_000_000;
@@ -29,7 +30,8 @@ pub(super) struct Actor {
     /// The validator's current epoch.
     pub(super) context: EpochContext,
     pub(super) pool: Vec<Transaction>,
-    /// Transactions whose omission no longer counts as censorship by the primary (R40).
+    /// Transactions whose omission no longer counts as censorship by the primary, because several primaries
+    /// in a row left them out (R40).
     pub(super) excused: BTreeSet<TransactionId>,
     /// Pending transactions that this validator leaves out of its blocks.
     pub(super) unwanted: BTreeSet<TransactionId>,
@@ -38,12 +40,12 @@ pub(super) struct Actor {
     /// The validator's monotonic clock, in milliseconds.
     pub(super) time_ms: u64,
     pub(super) skew_ms: i64,
-    /// Inputs that the driver has not yet passed to the consensus core.
+    /// Inputs, such as disk and executor responses, that wait to be passed to the consensus core.
     pub(super) inputs: VecDeque<Input>,
     /// Blocks whose execution does not finish until the script releases it.
     pub(super) slow_blocks: BTreeSet<BlockHash>,
     pub(super) executing: Vec<SealedBlock>,
-    /// Effects that a real node would report to its operator.
+    /// The consensus core's reports of faults, which a real node would report to its operator.
     pub(super) alarms: Vec<Effect>,
 }
 

@@ -14,9 +14,9 @@ use std::sync::Arc;
 pub enum Violation {
     /// Two different blocks at one height are certified, directly or through a descendant (S1).
     Fork(Height, BlockHash, BlockHash),
-    /// S2: a block is certified with two results.
+    /// One block is certified with two different execution results (S2).
     Results(Height, BlockHash),
-    /// S4: an honest validator signed two payloads for one slot.
+    /// An honest validator signed two different messages for one position, such as one view and height (S4).
     DoubleSign(usize, Epoch, Slot),
     /// R13: an honest validator voted in a view that it was leaving, or had left by a ViewChange.
     LateVote(usize, Epoch, Slot),
@@ -34,7 +34,7 @@ pub(super) struct Checker {
     prepares: BTreeMap<PrepareVote, Signers>,
     commits: BTreeMap<CommitVote, Signers>,
     view_changes: BTreeMap<(usize, Epoch, View), Arc<ViewChange>>,
-    /// The latest `Recall` request of each validator, which it sends after a start.
+    /// The latest `Recall` of each validator, with which it asks its peers after a start what it has signed.
     recalls: BTreeMap<usize, Recall>,
     /// Every block that anybody made.
     blocks: BTreeMap<BlockHash, SealedBlock>,
@@ -127,7 +127,7 @@ impl Checker {
         self.certify(vote.height, vote.block);
     }
 
-    /// A certified block certifies its ancestors (R22).
+    /// Records a block as certified, together with its ancestors, which its certificate also proves (R22).
     fn certify(&mut self, height: Height, block: BlockHash) {
         let (mut height, mut block) = (height, block);
         while height > Height::ZERO {
@@ -146,8 +146,8 @@ impl Checker {
         self.certify(height, block);
     }
 
-    /// Returns the heights at which a quorum signed Commits for one block, ignoring whether their results
-    /// agree.
+    /// Returns the heights at which a quorum signed Commits for one block, ignoring whether the execution
+    /// results in them agree.
     pub(super) fn certified_whatever_the_result(&self) -> Vec<Height> {
         let mut signers: BTreeMap<(Epoch, View, Height, BlockHash), BTreeSet<usize>> = BTreeMap::new();
         for (vote, by) in &self.commits {

@@ -22,7 +22,7 @@ pub(super) struct Disk {
     bodies: BTreeMap<BlockHash, (SealedBlock, bool)>,
     /// The committed blocks. Height h is at index h − 1.
     blocks: Vec<Committed>,
-    /// Whether syncs wait until the script lets them happen.
+    /// Whether disk syncs are held back until the test script releases them.
     pub(super) held: bool,
     /// The latest vote log write that has not yet been acknowledged as durable.
     unanswered: Option<PersistId>,
@@ -69,8 +69,8 @@ impl Disk {
         self.blocks.clear();
     }
 
-    /// Compacts the vote log into one snapshot record, as drivers do. Votes that the last Commit settled are
-    /// dropped.
+    /// Compacts the vote log into one snapshot record, as a real node does. Votes that the last Commit
+    /// settled are dropped.
     pub(super) fn shorten_votes(&mut self, epoch: Epoch) {
         let mut state = self.recall(epoch, &[]);
         if let Some((height, _)) = state.commits.last_key_value() {
@@ -81,8 +81,8 @@ impl Disk {
         self.records_synced = 1;
     }
 
-    /// Replays the vote log into the state from which the core starts in `epoch`, applying the injected
-    /// driver bugs.
+    /// Replays the vote log into the state from which the core starts in `epoch`, applying the bugs (`slips`)
+    /// that the test injects into the node's I/O code.
     pub(super) fn recall(&self, epoch: Epoch, slips: &[Slip]) -> DurableState {
         let mut state = DurableState::default();
         let forgets = slips.contains(&Slip::ForgetsLaterRecord);

@@ -1,4 +1,5 @@
-//! Carries out the effects of a consensus core as its driver would, with optional injected driver bugs.
+//! Carries out the effects of a consensus core as its driver (the node's I/O code) would, with optional
+//! injected driver bugs.
 
 use super::actor::Actor;
 use super::disk::Committed;
@@ -131,7 +132,7 @@ impl Stage {
         }
     }
 
-    /// Executes the queued blocks in order, except those that the script holds back.
+    /// Executes the queued blocks in order, except those that the test script holds back.
     pub(super) fn execute(&mut self, seat: usize) {
         let ends_at = self.setup.epoch_end.as_ref().map(|end| end.height);
         let actor = self.actor(seat);

@@ -51,7 +51,7 @@ fn genesis(setup: &Setup) -> GenesisState {
     GenesisState::new(setup.context.chain, START, set, Parameters::default(), entries)
 }
 
-/// Returns the result hash of the genesis state.
+/// Returns the execution result hash of the genesis state.
 pub(super) fn start_result(setup: &Setup) -> ResultHash {
     if setup.with_ledger {
         genesis(setup).result().expect("a small state").hash()
@@ -103,7 +103,7 @@ impl Executor {
         }
     }
 
-    /// Makes all further results of the hash chain wrong.
+    /// Makes all further simulated execution results wrong.
     pub(super) const fn err(&mut self) {
         if let Self::Hashes { odd, .. } = self {
             *odd = true;
@@ -133,7 +133,7 @@ impl Executor {
         }
     }
 
-    /// Returns a reader of the real ledger, or `None` if results come from the hash chain.
+    /// Returns a reader of the real ledger, or `None` if execution results are only simulated by hashing.
     pub(super) fn reader(&self) -> Option<Reader> {
         match self {
             Self::Hashes { .. } => None,

@@ -54,7 +54,8 @@ impl Stage {
         }
     }
 
-    /// Makes validator `from` resend a message to the given validators periodically while time passes.
+    /// Makes validator `from` resend a message to the given validators periodically while the test script
+    /// advances time.
     pub fn keeps_saying(&mut self, from: usize, to: &[usize], message: Message) {
         self.repeated.push((from, to.to_vec(), message));
     }
@@ -66,7 +67,7 @@ impl Stage {
         self.forge(seat, Unsigned::Prepare(vote))
     }
 
-    /// A Commit of a Byzantine validator, with the right result.
+    /// A Commit of a Byzantine validator, with the correct execution result.
     pub fn forge_commit(&mut self, seat: usize, view: u64, block: &SealedBlock) -> Message {
         let (epoch, height, result) = (block.header().epoch, block.height(), self.result_of(block.hash()));
         let vote = CommitVote { epoch, view: View(view), height, block: block.hash(), result };
@@ -89,13 +90,14 @@ impl Stage {
         self.forge_commit(primary, view, block);
     }
 
-    /// An Ask of a Byzantine validator.
+    /// Signs a Byzantine validator's request (`Ask`) for a change to the view `target`.
     pub fn forge_ask(&mut self, seat: usize, target: u64, sequence: u64) -> Message {
         let (epoch, counter) = (self.context().epoch, AskCounter { start: 1, sequence });
         self.forge(seat, Unsigned::Ask(Ask { epoch, target: View(target), counter }))
     }
 
-    /// Signs a Byzantine validator's Status that reports `view` and the tip of the honest validator `like`.
+    /// Signs a Byzantine validator's periodic `Status` message, which reports `view` and the tip of the
+    /// honest validator `like`.
     pub fn forge_status(&mut self, seat: usize, view: u64, like: usize) -> Message {
         let tip = self.replica(like).tip().clone();
         let epoch = self.epoch(like);
@@ -103,8 +105,8 @@ impl Stage {
         self.forge(seat, Unsigned::Status(Status { epoch, view, tip, tip_block, prepared: tip }))
     }
 
-    /// Signs a Byzantine validator's response to a `Recall`, which claims that the restarted validator
-    /// `asker` has signed nothing (R47).
+    /// Signs a Byzantine validator's response to a `Recall` (a request for one's own earlier messages). The
+    /// response claims that the restarted validator `asker` has signed nothing (R47).
     ///
     /// # Panics
     /// Panics if `asker` has sent no `Recall`.
@@ -141,7 +143,7 @@ impl Stage {
         self.forge(seat, Unsigned::NewView(contents))
     }
 
-    /// The ViewChange that a validator signed for this target.
+    /// The ViewChange that a validator signed for the view `target`.
     ///
     /// # Panics
     /// Panics if the validator signed no such ViewChange.
@@ -220,7 +222,7 @@ impl Stage {
         transfer(self.setup.context.chain, nonce)
     }
 
-    /// Returns a block's result, from an honest validator's ledger or from the hash chain.
+    /// Returns a block's execution result, from an honest validator's ledger or simulated by hashing.
     fn result_of(&self, block: BlockHash) -> ResultHash {
         if block == self.setup.context.start_block {
             return self.setup.context.start_result;

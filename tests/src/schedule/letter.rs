@@ -50,7 +50,8 @@ pub enum Kind {
     Suspect,
     /// A restarted replica's request for the messages that it signed earlier.
     Recall,
-    /// The response to a `Recall`.
+    /// The response to a restarted replica's `Recall`, with the newest messages that this replica signed
+    /// earlier.
     Newest,
     /// A request for a block body, or the response.
     Body,

@@ -44,7 +44,8 @@ impl Stage {
         self.replica(seat).epoch()
     }
 
-    /// Returns the effects that a validator would report to its operator.
+    /// Returns the faults that a validator's consensus core has detected, which a real node would report to
+    /// its operator.
     #[must_use]
     pub fn alarms(&self, seat: usize) -> &[Effect] {
         self.actors.get(&seat).map_or(&[], |actor| &actor.alarms)
@@ -56,7 +57,7 @@ impl Stage {
         &self.checker.violations
     }
 
-    /// S1: the heights at which two blocks are certified.
+    /// Returns the heights at which two different blocks are certified, which violates safety (S1).
     #[must_use]
     pub fn forks(&self) -> Vec<u64> {
         let fork = |violation: &Violation| match violation {
@@ -72,8 +73,8 @@ impl Stage {
         self.checker.is_certified(Height(height))
     }
 
-    /// Returns the heights at which a quorum signed Commits for one block, ignoring whether their results
-    /// agree.
+    /// Returns the heights at which a quorum signed Commits for one block, ignoring whether the execution
+    /// results in them agree.
     #[must_use]
     pub fn certified_whatever_the_result(&self) -> Vec<Height> {
         self.checker.certified_whatever_the_result()

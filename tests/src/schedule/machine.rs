@@ -44,8 +44,9 @@ impl Stage {
         self.work(seat);
     }
 
-    /// Delivers a restarted validator's `Recall` request to the validators `from`, and their responses (R47).
-    /// Some time passes, because a validator answers a peer at most once per `status_ms`.
+    /// Delivers a restarted validator's `Recall` (its request for the messages that it signed earlier) to the
+    /// validators `from`, and their responses (R47). Some time passes, because a validator answers a peer at
+    /// most once per `status_ms`.
     pub fn recall(&mut self, seat: usize, from: &[usize]) {
         let question = of(&[Kind::Recall]).from(&[seat]).to(from);
         self.flow(2 * STATUS_MS, &question.and(of(&[Kind::Newest]).from(from).to(&[seat])));
@@ -56,7 +57,8 @@ impl Stage {
         self.actor(seat).disk.held = true;
     }
 
-    /// Syncs a validator's held writes, and makes its later writes durable immediately.
+    /// Syncs a validator's writes that the script held back with `hold_disk`, and makes its later writes
+    /// durable immediately.
     pub fn release_disk(&mut self, seat: usize) {
         let actor = self.actor(seat);
         actor.disk.held = false;
@@ -69,19 +71,20 @@ impl Stage {
         self.actor(seat).executor.err();
     }
 
-    /// The execution of this block takes until [`Self::release_execution`].
+    /// Keeps a validator's execution of this block from finishing until [`Self::release_execution`] is
+    /// called.
     pub fn hold_execution(&mut self, seat: usize, block: &SealedBlock) {
         self.actor(seat).slow_blocks.insert(block.hash());
     }
 
-    /// Completes all of a validator's held block executions.
+    /// Completes all of a validator's block executions that the script held back with `hold_execution`.
     pub fn release_execution(&mut self, seat: usize) {
         self.actor(seat).slow_blocks.clear();
         self.execute(seat);
         self.work(seat);
     }
 
-    /// The client's next transaction.
+    /// Returns a new transfer of the test's only client, with its next nonce.
     pub fn fresh_transaction(&mut self) -> Transaction {
         self.nonce += 1;
         transfer(self.setup.context.chain, self.nonce - 1)

@@ -1,4 +1,5 @@
-//! The configuration of a scripted schedule, including its injected bugs.
+//! The configuration of a scripted schedule (a consensus test with a fixed order of events), including its
+//! injected bugs.
 
 use quorate_consensus::{Config, EpochContext, Mistake};
 use quorate_types::validator::fixture::validator_set;
@@ -10,30 +11,33 @@ pub(super) const TIMEOUT_BASE_MS: u64 = 1_000;
 /// Retransmission interval in milliseconds.
 pub(super) const STATUS_MS: u64 = 100;
 
-/// A bug that is injected into the driver of every honest validator.
+/// A bug that is injected into the driver (the I/O code around the consensus core) of every honest validator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Slip {
-    /// R12: the record that a view was entered is not written.
+    /// The node does not persist that it has entered a view, violating R12.
     ForgetsEntered,
-    /// The driver stores only a hash of the NewView with which the view was entered, violating R12.
+    /// The node stores only a hash of the NewView with which the view was entered, violating R12.
     KeepsNewViewHashOnly,
-    /// The driver acknowledges a block body as durable although it is not, violating R10.
+    /// The node's I/O code reports a block body to the consensus core as durable although it is not,
+    /// violating R10.
     BodyNotDurable,
-    /// The driver acknowledges writes before they are durable, violating R10 and R11.
+    /// The node's I/O code acknowledges writes to the consensus core before they are durable, violating R10
+    /// and R11.
     AnswersBeforeSync,
-    /// The driver reports every block as valid, violating R6.
+    /// The node skips block validation and reports every block to the consensus core as valid, violating R6.
     AllValid,
-    /// The driver erases the old key as soon as the next epoch starts, violating R46.
+    /// After a key rotation, the node erases the old consensus key as soon as the next epoch starts,
+    /// violating R46.
     ErasesOldKeyEarly,
-    /// After starting in an old epoch, the driver enters the next epoch without that epoch's vote records,
-    /// violating R45.
+    /// After starting in an old epoch, the node enters the next epoch without restoring the votes that it had
+    /// already logged in it, violating R45.
     ForgetsLaterRecord,
-    /// The driver does not verify messages, violating R18. This lets all validators share a bug that
-    /// verification would catch.
+    /// The node does not verify received consensus messages, violating R18. This lets all validators share a
+    /// bug that verification would catch.
     Unverified,
 }
 
-/// The block at this height ends epoch 0 (R45).
+/// A planned end of epoch 0: its last height and the next validator set (R45).
 #[derive(Clone, Debug)]
 pub struct EpochEnd {
     /// Height of the last block of epoch 0.
@@ -42,7 +46,8 @@ pub struct EpochEnd {
     pub next: ValidatorSet,
 }
 
-/// The configuration of a scripted schedule: its validators, timing and injected bugs.
+/// The configuration of a scripted schedule (a consensus test with a fixed order of events): its validators,
+/// timing and injected bugs.
 #[derive(Clone, Debug)]
 pub struct Setup {
     pub(super) context: EpochContext,
@@ -99,7 +104,7 @@ impl Setup {
         self
     }
 
-    /// Injects these bugs into the driver of every honest validator.
+    /// Injects these bugs into the driver (the I/O code around the consensus core) of every honest validator.
     #[must_use]
     pub fn slips(mut self, slips: &[Slip]) -> Self {
         self.slips = slips.to_vec();

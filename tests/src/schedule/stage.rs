@@ -168,7 +168,7 @@ impl Stage {
         actors.filter_map(next).min()
     }
 
-    /// Resends the Byzantine validators' periodic messages if they are due.
+    /// Resends the messages that the script told Byzantine validators to repeat, if they are due.
     fn repeat(&mut self) {
         if self.repeated_at_ms + STATUS_MS > self.elapsed_ms {
             return;

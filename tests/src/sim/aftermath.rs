@@ -14,12 +14,13 @@ use quorate_types::View;
 
 /// Time allowed for a transaction to commit and for all messages in flight to arrive, in milliseconds.
 const CALM_MS: u64 = 1_000;
-/// A restart counter that is higher than any that a node reaches in a run.
+/// A restart counter that is higher than any that a node reaches in a run, so that a forged view change
+/// request (`Ask`) with it supersedes the node's earlier ones.
 const LAST_START: u64 = 1_000_000;
 
 impl World {
-    /// Makes the planned validators faulty if the network is in a healthy view, and checks that the view
-    /// survives.
+    /// Once the faults have ended and the view commits normally, makes up to f validators request a view
+    /// change and stop. Checks that the others stay in the view.
     pub(super) fn aftermath(&mut self) -> Result<(), Violation> {
         let leaving = std::mem::take(&mut self.leaving);
         // A slow network would need a different time limit.
@@ -75,9 +76,9 @@ impl World {
     }
 
     /// Returns the view of the remaining voters if it is healthy: all are in it, and have just committed a
-    /// block that one of them proposed. A view is not healthy if f+1 Asks have stopped a replica from voting
-    /// (R26), or if so many suspect the primary that f more Asks would end the view (R39). A replica that
-    /// does not vote for any other reason does not exempt the view from the check.
+    /// block that one of them proposed. A view is not healthy if f+1 view change requests (Asks) have stopped
+    /// a replica from voting (R26), or if so many suspect the primary that f more Asks would end the view
+    /// (R39). A replica that does not vote for any other reason does not exempt the view from the check.
     fn healthy_view(&self, leaving: &[usize]) -> Option<View> {
         let quorum = self.roster.set(self.roster.last()).quorum();
         let complaints = self.checker.complaints();
@@ -100,7 +101,8 @@ impl World {
         (healthy && led && enough && !suspected).then_some(view)
     }
 
-    /// Makes a validator faulty: it broadcasts an Ask for the next view and then stops permanently.
+    /// Makes a validator faulty: it broadcasts a request (`Ask`) for the next view and then stops
+    /// permanently.
     fn asks_and_stops(&mut self, node: usize, view: View) -> Result<(), Violation> {
         let counter = AskCounter { start: LAST_START, sequence: 0 };
         let ask = Ask { epoch: self.roster.last(), target: view.next(), counter };

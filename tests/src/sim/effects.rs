@@ -1,4 +1,4 @@
-//! Carries out the effects of a consensus core as a node's driver would.
+//! Carries out the effects of a consensus core as a node's driver (its I/O code) would.
 
 use super::chart::Mark;
 use super::checker::Violation;
@@ -16,16 +16,18 @@ use quorate_consensus::{
 use quorate_types::{CommitCertificate, Epoch, Header, Height};
 use std::sync::Arc;
 
-/// Maximum delay of votes in milliseconds, under the injected driver bug that sends votes late.
+/// Maximum delay of votes in milliseconds, under the injected bug that makes nodes send votes late.
 const LATE_MAX_MS: u64 = 1_500;
-/// Maximum delay in milliseconds, under the injected driver bug that makes block bodies durable late.
+/// Maximum delay of a block body's write in milliseconds, under the injected bug that acknowledges bodies
+/// before they are durable.
 const BODY_LATE_MAX_MS: u64 = 5_000;
 /// Maximum downtime of a node that crashed while carrying out an effect, in milliseconds.
 const FLAKY_DOWN_MAX_MS: u64 = 800;
 /// Counter name for transactions that so many primaries left out that their omission no longer counts as
 /// censorship.
 const EXCUSED: &str = "excused transaction";
-/// Counter name for crashes that occur while a node carries out an effect.
+/// Counter name for crashes that occur while a node carries out an effect (an action that its consensus core
+/// requested).
 const FLAKY: &str = "crashes at any effect";
 
 /// Returns the counter name for a kind of proven double signature.
@@ -39,7 +41,7 @@ const fn name_of(evidence: EvidenceKind) -> &'static str {
     }
 }
 
-/// A deferred action of a node's driver.
+/// A deferred I/O action of a simulated node.
 pub(super) enum Answer {
     Input(Box<Input>),
     Pending,

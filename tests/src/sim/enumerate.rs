@@ -30,12 +30,13 @@ const REPLICAS: usize = 4;
 const WINDOW: u64 = 4;
 /// Number of views that are partitioned.
 const VIEWS: usize = 3;
-/// Maximum number of heights that a partitioned view reaches.
+/// Maximum number of heights that a view reaches while the network is partitioned.
 const DEPTH_MAX: u64 = 4;
 /// Multiplier that spreads consecutive plan numbers over all plans. It is coprime to the number of plans.
 const STIR: u64 = 38_437;
 
-/// A node's position: the first, second or third validator after the twinned one, or one of the two twins.
+/// A node's position: the first, second or third validator after the twinned one (whose key runs on two
+/// nodes), or one of those two twins.
 type Place = u8;
 const TWIN: Place = 3;
 const OTHER_TWIN: Place = 4;
@@ -84,8 +85,8 @@ impl Cut {
         Self::Whole(if side & FIRST == 0 { side } else { ALL & !side })
     }
 
-    /// Returns `None` if the partition treats both twins alike, and otherwise whether they are swapped
-    /// relative to the canonical form.
+    /// Returns `None` if the partition treats both twins (the two nodes that share a validator key) alike,
+    /// and otherwise whether they are swapped relative to the canonical form.
     const fn tells_twins(self) -> Option<bool> {
         match self {
             Self::Whole(side) if side & TWINS != 0 && side & TWINS != TWINS => Some(side >> TWIN & 1 == 0),
@@ -96,7 +97,7 @@ impl Cut {
         }
     }
 
-    /// Returns the partition with the two twins swapped.
+    /// Returns the partition with the two twins (the nodes that share a validator key) swapped.
     const fn exchanged(self) -> Self {
         if self.tells_twins().is_none() {
             return self;
@@ -111,7 +112,8 @@ impl Cut {
     }
 }
 
-/// Returns the number of validators on a side, counting both twins as one.
+/// Returns the number of validators on one side of a partition, counting the two nodes that share a key (the
+/// twins) as one.
 const fn seats(side: Side) -> u32 {
     let twins = side & TWINS == TWINS;
     side.count_ones() - twins as u32
@@ -120,7 +122,8 @@ const fn seats(side: Side) -> u32 {
 /// The partition of each of the three views, in order.
 type Path = [Cut; VIEWS];
 
-/// Returns the canonical form of a sequence of partitions, up to swapping the twins or the sides.
+/// Returns the canonical form of a sequence of partitions, up to swapping the twins (the two nodes that share
+/// a validator key) or the sides of a partition.
 fn normal(path: Path) -> Path {
     let path = path.map(Cut::normal);
     let exchanged = path.into_iter().find_map(Cut::tells_twins).unwrap_or(false);
@@ -142,13 +145,14 @@ static PATHS: LazyLock<Vec<Path>> = LazyLock::new(|| {
     paths
 });
 
-/// Returns the number of enumerated plans.
+/// Returns the number of fault plans in the exhaustive enumeration of network partitions with one validator
+/// on two nodes (Twins).
 fn count() -> u64 {
     (REPLICAS * PATHS.len()) as u64
 }
 
-/// Returns the twinned validator and the partitions of plan `index`. Any hundred consecutive indices sample
-/// all plans evenly.
+/// Returns the validator whose key runs on two nodes, and the network partitions, of fault plan `index`. Any
+/// hundred consecutive indices sample all plans evenly.
 fn decode(index: u64) -> (usize, Path) {
     let stirred = (index * STIR % count()) as usize;
     (stirred / PATHS.len(), PATHS[stirred % PATHS.len()])
@@ -175,13 +179,14 @@ impl Scenario {
     }
 }
 
-/// Returns the scenario that enumerates the Twins plans.
+/// Returns the scenario that enumerates the Twins fault plans: one validator's key on two nodes, under each
+/// network partition in each of three views.
 pub(super) const fn scenario() -> Scenario {
     Scenario { name: "twins-enumerated", about: "one key on two nodes, all partitions of three views", plan }
 }
 
-/// Returns the plan whose number is the seed of `random`. Validators beyond the first four share the
-/// positions of those four.
+/// Returns the enumerated fault plan whose number is the seed of `random`. Validators beyond the first four
+/// share the positions of those four.
 fn plan(random: &mut Random, n: usize, _: usize) -> Plan {
     let (twinned, path) = decode(random.seed() % count());
     let mut plan = Plan {
@@ -198,7 +203,8 @@ fn plan(random: &mut Random, n: usize, _: usize) -> Plan {
     plan
 }
 
-/// Converts a side to a bit mask of nodes, for `n` validators and the second twin.
+/// Converts one side of a partition to a bit mask of nodes, for `n` validators and the extra node that shares
+/// the key of validator `twinned`.
 fn nodes(n: usize, twinned: usize, side: Side) -> Nodes {
     let place = |node: usize| match (node + REPLICAS - twinned) % REPLICAS {
         _ if node == n => OTHER_TWIN,
@@ -247,8 +253,8 @@ mod tests {
     use super::*;
     use std::collections::BTreeSet;
 
-    /// The part of a plan that its number determines: the twinned validator, and the view, message kinds,
-    /// senders and receivers of each filter.
+    /// The part of an enumerated fault plan that its number determines: the validator whose key runs on two
+    /// nodes, and the view, message kinds, senders and receivers of each rule that drops messages.
     type Frame = (usize, Vec<(u64, Kinds, Nodes, Nodes)>);
 
     fn frame(seed: u64) -> Frame {
@@ -272,7 +278,8 @@ mod tests {
     }
 
     /// Checks the number of plans with Burnside's lemma. There are thirty partitions, sixteen of which treat
-    /// the twins alike, and sequences that differ only by swapping the twins count once.
+    /// the twins (two nodes with one key) alike, and sequences that differ only by swapping the twins count
+    /// once.
     #[test]
     fn all_paths_are_there_but_for_names() {
         let cuts: BTreeSet<_> = Cut::all().map(Cut::normal).collect();

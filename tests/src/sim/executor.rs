@@ -41,7 +41,7 @@ pub(super) struct Executor {
     reader: Reader,
     pool: Mempool,
     pub(super) changes: Waiting,
-    /// The bodies above the tip that are in the journal.
+    /// The uncommitted blocks whose bodies are stored in the ledger's journal.
     pub(super) uncommitted: Vec<SealedBlock>,
     pub(super) jobs: VecDeque<Job>,
     pub(super) running: Option<Job>,
@@ -72,7 +72,8 @@ impl Executor {
         self.ledger.tip()
     }
 
-    /// Injects a bug that leaves one bucket out of this node's state roots from now on.
+    /// Injects a bug that makes this node's state roots ignore changes to a part of the key space from now
+    /// on.
     pub(super) const fn skip_bucket(&mut self) {
         self.ledger.skip_bucket();
     }
@@ -152,13 +153,13 @@ impl Executor {
         self.ledger.write_behind(entries).map(drop)
     }
 
-    /// Makes the store durable, so that the next start replays less.
+    /// Makes the state store durable, so that the next start replays fewer blocks.
     pub(super) fn checkpoint(&mut self) -> Result<(), LedgerError> {
         self.ledger.checkpoint()
     }
 
-    /// Selects the transactions for a child of `parent`. Validator set changes are admitted by the time
-    /// `clock`. Without a clock, none is selected (R51).
+    /// Selects the transactions for a child of `parent`. Validator set changes are selected only if they are
+    /// valid at the time `clock`, and never if it is `None` (R51).
     pub(super) fn batch(
         &mut self,
         parent: BlockHash,
@@ -188,8 +189,8 @@ impl Executor {
         sound && self.pool.insert(transaction.clone(), *next, TimestampMs(0)).is_ok()
     }
 
-    /// Returns the pending transactions that the next block could include. Validator set changes need a
-    /// `clock`.
+    /// Returns the pending transactions that the next block could include. Validator set changes count only
+    /// if they are valid at the time `clock`, and never if it is `None`.
     pub(super) fn pending(&self, clock: Option<TimestampMs>) -> Pending {
         let height = self.ledger.tip().height.next();
         let next = |account| self.nonces.get(&account).copied();

@@ -100,14 +100,15 @@ pub enum Fault {
     CrashAtPersist {
         /// Index of the affected node.
         node: usize,
-        /// Whether the record became durable.
+        /// Whether the vote log record becomes durable before the crash.
         synced: bool,
         /// Downtime in milliseconds.
         down_ms: u64,
     },
-    /// Any node may crash at any effect that it carries out, in the middle of a broadcast too.
+    /// Any node may crash at any action (effect) that it carries out for its consensus core, in the middle of
+    /// a broadcast too.
     Flaky {
-        /// Number of crashes per thousand effects.
+        /// Number of crashes per thousand actions (effects) that nodes carry out for their consensus cores.
         permille: u64,
         /// Duration in milliseconds.
         for_ms: u64,

@@ -19,7 +19,8 @@ use quorate_types::Height;
 const RETRY_MS: u64 = 150;
 /// Counter name for crashes that are triggered by sending a message.
 const TRAP: &str = "crash with a message";
-/// Counter name for planned shutdowns in which the node gave back its voting lease.
+/// Counter name for planned shutdowns in which the node gave back its lease (the logged permission to propose
+/// up to some height), so that it can propose again after the restart.
 const LEASE_GIVEN_BACK: &str = "lease given back";
 /// Maximum number of free bytes when a node starts on a full disk.
 const NEARLY_FULL_BYTES: u64 = 3_000;
@@ -163,7 +164,8 @@ impl World {
     }
 
     /// Stops a node like `crash`, but half of the stops are planned shutdowns, which first give back the
-    /// voting lease (R10). A power loss may still discard that record.
+    /// lease, a primary's logged permission to propose up to some height (R10). A power loss may still
+    /// discard that record.
     pub(super) fn stop(&mut self, node: usize, down_ms: u64) -> Result<bool, Violation> {
         let is_planned = down_ms.is_multiple_of(2) && self.healed.is_none();
         if let Some(process) = self.nodes[node].process.as_mut().filter(|_| is_planned) {
@@ -176,7 +178,8 @@ impl World {
         Ok(self.crash(node, down_ms))
     }
 
-    /// Crashes the node of a triggered trap, or cuts the power of all nodes if the trap requires that.
+    /// Carries out a trap, which is a crash planned for the moment when a node sends a certain message. It
+    /// crashes that node or cuts the power of all nodes.
     pub(super) fn spring(&mut self, trap: &Trap) -> Result<(), Violation> {
         if let Some(down_ms) = trap.down_ms.filter(|_| trap.all) {
             return self.fault(Fault::PowerLoss { down_ms });
@@ -293,7 +296,8 @@ impl World {
         }
     }
 
-    /// Arms a disk fault on a running node. It is counted when the node stops because of it.
+    /// Makes a later disk operation of a running node fail. The fault is counted when the node stops because
+    /// of it.
     fn order_disk_fault(&mut self, fault: &Fault) {
         let (node, ordered) = match *fault {
             Fault::FullDisk { node, for_ms, .. } => (node, DiskFault::Full(self.now_ms + for_ms)),

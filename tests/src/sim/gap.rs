@@ -27,7 +27,8 @@ pub(super) const NEW_VIEW: Kinds = 1 << 4;
 pub(super) const CHAIN: Kinds = 1 << 5;
 /// Selects requested block bodies, which belong to their sender's current view.
 pub(super) const BODY: Kinds = 1 << 6;
-/// Selects Asks and Suspects, which belong to their sender's current view.
+/// Selects view change requests (`Ask`) and suspicions of the primary (`Suspect`), which belong to their
+/// sender's current view.
 pub(super) const ASK: Kinds = 1 << 7;
 
 /// Selects submitted and relayed transactions, which belong to their sender's current view.
@@ -153,7 +154,7 @@ impl Place {
     }
 }
 
-/// The effect of a gap on a message.
+/// The effect of a gap (a rule that drops or delays messages of one view) on a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Loss {
     Lost,
@@ -166,7 +167,8 @@ impl Gaps {
         Self { gaps, traps, lowest: BTreeMap::new() }
     }
 
-    /// Returns whether a gap drops or delays a message whose sender is in `view`.
+    /// Returns whether a gap (a planned message filter for one view) drops or delays a message whose sender
+    /// is in `view`.
     pub(super) fn loss(&mut self, (from, to): (usize, usize), view: View, wire: &Wire) -> Option<Loss> {
         if self.gaps.is_empty() {
             return None;
@@ -187,7 +189,7 @@ impl Gaps {
         gap.map(|gap| gap.late_ms.map_or(Loss::Lost, Loss::Late))
     }
 
-    /// Returns the trap that a node triggers by sending this message, if any.
+    /// Returns the planned crash (trap) that a node triggers by sending this message, if any.
     pub(super) fn spring(&mut self, node: usize, outgoing: &Outgoing) -> Option<Trap> {
         if self.traps.is_empty() {
             return None;

@@ -1,4 +1,5 @@
-//! Distance and bandwidth between simulated validators, the measurements that a driver takes of them, and their scenarios.
+//! Distance and bandwidth between simulated validators, the latency measurements that nodes take, and the
+//! scenarios that use them.
 
 use super::byzantine::Kind;
 use super::checker::Violation;
@@ -16,11 +17,11 @@ use std::collections::BTreeMap;
 
 /// The bytes that the transport adds to a message.
 const OVERHEAD_BYTES: u64 = 80;
-/// The bytes of a short id in a compact proposal.
+/// The bytes of a shortened transaction id, which a compact proposal lists in place of the transaction.
 const SHORT_ID_BYTES: u64 = 16;
 
-/// The nodes' distance and bandwidth, which follow from the scenario and the seed. Only with these do the nodes measure round
-/// trips and probe their primary.
+/// The nodes' distance and bandwidth, which follow from the scenario and the seed. Only with these do the
+/// nodes measure round trips and time how fast their primary includes transactions.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Geography {
     /// Each node's one-way delay in milliseconds, or 0 where it is left out. A link has the larger delay of its two ends.
@@ -29,7 +30,8 @@ pub(super) struct Geography {
     bytes_per_ms: u64,
     /// Assumed size of a transaction in bytes.
     transaction_bytes: u64,
-    /// Whether the first primary must be replaced (`true`), or must keep its view (`false`), by R60.
+    /// Whether the first primary must be replaced (`true`), or must keep its view (`false`), under the rule
+    /// that replaces a slow primary (R60).
     replaces_primary: Option<bool>,
 }
 
@@ -114,7 +116,7 @@ impl World {
         (sent_us - now_us) / 1_000 + geography.delay_ms([from, to])
     }
 
-    /// Tells a replica its round trip to the nearest quorum, as a driver does.
+    /// Tells a replica its network round-trip time to the nearest quorum of validators, as a real node does.
     pub(super) fn measure_round_trip(&mut self, node: usize) {
         let Some(geography) = &self.geography else { return };
         let mut delays: Vec<_> =
@@ -141,7 +143,8 @@ impl World {
         self.roster.nodes(replica.epoch()).nth(usize::from(replica.primary().0))
     }
 
-    /// R60: offers a new transaction as a probe, and sends it to the primary if the replica takes it.
+    /// Offers a new transaction to a replica as a probe, with which a backup times how fast the primary
+    /// includes it in a block (R60). Sends it to the primary if the replica takes it.
     pub(super) fn offer_probe(&mut self, node: usize, transaction: &Transaction) {
         let now = self.nodes[node].now(self.now_ms);
         let Some(process) = self.nodes[node].process.as_mut().filter(|_| self.geography.is_some()) else {
@@ -186,7 +189,8 @@ pub(super) const GOOD_PRIMARY: Scenario = Scenario {
 };
 
 impl Geography {
-    /// Draws the geography of a scenario with `n` validators and this plan, if the scenario has one.
+    /// Draws the nodes' distances and bandwidth of a scenario with `n` validators and this plan, if the
+    /// scenario has one.
     pub(super) fn of(scenario: Scenario, random: &mut Random, n: usize, plan: &Plan) -> Option<Self> {
         match scenario.name {
             name if name == CONTINENTS.name => Some(Self::continents(random, n, plan.spares)),
@@ -229,7 +233,8 @@ fn quiet() -> Plan {
     Plan { heal_ms: 120_000, loyal: true, ..Plan::default() }
 }
 
-/// Up to f backups demand a new view, and the rest of those f are distant. For a moment, all links to the primary are slow too.
+/// Returns a fault plan under which a good primary must keep its view. Up to f backups demand a new view, and
+/// the rest of those f are distant. For a moment, all links to the primary are slow too.
 fn good_primary(random: &mut Random, n: usize, f: usize) -> Plan {
     let (liars, at_ms) = (random.between(0, f as u64) as usize, random.between(5_000, 100_000));
     let slow = |node| (at_ms, Fault::SlowLink { nodes: [0, node], delay_ms: 100, for_ms: 8_000 });

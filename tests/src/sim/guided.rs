@@ -29,19 +29,22 @@ pub fn settings(mutation: Mutation) -> Settings {
     Settings { mutation: Some(mutation), ..Settings::new(mutation.replicas(), WINDOW) }
 }
 
-/// Returns the scenario with the guided plans.
+/// Returns the scenario with the guided fault plans, which search for forks by making successive views fail
+/// midway.
 #[must_use]
 pub const fn scenario() -> Scenario {
     Scenario { name: "guided", about: "view after view fails halfway through its pipeline", plan }
 }
 
-/// Returns the scenario that adds a Byzantine validator to the guided plans.
+/// Returns the scenario that adds a Byzantine validator to the guided fault plans, which search for forks by
+/// making successive views fail midway.
 #[must_use]
 pub const fn with_liars() -> Scenario {
     Scenario { name: "guided-liars", about: "the same, and one validator lies", plan: liars_plan }
 }
 
-/// Returns a guided plan with one Byzantine validator. No node stops permanently, so at most f are faulty.
+/// Returns a guided fault plan (successive views fail midway) with one Byzantine validator. No node stops
+/// permanently, so at most f are faulty.
 fn liars_plan(random: &mut Random, n: usize, f: usize) -> Plan {
     const KINDS: [Kind; 4] = [Kind::ViewLiar, Kind::ViewLiar, Kind::Equivocator, Kind::DoubleVoter];
     let mut plan = situations::draw(random, n).unwrap_or_else(|| failing_views(random, n, f));
@@ -52,7 +55,8 @@ fn liars_plan(random: &mut Random, n: usize, f: usize) -> Plan {
     plan
 }
 
-/// Returns a guided plan for `n` validators, of which `f` may be faulty.
+/// Returns a guided fault plan, in which successive views fail midway, for `n` validators, of which `f` may
+/// be faulty.
 fn plan(random: &mut Random, n: usize, f: usize) -> Plan {
     let mut plan = situations::draw(random, n).unwrap_or_else(|| failing_views(random, n, f));
     if plan.traps.iter().all(|trap| trap.down_ms.is_some()) && plan.liar.is_none() {
@@ -91,8 +95,8 @@ fn failing_views(random: &mut Random, n: usize, f: usize) -> Plan {
 }
 
 impl Plan {
-    /// Adds a gap that drops these messages from all senders, and returns it so that the caller can adjust
-    /// it.
+    /// Adds a rule (`Gap`) that drops these kinds of message of one view from all senders, and returns it so
+    /// that the caller can adjust it.
     pub(super) fn gap(&mut self, view: u64, kinds: Kinds, to: Nodes, above: u64) -> &mut Gap {
         self.gaps.push(Gap { view, kinds, from: Nodes::MAX, to, above, late_ms: None });
         let last = self.gaps.len() - 1;
@@ -144,8 +148,8 @@ fn all_fail(plan: &mut Plan, random: &mut Random, n: usize) {
     lags(plan, random, n, straggler);
 }
 
-/// Plans for Asks to reach only one replica, often the primary. That replica stops voting for a view change
-/// that no other joins, and holds transactions that no other has.
+/// Plans for view change requests (`Ask`) to reach only one replica, often the primary. That replica stops
+/// voting for a view change that no other joins, and holds transactions that no other has.
 fn silenced_alone(plan: &mut Plan, random: &mut Random, n: usize) {
     let view = random.below(2);
     let primary = view as usize % n;
@@ -259,7 +263,8 @@ fn dies(plan: &mut Plan, random: &mut Random, n: usize, f: usize) {
     }
 }
 
-/// Adds crashes when sending, at a vote log write, or of all nodes at once, and slow disks and executors.
+/// Adds slow disks, slow executors and crashes to a fault plan. A node crashes as it sends a message or
+/// writes its vote log, or all nodes crash at once.
 fn restarts(plan: &mut Plan, random: &mut Random, n: usize) {
     for _ in 0..random.below(4) {
         let kind = [PREPARE, COMMIT, VIEW_CHANGE, VIEW_CHANGE][random.below(4) as usize];

@@ -1,4 +1,5 @@
-//! Searches for injected bugs by running guided plans with consecutive seeds until one run detects the bug.
+//! Searches for injected bugs by running simulations with guided fault plans (which aim at forks) with
+//! consecutive seeds until one run detects the bug.
 
 use super::guided;
 use super::mutation::Mutation;

@@ -15,9 +15,9 @@ use quorate_consensus::{Input, PersistId, Record, Replica, SealedBlock};
 use quorate_ledger::LedgerError;
 use quorate_types::{CommitCertificate, Header};
 
-/// Exclusive upper bound on the number of entries that are written to the store after a commit.
+/// Exclusive upper bound on the number of state entries that are written to the state store after a commit.
 const SLICE_ENTRIES: usize = 23;
-/// Percentage of commits that are followed by a checkpoint of the store.
+/// Percentage of commits that are followed by a checkpoint, which makes the state store durable.
 const CHECKPOINT_PERCENT: u64 = 5;
 
 /// Exclusive upper bound on the duration of a sync without faults, in milliseconds.

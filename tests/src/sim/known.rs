@@ -10,7 +10,8 @@ const SECOND_MS: u64 = 1_000;
 const HOUR_MS: u64 = 3_600 * SECOND_MS;
 
 /// Plans for the new primary and the backups to see different sets of ViewChanges. A replica that computed
-/// the new view from its own set, instead of the NewView's, would get a different anchor (R25).
+/// the new view from its own set, instead of the NewView's, would get a different anchor, the block on which
+/// the view starts (R25).
 pub(super) fn different_sets(random: &mut Random, n: usize, _: usize) -> Plan {
     let mut faults = Vec::new();
     for round in 0..5 {
@@ -23,7 +24,8 @@ pub(super) fn different_sets(random: &mut Random, n: usize, _: usize) -> Plan {
     Plan { faults, heal_ms: 8_000, ..Plan::default() }
 }
 
-/// Plans for the primary to commit ahead of its slow backups, propose beyond their window, and then crash.
+/// Plans for the primary to commit ahead of its slow backups, propose beyond their window of heights in
+/// flight, and then crash.
 pub(super) fn window_moves_first(random: &mut Random, n: usize, _: usize) -> Plan {
     let slow = |node, random: &mut Random| {
         let execute_ms = random.between(150, 400);

@@ -1,14 +1,14 @@
-//! A Byzantine new primary whose NewView names the highest commit certificate of its claims where a higher
-//! prepared certificate belongs (R24). A replica that recomputes the anchor is unaffected, and one that
-//! verifies the message rejects it (R25).
+//! A Byzantine new primary whose NewView names the highest commit certificate that its ViewChanges claim,
+//! where a higher prepared certificate belongs (R24). A replica that recomputes the view's starting block
+//! (the anchor) is unaffected, and one that verifies the message rejects it (R25).
 
 use super::world::World;
 use quorate_consensus::message::KeyCertificate;
 use quorate_consensus::{Message, Unsigned};
 
 impl World {
-    /// Falsifies the NewView of the designated node. It does so only in runs without verification, which
-    /// would reject it.
+    /// Falsifies the NewView of the node that the fault plan makes a lying primary. It does so only in runs
+    /// without verification, which would reject it.
     pub(super) fn lie(&mut self, node: usize, mut unsigned: Unsigned) -> Unsigned {
         if self.liar == Some(node)
             && !self.settings.verify

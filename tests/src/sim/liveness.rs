@@ -1,4 +1,5 @@
-//! The liveness deadlines after healing: one for the first commit, and one for committing all transactions.
+//! The liveness deadlines after the simulated faults have ended (healing): one for the first commit, and one
+//! for committing all transactions.
 
 use super::checker::Violation;
 use super::clients::transactions;
@@ -10,8 +11,8 @@ use super::world::World;
 pub(super) const SKEW_MAX_MS: i64 = 1_000;
 /// Number of sequential message delays in a view change and the commit that follows it.
 pub(super) const ROUNDS: u64 = 8;
-/// Number of base timeouts in which a healed network must commit everything in one epoch, not counting the
-/// views that are bound to fail.
+/// Number of base timeouts in which the network must commit every submitted transaction in one epoch once the
+/// faults have ended, not counting the views that are bound to fail.
 const LIVENESS_TIMEOUTS: u64 = 20;
 
 impl World {
@@ -39,8 +40,9 @@ impl World {
         epochs * LIVENESS_TIMEOUTS * self.base_ms + lost.sum::<u64>() + blocks * self.timeout_ms
     }
 
-    /// Extends the liveness deadline when a node's timeout grows after healing. A block that was accepted
-    /// before healing and committed after it raises the timeout by its slowness (R31).
+    /// Extends the liveness deadline when a node's timeout grows after the faults have ended (healing). A
+    /// block that was accepted before healing and committed after it raises the timeout by its slowness
+    /// (R31).
     pub(super) fn watch_timeout(&mut self, timeout_ms: u64) {
         if let Some((healed, deadline)) = self.healed {
             self.timeout_ms = self.timeout_ms.max(timeout_ms);
@@ -48,9 +50,10 @@ impl World {
         }
     }
 
-    /// Checks how soon after healing the first block is committed (invariant L). The bound uses the timeouts
-    /// in force at healing, which earlier slow commits may have raised (R31), and any increase caused by
-    /// older blocks that commit only afterwards. Runs with a permanently wrong clock are exempt.
+    /// Checks how soon after the end of the faults (healing) the first block is committed (invariant L). The
+    /// bound uses the timeouts in force at healing, which earlier slow commits may have raised (R31), and any
+    /// increase caused by older blocks that commit only afterwards. Runs with a permanently wrong clock are
+    /// exempt.
     pub(super) fn watch_resumption(&mut self) {
         let Some((healed, _)) = self.healed else { return };
         let Some(first) = self.outcome.commits_ms.iter().find(|at| **at > healed) else { return };

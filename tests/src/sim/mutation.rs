@@ -17,7 +17,7 @@ pub struct Mutation {
     rule: &'static str,
     /// The bugs that are injected into every consensus core.
     mistakes: &'static [Mistake],
-    /// The bug that is injected into every driver or ledger.
+    /// The bug that is injected into every node's driver (the I/O code around the consensus core) or ledger.
     slip: Option<Slip>,
     /// The bug that is injected into execution, the ledger or disaster recovery.
     chain: Option<ChainMistake>,
@@ -29,9 +29,9 @@ pub struct Mutation {
 /// The kind of scenario that detects an injected bug.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Hunt {
-    /// Guided plans in which views fail.
+    /// Fault plans that search for forks by making successive views fail midway.
     Guided,
-    /// Guided plans with a Byzantine validator.
+    /// Fault plans that search for forks by making successive views fail midway, with a Byzantine validator.
     WithLiars,
     /// A primary that censors a client.
     Censor,
@@ -55,7 +55,7 @@ const fn core(name: &'static str, rule: &'static str, mistakes: &'static [Mistak
     }
 }
 
-/// Defines a bug in the simulator's driver or ledger.
+/// Defines an injected bug in a simulated node's driver (the I/O code around the consensus core) or ledger.
 const fn slip(name: &'static str, rule: &'static str, slip: Slip) -> Mutation {
     Mutation { slip: Some(slip), ..core(name, rule, &[]) }
 }
@@ -67,8 +67,8 @@ const fn chain(name: &'static str, rule: &'static str, mistake: ChainMistake) ->
 
 impl Mutation {
     /// The injected bugs of release 0.4: first the forks and then the stalls that `protocol.md` names, then
-    /// the other safeguards, then membership. The length is part of the API, so later ones are only in
-    /// [`Self::all`].
+    /// the other safeguards, then validator set changes. The length is part of the API, so later ones are
+    /// only in [`Self::all`].
     pub const ALL: [Self; 66] = {
         use {ChainMistake as C, Mistake as M, Story::Years};
         [
@@ -146,7 +146,7 @@ impl Mutation {
         ]
     };
 
-    /// Returns all mutations.
+    /// Returns all bugs that can be injected into a simulation.
     pub fn all() -> impl Iterator<Item = Self> {
         Self::ALL.into_iter().chain([
             Self { hunt: Hunt::Primary(true), ..core("turnaround-unnoticed", "R60", &[]) },
@@ -174,12 +174,13 @@ impl Mutation {
         Self { hunt: Hunt::Censor, ..self }
     }
 
-    /// Marks the bug as detected by the given membership scenario.
+    /// Marks the bug as detected by the given scenario of validator set changes.
     const fn by(self, story: Story) -> Self {
         Self { hunt: Hunt::Story(story), ..self }
     }
 
-    /// Records that the scripted schedule with this number also detects the bug.
+    /// Records that the scripted schedule (a test with a fixed order of events) with this number also detects
+    /// the bug.
     const fn scripted(self, schedule: u8) -> Self {
         Self { schedule: Some(schedule), ..self }
     }
@@ -233,7 +234,8 @@ impl Mutation {
         self.replicas
     }
 
-    /// Returns the number of the scripted schedule that detects the bug directly, if there is one.
+    /// Returns the number of the scripted schedule (a test with a fixed order of events) that detects the bug
+    /// directly, if there is one.
     #[must_use]
     pub const fn schedule(self) -> Option<u8> {
         self.schedule
@@ -254,7 +256,8 @@ impl Mutation {
 }
 
 impl Settings {
-    /// Returns the bug that is injected into drivers and ledgers, if any.
+    /// Returns the bug that is injected into the nodes' drivers (the I/O code around the consensus core) and
+    /// ledgers, if any.
     pub(super) fn slip(&self) -> Option<Slip> {
         self.mutation.and_then(|mutation| mutation.slip)
     }
@@ -264,7 +267,8 @@ impl Settings {
         self.mutation.and_then(|mutation| mutation.chain)
     }
 
-    /// Returns the wrong number of slow probes after which the cores suspect their primary (R60), if any.
+    /// Returns the deliberately wrong number of slow probes after which a backup suspects its primary, if
+    /// that bug is injected. A probe is a transaction whose inclusion in a block the backup times (R60).
     pub(super) fn slow_probes_needed(&self) -> Option<u32> {
         let Hunt::Primary(is_slow) = self.mutation?.hunt else { return None };
         Some(if is_slow { u32::MAX } else { 1 })

@@ -59,7 +59,7 @@ pub(super) struct Fetch {
     pub(super) brought: Height,
 }
 
-/// A disk fault that the plan has armed on a node, so that the resulting error is expected.
+/// A disk fault that the fault plan has set up to strike a node, so that the resulting error is expected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum DiskFault {
     /// The disk is full until this time, in milliseconds.
@@ -286,7 +286,7 @@ impl SimNode {
     }
 }
 
-/// The core's configuration in one epoch.
+/// Returns the consensus core's configuration in one epoch.
 fn config(context: EpochContext, me: Option<ValidatorIndex>, settings: &Settings) -> Config {
     Config {
         context,

@@ -19,7 +19,8 @@ const DRIFT_MAX: u64 = 10_000;
 const LIARS_PERCENT: u64 = 50;
 /// Percentage of the runs with Byzantine validators that have the maximum of f.
 const ALL_LIE_PERCENT: u64 = 70;
-/// Percentage of the remaining fault budget that is spent on silent nodes and lost disks.
+/// Percentage of the f tolerated faulty nodes, beyond the Byzantine ones, that are made silent or lose their
+/// disk.
 const LOST_PERCENT: u64 = 60;
 /// Upper bound on the height of the last validator set change. Every run reaches it, however few transactions
 /// it has.
@@ -39,7 +40,7 @@ pub struct Plan {
     pub liar: Option<usize>,
     /// Whether a client always resubmits to the same node.
     pub loyal: bool,
-    /// Extra latency of every message in milliseconds, which also applies after healing.
+    /// Extra latency of every message in milliseconds, which also applies after the other faults have ended.
     pub latency_ms: u64,
     /// Number of transactions that clients submit during the faults, or `None` for the default.
     pub transactions: Option<usize>,
@@ -47,7 +48,8 @@ pub struct Plan {
     pub silent: Vec<usize>,
     /// The Byzantine validators and their behaviours.
     pub byzantine: Vec<(usize, Kind)>,
-    /// Whether both twins are connected to all nodes. Otherwise, each is connected to one half.
+    /// Whether both twins (two nodes that share a validator key) are connected to all nodes. Otherwise, each
+    /// is connected to one half.
     pub whole_twins: bool,
     /// Lead of each node's wall clock in milliseconds. Missing entries are 0.
     pub skew_ms: Vec<i64>,
@@ -61,7 +63,7 @@ pub struct Plan {
     pub changes: Vec<SetChangePlan>,
     /// Number of extra nodes, which follow the chain from the start and may become validators.
     pub spares: usize,
-    /// A scripted membership scenario. The faults end when it does, regardless of `heal_ms`.
+    /// A scripted scenario of validator set changes. The faults end when it does, regardless of `heal_ms`.
     pub story: Option<Story>,
 }
 
@@ -73,8 +75,8 @@ impl Plan {
         TIMEOUT_BASE_MS + ROUNDS * self.latency_ms
     }
 
-    /// Returns whether a clock is so wrong that honest primaries' blocks may be rejected (R6), even after
-    /// healing.
+    /// Returns whether a clock is so wrong that honest primaries' blocks may be rejected (R6), even after the
+    /// other faults have ended.
     #[must_use]
     pub fn is_skewed(&self) -> bool {
         self.skew_ms.iter().any(|skew| skew.abs() > SKEW_MAX_MS)
@@ -161,7 +163,8 @@ impl Plan {
         }
     }
 
-    /// Plans one to three changes, each of which rotates a key, or removes, replaces or adds a validator.
+    /// Plans one to three validator set changes, each of which rotates a key, or removes, replaces or adds a
+    /// validator.
     pub(super) fn add_changes(&mut self, random: &mut Random, n: usize) {
         let count = random.between(1, 3);
         let mut seated: Vec<usize> = (0..n).collect();

@@ -11,7 +11,8 @@ use std::sync::{Arc, OnceLock};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct SetChangePlan {
-    /// The change is submitted when the next block has this height and the previous change is complete.
+    /// The validator set change is submitted when the next block has this height and the previous change is
+    /// complete.
     pub height: u64,
     /// The node that gets new keys.
     pub rotated: Option<usize>,
@@ -21,7 +22,7 @@ pub struct SetChangePlan {
     pub added: Option<usize>,
 }
 
-/// A validator, as its node index and its key number.
+/// A validator, as its node index and the number from which its test consensus key is derived.
 type Seat = (usize, u16);
 
 /// A validator set change: the node that leaves, and the node that joins with its key number.
@@ -37,7 +38,7 @@ impl Change {
         self.leaves.filter(|node| self.joins.is_some_and(|(other, _)| other == *node))
     }
 
-    /// Calls `function` with this change in the chain's own representation.
+    /// Calls `function` with this validator set change as the `SeatChange` that the chain's code uses.
     pub(super) fn with<T>(self, function: impl FnOnce(SeatChange<'_>) -> T) -> T {
         let card = self.joins.map(|(node, key)| card(node as u16, key));
         let leaves = self.leaves.map(|node| identity_key(node as u16).public());
@@ -50,7 +51,8 @@ pub(super) struct Roster {
     epochs: Vec<(Vec<Seat>, Arc<ValidatorSet>)>,
 }
 
-/// Returns the validator entries of all possible nodes, which are validated only once per process.
+/// Returns the validator set entries of all nodes that a simulation can have, which are validated only once
+/// per process.
 fn candidates() -> &'static [Validator] {
     static ALL: OnceLock<ValidatorSet> = OnceLock::new();
     ALL.get_or_init(|| validator_set(VALIDATORS_MAX as u16)).validators()
@@ -79,7 +81,7 @@ impl Roster {
         changed.chain(change.joins.filter(|_| change.leaves.is_none())).collect()
     }
 
-    /// Adds an epoch if `set` is the expected result of the change, and returns whether it is.
+    /// Adds an epoch if `set` is the expected result of the validator set change, and returns whether it is.
     pub(super) fn enter(&mut self, change: Change, set: &Arc<ValidatorSet>) -> bool {
         let seats = self.after(change);
         let wanted = seats.iter().map(|(node, key)| (candidates()[*node].identity, public_key(*key)));

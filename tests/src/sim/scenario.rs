@@ -26,7 +26,7 @@ pub struct Scenario {
 }
 
 impl Scenario {
-    /// The scenarios other than the Byzantine and the membership ones.
+    /// The scenarios other than the Byzantine and those that script validator set changes.
     const OTHERS: [Self; 25] = [
         Self { name: "random", about: "whatever the seed wants", plan: Plan::random },
         guided::scenario(),

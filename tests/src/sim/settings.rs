@@ -9,7 +9,8 @@ pub const TIMEOUT_BASE_MS: u64 = 300;
 /// Maximum view timeout in the simulator, in milliseconds.
 pub const TIMEOUT_MAX_MS: u64 = 10_000;
 
-/// Number of timeouts within which the first commit must follow healing, whatever f validators do.
+/// Number of timeouts within which the first commit must follow the end of the simulated faults, whatever f
+/// validators do.
 pub const RESUMED_TIMEOUTS: u64 = 20;
 
 /// The parameters of a simulation run, other than its seed.
@@ -51,7 +52,7 @@ pub struct Outcome {
     pub trace: Vec<String>,
     /// The highest committed height.
     pub height: u64,
-    /// When each height was committed by the first node, milliseconds.
+    /// The time at which each height was first committed by any node, in simulated milliseconds.
     pub commits_ms: Vec<u64>,
     /// The highest view of any epoch.
     pub view: u64,
@@ -61,11 +62,12 @@ pub struct Outcome {
     pub delivered: u64,
     /// Virtual time of the run, milliseconds.
     pub time_ms: u64,
-    /// Time from healing until every node had committed everything, in milliseconds.
+    /// Time from the end of the faults until every node had committed everything, in milliseconds.
     pub recovery_ms: u64,
-    /// `recovery_ms` as a percentage of the permitted time.
+    /// The time from the end of the faults until everything was committed (`recovery_ms`), as a percentage of
+    /// the permitted time.
     pub recovery_percent: u64,
-    /// Time from healing to the first commit, in milliseconds.
+    /// Time from the end of the faults to the first commit, in milliseconds.
     pub resumed_ms: u64,
     /// Number of faults that took effect, by kind.
     pub faults: BTreeMap<&'static str, u64>,

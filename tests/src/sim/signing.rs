@@ -77,7 +77,8 @@ impl Signer {
     }
 }
 
-/// Signs the claims of a key's final statement for disaster recovery (R49).
+/// Signs a validator's claims of its highest certificates, for the last statement from which disaster
+/// recovery starts a new chain (R49).
 pub(super) fn sign_claims(real: bool, key: u16, claims: &ViewChangeClaims) -> Signature {
     if real {
         consensus_key(key).sign(Domain::ViewChange, CHAIN, claims)

@@ -1,4 +1,4 @@
-//! Guided plans for particular situations that random plans reach too rarely. Each gets a share of the seeds,
+//! Fault plans for particular situations that random plans reach too rarely. Each gets a share of the seeds,
 //! which choose its remaining details.
 
 use super::fault::all_nodes;
@@ -6,12 +6,13 @@ use super::gap::{CHAIN, COMMIT, PREPARE, PROPOSAL, Trap, VIEW_CHANGE};
 use super::plan::Plan;
 use super::random::Random;
 
-/// One out of this many seeds gets one of these plans.
+/// One out of this many seeds gets a fault plan that aims at one particular rare situation.
 const SHARE: u64 = 12;
 /// Maximum number of heights that a view reaches before it fails.
 const DEPTH_MAX: u64 = 3;
 
-/// Returns a plan for `n` validators, if this seed is among those that get one.
+/// Returns a fault plan for one particular rare situation and `n` validators, if this seed is among those
+/// that get one.
 pub(super) fn draw(random: &Random, n: usize) -> Option<Plan> {
     // Use a separate generator, so that the plans of the other seeds are unaffected.
     let mut aside = Random::new(random.clone().next());

@@ -1,17 +1,20 @@
-//! Bugs that can be injected into the simulator's driver, which is responsible for persisting and restoring
-//! consensus state.
+//! Bugs that can be injected into the simulator's driver (the I/O code around the consensus core), which is
+//! responsible for persisting and restoring consensus state.
 //!
 //! Other replicas would detect a restart that forgets state (R47), so such a bug also skips that startup
-//! check. Forgetting individual votes is not among the bugs. An honest primary's lease keeps it from
-//! proposing twice (R10), so no replica would be offered a second block for a slot.
+//! check. Forgetting individual votes is not among the bugs. An honest primary's lease (its logged permission
+//! to propose up to some height) keeps it from proposing twice (R10), so no replica would be offered a second
+//! block for a slot.
 
 use quorate_consensus::DurableState;
 use quorate_types::View;
 
-/// A bug that is injected into every driver or every operator of a run.
+/// A bug that is injected into every node's driver (the I/O code around the consensus core) or every
+/// simulated operator of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Slip {
-    /// Vote records are acknowledged before they are durable (R10–R12).
+    /// Writes to the vote log are acknowledged before they are durable, so votes are sent too early
+    /// (R10–R12).
     SendsBeforePersist,
     /// Block bodies are acknowledged long before they are durable (R10).
     BodyBeforePersist,
@@ -19,7 +22,7 @@ pub(super) enum Slip {
     LateVotes,
     /// A restart discards the whole vote log (R47).
     ForgetsAll,
-    /// A restart forgets that a view was asked for (R14).
+    /// A restart forgets that the replica has sent a ViewChange (R14).
     ForgetsViewChange,
     /// A restart forgets the highest prepared certificate (R19).
     ForgetsPrepared,
@@ -27,11 +30,13 @@ pub(super) enum Slip {
     ForgetsView,
     /// A restart keeps the view, but forgets the anchor block on which it started (R12).
     ForgetsAnchor,
-    /// A restart forgets the lease, which keeps a primary from proposing twice for a slot (R10).
+    /// A restart forgets the lease, the logged height up to which a primary may have proposed. It keeps the
+    /// primary from proposing twice for one view and height (R10).
     ForgetsLease,
-    /// The state root leaves out what changes in one bucket of sixteen.
+    /// The state root ignores changes to a part of the key space.
     SkipsBucket,
-    /// The first bodies of an epoch are not synced, which would make the end of the one before durable as well (R10, R45).
+    /// The first block bodies of an epoch are not synced. That sync would also make the previous epoch's last
+    /// commit durable (R10, R45).
     OpensUnsynced,
     /// A removed validator is switched off as soon as its epoch ends (R46).
     LeaverGoesAtOnce,
@@ -45,14 +50,16 @@ pub(super) enum Slip {
     AdmitsTwoSets,
     /// A primary proposes a validator set change even if too few validators can decode it (R51).
     ProposesUnreadable,
-    /// New keys are made while the intruder is still there (R54).
+    /// Proactive recovery makes a validator's new keys before the restart that evicts the intruder (R54).
     KeysBeforeCleanStart,
-    /// Validators do not recover on a schedule, so the only guarantee is that at most f are compromised at a
-    /// time (R55).
+    /// Validators do not restart and rotate their keys on a schedule (proactive recovery), so the only
+    /// guarantee is that at most f are compromised at a time (R55).
     FAtATime,
-    /// A validator postpones its recovery for as long as its node reports a missing validator (R55).
+    /// A validator postpones its proactive recovery (scheduled restart and key rotation) for as long as its
+    /// node reports a missing validator (R55).
     WaitsForEver,
-    /// The window of vulnerability is computed from the lifetime of one key instead of two (R55).
+    /// The window of vulnerability (the period in which at most f validators may be compromised) is computed
+    /// from the lifetime of one key instead of two (R55).
     HalfWindow,
 }
 

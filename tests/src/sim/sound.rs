@@ -41,7 +41,8 @@ impl Plan {
         self.seated(replicas).map(|_| ())
     }
 
-    /// Returns whether at most f validators of each epoch are permanently faulty, so that a run must succeed.
+    /// Returns whether at most f validators of each epoch are permanently faulty, so that a simulation of
+    /// this fault plan must succeed.
     #[must_use]
     pub fn is_bearable(&self, replicas: usize) -> bool {
         let lost = self.faults.iter().filter(|(_, fault)| fault.is_for_ever()).flat_map(|(_, f)| f.nodes());
@@ -51,7 +52,7 @@ impl Plan {
         })
     }
 
-    /// Returns the nodes that are Byzantine or that a trap stops permanently.
+    /// Returns the nodes that are Byzantine or that a planned crash (`Trap`) stops permanently.
     fn liars(&self) -> impl Iterator<Item = usize> {
         let gone = self.traps.iter().filter(|trap| trap.down_ms.is_none()).map(|trap| trap.node);
         self.byzantine.iter().map(|(node, _)| *node).chain(self.liar).chain(gone)

@@ -34,8 +34,8 @@ const fn options(segment_bytes: u64) -> Options {
 }
 
 impl Storage {
-    /// Creates empty storage. Segments are as small as the records of this many replicas allow, because each
-    /// new segment is a chance to hit a full disk.
+    /// Creates empty storage. Journal segments are as small as the records of this many replicas allow,
+    /// because each new segment is a chance to hit a full disk.
     pub(super) fn new(seed: u64, replicas: usize) -> Self {
         let scale = 1 + replicas as u64 / 16;
         Self {
@@ -71,7 +71,8 @@ impl Storage {
         drop(self.clear(&votes_of(key)));
     }
 
-    /// Simulates a process exit or a power loss, as `loss` selects, and clears all armed disk faults.
+    /// Simulates a process exit or a power loss, as `loss` selects, and clears all pending injected disk
+    /// faults.
     pub(super) fn lose_power(&self, loss: PowerLoss) {
         self.disk.power_loss(loss);
         match loss {
@@ -104,7 +105,7 @@ impl Storage {
         })
     }
 
-    /// Removes the chain, and leaves the vote journal.
+    /// Deletes the node's blocks and state, and keeps its vote logs.
     pub(super) fn lose_chain(&mut self) -> io::Result<()> {
         self.store = MemoryStore::default();
         self.clear(Path::new(CHAIN))
@@ -117,8 +118,8 @@ impl Storage {
         self.disk.sync_dir(folder)
     }
 
-    /// Flips one bit in a record or a segment header. Returns a description, or `None` if there is nothing to
-    /// damage.
+    /// Flips one bit in a journal record or a journal segment's header. Returns a description, or `None` if
+    /// there is nothing to damage.
     pub(super) fn flip_bit(&self, random: &mut Random) -> io::Result<Option<String>> {
         let voting = self.keys.iter().rev().find(|(_, records)| **records > 0).map(|(key, _)| votes_of(*key));
         let folder = if random.chance(50) { None } else { voting };
@@ -148,7 +149,7 @@ impl Storage {
         self.disk.fail_writes_after(Some(more_bytes));
     }
 
-    /// Restores free space and clears all armed disk faults.
+    /// Restores free space and clears all pending injected disk faults.
     pub(super) fn repair(&self) {
         self.disk.set_capacity(u64::MAX);
         self.disk.fail_writes_after(None);

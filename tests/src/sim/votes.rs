@@ -24,7 +24,7 @@ pub(super) struct VoteJournal {
 }
 
 impl VoteJournal {
-    /// Opens or makes the journal and reads it.
+    /// Opens or creates the vote log of a consensus key, and replays its records.
     pub(super) fn open(
         disk: Arc<dyn Disk>,
         folder: &Path,

@@ -82,7 +82,8 @@ impl Weather {
         std::mem::take(&mut self.felt)
     }
 
-    /// Draws whether a node crashes at the effect that it is about to carry out.
+    /// Draws whether a node crashes at the action (effect) that it is about to carry out for its consensus
+    /// core.
     pub(super) fn strikes(&self, now_ms: u64, random: &mut Random) -> bool {
         let permille = self.flaky.filter(|(_, until)| now_ms < *until).map_or(0, |(permille, _)| permille);
         permille > 0 && random.below(1_000) < permille

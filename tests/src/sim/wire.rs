@@ -17,7 +17,7 @@ use std::sync::Arc;
 const SYNC_BLOCKS_MAX: usize = 8;
 /// Maximum number of peers to which a node gossips a submitted transaction.
 const GOSSIP_MAX: usize = 3;
-/// Counter name for messages that a gap dropped or delayed.
+/// Counter name for messages that a gap (a planned message filter for one view) dropped or delayed.
 const GAP: &str = "messages of a view for some only";
 /// Interval at which a node that is not a validator requests blocks, in milliseconds.
 pub(super) const FOLLOW_MS: u64 = 200;
@@ -69,7 +69,8 @@ impl World {
         }
     }
 
-    /// Puts a message on the network, for `to` or its twins.
+    /// Puts a message on the network, for node `to`, or for the nodes that share its validator key (its
+    /// twins).
     pub(super) fn put(&mut self, from: usize, to: usize, wire: Wire) {
         for to in self.of_twins(from, to).into_iter().flatten() {
             self.put_one(from, to, &wire);
@@ -173,8 +174,8 @@ impl World {
         }
     }
 
-    /// Passes a consensus message to a node, deferring surplus votes as a real node does (R59). Deferred
-    /// votes need no verification here, because they were verified when they were sent.
+    /// Passes a consensus message to a node, deferring votes beyond those that a quorum needs, as a real node
+    /// does (R59). Deferred votes need no verification here, because they were verified when they were sent.
     fn hear(&mut self, from: usize, to: usize, message: Verified<Message>) -> Result<(), Violation> {
         let sender = self.own_seat(from, self.epoch(to));
         let Some(process) = &mut self.nodes[to].process else { return Ok(()) };

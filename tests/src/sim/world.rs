@@ -34,7 +34,7 @@ pub(super) enum Event {
         to: usize,
         wire: Wire,
     },
-    /// A deferred driver action. Like every event with a `start`, it is ignored if the node has restarted
+    /// A node's deferred I/O action. Like every event with a `start`, it is ignored if the node has restarted
     /// since.
     Answer {
         node: usize,
@@ -97,7 +97,7 @@ pub(super) struct World {
     pub(super) library: Library,
     /// Pairs of nodes that share one validator key.
     pub(super) twins: Vec<(usize, usize)>,
-    /// Whether both twins are connected to all nodes.
+    /// Whether both twins (two nodes that share a validator key) are connected to all nodes.
     pub(super) whole_twins: bool,
     /// The validators that become faulty long after the network has healed.
     pub(super) leaving: Vec<usize>,
@@ -110,7 +110,7 @@ pub(super) struct World {
     pub(super) liar: Option<usize>,
     /// Whether a client always resubmits to the same node.
     pub(super) loyal: bool,
-    /// Extra latency of every message in milliseconds, before and after healing.
+    /// Extra latency of every message in milliseconds, both during and after the faults.
     pub(super) latency_ms: u64,
     /// The minimum time to allow for a view, in milliseconds.
     pub(super) base_ms: u64,
@@ -118,14 +118,15 @@ pub(super) struct World {
     pub(super) skewed: bool,
     /// Number of transactions that are submitted during the faults.
     pub(super) transactions: usize,
-    /// The time of healing and the deadline by which everything must be committed, once the network has
-    /// healed.
+    /// The time at which the faults ended and the deadline by which everything must be committed, in
+    /// milliseconds. It is `None` during the faults.
     pub(super) healed: Option<(u64, u64)>,
     /// The height up to which the sum of all balances has been checked.
     pub(super) balanced: Height,
-    /// The largest timeout that any node has had since healing in a view that could make progress.
+    /// The largest view timeout that any node has had, since the faults ended, in a view that could make
+    /// progress.
     pub(super) timeout_ms: u64,
-    /// The largest timeout that was in force when the network healed.
+    /// The largest view timeout that was in force when the faults ended.
     pub(super) healed_timeout_ms: u64,
     pub(super) checker: Checker,
     pub(super) chart: Chart,
@@ -145,7 +146,7 @@ pub fn run_scenario(seed: u64, settings: Settings, scenario: Scenario) -> Outcom
     run_variant(seed, settings, scenario, &plan_of(seed, settings, scenario))
 }
 
-/// The plan of a scenario for one seed.
+/// Returns the fault plan that a scenario generates for one seed.
 #[must_use]
 pub fn plan_of(seed: u64, settings: Settings, scenario: Scenario) -> Plan {
     draw(seed, settings, scenario).1
@@ -238,7 +239,7 @@ impl World {
         self.nodes.iter().filter(move |n| !faulty.contains(&n.standing) && !self.silent.contains(&n.index))
     }
 
-    /// Keeps a node offline from now on, including after healing.
+    /// Keeps a node offline from now on, including after the other faults have ended.
     pub(super) fn silence(&mut self, node: usize) {
         self.silent.push(node);
         self.fired(SILENT);

@@ -5,7 +5,8 @@ use quorate_tests::sim::{
 };
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Runs seeds of a scenario, which must violate no rule. Returns how often each kind of fault took effect.
+/// Runs seeds of a simulator scenario, which must violate no protocol rule. Returns how often each kind of
+/// fault took effect.
 fn all_of(name: &str, sizes: &[(usize, u64)], seeds: u64) -> BTreeMap<&'static str, u64> {
     let scenario = Scenario::named(name).unwrap();
     let mut shown = BTreeMap::new();
@@ -46,8 +47,8 @@ fn coalitions_of_different_kinds() {
     assert!(kinds.count() >= 10, "{shown:?}");
 }
 
-/// Checks that honest validators produce evidence against a validator that signs two payloads for one slot
-/// (R37).
+/// Checks that honest validators produce evidence against a validator that signs two conflicting messages for
+/// one position, such as one view and height (R37).
 #[test]
 fn contradictions_are_named() {
     let cases: [(_, _, _, &[_]); 5] = [
@@ -127,7 +128,8 @@ fn one_too_many_that_are_silent_stop_the_network() {
     assert_eq!(outcome.height, 0);
 }
 
-/// Checks that the network tolerates each single Byzantine validator from the tests with f+1.
+/// Checks that the network tolerates each single Byzantine validator that the tests with f+1 Byzantine
+/// validators use together.
 #[test]
 fn one_of_them_is_survived() {
     for one in [(0, Byzantine::Equivocator), (2, Byzantine::DoubleVoter), (1, Byzantine::Silent)] {

@@ -4,8 +4,8 @@ use quorate_journal::CompressionBug;
 use quorate_ledger::StoreBug;
 use quorate_tests::damage::{Images, Tally};
 
-/// Distance between the sampled crash images. It is prime, so that they vary in both chain and write
-/// operation.
+/// Distance between the numbers of the sampled crash images (simulated power losses). It is prime, so that
+/// they vary in both the test chain and the write at which the power fails.
 const STRIDE: u64 = 37;
 const IMAGES: u64 = 300;
 /// Number of corruptions that are tested on a node's data directory.
@@ -34,7 +34,8 @@ fn r67_a_segment_that_is_replaced_before_its_copy_is_durable_is_found() {
     assert!(found.contains(".journal is corrupt"), "{found}");
 }
 
-/// Checks that the crash images detect an injected bug in the store's checkpoints.
+/// Checks that simulated power losses detect an injected bug: the state store records a checkpoint before its
+/// data is durable.
 #[test]
 fn a_checkpoint_that_is_noted_before_it_is_durable_is_found() {
     let images = Images::new().unwrap();

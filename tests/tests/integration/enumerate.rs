@@ -1,11 +1,12 @@
-//! Runs a sample of the enumerated Twins plans, and checks that they detect injected bugs.
+//! Runs a sample of the enumerated Twins fault plans (one validator's key on two nodes, under each network
+//! partition), and checks that they detect injected bugs.
 
 use quorate_tests::sim::{Enumeration, Mutation, Outcome, Scenario, Settings, run_scenario};
 use std::collections::BTreeMap;
 
-/// The test runs one out of this many plans.
+/// The test runs one out of this many of the enumerated fault plans.
 const EVERY: usize = 617;
-/// Number of consecutive plans within which an injected bug must be detected.
+/// Number of consecutive enumerated fault plans within which an injected bug must be detected.
 const SOON: u64 = 100;
 
 fn scenario() -> (Scenario, Enumeration) {
@@ -41,8 +42,8 @@ fn a_share_of_all() {
     assert!(shown.get("byzantine: twins") >= Some(&runs), "{shown:?}");
 }
 
-/// Checks that the Twins plans detect injected bugs. `docs/internals/simulator.md` lists the first plan that
-/// detects each.
+/// Checks that the Twins fault plans (one validator's key on two nodes, under each network partition) detect
+/// injected bugs. `docs/internals/simulator.md` lists the first plan that detects each.
 #[test]
 fn known_mistakes_are_found() {
     let names = [

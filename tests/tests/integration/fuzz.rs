@@ -21,7 +21,7 @@ fn folder(target: &str) -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("fuzz/corpus").join(target)
 }
 
-/// The committed inputs of a target, in the order of their names.
+/// The committed inputs of a fuzz target (its corpus), in the order of their names.
 fn corpus(target: &str) -> Vec<Vec<u8>> {
     let folder = folder(target);
     let listed = std::fs::read_dir(&folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display()));

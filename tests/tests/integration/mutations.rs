@@ -1,13 +1,15 @@
 //! Checks that the simulator detects its injected bugs. The table in `docs/internals/simulator.md` gives the
-//! guided run that detects each and the checker's message.
+//! simulation seed that detects each and the checker's message.
 
 use quorate_tests::sim::{Find, Mutation, Outcome, Scenario, Settings, guided, hunt, run_scenario};
 use std::path::Path;
 
-/// These tests search only for the bugs that are detected within this many guided runs.
+/// These tests search only for the bugs that are detected within this many simulation runs with fault plans
+/// that aim to expose them.
 const SOON: u64 = 300;
 
-/// Every injected bug must be listed as detected within this many guided runs.
+/// Every injected bug must be listed as detected within this many simulation runs with fault plans that aim
+/// to expose it.
 const LATEST: u64 = 20_000;
 
 /// A row of the table of injected bugs in `docs/internals/simulator.md`.
@@ -103,7 +105,8 @@ fn slow_disks_find_votes_that_leave_late() {
     assert!(found.is_some_and(|violation| violation.starts_with("R13")));
 }
 
-/// Checks that guided runs without an injected bug find no violation, for several network sizes and windows.
+/// Checks that guided simulation runs, whose faults aim at forks, without an injected bug find no violation,
+/// for several network sizes and numbers of heights in flight.
 #[test]
 fn guided_runs_of_the_right_core_find_nothing() {
     for (replicas, window) in [(4, 8), (4, 1), (5, 4), (7, 8)] {

@@ -26,7 +26,8 @@ impl Machine {
         Self { _folder: folder, root, shadow }
     }
 
-    /// Runs the writer until it has acknowledged `count` records, kills it, and returns the last number it printed.
+    /// Runs the helper program `power_loss_writer` until it has acknowledged `count` records, kills it, and
+    /// returns the last number it printed.
     fn run(&self, mode: &str, count: usize) -> u64 {
         let mut command = Command::new(env!("CARGO_BIN_EXE_power_loss_writer"));
         command.arg(mode).arg(&self.root);
@@ -117,21 +118,22 @@ fn store_writer(machine: &Machine, keys: usize, value_bytes: usize) -> Command {
     command
 }
 
-/// Checks that a store checkpoint survives any amount of later writing. sled overwrites obsolete parts of its
-/// log, so their replacements must be durable by then.
+/// Checks that the state store's last checkpoint (durable point) survives a power loss after any amount of
+/// later writing. sled overwrites obsolete parts of its log, so their replacements must be durable by then.
 #[test]
 fn a_checkpoint_of_the_store_is_a_floor_however_much_is_written_behind_it() {
     check_floor(6_000, 150, |seed| Loss::Tear { seed });
 }
 
-/// Checks that a checkpoint survives with large values, whose tree nodes sled stores in files beside its log.
+/// Checks that the state store's last checkpoint (durable point) survives a power loss with large values,
+/// whose tree nodes sled stores in files beside its log.
 #[test]
 fn a_checkpoint_of_the_store_is_a_floor_under_large_values() {
     check_floor(300, 40_000, |seed| Loss::Tear { seed });
 }
 
-/// Checks that a checkpoint survives when files that the log refers to are lost. sled skips such a record and
-/// applies the later ones.
+/// Checks that the state store's last checkpoint (durable point) survives when files that sled's log refers
+/// to are lost. sled skips such a record and applies the later ones.
 #[test]
 fn a_checkpoint_of_the_store_is_a_floor_when_the_log_outlives_the_files_that_it_names() {
     check_floor(300, 40_000, |_| Loss::Names);

@@ -1,5 +1,6 @@
-//! Tests a replicated key-value service on real sockets and files. Four hosts run in threads over loopback
-//! TCP, one is stopped and restarted from its directory, and impostor peers try to connect.
+//! Tests a replicated key-value service on real sockets and files. Four hosts (replicas built on the
+//! consensus library) run in threads over loopback TCP, one is stopped and restarted from its directory, and
+//! impostor peers try to connect.
 
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_consensus::service::storage::{Key, initialise};
@@ -150,7 +151,7 @@ fn accept(stream: &mut TcpStream, settings: &Settings) -> Option<ValidatorIndex>
     verify_strict(key, Domain::CardPossession, CHAIN, &challenge, &signature).then_some(seat)
 }
 
-/// An event for the thread that runs a host.
+/// An event for the thread that runs a host (one replica of the key-value service).
 enum Event {
     Frame(ValidatorIndex, Vec<u8>, Arc<TcpStream>),
     Submit(Vec<u8>, Sender<Reply>),
@@ -160,7 +161,7 @@ enum Event {
 
 type Addresses = Arc<Mutex<BTreeMap<u16, SocketAddr>>>;
 
-/// A host with its sockets.
+/// One replica (host) of the replicated key-value service, with its sockets.
 struct Machine {
     events: Sender<Event>,
     address: SocketAddr,
@@ -253,7 +254,8 @@ fn spawn_sender(seat: u16, other: u16, addresses: &Addresses) -> SyncSender<Vec<
     outbox
 }
 
-/// Runs a host on this thread, performing the four duties of a program that embeds one.
+/// Runs one replica (host) of the key-value service on this thread, doing the I/O that the consensus library
+/// leaves to the program that embeds it.
 fn host(
     seat: u16,
     settings: Settings,
@@ -313,7 +315,8 @@ fn is_cut(mut stream: TcpStream) -> bool {
     }
 }
 
-/// Checks that a host disconnects impostors and invalid traffic. `seat` is the index of a host that is down.
+/// Checks that a replica (host) of the key-value service disconnects impostors and invalid traffic. `seat` is
+/// the index of a host that is down.
 fn intrude(machine: &Machine, seat: u16) {
     let (me, key) = (ValidatorIndex(seat), consensus_key(seat));
     let stranger = SecretKey::from_seed(&[99; 32]);

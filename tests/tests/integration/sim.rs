@@ -161,8 +161,8 @@ fn clocks_an_hour_apart_and_one_silent() {
     all_of("clocks-an-hour-apart", 4, 8);
 }
 
-/// Checks that a validator restored from an old disk either learns that from its peers or signs nothing
-/// harmful (R47).
+/// Checks that a validator restored from an old disk either learns from its peers that it has forgotten
+/// votes, or signs nothing harmful (R47).
 #[test]
 fn old_disks_of_f_validators() {
     let faults = all_of("old-disks", 7, 8);
@@ -187,8 +187,8 @@ fn three_set_changes() {
     }
 }
 
-/// Checks that the generated membership scenarios cover every kind of event within a fixed number of runs
-/// (R45–R55).
+/// Checks that the generated scenarios of validator set changes, lost disks and stolen keys cover every kind
+/// of event within a fixed number of runs (R45–R55).
 #[test]
 fn years_of_changes_lost_disks_and_thefts() {
     let mut felt = BTreeSet::new();

@@ -1,4 +1,5 @@
-//! The migration of a store from before release 0.5, in a real process that loses power before each of its syncs.
+//! Tests the migration of a state store from before release 0.5, in a real process that loses power before
+//! each of its syncs.
 
 use quorate_ledger::tools::{self, VerifyOptions};
 use quorate_ledger::{SledStore, Store, Table, move_runs_to_table};
@@ -9,7 +10,8 @@ use std::ops::ControlFlow;
 use std::path::Path;
 use std::process::Command;
 
-/// Returns a data directory whose runs are rows in sled, as release 0.4.0 wrote them.
+/// Returns a data directory whose sorted index segments (runs) are rows in the sled database instead of
+/// files, as release 0.4.0 wrote them.
 fn old_directory() -> (Story, Folder) {
     let (story, options) = small_ledger().unwrap();
     let data = tempfile::tempdir().unwrap();
@@ -33,7 +35,8 @@ fn has_rows_of_runs(data: &Path) -> bool {
     !open_store(data).range(Table::Runs, &[], &[u8::MAX], 1).unwrap().is_empty()
 }
 
-/// Opens the ledger, which must need no rebuild, hold the whole story and leave nothing of the migration behind.
+/// Opens the ledger, which must need no rebuild, hold the whole scripted test chain (`story`) and leave
+/// nothing of the migration behind.
 fn check(story: &Story, data: &Path) -> Result<(), String> {
     let options = quorate_ledger::LedgerOptions { background: false, ..Default::default() };
     let opened = options.open(data, &story.genesis).map_err(|error| error.to_string())?;
@@ -45,8 +48,8 @@ fn check(story: &Story, data: &Path) -> Result<(), String> {
     Ok(())
 }
 
-/// Migrates `old` in a process that is killed before one of its syncs, and then takes the power away. Returns whether the
-/// process finished first.
+/// Migrates the data directory `old` of an earlier release in a process that is killed before one of its
+/// syncs, and then simulates a power loss. Returns whether the process finished first.
 fn migrate_until(story: &Story, old: &Folder, sync: u64, loss: Loss, bug: &str) -> Result<bool, String> {
     let machine = tempfile::tempdir().unwrap();
     let (data, shadow) = (machine.path().join("data"), machine.path().join("shadow"));

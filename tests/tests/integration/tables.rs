@@ -1,4 +1,5 @@
-//! The tables of `docs/`: nothing is left out, no cell is empty, and whatever is named is there.
+//! Checks the TSV tables in `docs/` against the code: no row is missing, no cell is empty, and every named
+//! item exists.
 //!
 //! | table | a row for each | named in it |
 //! | --- | --- | --- |
@@ -11,7 +12,7 @@ use quorate_tests::sim::Mutation;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-/// Crates whose bounds are in the table.
+/// The crates whose limits (`…_MAX` constants and `…_max` fields) `docs/BOUNDS.tsv` must list.
 const CRATES: [&str; 6] = ["chain", "consensus", "p2p", "node", "rpc", "genesis"];
 
 fn root() -> PathBuf {
@@ -36,7 +37,7 @@ fn sources(folder: &str) -> Vec<String> {
     found
 }
 
-/// A table with its header, checked to be rectangular and full.
+/// A TSV table from `docs/` with its header, checked to be rectangular and without empty cells.
 struct Table {
     name: &'static str,
     rows: Vec<Vec<String>>,
@@ -61,7 +62,7 @@ impl Table {
         Ok(Self { name, rows })
     }
 
-    /// The first cells are exactly these, each once.
+    /// Checks that the table's first column holds exactly the expected values, each once.
     fn has_each_once(&self, expected: impl IntoIterator<Item = String>) -> Result<(), String> {
         let mut missing: BTreeSet<_> = expected.into_iter().collect();
         for row in &self.rows {
@@ -72,7 +73,7 @@ impl Table {
         if missing.is_empty() { Ok(()) } else { Err(format!("{}: {missing:?} is missing", self.name)) }
     }
 
-    /// Every `file::function` in these columns is there.
+    /// Checks that every `file::function` that these columns name exists in the source code.
     fn names_what_is_there(&self, columns: &[usize]) -> Result<(), String> {
         let mut files = BTreeMap::new();
         let cells = self.rows.iter().flat_map(|row| columns.iter().map(move |column| (row, &row[*column])));
@@ -91,7 +92,7 @@ impl Table {
     }
 }
 
-/// Not empty, nor a mere mark.
+/// Returns whether a table cell has a letter or digit, and no surrounding whitespace.
 fn is_filled(cell: &str) -> bool {
     cell.trim() == cell && cell.chars().any(char::is_alphanumeric)
 }
@@ -152,7 +153,8 @@ fn is_test(path: &str) -> bool {
         || path.ends_with("tests.rs")
 }
 
-/// The bounds of a file: constants with their values, and public fields.
+/// Returns the limits that a source file defines: `…_MAX` constants with their values, and public `…_max`
+/// fields.
 fn bounds_in(text: &str) -> Vec<(String, Option<String>)> {
     let code = text.split("mod tests {").next().unwrap();
     let lines: Vec<_> = code.lines().map(str::trim).collect();
@@ -176,7 +178,8 @@ fn bounds_in(text: &str) -> Vec<(String, Option<String>)> {
     found
 }
 
-/// Every bound in the source with its value; of a field, `None`.
+/// Returns every limit in the source code: each `…_MAX` constant with its value, and each public `…_max`
+/// field with `None`.
 fn bounds() -> BTreeMap<String, Option<String>> {
     let files = CRATES.iter().flat_map(|folder| sources(folder)).filter(|path| !is_test(path));
     let of_file = |path: String| {
@@ -186,7 +189,8 @@ fn bounds() -> BTreeMap<String, Option<String>> {
     files.flat_map(of_file).collect()
 }
 
-/// Whether a field gets this value: `value` in its own file, or `value in file`.
+/// Returns whether the source code sets the limit field `bound` to the value in its table cell. The cell is
+/// `value` for the field's own file, or `value in file`.
 fn is_set(bound: &str, cell: &str) -> bool {
     let (path, name) = bound.split_once("::").unwrap();
     let (value, path) = cell.split_once(" in ").unwrap_or((cell, path));
@@ -226,7 +230,8 @@ fn operand_count(source: &str, condition: &str) -> usize {
     code.match_indices(&bare(condition)).filter(is_whole).count()
 }
 
-/// A row's reason holds only for the condition that was examined, so a changed condition needs a new look.
+/// Checks that each condition in `docs/CONDITIONS.tsv` still occurs in the consensus core. A row explains why
+/// no test notices the condition's removal, which must be examined again if the condition changes.
 #[test]
 fn the_conditions_that_nothing_finds_are_those_of_the_core() {
     let table = Table::load("docs/CONDITIONS.tsv", &CONDITIONS);
@@ -256,7 +261,7 @@ fn a_condition_counts_only_as_a_whole_operand_in_code() {
     }
 }
 
-/// Each kind of error is found.
+/// Checks that the checks of the TSV tables detect each kind of error in a table.
 #[test]
 fn the_tables_can_be_wrong() {
     let parse = |text: &str| Table::parse("t", &["a", "b"], text);

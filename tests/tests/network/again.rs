@@ -12,7 +12,7 @@ use quorate_rpc_client::types::block::CommittedView;
 use quorate_tests::power_loss::Loss;
 use std::time::Instant;
 
-/// Default number of rounds.
+/// Default number of rounds of killing and restarting all validators.
 const ROUNDS: u64 = 10;
 /// Minimum number of transfers that are acknowledged before each kill. Some rounds wait for a few more, so
 /// that the kill hits every phase of a block.
@@ -50,9 +50,10 @@ impl Nodes {
         Self { chain, wallets, load, nodes, _devnet: devnet }
     }
 
-    /// Runs all rounds, and checks S1–S3. After each kill, that round's acknowledged transfers must exist and
-    /// the chain must continue. At the end, all acknowledged transfers must exist and every block of every
-    /// node must verify.
+    /// Runs all rounds of killing and restarting the validators, and checks that the chain neither forks nor
+    /// loses a commit (S1–S3). After each kill, that round's acknowledged transfers must exist and the chain
+    /// must continue. At the end, all acknowledged transfers must exist and every block of every node must
+    /// verify.
     fn rounds(&mut self, mut after_end: impl FnMut(u64, &mut Node)) {
         let mut all: Vec<CommittedView> = Vec::new();
         let begun = Instant::now();

@@ -29,7 +29,8 @@ const fn case(good: Value, bad: Value, reason: &'static str) -> Case {
     Case { good, bad, reason }
 }
 
-/// Commits the data that the cases query: an asset, a data entry, a document and a shared folder.
+/// Commits the data that the API test cases query: an asset, an account's data entry, a recorded document
+/// hash and a shared folder (files stored on the ledger).
 fn fill(node: &Client, wallet: &mut Wallet) -> Transaction {
     let mut instructions = vec![
         Instruction::CreateAsset {
@@ -139,7 +140,7 @@ fn cases(
     all
 }
 
-/// Returns the cases of the methods about contracts.
+/// Returns the test cases of the API methods about contracts.
 fn of_contracts(address: AccountId) -> [(&'static str, Case); 5] {
     let contract = quorate_types::contracts::MULTICALL3;
     let slots =
@@ -160,7 +161,7 @@ fn of_contracts(address: AccountId) -> [(&'static str, Case); 5] {
     ]
 }
 
-/// Returns the cases of the methods that build transactions and report their status.
+/// Returns the test cases of the API methods that build transactions and report their status.
 fn of_applications(sent: &Transaction) -> [(&'static str, Case); 8] {
     let (address, invalid) = (sent.body().account, || json!({ "tx": "00" }));
     let payment = |key: &str| json!({ "address": address, "idempotency_key": key });
@@ -181,7 +182,7 @@ fn of_applications(sent: &Transaction) -> [(&'static str, Case); 8] {
     ]
 }
 
-/// Returns the cases of the methods for lists, history and statements.
+/// Returns the test cases of the API methods for lists, history and account statements.
 fn of_lists(node: &Client, address: AccountId) -> [(&'static str, Case); 13] {
     let organisation = node.ask(&Validators::default()).unwrap().value.validators[0].validator.organisation;
     let missing =
@@ -205,7 +206,8 @@ fn of_lists(node: &Client, address: AccountId) -> [(&'static str, Case); 13] {
     ]
 }
 
-/// Returns the cases of the methods that a shared folder's relay calls.
+/// Returns the test cases of the API methods that the file relay calls. The relay presents folders that are
+/// stored on the ledger as local files.
 fn of_folders(address: AccountId) -> [(&'static str, Case); 3] {
     let keys = |keys: &[&str]| json!({ "namespace": address, "keys": keys });
     [
@@ -215,7 +217,7 @@ fn of_folders(address: AccountId) -> [(&'static str, Case); 3] {
     ]
 }
 
-/// Returns the cases of the methods about members and validators.
+/// Returns the test cases of the API methods about validators and the organisations that run them.
 fn of_members(node: &Client) -> [(&'static str, Case); 4] {
     let first = node.ask(&Validators::default()).unwrap().value.validators.remove(0).validator;
     let nothing = "ee".repeat(32);

@@ -170,8 +170,8 @@ fn r57_a_wiped_validator_takes_the_state_and_an_archive_only_if_it_is_told() {
     devnet.pay();
 }
 
-/// Checks recovery when all validators lose their stores, validator 2 has one snapshot left and validator 3
-/// has none.
+/// Checks recovery when all validators lose their state stores, validator 2 has one state snapshot left and
+/// validator 3 has none.
 #[test]
 fn damaged_stores_and_bases_are_mended() {
     let mut devnet = Devnet::pruned();
@@ -192,8 +192,8 @@ fn damaged_stores_and_bases_are_mended() {
     devnet.pay();
 }
 
-/// Checks that a running node repairs damage that only the scrub can find, because opening does not read old
-/// blocks.
+/// Checks that a running node repairs damage that only the background integrity check (scrub) can find,
+/// because opening the ledger does not read old blocks.
 #[test]
 fn damage_that_the_scrub_finds_is_mended_by_the_same_process() {
     let mut devnet = Devnet::pruned();
@@ -210,8 +210,8 @@ fn damage_that_the_scrub_finds_is_mended_by_the_same_process() {
 
 /// Makes sled merge two tree nodes, and removes the record that completes the merge from its log.
 fn leave_a_merge_unfinished(sled: &Path) {
-    /// The start of that record after its checksum: a link of one byte. The segment, the node and that byte
-    /// follow.
+    /// The bytes after the checksum in the sled log record that completes a merge of tree nodes: the kind
+    /// (link) and the length (one byte). The segment, the tree node and that byte follow.
     const LINK: [u8; 2] = [10, 1];
     const MERGE_IS_DONE: u8 = 3;
     const NODE_IS_MERGED: u8 = 4;

@@ -17,8 +17,8 @@ fn metric(base: &str, name: &str) -> u64 {
     value.unwrap_or(0)
 }
 
-/// Checks that the report accounts for each transaction as committed or rejected, and that backups rebuilt
-/// blocks from their mempools.
+/// Checks that the report of `quorate bench` accounts for each transaction as committed or rejected, and that
+/// backup validators rebuilt proposed blocks from the transactions in their mempools.
 #[test]
 fn a_load_is_accounted_for_and_proposals_name_its_transactions() {
     let mut devnet = Devnet::start(4);

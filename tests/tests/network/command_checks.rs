@@ -15,11 +15,12 @@ use std::fs::{self, File};
 use std::path::PathBuf;
 use std::process::{Child, Command};
 
-/// Parameters under which a spent quota never refills, so that no account might be able to submit the next change.
+/// Chain parameters under which an account's spent quota of execution work never refills, so that no account
+/// might be able to submit the next parameter change.
 const NO_REFILL: &str = r#"{"account_work_per_second": 0}"#;
 /// The error message expected for [`NO_REFILL`].
 const NO_REFILL_ERROR: &str = "invalid chain parameter account_work_per_second = 0";
-/// Parameters whose longest time-out may be too short for a real network.
+/// Chain parameters whose maximum view timeout may be too short for a real network.
 const SHORT_TIMEOUT: &str = r#"{"timeout_max_ms": 20000}"#;
 /// The error message expected for [`SHORT_TIMEOUT`].
 const SHORT_TIMEOUT_ERROR: &str = "invalid chain parameter timeout_max_ms = 20000";
@@ -135,7 +136,8 @@ fn check_first_genesis(devnet: &Devnet) {
     assert!(!devnet.beside("bank/genesis.json").exists());
 }
 
-/// Replaces the stopped devnet with a successor chain, whose only validator uses the same ports.
+/// Replaces the stopped devnet with a successor chain (a new chain that disaster recovery starts from the old
+/// state), whose only validator uses the same ports.
 fn check_successor(devnet: &Devnet) {
     let (home, api, p2p) = (devnet.beside("next"), devnet.base_port, devnet.base_port + 1);
     succeed(&command_line(devnet, "validator seal --home @net/validator-0 --out @old.seal"));

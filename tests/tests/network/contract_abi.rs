@@ -1,4 +1,5 @@
-//! `quorate contract` and the Rust SDK with a contract that solc has compiled, and their proofs (C38).
+//! Tests `quorate contract` and the Rust SDK with a contract that solc has compiled, including the Merkle
+//! proofs that they verify for it (C38).
 
 use crate::devnet::Devnet;
 use crate::program::{assert_says, fail, program, run, succeed, text, wait_for};

@@ -13,7 +13,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Instant;
 
-/// Two gas limits that together leave less than a thousandth of a block's default work.
+/// Two gas limits that together leave less than a thousandth of a block's default limit on execution work.
 const FULL_BLOCK: [u64; 2] = [TRANSACTION_GAS_MAX, 249_900 * GAS_PER_WORK - TRANSACTION_GAS_MAX];
 
 /// A contract that spends nearly all of its gas on one operation, and the input with which it is called.
@@ -178,8 +178,8 @@ fn generous_gas_limits_are_served_in_turn_and_cause_no_view_change() {
     assert!(metric(&chain, 1, "quorate_contract_steps_total{outcome=\"Succeeded\"}") >= calls.len() as f64);
 }
 
-/// Checks that small calls cannot starve a large one. They could use up the write allowance as soon as it
-/// covers one of them, long before it covers the large call.
+/// Checks that small calls cannot starve a large one. They could use up the gradually refilling allowance for
+/// written bytes as soon as it covers one of them, long before it covers the large call.
 #[test]
 fn a_stream_of_logs_does_not_starve_a_call_with_a_high_gas_limit() {
     let devnet = Devnet::start(1);

@@ -1,4 +1,5 @@
-//! New chains with contracts, and the contract calls that their mempools accept (C1, C6, C31, C32, C39).
+//! Tests the creation of chains with EVM contracts enabled, and the contract calls that their mempools accept
+//! (C1, C6, C31, C32, C39).
 
 use crate::chain::{Chain, client};
 use crate::devnet::Devnet;

@@ -177,8 +177,8 @@ impl Consortium {
         assert_eq!(self.verify("@imported"), self.verify("~1"));
     }
 
-    /// Stops validator 3 while the others prune its next blocks, so that it must catch up by state transfer.
-    /// Returns the counter's last count.
+    /// Stops validator 3 while the others prune its next blocks, so that it must catch up from a state
+    /// snapshot. Returns the last count of the contract `counter`.
     fn prune_and_transfer_the_state(&mut self, counter: Address) -> u64 {
         self.devnet.configure(PRUNING);
         self.nodes[..3].iter_mut().for_each(Node::start_again);

@@ -8,8 +8,8 @@ use quorate_types::AccountId;
 use serde_json::{Value, json};
 use std::fs;
 
-/// Has a member approve a proposal, given by options or by another member's file. Returns the path of its
-/// approval file.
+/// Has a validator's organisation (member) approve a governance proposal, given by options or by another
+/// member's file. Returns the path of its approval file.
 fn approve(devnet: &Devnet, member: usize, what: &[&str]) -> String {
     let file = devnet.beside(&format!("{member}.yes")).to_str().unwrap().to_owned();
     let (home, rpc) = (devnet.home(member), &devnet.manifest().validators[member].rpc);

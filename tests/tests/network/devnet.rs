@@ -157,7 +157,7 @@ impl Devnet {
         Chain { genesis, nodes: ports.map(client).collect() }
     }
 
-    /// The demo accounts.
+    /// Returns wallets for the demo accounts that the devnet funds at genesis.
     pub(crate) fn wallets(&self) -> Vec<Wallet> {
         let manifest = self.manifest();
         let wallet = |account: &Account| Wallet::load(&account.key_file, manifest.chain_id);

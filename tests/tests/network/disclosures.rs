@@ -1,4 +1,5 @@
-//! The public state of private data and disclosures, from a real vault to the offline verifiers.
+//! Tests the on-chain state of private data, and disclosures (files that reveal fields of a private record
+//! with a proof), from a real vault that stores the records to the offline verifiers.
 
 use crate::api::by_rest;
 use crate::devnet::Devnet;
@@ -11,11 +12,13 @@ use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::process::Command;
 
-/// More records than the first page of a list and one request of `private_open` hold.
+/// Number of private data records to write. It exceeds both the first page of a list and one request of the
+/// API method `private_open`.
 const RECORDS: usize = 105;
 const HIDDEN: &str = "c0ncealed";
 
-/// A devnet with vaults, seen from the first member of its collection.
+/// A devnet whose nodes store private data, seen from the first member organisation of its private data
+/// collection.
 struct Seller {
     devnet: Devnet,
     setup: Value,

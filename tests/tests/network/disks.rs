@@ -17,7 +17,8 @@ const DISK_BYTES: u64 = 140 * 1024 * 1024;
 /// Index of the validator whose data is on the small file system.
 const SMALL: usize = 3;
 
-/// Four validators, the last of which has its data on a small file system with a configurable reserve.
+/// Four validators, the last of which has its data on a small file system with a configurable reserve of disk
+/// space.
 struct Network {
     devnet: Devnet,
     chain: Chain,
@@ -49,8 +50,8 @@ impl Network {
         self.chain.transfer(0, &mut self.wallets[0], receiver, 1);
     }
 
-    /// Fills the disk, and waits until the node reports it. The checkpoint after the last block triggers
-    /// that, because it needs space.
+    /// Fills the disk, and waits until the node reports it. The state store's checkpoint after the last block
+    /// triggers that, because it needs space.
     fn fill(&mut self) {
         self.disk.fill().unwrap();
         self.pay();
@@ -61,7 +62,8 @@ impl Network {
     }
 }
 
-/// Checks recovery from a disk that another program fills suddenly, both with and without a reserve.
+/// Checks recovery from a disk that another program fills suddenly, both with and without disk space that the
+/// node holds in reserve.
 #[test]
 #[ignore = "needs root, to mount a small file system"]
 fn a_validator_whose_disk_was_full_goes_on_by_itself() {

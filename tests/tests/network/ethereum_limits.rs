@@ -42,7 +42,7 @@ impl Client {
         self.send(&request(method, params))["error"].to_string()
     }
 
-    /// Sends a batch, and returns for each call whether it succeeded.
+    /// Sends a batch of JSON-RPC calls, and returns for each call whether it succeeded.
     fn batch(&mut self, calls: impl Iterator<Item = Value>) -> Vec<bool> {
         self.send(&calls.collect()).as_array().unwrap().iter().map(|reply| reply["error"].is_null()).collect()
     }

@@ -16,7 +16,8 @@ const EVENTS: u64 = 4_000;
 const RATE: u64 = 1_000;
 /// Index of the node that the subscriber follows and the test kills.
 const FOLLOWED: usize = 1;
-/// Number of events after which the subscriber reconnects from its last cursor.
+/// Number of events after which the subscriber reconnects from its last cursor (its position in the event
+/// stream).
 const ANEW_EVERY: usize = 700;
 
 /// Subscribes to one node until the run has ended and its last event has arrived. Returns the received

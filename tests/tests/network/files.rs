@@ -1,4 +1,5 @@
-//! Tests shared folders on a real network, using the relay as a library. `tests/files/` tests its front ends.
+//! Tests shared folders (files stored on the ledger) on a real network, using the file relay, which reads and
+//! writes them for a user, as a library. `tests/files/` tests its front ends.
 
 use crate::devnet::Devnet;
 use crate::program::{assert_says, fail, succeed, wait_until};
@@ -18,7 +19,7 @@ use std::time::Duration;
 
 const ROOT: InodeNumber = InodeNumber::ROOT;
 
-/// A folder that both demo accounts write to.
+/// A shared folder (files stored on the ledger) that both demo accounts write to.
 pub(crate) struct Shared<'a> {
     devnet: &'a Devnet,
     pub(crate) folder: AccountId,

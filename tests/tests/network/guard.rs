@@ -24,8 +24,8 @@ fn copy_folder(from: &Path, to: &Path) {
 /// any one block.
 const SIGNED_WITHIN: usize = 100;
 
-/// Checks that a validator restored from an old disk learns that from its peers, follows the chain, and never
-/// votes with that key again.
+/// Checks that a validator restored from an old disk learns from its peers that it has forgotten votes,
+/// follows the chain, and never votes with that key again.
 #[test]
 fn an_old_disk_is_noticed_and_its_key_votes_no_more() {
     const OLD: usize = 3;

@@ -15,17 +15,19 @@ use std::time::{Duration, Instant};
 const EXTRA: u16 = 4;
 /// The grace period after a start, in which a node does not count missing connections as a lost quorum.
 const GRACE_PERIOD: Duration = Duration::from_secs(5);
-/// The verdict of `quorate why` on a lost quorum.
+/// The text that the diagnostic command `quorate why` prints when too few validators are reachable for a
+/// quorum.
 const NO_QUORUM: &str = "No block can be committed";
 
-/// Runs `quorate why` against a node, and checks that it does not name the irreversible `validator seal`.
+/// Runs the diagnostic command `quorate why` against a node, and checks that it does not suggest
+/// `validator seal`, which irreversibly ends a validator's voting for disaster recovery.
 fn why(devnet: &Devnet, node: u16) -> String {
     let report = text(&run(&command_line(devnet, &format!("why {}", rpc(devnet, node)))));
     assert!(!report.contains("seal"), "{report}");
     report
 }
 
-/// Returns the value of a series, or `None` if the node does not respond or lacks the series.
+/// Returns the value of a Prometheus series, or `None` if the node does not respond or lacks the series.
 pub(crate) fn metric(devnet: &Devnet, node: u16, series: &str) -> Option<u64> {
     let metrics = devnet.node(node).metrics().ok()?;
     metrics.lines().find_map(|line| line.strip_prefix(series)?.strip_prefix(' ')?.parse().ok())
@@ -36,7 +38,8 @@ pub(crate) fn validator_series(name: &str, index: u16) -> String {
     format!("quorate_validator_{name}{{validator=\"{index}\",name=\"validator-{index}\"}}")
 }
 
-/// Waits until a node's series has the value and `quorate why` prints all phrases. Returns the output of `why`.
+/// Waits until a node's Prometheus series has the value in `sample` and the diagnostic command `quorate why`
+/// prints all phrases. Returns the output of `why`.
 pub(crate) fn wait_for_report(devnet: &Devnet, node: u16, sample: (&str, u64), phrases: &[&str]) -> String {
     let ((series, value), mut report) = (sample, String::new());
     wait_until(&format!("node {node} has {series} {value} and reports {phrases:?}"), || {
@@ -114,7 +117,8 @@ fn an_observer_sees_the_quorum_and_stale_settings_and_duplicate_validators_are_r
     check_duplicate_validator(&devnet);
 }
 
-/// Starts an observer that only validator 0 admits, and checks its reports until it counts all four validators.
+/// Starts an observer that only validator 0 admits as a peer, and checks the observer's health reports until
+/// it counts all four validators.
 fn start_observer_of_one_validator(devnet: &Devnet) -> Node {
     let keys = succeed(&command_line(devnet, "keys new --observer --home @observer --json"));
     let keys: Value = serde_json::from_str(&keys).unwrap();
@@ -155,7 +159,8 @@ fn check_stale_peer(devnet: &Devnet) {
     wait_for_report(devnet, 1, ("quorate_peers_stale", 1), &[&note, "with another network key"]);
 }
 
-/// Restarts the observer with a trusted checkpoint of another chain, whose epoch this chain has not reached.
+/// Restarts the observer with a trusted checkpoint (an epoch and its validator set hash) of another chain,
+/// whose epoch this chain has not reached.
 fn check_stale_trust(devnet: &Devnet, observer: &mut Node) {
     assert_eq!(metric(devnet, EXTRA, "quorate_trust_unreached"), Some(0));
     observer.stop();

@@ -1,7 +1,7 @@
-//! Tests rare cases of disaster recovery, constructed with well-known keys: the old chain's last blocks are
-//! only prepared, and change the validator set.
+//! Tests rare cases of disaster recovery (starting a new chain after a quorum is lost), constructed with
+//! well-known keys: the old chain's last blocks are only prepared, and change the validator set.
 //!
-//! The old chain is a successor itself, with `QUORATE_ACCOUNTS` accounts.
+//! The old chain came from a disaster recovery itself, with `QUORATE_ACCOUNTS` accounts.
 
 use crate::chain::{Chain, client};
 use crate::devnet::Devnet;
@@ -35,7 +35,8 @@ fn account(number: u64) -> AccountId {
     AccountId(*blake3::hash(&number.to_le_bytes()).as_bytes())
 }
 
-/// Writes the document and state of a chain of four, on which each account holds 10.
+/// Writes the genesis document and state of a chain with four validators, on which each account has a balance
+/// of 10.
 fn old_chain(home: &Path, accounts: impl Iterator<Item = AccountId>) -> GenesisState {
     let entry = |id| {
         (StateKey::Account(id), StateValue::Account(Account { balance: Amount(10), ..Account::default() }))
@@ -64,8 +65,9 @@ fn old_chain(home: &Path, accounts: impl Iterator<Item = AccountId>) -> GenesisS
     genesis.inherit(inheritance).unwrap()
 }
 
-/// Builds the old chain's end. The node `ahead` commits a payment, and then the replacement of validator 1
-/// by 4. The final statements of validators 0, 1 and 4 know both blocks as prepared at most.
+/// Builds the last blocks of the chain that disaster recovery replaces. The node `ahead` commits a payment,
+/// and then the replacement of validator 1 by 4. The signed statements that validators 0, 1 and 4 make for
+/// the recovery report both blocks as prepared at most.
 fn seal_too_late(folder: &Path, state: &GenesisState, payer: &mut Wallet) {
     let (chain, mut ledger) = (state.chain, Ledger::open(&folder.join("ahead/data"), state).unwrap().ledger);
     let tip = ledger.tip().clone();

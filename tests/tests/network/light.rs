@@ -16,7 +16,7 @@ use quorate_types::validator::{SeatChange, Validator};
 use quorate_types::{ChainId, Height, TransactionBody, ValidatorIndex};
 use serde_json::{Value, json};
 
-/// The paths of genuine and forged proof files, and the trusted checkpoint of epoch 1.
+/// The paths of genuine and forged proof files, and the trusted checkpoint (validator set hash) of epoch 1.
 pub(crate) struct Theft {
     pub(crate) genesis: String,
     /// Path of a genuine proof from epoch 0.
@@ -29,7 +29,8 @@ pub(crate) struct Theft {
 }
 
 impl Theft {
-    /// Removes validator 1 from a new devnet of four, and writes the proofs.
+    /// Removes validator 1 from a new devnet of four, and writes genuine proofs from before and after that
+    /// change, and one forged with the old keys.
     pub(crate) fn on(devnet: &Devnet) -> Self {
         let (chain, mut wallet) = (devnet.chain(), devnet.wallets().remove(0));
         let (node, set, id) = (&chain.nodes[0], chain.genesis.validator_set(), chain.genesis.chain_id());

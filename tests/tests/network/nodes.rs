@@ -10,7 +10,7 @@ use std::process::{Child, Stdio};
 pub(crate) struct Node {
     home: PathBuf,
     program: PathBuf,
-    /// The shim's shadow directory, which records the durable contents of the data directory.
+    /// The power-loss shim's shadow directory, which records the durable contents of the data directory.
     shadow: Option<PathBuf>,
     running: Option<Child>,
 }
@@ -29,7 +29,8 @@ impl Node {
         node
     }
 
-    /// Starts a node under the power-loss shim.
+    /// Starts a node under the power-loss shim, which records the node's durable writes in the directory
+    /// `shadow`.
     pub(crate) fn start_with_shadow(home: &Path, shadow: &Path) -> Self {
         let mut node = Self {
             home: home.to_owned(),
@@ -85,8 +86,8 @@ impl Node {
         }
     }
 
-    /// Simulates a power loss on the stopped node's data directory. The node must have run under the shim, or
-    /// nothing since its first start would count as durable.
+    /// Simulates a power loss on the stopped node's data directory. The node must have run under the
+    /// power-loss shim, which records its syncs, or nothing since its first start would count as durable.
     pub(crate) fn lose_power(&mut self, loss: Loss) {
         assert!(self.running.is_none());
         restore(&self.data(), self.shadow.as_ref().unwrap(), loss).unwrap();

@@ -5,8 +5,8 @@ use crate::load::{Load, check_nothing_lost};
 use crate::nodes::Node;
 use quorate_tests::power_loss::Loss;
 
-/// Number of transfers that are acknowledged before each power loss. It is small because the shim slows every
-/// write.
+/// Number of transfers that are acknowledged before each power loss. It is small because the library that
+/// simulates the power loss slows every write.
 const ACKNOWLEDGED: usize = 24;
 
 #[test]

@@ -1,4 +1,5 @@
-//! The vault in a real node: its settings, tokens, size limits, errors, metrics and backups.
+//! Tests the vault (the store of private data records) in a real node: its settings, API tokens, size limits,
+//! errors, metrics and backups.
 
 use crate::devnet::Devnet;
 use crate::nodes::Node;
@@ -18,7 +19,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use tungstenite::client::IntoClientRequest;
 
-/// A field name and value that must appear in no error and no log.
+/// A field name and value in private data records that must appear in no error and no log.
 const MARKER: &str = "c0nfidential";
 
 /// The response to an HTTP request.
@@ -34,7 +35,7 @@ impl Response {
     }
 }
 
-/// A client of one node with one token.
+/// A client of one node with one API token.
 #[derive(Clone)]
 struct Caller {
     url: String,
@@ -101,11 +102,12 @@ fn request(method: &str, params: &Value) -> Value {
     json!({ "jsonrpc": "2.0", "id": 1, "method": format!("private_{method}"), "params": params })
 }
 
-/// A devnet with vaults, seen from its first organisation.
+/// A devnet whose nodes have vaults (stores of private data records), seen from its first organisation.
 struct Network {
     devnet: Devnet,
     collection: Value,
-    /// The seller, the buyer and the outsider, each with a token that has all rights.
+    /// Clients of the three test organisations (the seller, the buyer and the outsider), each with an API
+    /// token that has all rights.
     callers: Vec<Caller>,
     wallet: Wallet,
 }
@@ -133,7 +135,7 @@ impl Network {
         fs::read_to_string(self.home().join("node.log")).unwrap()
     }
 
-    /// Adds a top-level setting and a setting of the vault to `config.toml`.
+    /// Adds a top-level setting and a setting of the private data vault to `config.toml`.
     fn change_settings(&self, top: &str, vault: &str) {
         let file = self.home().join("config.toml");
         let text = fs::read_to_string(&file).unwrap();
@@ -152,7 +154,8 @@ impl Network {
         json!({ "collection": self.collection, "commitment": commitment })
     }
 
-    /// Creates a token, and waits until the node has loaded it.
+    /// Creates an API token with these rights to a private data collection, and waits until the node has
+    /// loaded it.
     fn token(&self, name: &str, collection: &str, rights: &str) -> Caller {
         let home = path(self.home());
         let token = succeed(&[
@@ -171,7 +174,8 @@ impl Network {
         caller
     }
 
-    /// Checks, simulates, commits and traces a step. Returns the height of its block.
+    /// Checks, simulates, commits and traces a transaction step (one instruction). Returns the height of its
+    /// block.
     fn commit(&mut self, step: &Value) -> u64 {
         let (node, step) = (self.node(), serde_json::from_value::<Step>(step.clone()).unwrap());
         self.wallet.ask_nonce(&node);
@@ -363,7 +367,8 @@ fn the_operator_sees_the_vault_but_not_its_contents(network: &Network) {
     assert!(!log.contains(MARKER) && !log.contains(&hex::encode(MARKER)), "the log has a record's contents");
 }
 
-/// Returns the only token that is left.
+/// Checks that adding an API token for the public methods makes the node require tokens, even after the token
+/// file is recreated. Returns a client with the only token that is left.
 fn a_public_permission_closes_the_api(network: &Network, commitment: &Value) -> Caller {
     let (port, home, get) = (network.devnet.base_port, network.home(), network.record(commitment));
     let public = crate::reload::add_token(&home, "public");

@@ -1,4 +1,5 @@
-//! `quorate private` and `quorate devnet --private`, used as an operator uses them.
+//! Tests the private data commands, `quorate private` and `quorate devnet --private`, as an operator uses
+//! them.
 
 use crate::devnet::Devnet;
 use crate::program::{assert_says, command, fail, program, text, wait_for, wait_until};
@@ -13,7 +14,7 @@ use std::process::{Command, Output};
 /// Errors after which a command has had no effect, and that a busy machine can cause.
 const PASSING: [&str; 4] = ["vault_catching_up", "too_few_copies", "(busy", "\"busy\""];
 
-/// An operator with a node, a token, keys and a working directory.
+/// An operator with a node, an API token, keys and a working directory.
 #[derive(Clone)]
 struct User {
     dir: PathBuf,
@@ -77,7 +78,7 @@ impl User {
         printed
     }
 
-    /// Writes a record, and returns its commitment.
+    /// Writes a private data record, and returns its commitment (the hash that identifies it on the chain).
     #[track_caller]
     fn put(&self, arguments: &str) -> String {
         self.json(&format!("private put {arguments}"))["commitment"].as_str().unwrap().to_owned()
@@ -103,7 +104,7 @@ impl User {
         fs::read(self.dir.join(name)).unwrap()
     }
 
-    /// Runs a program of the `age` package, and returns its output.
+    /// Runs a program of the `age` file encryption package, and returns its output.
     fn age(&self, program: &str, arguments: &str) -> String {
         let output = Command::new(program).args(arguments.split(' ')).current_dir(&self.dir).output();
         assert!(output.is_ok(), "this test needs the program `age` (Debian: apt-get install age)");

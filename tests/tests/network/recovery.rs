@@ -1,5 +1,6 @@
-//! Tests `quorate supervise` as an operator uses it. `tests/hosts/recovery.py` has the scenarios with a
-//! schedule and attackers.
+//! Tests `quorate supervise`, which runs a validator and performs its proactive recovery (restart and key
+//! rotation), as an operator uses it. `tests/hosts/recovery.py` has the scenarios with a schedule and
+//! attackers.
 
 use crate::devnet::Devnet;
 use crate::program::{assert_says, command, fail, is_alive, program, send, succeed, wait_for, wait_until};
@@ -70,8 +71,8 @@ impl Drop for Supervisor {
     }
 }
 
-/// Starts a devnet and stops validator 3. Also returns the path to which that validator's identity key was
-/// moved.
+/// Starts a devnet and stops validator 3. Also returns the path to which that validator's identity key (its
+/// operator's permanent offline key) was moved.
 fn devnet() -> (Devnet, String) {
     let devnet = Devnet::start(4);
     devnet.pay();
@@ -126,8 +127,8 @@ fn r54_a_node_that_will_not_stop_is_recovered_and_all_are_told() {
     assert_says(&fail(&["supervise", "--dir", &dir, "--now"]), &["is not running"]);
 }
 
-/// A program that leaves a child behind at its first start as a node. The child traces the node, stops it when it exits,
-/// and never lets it go on.
+/// A program that leaves a child behind at its first start as a node. The child attaches to the node with
+/// ptrace, stops it when it exits, and never resumes it.
 const TRACED_NODE: &str = r#"#!/usr/bin/env python3
 import ctypes, os, sys, time
 if sys.argv[1] == "node" and not os.path.exists("TRACER"):
@@ -241,7 +242,8 @@ fn r54_as_another_user_in_a_fresh_root_with_the_key_elsewhere_nothing_warns() {
     recover_as_another_user(&["--root", "/"]);
 }
 
-/// Supervises a node that runs as another user, with more options for the supervisor, and recovers it once.
+/// Supervises a node that runs as another user, with more options for the supervisor, and performs one
+/// proactive recovery (restart and key rotation).
 fn recover_as_another_user(more_options: &[&str]) {
     assert!(geteuid().is_root(), "skipped: only root can start a node as another user");
     let (devnet, vault) = devnet();
@@ -281,8 +283,8 @@ fn r58_a_primary_that_is_stopped_hands_its_view_over() {
     );
 }
 
-/// Checks a single validator, which has no peer to hand its view to, as when all validators are stopped
-/// together (R10, R58).
+/// Checks that a primary keeps its view after a clean stop and gives it up after a crash. It is the only
+/// validator, so it has no peer to hand its view to, as when all validators are stopped together (R10, R58).
 #[test]
 fn r10_r58_a_primary_goes_on_after_a_stop_and_gives_its_view_up_after_a_crash() {
     let mut devnet = Devnet::start(1);

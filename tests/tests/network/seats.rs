@@ -1,4 +1,4 @@
-//! Tests validator set changes on a running chain, through the commands that members use.
+//! Tests validator set changes on a running chain, through the commands that the validators' operators use.
 
 use crate::chain::client;
 use crate::devnet::Devnet;
@@ -34,7 +34,8 @@ impl Devnet {
         self.validator(asked, &[words, &["--key", &path(&self.manifest().accounts[1].key_file)]].concat())
     }
 
-    /// Has a member approve a proposal, and returns the path of its approval file.
+    /// Has a validator's organisation (member) approve a governance proposal, and returns the path of its
+    /// approval file.
     fn approve(&self, member: u16, name: &str, what: &[&str]) -> String {
         let (home, out) =
             (path(self.home(member.into())), path(self.beside(&format!("{name}-{member}.yes"))));
@@ -42,7 +43,8 @@ impl Devnet {
         out
     }
 
-    /// Has three members approve a proposal, applies it, and waits until all validators have its block.
+    /// Has three validators' organisations (members) approve a governance proposal, applies it, and waits
+    /// until all validators have its block.
     pub(crate) fn decide(&self, options: &[&str]) {
         let first = self.approve(0, "proposal", options);
         let [second, third] = [1, 2].map(|member| self.approve(member, "proposal", &[&first]));

@@ -1,4 +1,4 @@
-//! The commands for lists, earlier states and account statements.
+//! Tests the commands that list ledger entries, query earlier states and print account statements.
 
 use crate::command_checks::{command_line, rpc};
 use crate::devnet::Devnet;

@@ -1,5 +1,5 @@
 //! Tests disaster recovery (R49): validators are killed under load and their directories destroyed, the
-//! survivors write final signed statements, and a successor chain continues.
+//! survivors sign statements of their last blocks, and a new (successor) chain continues from those.
 //!
 //! `QUORATE_FIRES=20` repeats each test 20 times, with different survivors and timings.
 
@@ -27,7 +27,8 @@ fn answer(arguments: &[String]) -> Value {
     serde_json::from_str(&succeed(&[arguments, &["--json".to_owned()]].concat())).unwrap()
 }
 
-/// A devnet that a disaster has ended, and the directories of its successor's validators.
+/// A devnet that has ended because its validators were killed, and the validators' directories for the new
+/// chain that disaster recovery starts.
 struct Ashes {
     devnet: Devnet,
     told: Vec<CommittedView>,
@@ -63,8 +64,8 @@ impl Ashes {
         self.devnet.spare_port(2 * index)
     }
 
-    /// Expands a command line, in which `@NAME` is a file beside the devnet and `CARDS` are the new validator
-    /// descriptors.
+    /// Expands a command line, in which `@NAME` is a file beside the devnet and `CARDS` are the descriptor
+    /// files (name, address and public keys) of the new chain's validators.
     fn line(&self, text: &str) -> Vec<String> {
         let text =
             text.replace("CARDS", "@new-0/card.json @new-1/card.json @new-2/card.json @new-3/card.json");
@@ -74,7 +75,7 @@ impl Ashes {
         text.split_whitespace().map(word).collect()
     }
 
-    /// Moves the surviving validators' directories to `@a` and `@b`, and destroys the others.
+    /// Moves the surviving validators' directories to `a` and `b` beside the devnet, and destroys the others.
     fn spare(&self, survivors: &[usize]) {
         for (index, to) in survivors.iter().zip(["a", "b"]) {
             fs::rename(self.devnet.home(*index), self.devnet.beside(to)).unwrap();
@@ -84,7 +85,8 @@ impl Ashes {
             .for_each(|index| fs::remove_dir_all(self.devnet.home(index)).unwrap());
     }
 
-    /// Writes a survivor's final signed statement, and returns the height of its ledger.
+    /// Writes a surviving validator's signed statement of its last block, from which disaster recovery starts
+    /// a new chain, and returns the height of its ledger.
     fn seal(&self, home: &str) -> u64 {
         answer(&self.line(&format!("validator seal --home @{home} --out @{home}.seal")))["height"]
             .as_u64()
@@ -102,8 +104,8 @@ impl Ashes {
             .read_to_string()
     }
 
-    /// Starts the successor chain. Checks that it has every payment up to the old chain's last height and the
-    /// full supply, and that it commits.
+    /// Starts the new chain that disaster recovery created. Checks that it has every payment up to the old
+    /// chain's last height and the full supply, and that it commits.
     fn go_on(&self) -> (Vec<Node>, u64) {
         let start = |index| {
             let home = self.devnet.beside(&format!("new-{index}"));
@@ -231,8 +233,8 @@ fn false_files_are_refused(ashes: &Ashes) {
     assert!(ashes.page("/before/blocks/1").is_ok(), "without a restart");
 }
 
-/// Checks that when three of four validators are destroyed, all lost blocks are above the height that the
-/// genesis document names (R49).
+/// Checks that when three of four validators are destroyed, all lost blocks are above the height that the new
+/// chain's genesis document names after disaster recovery (R49).
 #[test]
 fn r49_three_of_four_burn_and_the_document_says_what_may_be_missing() {
     for round in rounds() {

@@ -7,9 +7,9 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Instant;
 
-/// Number of crash images between two progress lines.
+/// Number of crash images (simulated power losses) between two progress lines.
 const PROGRESS_IMAGES: u64 = 1_000;
-/// Maximum number of failing crash images that are printed.
+/// Maximum number of failing crash images (simulated power losses) that are printed.
 const TOLD_MAX: usize = 20;
 
 #[derive(Args)]
@@ -31,7 +31,8 @@ pub(crate) struct Arguments {
     json: bool,
 }
 
-/// Checks the selected crash images, and returns whether all of them recovered correctly.
+/// Checks the selected crash images (disk contents after a simulated power loss), and returns whether the
+/// ledger recovered correctly from all of them.
 pub(crate) fn run(arguments: &Arguments) -> Result<bool, Failure> {
     let images = Images::new()?;
     let (from, count) = arguments.only.map_or((arguments.from, arguments.images), |only| (only, 1));

@@ -1,4 +1,5 @@
-//! Counts and prints the verdicts of a corruption campaign.
+//! Counts and prints the verdicts of a campaign that corrupts data directories. A verdict says how the ledger
+//! handled one corruption.
 
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -7,7 +8,7 @@ use std::time::Duration;
 /// Number of tested corruptions between two progress lines.
 const PROGRESS_PLACES: u64 = 500;
 
-/// Counts of verdicts by kind of corruption.
+/// Counts of test verdicts (how the ledger handled a corrupted data directory) by kind of corruption.
 #[derive(Debug, Default)]
 pub(crate) struct Report {
     counts: BTreeMap<(String, String), u64>,
@@ -17,7 +18,8 @@ pub(crate) struct Report {
 }
 
 impl Report {
-    /// Counts one output line of a worker. Returns whether it reports a failure that should be printed.
+    /// Counts one output line of a worker process, which gives the verdict on one tested corruption. Returns
+    /// whether it reports a failure that should be printed.
     pub(crate) fn add(&mut self, line: &str) -> bool {
         let mut parts = line.split('\t').skip(1);
         let (harm, verdict) = (parts.next().unwrap_or("?"), parts.next().unwrap_or("wrong"));
@@ -30,7 +32,7 @@ impl Report {
         wrong || panicked
     }
 
-    /// Prints a progress line after every `PROGRESS_PLACES` verdicts, unless `quiet` is set.
+    /// Prints a progress line after every `PROGRESS_PLACES` tested corruptions, unless `quiet` is set.
     pub(crate) fn progress(&self, count: u64, quiet: bool) {
         if !quiet && self.all.is_multiple_of(PROGRESS_PLACES) {
             println!("{} of {count} places, {} wrong, {} panicked", self.all, self.wrong, self.panicked);
@@ -42,7 +44,7 @@ impl Report {
         self.all == count && self.wrong == 0 && self.panicked == 0
     }
 
-    /// Prints the totals as text or JSON.
+    /// Prints the totals of the corruption campaign as text or JSON.
     pub(crate) fn print(&self, count: u64, time: Duration, json: bool) {
         let seconds = time.as_secs_f64();
         let verdicts = self.verdicts();

@@ -38,7 +38,8 @@ pub(crate) struct Arguments {
     verbose: bool,
 }
 
-/// Runs the campaign. Returns whether every corruption was detected before the damaged value was used.
+/// Runs the campaign that corrupts data directories. Returns whether every corruption was detected before the
+/// damaged value was used.
 pub(crate) fn run(arguments: &Arguments) -> Result<bool, Failure> {
     let parent = arguments.dir.clone().unwrap_or_else(std::env::temp_dir);
     let dir = tempfile::Builder::new().prefix("quorate-rot-").tempdir_in(parent)?;
@@ -67,8 +68,8 @@ pub(crate) fn run(arguments: &Arguments) -> Result<bool, Failure> {
     Ok(report.is_good(count))
 }
 
-/// Restarts workers until every corruption of a job has a verdict. A worker's crash or hang counts as a
-/// verdict.
+/// Restarts a worker process until every corruption in its range of numbers has a test verdict. A worker's
+/// crash or hang counts as a verdict.
 fn supervise(dir: &Path, from: u64, to: u64, step: u64, tell: impl Fn(String)) {
     let mut next = from;
     while next < to {

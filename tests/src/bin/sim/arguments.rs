@@ -5,10 +5,11 @@ use quorate_tests::sim::{Mutation, Plan, Scenario, Settings, plan_of};
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-/// Interval between the seeds that run with real signatures, verified as in a node.
+/// One out of this many simulation seeds runs with real signatures, verified as in a node.
 const VERIFIED_EVERY: u64 = 16;
 
-/// Default number of guided runs within which each injected bug must be found.
+/// Default number of guided runs (simulations whose faults aim at forks) within which each injected bug must
+/// be found.
 const GUIDED_RUNS: u64 = 20_000;
 
 /// Simulates a network of nodes in virtual time, deterministically from a seed.
@@ -101,12 +102,13 @@ impl Arguments {
         Some(format!("{} has {plans} plans, the seeds below {plans}{again}", self.scenario.name))
     }
 
-    /// Returns the maximum number of guided runs in the search for one injected bug.
+    /// Returns the maximum number of guided runs (simulations whose faults aim at forks) in the search for
+    /// one injected bug.
     pub(crate) fn runs(&self) -> u64 {
         self.seeds.unwrap_or(GUIDED_RUNS)
     }
 
-    /// Returns the time at which to stop, if a duration was given.
+    /// Returns the time at which the simulator stops starting new seeds, if a duration was given.
     pub(crate) fn deadline(&self) -> Option<Instant> {
         self.time.and_then(|time| Instant::now().checked_add(time))
     }
@@ -145,7 +147,7 @@ impl Arguments {
         Ok(plan)
     }
 
-    /// The command that repeats a run.
+    /// Returns the command line that repeats the simulation run of this seed.
     pub(crate) fn repeat(&self, seed: u64) -> String {
         let Settings { replicas, window, silent, mutation, .. } = self.settings(seed);
         let mut command = format!(

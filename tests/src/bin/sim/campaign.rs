@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::mpsc;
 use std::time::Instant;
 
-/// The conditions under which a campaign stops starting new seeds.
+/// The conditions under which a simulation campaign stops starting new seeds.
 pub(crate) struct Limits<'a> {
     pub(crate) arguments: &'a Arguments,
     pub(crate) deadline: Option<Instant>,

@@ -1,4 +1,4 @@
-//! The commit that reports name, so that a failing seed can be repeated on the same code.
+//! The git commit that the simulator's reports name, so that a failing seed can be repeated on the same code.
 //!
 //! The simulator asks git at run time, because a commit compiled into it would cause a rebuild after every commit.
 

@@ -18,9 +18,9 @@ struct Smaller {
     trace_hash: String,
     /// Number of lines in the run's trace.
     lines: usize,
-    /// Number of runs that were needed to find the smaller plan.
+    /// Number of simulation runs that were needed to shrink the failing fault plan to this one.
     runs: u64,
-    /// The file that the plan was written to, or the reason why writing failed.
+    /// The file that the shrunk fault plan was written to, or the reason why writing failed.
     path: Result<PathBuf, String>,
 }
 
@@ -42,7 +42,8 @@ fn rule(text: &str) -> &str {
 }
 
 impl Failure {
-    /// Builds the failure report of a run before shrinking. Returns `None` if the run violated no rule.
+    /// Builds the failure report of a simulation run, before its fault plan is shrunk. Returns `None` if the
+    /// run violated no rule.
     pub(crate) fn of(arguments: &Arguments, seed: u64, plan: &Plan, outcome: &Outcome) -> Option<Self> {
         Some(Self {
             seed,
@@ -88,7 +89,7 @@ impl Failure {
         Ok(path)
     }
 
-    /// The command that repeats the smaller run.
+    /// Returns the command line that repeats the failing simulation run with its shrunk fault plan.
     fn repeat_smaller(&self, smaller: &Smaller) -> String {
         let whole = self.repeat.split(" --plan ").next().unwrap_or_default();
         match &smaller.path {

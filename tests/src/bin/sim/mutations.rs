@@ -5,7 +5,7 @@ use quorate_tests::sim::{Mutation, TABLE_HEAD, hunt, table_row};
 use std::process::ExitCode;
 use std::time::Instant;
 
-/// Looks for every mutation, or the one that is named, by guided runs.
+/// Searches for every injected bug, or the named one, with simulation runs whose faults aim to expose it.
 pub(crate) fn find(arguments: &Arguments) -> ExitCode {
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
     let mut all = true;

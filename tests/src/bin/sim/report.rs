@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 /// Interval between two progress lines.
 const PROGRESS_EVERY: Duration = Duration::from_secs(10);
 
-/// Maximum number of slow-recovering seeds that the report lists.
+/// Maximum number of seeds that the report lists because commits resumed slowly after their faults ended.
 const LATE_SEEDS_MAX: usize = 20;
 
 /// Prints a campaign's progress to standard error at intervals.
@@ -50,9 +50,10 @@ struct Shown {
 /// Recovery times of the runs, measured from the end of the faults to the first commit.
 #[derive(Default)]
 struct Resumed {
-    /// Recovery time of each run, in milliseconds.
+    /// Time from the end of the faults to the first commit in each simulation run, in milliseconds.
     all_ms: Vec<u64>,
-    /// Recovery time and seed of each run that exceeded the target time.
+    /// Time from the end of the faults to the first commit, and seed, of each run in which that time exceeded
+    /// the target.
     late: Vec<(u64, u64)>,
 }
 
@@ -64,7 +65,8 @@ impl Resumed {
         }
     }
 
-    /// Returns the median, the 99th percentile and the maximum of the recovery times.
+    /// Returns the median, the 99th percentile and the maximum of the times from the end of the faults to the
+    /// first commit.
     fn percentiles_ms(&self) -> [u64; 3] {
         let mut all = self.all_ms.clone();
         all.sort_unstable();
@@ -72,7 +74,8 @@ impl Resumed {
         [50, 99, 100].map(|percent| all.get(last * percent / 100).copied().unwrap_or(0))
     }
 
-    /// Returns the seeds that exceeded the target recovery time, slowest first.
+    /// Returns the seeds whose first commit after the end of the faults came later than the target, slowest
+    /// first.
     fn late_seeds(&self) -> Vec<u64> {
         let mut late = self.late.clone();
         late.sort_unstable();
@@ -115,9 +118,10 @@ pub(crate) struct Totals {
     delivered: u64,
     recovery_ms: u64,
     recovery_percent: u64,
-    /// Recovery times of the runs in which all clocks are correct.
+    /// Times from the end of the faults to the first commit, for the runs in which all clocks are correct.
     resumed: Resumed,
-    /// Recovery times of the runs in which a clock is permanently skewed.
+    /// Times from the end of the faults to the first commit, for the runs in which a clock is permanently
+    /// skewed.
     skewed_resumed: Resumed,
     virtual_ms: u64,
     faults: BTreeMap<&'static str, Shown>,

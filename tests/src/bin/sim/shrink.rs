@@ -19,9 +19,9 @@ enum Step {
 
 struct Shrinker<G, F> {
     replicas: usize,
-    /// Whether the plan has few enough faulty nodes that the network must tolerate it.
+    /// Whether the original fault plan has few enough faulty nodes that the network must tolerate it.
     bearable: bool,
-    /// The smallest failing plan found so far, as JSON.
+    /// The smallest failing fault plan found so far, as JSON.
     best: Value,
     go_on: G,
     fails: F,
@@ -49,7 +49,8 @@ pub(crate) fn shrink(
 }
 
 impl<G: FnMut() -> bool, F: FnMut(&Plan) -> bool> Shrinker<G, F> {
-    /// Keeps a candidate as the best plan if it is valid and still fails. Returns whether it was kept.
+    /// Keeps a candidate as the smallest fault plan so far if it is valid and its simulation still fails.
+    /// Returns whether it was kept.
     fn accept(&mut self, candidate: Value) -> bool {
         if candidate == self.best || !(self.go_on)() {
             return false;
@@ -80,7 +81,8 @@ impl<G: FnMut() -> bool, F: FnMut(&Plan) -> bool> Shrinker<G, F> {
         }
     }
 
-    /// Tries to remove entries from each list: first halves, then quarters, down to single entries.
+    /// Tries to remove entries from each list in the fault plan: first halves, then quarters, down to single
+    /// entries.
     fn leave_out_entries(&mut self) {
         for path in paths(&self.best, &|value, _| value.is_array()) {
             let mut size = entries(&self.best, &path).div_ceil(2);
@@ -101,7 +103,7 @@ impl<G: FnMut() -> bool, F: FnMut(&Plan) -> bool> Shrinker<G, F> {
         }
     }
 
-    /// Tries to set each time in the plan to zero, and otherwise halves it repeatedly.
+    /// Tries to set each time in the fault plan to zero, and otherwise halves it repeatedly.
     fn shorten_times(&mut self) {
         let is_time = |value: &Value, path: &Path| {
             let key = path.iter().rev().find_map(|step| match step {

@@ -124,8 +124,8 @@ fn write_votes(mut journal: Journal) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Reads the vote log of a data directory. Returns `Ok(Ok(n))` if all `n` votes are as written, `Ok(Err(n))`
-/// if vote `n` differs, and `Err` if the log cannot be read.
+/// Reads the vote log (the validator's record of its votes) of a data directory. Returns `Ok(Ok(n))` if all
+/// `n` votes are as written, `Ok(Err(n))` if vote `n` differs, and `Err` if the log cannot be read.
 pub(super) fn read_votes(dir: &Path) -> Result<Result<u64, u64>, quorate_journal::Error> {
     let (journal, _) = Journal::open(Arc::new(FsDisk), &dir.join(VOTES_FOLDER), OWNER, Options::votes())?;
     let mut good = 0;

@@ -12,7 +12,7 @@ use std::fs;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 
-/// Height of the chain in the data directory.
+/// Height of the test chain in the data directory that is corrupted.
 const HEIGHT: Height = Height(200);
 /// Number of blocks that are committed after the damaged ledger has been opened.
 const MORE: u64 = 6;
@@ -22,13 +22,15 @@ const MORE: u64 = 6;
 pub enum Verdict {
     /// All reads are correct, because the damaged bytes are not in use.
     Harmless,
-    /// Opening detected the damage, rebuilt the store and reported that. All reads are correct.
+    /// Opening the ledger detected the damage, rebuilt the state store and reported that. All reads are
+    /// correct.
     Repaired,
     /// Opening treated the damage as a partially written journal tail and reported that. The ledger is
     /// correct at an earlier height. This is permitted only for corruption that leaves no trace of the
     /// written data.
     Shortened,
-    /// The ledger returned this error instead of a value, and worked again after this repair.
+    /// The ledger returned an error (the `String`) instead of a value, and worked again after the repair (the
+    /// `Mend`).
     Refused(String, Mend),
     /// The ledger panicked with this message, and worked again after this repair.
     Panicked(String, Mend),
@@ -41,7 +43,7 @@ pub enum Verdict {
 pub enum Mend {
     /// Restart the ledger. It has recorded the damage, so opening rebuilds the store.
     Restart,
-    /// Move the state away, and rebuild it from the journal.
+    /// Move the damaged state store away, and rebuild it from the journal of committed blocks.
     Rebuild,
     /// Move the chain's data away, and fetch the blocks from a peer.
     Peer,

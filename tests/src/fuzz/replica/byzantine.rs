@@ -91,7 +91,8 @@ impl World {
         );
     }
 
-    /// Votes for the latest proposals as an honest replica would, so that two honest votes complete a quorum.
+    /// Makes the Byzantine replica vote for the latest proposals as an honest replica would, so that two
+    /// honest votes complete a quorum.
     pub(super) fn support(&mut self, mask: u8, script: &mut Script<'_>) {
         let last = 1 + script.below(4);
         let proposals = self.history.iter().rev().filter_map(|message| match message {
@@ -182,7 +183,8 @@ impl World {
         self.say(mask, unsigned);
     }
 
-    /// Answers a restarted node's `Recall` request with arbitrary messages that the node really signed.
+    /// Answers a restarted node's `Recall` (its request for the messages that it signed earlier) with
+    /// arbitrary messages that the node really signed.
     pub(super) fn newest(&mut self, mask: u8, script: &mut Script<'_>) {
         for node in self.masked(mask) {
             let (seat, epoch) = (self.nodes[node].seat, self.nodes[node].replica.epoch());

@@ -30,7 +30,7 @@ pub(super) struct Disk {
 }
 
 impl Disk {
-    /// Appends a vote record without syncing, and returns the number of records.
+    /// Appends a record to the replica's vote log without syncing, and returns the number of records.
     pub(super) fn write_record(&mut self, record: Record) -> usize {
         self.records.push(record);
         self.records.len()

@@ -1,5 +1,5 @@
-//! Carries out the effects of a consensus core as its driver would, and checks each effect against the
-//! protocol rules.
+//! Carries out the effects of a consensus core as its driver (the node's I/O code) would, and checks each
+//! effect against the protocol rules.
 
 use super::disk::Committed;
 use super::node::{Answer, Wire};
@@ -107,7 +107,8 @@ impl World {
         message
     }
 
-    /// Checks a message's preconditions, and sends it to one validator or, if `to` is `None`, to all.
+    /// Checks that the protocol permits the node to send a message now, and sends it to one validator or, if
+    /// `to` is `None`, to all.
     fn outgoing(&mut self, node: usize, outgoing: Outgoing, to: Option<ValidatorIndex>) {
         let message = match outgoing {
             Outgoing::Own(unsigned) => self.sign(node, unsigned),

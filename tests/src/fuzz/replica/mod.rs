@@ -33,9 +33,9 @@ use quorate_types::{Epoch, ValidatorIndex};
 use signing::Signing;
 use world::World;
 
-/// Maximum number of decisions in one run. The rest of the input is ignored.
+/// Maximum number of actions that one run reads from the fuzz input. The rest of the input is ignored.
 const DECISIONS_MAX: usize = 2_000;
-/// Maximum number of deliveries that one decision causes.
+/// Maximum number of deliveries of messages and I/O responses that one action of the fuzz input causes.
 const SETTLE_MAX: usize = 200;
 /// Maximum length of a replica's state as text, which checks that its memory stays bounded for any input.
 const STATE_CHARACTERS_MAX: usize = 1_500_000;
@@ -106,8 +106,8 @@ pub fn replica_reach(data: &[u8]) -> Reach {
     run(data, Signing::Vouched, Watch::default()).reach
 }
 
-/// Runs [`replica_step`] and adds the kinds of steps that it took to `seen`. Returns whether any of them was
-/// new.
+/// Runs [`replica_step`] and adds the kinds of consensus steps that it took (its coverage) to `seen`. Returns
+/// whether any of them was new.
 ///
 /// # Panics
 /// Panics if a property is violated.
@@ -119,9 +119,10 @@ pub fn replica_is_new(data: &[u8], seen: &mut Novelty) -> bool {
 /// Optional observations that are recorded during a run.
 #[derive(Debug, Default)]
 struct Watch {
-    /// Every effect of every step.
+    /// Every effect (requested action) that the consensus cores returned during the run, if they are
+    /// recorded.
     log: Option<Vec<Effect>>,
-    /// The kinds of steps that the run took.
+    /// The run's coverage: the kinds of consensus steps that it took, by input, effects and replica state.
     novelty: Option<Novelty>,
 }
 
@@ -254,7 +255,8 @@ impl World {
 
     /// Ends all faults, and asserts that all three honest replicas then commit a new block.
     fn heal(&mut self) {
-        /// Maximum number of tick rounds that recovery may take.
+        /// Maximum number of rounds of timer ticks that the replicas may need to commit again after the
+        /// faults end.
         const ROUNDS_MAX: usize = 4_000;
         let goal = self.oracle.height().next().next();
         for node in self.masked(0) {

@@ -1,4 +1,5 @@
-//! An honest replica with its driver: the disk, the executor, and the queue of undelivered driver responses.
+//! An honest replica with its driver, which does the I/O for the consensus core: the disk, the block
+//! executor, and the queue of their undelivered responses.
 
 use super::disk::{Committed, Disk};
 use super::signing::{CHAIN, SET};
@@ -19,11 +20,12 @@ const MAX_AHEAD_MS: u64 = 2_000;
 /// Wall clock time at the start of a run, in Unix milliseconds.
 pub(super) const CLOCK_START_MS: u64 = 1_700_000_000_000;
 
-/// A response of the node's driver that waits to be delivered to the consensus core.
+/// A response of the node's driver (its disk, block executor and mempool) that waits to be delivered to the
+/// consensus core.
 #[derive(Debug)]
 pub(super) enum Answer {
     Input(Box<Input>),
-    /// This number of vote records has become durable.
+    /// This number of records of the replica's vote log has become durable.
     Synced(usize, PersistId),
     BodySynced(BlockHash),
     /// Reports the pending transactions as they are at the time of delivery.

@@ -10,20 +10,20 @@ use std::collections::BTreeSet;
 pub struct Novelty(BTreeSet<u64>);
 
 impl Novelty {
-    /// Adds the kinds of steps of `run`, and returns whether any of them was new.
+    /// Adds the kinds of consensus steps that `run` covered, and returns whether any of them was new.
     pub(super) fn add(&mut self, run: &Self) -> bool {
         let before = self.0.len();
         self.0.extend(&run.0);
         self.0.len() > before
     }
 
-    /// Returns the number of distinct kinds of steps.
+    /// Returns the number of distinct kinds of consensus steps that were covered.
     #[must_use]
     pub fn len(&self) -> usize {
         self.0.len()
     }
 
-    /// Returns whether no step has been recorded.
+    /// Returns whether no consensus step has been recorded.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()

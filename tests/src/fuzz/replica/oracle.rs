@@ -23,11 +23,12 @@ const QUORUM: usize = 3;
 pub(super) struct Oracle {
     byzantine: usize,
     signed: BTreeMap<(usize, Epoch, Slot), Message>,
-    /// The highest target of each replica's ViewChanges.
+    /// The highest view that each replica has sent a ViewChange for, by replica index and epoch.
     left: BTreeMap<(usize, Epoch), View>,
     prepares: BTreeMap<PrepareVote, u8>,
     commits: BTreeMap<CommitVote, u8>,
-    /// Every commit certificate that could be assembled, by height, with its lowest view.
+    /// Every commit certificate that could be assembled, by height, as the Commit vote of the lowest view in
+    /// which that is possible.
     certified: BTreeMap<Height, CommitVote>,
     committed: BTreeMap<Height, (BlockHash, ResultHash)>,
     view_changes: BTreeMap<(Epoch, View), BTreeMap<usize, Arc<ViewChange>>>,
@@ -91,7 +92,8 @@ impl Oracle {
         }
     }
 
-    /// R13: nothing new is signed in a view after the ViewChange that leaves it.
+    /// Asserts that a replica that signs something new in `view` has not already left that view with a
+    /// ViewChange (R13).
     fn still_in(&self, seat: usize, epoch: Epoch, view: View) {
         let left = self.left.get(&(seat, epoch)).copied().unwrap_or_default();
         assert!(left <= view, "R13: {seat} votes in view {view} after its ViewChange for {left}");

@@ -15,7 +15,8 @@ use std::collections::BTreeMap;
 /// Maximum number of effects of one step. It covers a window of 8 heights and the largest retransmission to a
 /// lagging peer, with a margin, plus two votes for each remembered height when a slow disk finally responds.
 const EFFECTS_MAX: usize = 64 + 2 * 128;
-/// Maximum number of consecutive driver responses to one replica while no time passes and no message arrives.
+/// Maximum number of consecutive I/O responses (disk, executor, mempool) to one replica while no time passes
+/// and no message arrives.
 const ANSWERS_MAX: usize = 512;
 /// Capacity of a node's inbox. Further messages and blocks are dropped, as a network would drop them.
 const INBOX_MAX: usize = 256;
@@ -41,13 +42,13 @@ pub(super) struct World {
     epoch_heights: u64,
     pub(super) watch: Watch,
     pub(super) reach: Reach,
-    /// The only node that may lose its chain. If two could, no node might still hold a committed block.
+    /// The only node that may lose its chain. If two could, a committed block might be lost everywhere.
     chain_lost: Option<usize>,
 }
 
 impl World {
-    /// Creates a run. The first input bytes choose the Byzantine replica, the window, the epoch length and
-    /// the clock skews.
+    /// Creates a run. The first input bytes choose the Byzantine replica, the number of heights in flight,
+    /// the epoch length and the clock skews.
     pub(super) fn new(script: &mut Script<'_>, signing: Signing) -> Self {
         let byzantine = script.below(REPLICAS);
         let window = [1, 2, 4, 8][script.below(4)];
@@ -146,7 +147,8 @@ impl World {
         self.carry_out(node, effects);
     }
 
-    /// Delivers the driver response at index `place` of a node's queue.
+    /// Delivers the I/O response (disk, executor, mempool) at index `place` of a node's queue to its
+    /// consensus core.
     pub(super) fn answer(&mut self, node: usize, place: usize) {
         let Some(answer) = self.nodes[node].answers.remove(place) else { return };
         let input = match answer {
@@ -166,7 +168,8 @@ impl World {
         self.step(node, input);
     }
 
-    /// Delivers all of a node's driver responses in order, including those that result from them.
+    /// Delivers all of a node's pending I/O responses (disk, executor, mempool) to its consensus core in
+    /// order, including those that result from them.
     pub(super) fn answer_all(&mut self, node: usize) {
         for _ in 0..ANSWERS_MAX {
             if self.nodes[node].answers.is_empty() {
@@ -192,8 +195,8 @@ impl World {
         }
     }
 
-    /// Delivers message `number` of the history to a node. It must be a message that the node's driver would
-    /// accept.
+    /// Delivers message `number` of the run's list of sent messages to a node. It must be a message that a
+    /// real node would pass on to its consensus core.
     pub(super) fn hear(&mut self, node: usize, number: usize) {
         let Some(message) = self.history.get(number).cloned() else { return };
         let context = self.nodes[node].context();
@@ -212,7 +215,7 @@ impl World {
         self.step(node, Input::Message(verified));
     }
 
-    /// Delivers driver responses and messages to the nodes in `mask` until none remain, or `most` were
+    /// Delivers I/O responses and messages to the nodes in `mask` until none remain, or `most` were
     /// delivered.
     pub(super) fn settle(&mut self, mask: u8, most: usize) {
         let mut left = most;
@@ -232,7 +235,7 @@ impl World {
         }
     }
 
-    /// Appends a message to the history and returns its index.
+    /// Appends a message to the run's list of all sent messages, and returns its index.
     pub(super) fn note(&mut self, message: Message) -> usize {
         if let Message::Proposal(proposal) = &message {
             self.know(&proposal.block.clone());
@@ -263,7 +266,7 @@ impl World {
         some.into_iter().for_each(|wire| self.send(to, wire));
     }
 
-    /// Computes a block's result by hashing the block with its parent's result.
+    /// Computes a block's simulated execution result by hashing the block with its parent's result.
     pub(super) fn execute(&mut self, block: &SealedBlock) -> ResultHash {
         let Some(parent) = self.results.get(&block.header().parent) else {
             panic!("height {} is executed before its parent", block.height());
@@ -272,7 +275,7 @@ impl World {
         *self.results.entry(block.hash()).or_insert(result)
     }
 
-    /// R45: whether the block is the last of its epoch.
+    /// Returns whether the block is the last of its epoch (R45).
     pub(super) fn ends_epoch(&self, block: &SealedBlock) -> bool {
         let heights = self.epoch_heights;
         heights > 0 && block.height().0.is_multiple_of(heights) && block.hash().0[0].is_multiple_of(2)
@@ -285,7 +288,8 @@ impl World {
         self.transactions[from..].iter().take(2).cloned().collect()
     }
 
-    /// Performs and checks the driver's work when a node commits a block.
+    /// Performs and checks the work outside the consensus core when a node commits a block, such as storing
+    /// it.
     pub(super) fn commit(&mut self, node: usize, committed: Committed) {
         let (block, result) = (committed.block.clone(), committed.result);
         let (height, hash) = (block.height(), block.hash());
@@ -314,7 +318,8 @@ impl World {
         self.reach.view = self.reach.view.max(replica.view().0);
     }
 
-    /// Asserts that a step's number of effects is bounded, and records the effects if a log is kept.
+    /// Asserts that one step of a consensus core returned a bounded number of effects, and records the
+    /// effects if a log is kept.
     pub(super) fn account(&mut self, effects: &[Effect]) {
         assert!(effects.len() <= EFFECTS_MAX, "{} effects of one step: {:?}", effects.len(), kinds(effects));
         if let Some(log) = &mut self.watch.log {
@@ -329,7 +334,7 @@ impl World {
     }
 }
 
-/// How many effects there are of each kind.
+/// Counts the effects that a consensus core returned, by kind.
 fn kinds(effects: &[Effect]) -> BTreeMap<String, usize> {
     let mut kinds = BTreeMap::new();
     for effect in effects {

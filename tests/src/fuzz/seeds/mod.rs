@@ -1,5 +1,5 @@
-//! The initial inputs of the fuzz corpora: genuine values of every kind, and scripts that reach every kind of
-//! step.
+//! The initial inputs of the fuzz corpora: genuine values of every kind, and scripts (bytes that are read as
+//! decisions) that reach every kind of consensus step.
 
 use crate::fuzz::{Novelty, replica_is_new};
 use crate::sim::Random;
@@ -63,13 +63,15 @@ fn noise(count: u64, length: u64) -> Vec<Vec<u8>> {
     (0..count).map(one).collect()
 }
 
-/// Returns scripts for all instructions, and longer ones that have mostly steps for private data.
+/// Returns fuzz seeds that generate blocks with all ledger instructions, and longer seeds that generate
+/// mostly private data instructions.
 fn instructions() -> Vec<Vec<u8>> {
     let private = |script: Vec<u8>| [&[super::instructions::MOSTLY_PRIVATE][..], &script].concat();
     noise(30, 400).into_iter().chain(noise(6, 1_500).into_iter().map(private)).collect()
 }
 
-/// Searches random scripts for new coverage, and returns `count` of those that added some, latest first.
+/// Searches random fuzz inputs for new coverage of the consensus core, and returns `count` of those that
+/// added some, latest first.
 fn scripts(seed: u64, count: usize) -> Vec<Vec<u8>> {
     const SEARCHED: u64 = 4_000;
     let (mut random, mut seen) = (Random::new(seed), Novelty::default());
@@ -95,7 +97,8 @@ fn hostile() -> Vec<Vec<u8>> {
     all
 }
 
-/// The genuine archive as bytes, and scripts that damage and forge it.
+/// Returns fuzz seeds for block archives: a valid archive, and inputs that make the target damage or forge
+/// one.
 fn archives() -> Vec<Vec<u8>> {
     let genuine = [&[0], super::archive::honest()].concat();
     let of_kind = |kind: u8, scripts: Vec<Vec<u8>>| {

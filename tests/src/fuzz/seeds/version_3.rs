@@ -1,4 +1,5 @@
-//! Seeds with the transactions and witnesses of protocol version 3.
+//! Fuzz seeds with the kinds of transaction and signature (witness) that protocol version 3 adds, for
+//! Ethereum contracts and private data.
 
 use crate::fuzz::decoders::rlp_list;
 use crate::fuzz::genuine::CHAIN;
@@ -14,7 +15,8 @@ fn wallet() -> Secp256k1Key {
     Secp256k1Key::from_bytes(&[0x73; 32]).unwrap()
 }
 
-/// Returns two signed transactions of type 2, and one each of the other forms with a made-up signature.
+/// Returns raw Ethereum transactions: two signed EIP-1559 ones, and one each of the EIP-2930, EIP-155 and
+/// unprotected legacy forms with a made-up signature.
 pub(super) fn raw_transactions() -> Vec<Vec<u8>> {
     let list = |items: &[&[u8]]| rlp_list(&items.concat());
     let (address, slot) = (alloy_rlp::encode([7u8; 20]), alloy_rlp::encode([8u8; 32]));
@@ -29,8 +31,8 @@ pub(super) fn raw_transactions() -> Vec<Vec<u8>> {
     ]
 }
 
-/// Returns a wrapped Ethereum transaction, a native transaction with the contract instructions and a witness
-/// of each new kind, and one with the private data instructions.
+/// Returns a wrapped Ethereum transaction, a native transaction with the contract instructions and a
+/// signature (witness) of each kind that protocol version 3 adds, and one with the private data instructions.
 pub(super) fn transactions() -> Vec<Transaction> {
     let input = Bytes::new(vec![1; 4]).unwrap();
     let steps = vec![

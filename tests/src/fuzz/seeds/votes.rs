@@ -69,7 +69,8 @@ pub(super) fn claims(kind: u8) -> ViewChangeClaims {
     claims
 }
 
-/// Builds the NewView for view 6, whose primary is validator 3, from three ViewChanges of the given kind.
+/// Builds the NewView for view 6, whose primary is validator 3, from three ViewChanges that claim no
+/// certificate (`kind` 0), a prepared one (1), or both kinds (2).
 pub(super) fn new_view(kind: u8) -> NewViewContents {
     let changes = (0..3).map(|signer| signed(claims(kind), Domain::ViewChange, signer)).collect();
     NewViewContents {

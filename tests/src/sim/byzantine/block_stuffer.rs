@@ -6,12 +6,13 @@ use crate::sim::wire::Wire;
 use quorate_consensus::{Message, SealedBlock, Unsigned};
 use quorate_types::View;
 
-/// Percentage of its views in which the primary stuffs blocks. At 100, each of its views would end after one
-/// timeout.
+/// Percentage of its views in which the primary stuffs blocks with transactions that make them invalid. At
+/// 100, each of its views would end after one timeout.
 const VIEWS_PERCENT: u64 = 50;
-/// Percentage of idle ticks in such a view at which the primary proposes another stuffed block.
+/// Percentage of idle ticks at which the Byzantine primary proposes another block with invalid transactions,
+/// in a view in which it does so at all.
 const AGAIN_PERCENT: u64 = 30;
-/// Maximum number of old transactions that are inserted into a block.
+/// Maximum number of transactions of earlier blocks that the Byzantine primary inserts into a new block.
 const OLD_MAX: u64 = 3;
 
 #[derive(Default)]

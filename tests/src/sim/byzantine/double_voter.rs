@@ -7,7 +7,7 @@ use quorate_consensus::{Message, Unsigned};
 use quorate_types::ResultHash;
 use quorate_types::certificate::{CommitVote, PrepareVote};
 
-/// Percentage of Commits that are also sent with a wrong result.
+/// Percentage of Commits that are also sent with a wrong execution result.
 const WRONG_RESULT_PERCENT: u64 = 20;
 
 pub(super) struct DoubleVoter;

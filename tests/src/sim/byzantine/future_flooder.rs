@@ -10,7 +10,7 @@ use quorate_consensus::message::{Ask, AskCounter, Status, Suspect};
 use quorate_types::certificate::{CommitVote, PrepareVote};
 use quorate_types::{BlockHash, Epoch, Height, ResultHash, TransactionId, View};
 
-/// Number of messages in each burst.
+/// Number of messages in each burst that the Byzantine validator sends for future views, heights and epochs.
 const AT_ONCE: u64 = 6;
 
 pub(super) struct FutureFlooder;

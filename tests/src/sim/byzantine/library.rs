@@ -11,9 +11,9 @@ use quorate_types::{
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-/// Maximum number of messages that are kept for replay.
+/// Maximum number of messages that the Byzantine validators keep in order to replay them.
 const HISTORY_MAX: usize = 4_000;
-/// Maximum number of blocks that are kept.
+/// Maximum number of blocks that the Byzantine validators remember.
 const BLOCKS_MAX: usize = 400;
 /// Maximum number of distinct ViewChanges kept per validator and view. An honest validator signs only one.
 const VERSIONS_MAX: usize = 6;
@@ -97,7 +97,7 @@ impl Library {
         of.into_iter().flat_map(|changes| changes.values().flatten().cloned()).collect()
     }
 
-    /// Returns whether the library holds `signer`'s signature of the same Prepare or Commit.
+    /// Returns whether the Byzantine validators have seen `signer`'s signature of the same Prepare or Commit.
     pub(super) fn has_signed(&self, signer: ValidatorIndex, vote: &Message) -> bool {
         let signers = match vote {
             Message::Prepare(vote) => self.prepares.get(&vote.payload),

@@ -62,7 +62,7 @@ pub enum Kind {
     ViewLiar,
     /// Replays old messages, including those of other views and epochs.
     StaleReplayer,
-    /// Runs its key on two nodes, each connected to one half of the network.
+    /// Runs its validator key on two nodes, each connected to one half of the network.
     Twins,
     /// Sends messages for distant views, heights and epochs.
     FutureFlooder,
@@ -146,7 +146,7 @@ impl Kind {
     }
 }
 
-/// A fixture's decision about a message that the Byzantine validator's core sends.
+/// A Byzantine validator's decision about a message that its unmodified consensus core sends.
 pub(super) enum Fate {
     /// Send the message unchanged.
     Pass,
@@ -158,7 +158,7 @@ pub(super) enum Fate {
     Instead(Wire),
 }
 
-/// An extra message that a fixture sends in addition to those of the core.
+/// An extra message that a Byzantine validator sends in addition to those of its unmodified consensus core.
 pub(super) struct Letter {
     to: Vec<usize>,
     what: Content,

@@ -11,8 +11,8 @@ use quorate_types::{Block, BlockHash, ResultHash};
 
 /// Percentage of messages that are also sent as an altered copy.
 const PERCENT: u64 = 30;
-/// Percentage of the selected proposals that are really altered. It is limited because each may cost the
-/// primary its view.
+/// Percentage of the proposals picked for alteration that the Byzantine validator really alters. It is
+/// limited because each may cost the primary its view.
 const PROPOSALS_PERCENT: u64 = 30;
 /// Percentage of altered messages that also have a broken signature.
 const BROKEN_PERCENT: u64 = 20;

@@ -62,7 +62,7 @@ fn coalition(random: &mut Random, n: usize, _: usize) -> Plan {
     Plan { byzantine: (0..f).map(one).collect(), ..plan }
 }
 
-/// Returns a plan with enough crashes and message loss that views change while heights are in flight.
+/// Returns a fault plan with enough crashes and message loss that views change while heights are in flight.
 fn disturbed(random: &mut Random, n: usize) -> Plan {
     let mut faults = Vec::new();
     for round in 0..3 {

@@ -1,4 +1,5 @@
-//! The information that is available to a Byzantine validator's fixture.
+//! The information that is available to the code that decides how a simulated Byzantine validator misbehaves
+//! (its `Fixture`).
 
 use super::library::Library;
 use crate::sim::random::Random;
@@ -8,7 +9,7 @@ use quorate_types::block::transactions_root;
 use quorate_types::codec::List;
 use quorate_types::{Block, Header, Height, TimestampMs, Transaction, ValidatorIndex, View};
 
-/// A Byzantine validator's view of the world.
+/// The information from which a simulated Byzantine validator decides how to misbehave.
 pub(in super::super) struct Scene<'a> {
     pub(super) seat: ValidatorIndex,
     /// The current epoch of the validator's core.
@@ -23,7 +24,7 @@ pub(in super::super) struct Scene<'a> {
     pub(super) coalition: &'a [usize],
     pub(super) library: &'a Library,
     pub(super) random: &'a mut Random,
-    /// Number of Byzantine actions that the fixture took in this call.
+    /// Number of misbehaving actions that the Byzantine validator took while handling the current event.
     pub(super) lies: u64,
 }
 

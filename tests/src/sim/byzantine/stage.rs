@@ -1,4 +1,5 @@
-//! Connects the Byzantine fixtures to the simulator: calls their hooks and sends their messages.
+//! Connects the Byzantine behaviours (`Fixture` implementations) to the simulator: calls their hooks and
+//! sends their messages.
 
 use super::scene::Scene;
 use super::{Content, Fate, Fixture, Kind, Letter};
@@ -25,13 +26,13 @@ impl World {
     }
 
     /// Returns the node whose validator identity `node` uses. That is `node` itself, except for the second of
-    /// two twins.
+    /// two twins (Byzantine nodes that share one validator key).
     pub(in super::super) fn identity(&self, node: usize) -> usize {
         self.twins.iter().find(|(_, second)| *second == node).map_or(node, |(first, _)| *first)
     }
 
-    /// Returns the nodes that receive a message for `to`. If `to` has a twin, these are both twins or the one
-    /// that is connected to the sender's half.
+    /// Returns the nodes that receive a message for `to`. If `to` has a twin (a second node with the same
+    /// validator key), these are both twins or the one that is connected to the sender's half.
     pub(in super::super) fn of_twins(&self, from: usize, to: usize) -> [Option<usize>; 2] {
         match self.twins.iter().find(|(first, _)| *first == to) {
             Some((first, second)) if self.whole_twins => [Some(*first), Some(*second)],
@@ -40,15 +41,16 @@ impl World {
         }
     }
 
-    /// Returns whether a node is in the half that is connected to the second twin. The halves change
-    /// periodically.
+    /// Returns whether a node is in the half of the network that is connected to the second of two twins
+    /// (nodes that share one validator key). The halves change periodically.
     fn hears_second(&self, node: usize) -> bool {
         const SAME_HALVES_MS: u64 = 1_500;
         let shift = (self.now_ms / SAME_HALVES_MS) as usize;
         (node + shift) / 2 % 2 == 1
     }
 
-    /// Returns whether a message from `from`, which may be a twin, can reach `to`.
+    /// Returns whether a message from `from`, which may be a twin (one of two nodes with the same validator
+    /// key), can reach `to`.
     fn is_in_touch(&self, from: usize, to: usize) -> bool {
         match self.twins.iter().find(|(first, second)| *first == from || *second == from) {
             Some((_, second)) => self.whole_twins || self.hears_second(to) == (*second == from),
@@ -56,8 +58,8 @@ impl World {
         }
     }
 
-    /// Calls `ask` with a node's fixture and its view of the world. Returns `None` if the node has no fixture
-    /// to call.
+    /// Calls `ask` with a node's Byzantine behaviour and the information available to it. Returns `None` if
+    /// the node has no such behaviour to call.
     fn ask_liar<T>(
         &mut self,
         node: usize,
@@ -138,7 +140,7 @@ impl World {
         }
     }
 
-    /// Lets a Byzantine node's fixture react to a message that its core sent.
+    /// Lets a Byzantine node send extra messages in reaction to one that its consensus core sent.
     pub(in super::super) fn liar_says(&mut self, node: usize, message: &Message) -> Result<(), Violation> {
         if !self.is_byzantine(node) {
             return Ok(());
@@ -153,7 +155,7 @@ impl World {
         self.post(node, letters.unwrap_or_default())
     }
 
-    /// Lets a Byzantine node's fixture react to a received message.
+    /// Lets a Byzantine node send extra messages in reaction to a received one.
     pub(in super::super) fn liar_hears(
         &mut self,
         from: usize,
@@ -168,7 +170,7 @@ impl World {
         self.post(node, letters.unwrap_or_default())
     }
 
-    /// Lets a Byzantine node's fixture send unprompted messages, and schedules the next such tick.
+    /// Lets a Byzantine node send unprompted messages, and schedules the next such tick.
     pub(in super::super) fn liar_idles(&mut self, node: usize) -> Result<(), Violation> {
         if self.is_byzantine(node) {
             self.after(LIE_EVERY_MS, Event::Lie { node });

@@ -13,7 +13,8 @@ use quorate_types::codec::List;
 use quorate_types::{Block, BlockHash, CommitCertificate, Height, ResultHash};
 use std::sync::Arc;
 
-/// Percentage of responses that are false. A peer that is never truthful would receive fewer requests.
+/// Percentage of the Byzantine validator's responses to block requests that are false. A peer that is never
+/// truthful would receive fewer requests.
 const LIES_PERCENT: u64 = 85;
 /// Percentage of Status messages that claim a higher tip than the validator has.
 const CLAIMS_PERCENT: u64 = 40;

@@ -1,7 +1,7 @@
 //! A Byzantine validator that attacks view changes. It claims different certificates to each half of the
 //! validators: its highest ones, old ones, or none. In some views it withholds its votes, so that only it can
 //! assemble certain certificates. As the primary of a new view, it signs two NewViews with different anchors
-//! if it can, either at once or much later.
+//! (the blocks on which the view starts) if it can, either at once or much later.
 
 use super::scene::Scene;
 use super::{Fate, Fixture, Letter, own};
@@ -16,13 +16,16 @@ use std::sync::Arc;
 
 /// Percentage of the views that this validator leads in which it withholds its first NewView until later.
 const HOARDED_PERCENT: u64 = 25;
-/// Percentage of opportunities at which the validator signs a late NewView.
+/// Percentage of opportunities at which the Byzantine primary signs a NewView long after its view could have
+/// started.
 const LATE_PERCENT: u64 = 60;
-/// Percentage of late NewViews that are sent to all validators, including those already in the view.
+/// Percentage of the Byzantine primary's belated NewViews that are sent to all validators, including those
+/// already in the view.
 const HEARD_PERCENT: u64 = 50;
 /// Number of past views that the validator remembers.
 const VIEWS_MAX: u64 = 4;
-/// The validator withholds its votes in one out of this many views.
+/// The Byzantine validator withholds its votes in one out of this many views, so that only it can assemble
+/// some certificates.
 const SECRET_EVERY: u64 = 3;
 
 /// The state of a view in which this validator is the primary.
@@ -88,8 +91,9 @@ fn extremes(scene: &Scene<'_>, view: View) -> Vec<NewViewContents> {
 }
 
 impl Led {
-    /// Signs the view's next NewView for one half of the validators, and sends that half votes for its
-    /// anchor. The second NewView has a different anchor or, if it is `late`, at least different ViewChanges.
+    /// Signs the view's next NewView for one half of the validators, and sends that half votes for its anchor
+    /// (the block on which the view starts). The second NewView has a different anchor or, if it is `late`,
+    /// at least different ViewChanges.
     fn next(&mut self, scene: &mut Scene<'_>, view: View, late: bool) -> Vec<Letter> {
         let Some(mut half) = scene.halves(view.0).into_iter().nth(self.said.len()) else { return Vec::new() };
         let is_new = |new_view: &NewViewContents| {

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The view change requests and suspicions of all validators, including faulty ones.
 #[derive(Default)]
 pub(in super::super) struct Complaints {
-    /// The highest target view of each validator's Asks and ViewChanges.
+    /// The highest target view of each validator's view change requests (`Ask`) and ViewChanges.
     asked: BTreeMap<(Epoch, ValidatorIndex), View>,
     suspected: BTreeMap<Term, BTreeSet<ValidatorIndex>>,
 }

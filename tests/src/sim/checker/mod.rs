@@ -1,6 +1,7 @@
-//! Checks the safety invariants S1–S6 in each epoch, over all messages that were signed and sent, whether or
-//! not they arrived. A single wrong signature by an honest node is a violation. The signatures of a node that
-//! restarts from an old disk are checked against everything that it signed before (R47).
+//! Checks the safety invariants S1–S6, such as no forks and no double signing, in each epoch, over all
+//! messages that were signed and sent, whether or not they arrived. A single wrong signature by an honest
+//! node is a violation. The signatures of a node that restarts from an old disk are checked against
+//! everything that it signed before (R47).
 
 #[cfg(test)]
 mod tests;
@@ -60,7 +61,8 @@ pub(super) struct Checker {
     verified: BTreeMap<CommitVote, Nodes>,
     /// Every prepared certificate that could be assembled from the existing signatures.
     prepared: BTreeMap<(Term, Height), BlockHash>,
-    /// The anchor blocks from which honest nodes started each view. A Byzantine primary may sign several.
+    /// The blocks (anchors) on which honest nodes started each view. A Byzantine primary may sign NewViews
+    /// for several.
     anchors: BTreeMap<Term, BTreeSet<(Height, BlockHash)>>,
     /// Every commit certificate that could be assembled from the existing signatures.
     certified: BTreeMap<Height, Certified>,
@@ -75,7 +77,8 @@ fn violation<T>(text: String) -> Result<T, Violation> {
     Err(Violation(text))
 }
 
-/// Returns a value that distinguishes a message from any other message for the same signing slot.
+/// Returns a value that distinguishes a message from any other message for the same signing slot (such as the
+/// Prepare for one view and height).
 fn fingerprint(message: &Message) -> [u8; 64] {
     match message {
         Message::Proposal(p) => p.signature.0,

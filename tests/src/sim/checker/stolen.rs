@@ -50,7 +50,8 @@ impl Checker {
         }
     }
 
-    /// Checks that at most f keys of each epoch are stolen, as R55 promises and the safety proof assumes.
+    /// Checks that at most f keys of each epoch are stolen, as the schedule of proactive recovery promises
+    /// (R55) and the safety proof assumes.
     pub(in super::super) fn has_few_stolen(&self) -> Result<(), Violation> {
         let stolen = |set: &ValidatorSet| {
             set.validators().iter().filter(|seat| self.stolen.contains(&seat.consensus)).count()
@@ -61,8 +62,8 @@ impl Checker {
         }
     }
 
-    /// Checks that a successor chain that starts after this block includes every block for which a commit
-    /// certificate could be assembled (S3, R49).
+    /// Checks that a new chain that disaster recovery starts after this block includes every block for which
+    /// a commit certificate could be assembled (S3, R49).
     pub(in super::super) fn may_end_at(&self, height: Height, block: BlockHash) -> Result<(), Violation> {
         match self.certifiable().max_by_key(|vote| vote.height) {
             Some(vote) if !self.extends(height, block, vote.height, vote.block) => violation(format!(

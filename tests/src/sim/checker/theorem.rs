@@ -1,14 +1,14 @@
 //! Checks the theorem of `docs/internals/protocol-proofs.md` over all signatures: if a commit certificate can
-//! exist for a block, then every anchor and every prepared certificate of a higher view or later epoch
-//! extends that block.
+//! exist for a block, then every anchor (the block on which a view starts) and every prepared certificate of
+//! a higher view or later epoch extends that block.
 
 use super::{Checker, Term, Violation, violation};
 use quorate_consensus::message::Anchor;
 use quorate_types::{BlockHash, Height};
 
 impl Checker {
-    /// Records that an honest node started a view from this anchor block, and checks the anchor against lower
-    /// views.
+    /// Records that an honest node started a view on this block (the anchor), and checks that it extends
+    /// every block that can be certified in a lower view.
     pub(in super::super) fn entered(&mut self, term: Term, anchor: &Anchor) -> Result<(), Violation> {
         let (height, block) = (anchor.height, anchor.block);
         if self.anchors.entry(term).or_default().insert((height, block)) {
@@ -36,8 +36,8 @@ impl Checker {
         }
     }
 
-    /// Checks that the anchors and prepared blocks of all higher views extend a block that has just become
-    /// certifiable.
+    /// Checks that the anchors (starting blocks) and prepared blocks of all higher views extend a block that
+    /// has just become certifiable.
     pub(super) fn is_extended(
         &self,
         (epoch, view): Term,

@@ -1,5 +1,5 @@
-//! Blocks messages in membership scenarios. It also models peer admission (R50) and nodes with an old release
-//! (R51), whose real code is in the node and not in the core.
+//! Drops messages in the simulated scenarios of validator set changes. It also models peer admission (R50)
+//! and nodes with an old release (R51), whose real code is in the node and not in the core.
 
 use crate::sim::fault::Nodes;
 use crate::sim::gap::{EVERYTHING, Kinds, is_of};

@@ -1,5 +1,5 @@
-//! A mobile attacker that compromises one validator after another, against proactive recovery on the real
-//! [`Rota`] (R54, R55, R58).
+//! A mobile attacker that compromises one validator after another, against proactive recovery (a restart from
+//! clean software with new keys) on the product's real schedule, [`Rota`] (R54, R55, R58).
 //!
 //! The attacker breaks in as often as the window of vulnerability allows, and keeps every key and signature.
 //! Its nodes falsely report a missing validator to delay their recovery. Validators recover only on the
@@ -16,20 +16,25 @@ use quorate_consensus::rota::Rota;
 use quorate_types::quorum::Quorum;
 use quorate_types::{TimestampMs, ValidatorIndex};
 
-/// The recovery period T in milliseconds, in which each validator has one turn.
+/// The period T of proactive recovery in milliseconds, in which each validator is restarted and rotates its
+/// keys once.
 const EVERY_MS: u64 = 28 * 24 * 3_600_000;
-/// The maximum duration Tr of one recovery in milliseconds. It exceeds any wait in the simulator.
+/// The maximum duration Tr of one validator's proactive recovery (restart and key rotation) in milliseconds.
+/// It exceeds any wait in the simulator.
 const RECOVERY_MS: u64 = 3_600_000;
-/// Percentage of honest validators' recoveries that coincide with random faults.
+/// Percentage of honest validators' proactive recoveries (scheduled restarts with key rotation) that coincide
+/// with random faults.
 const STORMY_PERCENT: u64 = 8;
 /// After this many epochs, most honest validators rotate keys without a restart, because the cost of
 /// simulating a restart grows with the chain.
 const RESTARTS_UNTIL: u64 = 300;
-/// Percentage of recoveries that still include a restart after `RESTARTS_UNTIL` epochs.
+/// Percentage of proactive recoveries (scheduled key rotations) that still include a restart after
+/// `RESTARTS_UNTIL` epochs.
 const LATE_RESTARTS_PERCENT: u64 = 3;
 
 impl World {
-    /// Alternates break-ins and scheduled recoveries until the attacker has broken in f + `more` times.
+    /// Alternates an attacker's break-ins into validators with their scheduled proactive recoveries until the
+    /// attacker has broken in f + `more` times.
     pub(super) fn mobile(&mut self, more: usize) -> Step {
         let (n, mut leapt, mut break_ins) = (self.seated().len(), 0, Vec::new());
         let (rota, f) = (Rota { began: TimestampMs::ZERO, every_ms: EVERY_MS, seats: n }, Quorum::of(n).f());

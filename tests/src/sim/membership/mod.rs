@@ -38,7 +38,7 @@ use std::cell::RefCell;
 use std::collections::{BTreeSet, VecDeque};
 use std::rc::Rc;
 
-/// The result of one step of a membership scenario.
+/// The result of one step of a scripted scenario of validator set changes.
 type Step = Result<(), Violation>;
 
 /// The state of the simulated operators and attackers: planned changes, compromised keys and collected
@@ -47,7 +47,7 @@ type Step = Result<(), Violation>;
 pub(super) struct Members {
     /// Number of validator set changes in the plan.
     pub(super) changes: usize,
-    /// The planned changes that the operator has not yet started.
+    /// The planned validator set changes that the simulated operator has not yet started.
     planned: VecDeque<SetChangePlan>,
     order: Option<operator::Order>,
     /// The removed node that is to be switched off, and the first epoch without it.
@@ -57,7 +57,7 @@ pub(super) struct Members {
     /// Keys that were stolen or restored from a backup. They count as faulty in every epoch in which they are
     /// a validator's.
     spent: BTreeSet<u16>,
-    /// Signed changes that are no longer wanted, which an attacker may replay.
+    /// Signed validator set changes that are no longer wanted, which an attacker may replay.
     hoard: Vec<operator::Paper>,
     links: links::Links,
     verdicts: Rc<RefCell<waiting::Verdicts>>,
@@ -73,7 +73,7 @@ impl Members {
         self.planned.is_empty() && self.order.is_none()
     }
 
-    /// Returns an empty queue of pending changes for a node that starts.
+    /// Returns an empty queue of pending validator set changes for a node that starts.
     pub(super) fn waiting(&self) -> Waiting {
         Waiting::new(Rc::clone(&self.verdicts))
     }

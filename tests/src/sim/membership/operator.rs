@@ -15,7 +15,8 @@ use quorate_types::validator::fixture::{consensus_key, identity_key};
 use quorate_types::validator::{KEYS_KEPT_MS, PRESENCE_MS, ValidatorSet};
 use quorate_types::{Instruction, TimestampMs, Transaction};
 
-/// Interval at which the operator checks on its change, in milliseconds.
+/// Interval at which the simulated operator checks whether its validator set change has been committed, in
+/// milliseconds.
 const OPERATE_MS: u64 = 40;
 
 /// The validator set change that the operator is currently carrying out.
@@ -23,18 +24,19 @@ pub(super) struct Order {
     pub(super) change: Change,
     /// The next validator set, until the check that its members are reachable has passed.
     pub(super) unchecked: Option<ValidatorSet>,
-    /// The transactions that were signed for this change, each with its signing time.
+    /// The transactions that were signed for this validator set change, each with its signing time.
     sent: Vec<(TimestampMs, Transaction)>,
 }
 
-/// The signatures that approve a change. They name no epoch, so their holder can reorder them for another
-/// validator set.
+/// The signatures that approve a validator set change. They name no epoch, so their holder can reorder them
+/// for another validator set.
 #[derive(Clone)]
 pub(super) struct Paper {
     pub(super) change: Change,
     pub(super) approvers: Vec<usize>,
     approved: TimestampMs,
-    /// The time at which the new key signed, or `None` if an attacker has that key and can sign at any time.
+    /// The time at which the joining validator's new key signed the validator set change, or `None` if an
+    /// attacker has that key and can sign at any time.
     pub(super) attended: Option<TimestampMs>,
 }
 
@@ -54,15 +56,15 @@ impl World {
         self.nodes.iter_mut().for_each(|node| node.skew_ms += ms as i64);
     }
 
-    /// Returns the approvals of a change, signed at time `at` by every validator that is entitled to approve
-    /// it.
+    /// Returns the approvals of a validator set change, signed at time `at` by every validator that is
+    /// entitled to approve it.
     pub(super) fn paper(&self, change: Change, at: TimestampMs) -> Paper {
         let approvers = change.renewed().map_or_else(|| self.seated(), |node| vec![node]);
         Paper { change, approvers, approved: at, attended: Some(at) }
     }
 
-    /// Builds the change's transaction for the latest epoch. Returns `None` if no approver is a validator in
-    /// it.
+    /// Builds the transaction that submits an approved validator set change in the latest epoch. Returns
+    /// `None` if no approver is a validator in it.
     pub(super) fn transaction(&self, paper: &Paper) -> Option<Transaction> {
         let epoch = self.roster.last();
         let (set, attended) = (self.roster.set(epoch), paper.attended.unwrap_or_else(|| self.time_at(0)));
@@ -85,8 +87,8 @@ impl World {
         clients::ending(epoch, instruction?)
     }
 
-    /// Makes the operator start this change. If `looks` is set, it first waits until the next validator set
-    /// is reachable.
+    /// Makes the simulated operator start this validator set change. If `looks` is set, it first waits until
+    /// the next validator set is reachable.
     pub(super) fn order(&mut self, change: Change, looks: bool) {
         self.note(Mark::All, || format!("{change:?}"));
         // R53: a key rotation waits until the previous keys are old enough on every clock.
@@ -127,8 +129,8 @@ impl World {
         sent.into_iter().try_for_each(|(node, transaction)| self.submit(node, &[transaction]))
     }
 
-    /// Returns the change's transaction for a node, signing it again if no signature is fresh by that node's
-    /// clock.
+    /// Returns the transaction with which to submit a validator set change to a node, signing it again if no
+    /// earlier signature is recent enough by that node's clock.
     fn signed_for(&self, order: &mut Order, node: usize) -> Option<Transaction> {
         let at = self.time_at(node);
         let is_fresh = |(signed, _): &&(TimestampMs, _)| signed.0.abs_diff(at.0) < PRESENCE_MS / 2;

@@ -1,6 +1,7 @@
-//! Thirteen scripted membership scenarios, each of which fails without one particular rule. The sixth has two
-//! parts. They work for any number of validators. D is the last validator, E is a new one, and Z is a group
-//! as large as a quorum can spare, so every other validator is needed while Z is silent.
+//! Thirteen scripted scenarios of validator set changes, each of which fails without one particular protocol
+//! rule. The sixth has two parts. They work for any number of validators. D is the last validator, E is a new
+//! one, and Z is a group as large as a quorum can spare, so every other validator is needed while Z is
+//! silent.
 
 use super::Step;
 use super::links::{ALL, of};
@@ -28,8 +29,8 @@ impl World {
         (n - 1, n, (n - 1 - dispensable(n)..n - 1).collect())
     }
 
-    /// Scenario 1: validator D is replaced, and only D has the commit certificate of that change. The group Z
-    /// is silent.
+    /// Scenario 1: validator D is replaced, and only D has the commit certificate of that change. The group
+    /// Z, as many validators as a quorum can spare, is silent.
     pub(super) fn leaver_took_it_along(&mut self) -> Step {
         let (d, e, z) = self.cast();
         self.reseat(Some(d), Some(e))?;
@@ -41,8 +42,9 @@ impl World {
         as_told(self.up().all(|node| node.index == d || self.epoch(node.index) == Epoch(0)), "only D knows")
     }
 
-    /// Scenario 2: only the group Z assembles the next epoch's first commit certificate. Z sends it to the
-    /// replaced validator D and falls silent. D is switched off, and all nodes lose power.
+    /// Scenario 2: only the group Z (as many validators as a quorum can spare) assembles the next epoch's
+    /// first commit certificate. Z sends it to the replaced validator D and falls silent. D is switched off,
+    /// and all nodes lose power.
     pub(super) fn power_fails_as_leaver_goes(&mut self) -> Step {
         let (d, e, z) = self.cast();
         self.reseat(Some(d), Some(e))?;
@@ -62,8 +64,8 @@ impl World {
         Ok(())
     }
 
-    /// Scenario 3: validator D rotates its keys while the group Z is silent, so the next epoch's first commit
-    /// certificate needs the vote of D's new key.
+    /// Scenario 3: validator D rotates its keys while the group Z (as many validators as a quorum can spare)
+    /// is silent, so the next epoch's first commit certificate needs the vote of D's new key.
     pub(super) fn each_waits_for_the_other(&mut self) -> Step {
         let (d, _, z) = self.cast();
         self.switch_off(&z);
@@ -108,8 +110,8 @@ impl World {
         self.give_up(self.cast().1)
     }
 
-    /// Scenario 6b: the new validator E is to replace D, but only the group Z can reach E. Then Z falls
-    /// silent.
+    /// Scenario 6b: the new validator E is to replace D, but only the group Z (as many validators as a quorum
+    /// can spare) can reach E. Then Z falls silent.
     pub(super) fn newcomer_behind_a_firewall(&mut self) -> Step {
         let (d, e, z) = self.cast();
         let deaf: Vec<_> = (0..d).filter(|node| !z.contains(node)).collect();
@@ -191,7 +193,8 @@ impl World {
     }
 
     /// Scenario 12: E replaces validator B, and a quorum with E certifies a block. B and the other survivors,
-    /// which never saw that epoch, then attempt disaster recovery.
+    /// which never saw that epoch, then attempt disaster recovery, which starts a new chain from their last
+    /// blocks.
     pub(super) fn end_that_the_dead_saw(&mut self) -> Step {
         let (d, e, z) = self.cast();
         let (b, mut survivors) = (1, (0..=z.len()).collect::<Vec<_>>());
@@ -208,8 +211,9 @@ impl World {
         Ok(())
     }
 
-    /// Scenario 13: validator D runs an old release that cannot decode changes. While the group Z is silent,
-    /// a change waits without harm. Once it commits, D halts before that block until it is upgraded.
+    /// Scenario 13: validator D runs an old release that cannot decode validator set changes. While the group
+    /// Z (as many validators as a quorum can spare) is silent, a change waits without harm. Once it commits,
+    /// D halts before that block until it is upgraded.
     pub(super) fn one_old_program(&mut self) -> Step {
         let (d, _, z) = self.cast();
         self.members.links.old_program = Some(d);

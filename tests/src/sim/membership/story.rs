@@ -1,5 +1,5 @@
-//! Scripted membership scenarios ("stories"). Each step waits for its intended situation, while the seed
-//! still decides delays and losses.
+//! Scripted scenarios of validator set changes ("stories"). Each step waits for its intended situation, while
+//! the seed still decides delays and losses.
 
 use super::Step;
 use crate::sim::plan::Plan;
@@ -26,11 +26,13 @@ pub enum Story {
     ThroughItsOwnPast,
     /// An attacker obtains the disks of former validators years later.
     BlindLeaver,
-    /// A Byzantine primary proposes an approved but abandoned admission a day later.
+    /// A Byzantine primary proposes to add a validator that was approved a day earlier and has since
+    /// withdrawn.
     NewcomerThatGaveUp,
     /// A new validator is reachable only by validators that then fall silent.
     NewcomerBehindAFirewall,
-    /// Of two signed key rotations, the stolen one is submitted once second and once first.
+    /// A validator signs two key rotations, and an attacker steals one. The stolen rotation is submitted once
+    /// after the other, and once before it.
     OlderCard,
     /// The approvals of a validator's removal are replayed after it has rejoined.
     RemovedBackRemoved,
@@ -41,13 +43,16 @@ pub enum Story {
     YearsApart,
     /// A validator that rotates its network key falls two epochs behind.
     TwoEpochsInASecond,
-    /// Validators that never saw the last epoch attempt disaster recovery.
+    /// Validators that never saw the last epoch attempt disaster recovery, which starts a new chain from
+    /// their last blocks.
     EndThatTheDeadSaw,
     /// One validator runs an old release that cannot decode a validator set change.
     OneOldProgram,
-    /// Validators recover on a schedule, while an attacker breaks into more than f of them over time.
+    /// Validators restart and rotate their keys on a schedule (proactive recovery), while an attacker breaks
+    /// into more than f of them over time.
     MobileIntruder,
-    /// The `MobileIntruder` scenario with a thousand break-ins.
+    /// The `MobileIntruder` scenario, in which an attacker breaks into one validator after another, with a
+    /// thousand break-ins.
     Centuries,
 }
 

@@ -1,5 +1,5 @@
-//! Computes where the chain would end if some validators began disaster recovery now and all others were
-//! permanently lost (R49). The run itself continues.
+//! Computes where the chain would end if some validators began disaster recovery (starting a new chain from
+//! their last blocks) now and all others were permanently lost (R49). The run itself continues.
 
 use crate::sim::checker::Violation;
 use crate::sim::clients::CHAIN;
@@ -21,7 +21,8 @@ fn set_after(block: &SealedBlock, present: &ValidatorSet) -> Option<ValidatorSet
 }
 
 impl World {
-    /// Returns the final signed statement that a running node would write with its uncompromised keys.
+    /// Returns the signed statement of its last blocks that a running node would write with its uncompromised
+    /// keys, from which disaster recovery starts a new chain.
     fn seal(&self, node: usize) -> Option<Seal> {
         let (one, executor) = (&self.nodes[node], self.nodes[node].executor()?);
         let (context, certificate) =
@@ -41,8 +42,8 @@ impl World {
         })
     }
 
-    /// Returns whether the final statements of these nodes suffice to start a successor chain. If they do,
-    /// checks that it would include every certified block.
+    /// Returns whether these nodes' signed statements of their last blocks suffice for disaster recovery to
+    /// start a new chain. If they do, checks that it would include every certified block.
     pub(super) fn succeed(&mut self, nodes: &[usize]) -> Result<bool, Violation> {
         let tips = nodes.iter().filter_map(|node| Some(self.nodes[*node].executor()?.tip()));
         let Some(longest) = tips.max_by_key(|tip| tip.height) else { return Ok(false) };

@@ -1,5 +1,5 @@
-//! The simulated attacker, which breaks into validators, obtains old disks and replays unwanted approvals,
-//! and the recovery that evicts it.
+//! The simulated attacker, which breaks into validators, obtains old disks and replays outdated approvals of
+//! validator set changes, and the proactive recovery (restart and key rotation) that evicts it.
 
 use super::Step;
 use super::operator::Paper;
@@ -22,8 +22,9 @@ impl World {
         self.steal_keys(node)
     }
 
-    /// Marks a validator's key as faulty. R55 is assumed here and tested in `mobile.rs`: if the key has
-    /// shared an epoch with f faulty keys, the validator first recovers and rotates it.
+    /// Marks a validator's key as faulty. Timely proactive recovery (R55) is assumed here and tested in
+    /// `mobile.rs`: if the key has shared an epoch with f faulty keys, the validator first recovers and
+    /// rotates it.
     pub(super) fn spend_key(&mut self, node: usize) -> Step {
         let key = |world: &Self| world.roster.seat(world.roster.last(), node).map(|(_, key)| key);
         let is_full = |epoch| {
@@ -61,7 +62,7 @@ impl World {
         self.steal_keys(node)
     }
 
-    /// Recovers a compromised node by a clean restart followed by a key rotation (R54).
+    /// Recovers a compromised node by a restart that evicts the attacker, followed by a key rotation (R54).
     pub(super) fn recover(&mut self, node: usize) -> Step {
         self.fired("recovery");
         let early = self.slips(Slip::KeysBeforeCleanStart).then(|| self.make_key(node));
@@ -87,7 +88,8 @@ impl World {
         change
     }
 
-    /// Sends an unwanted change to all validators. Byzantine ones propose it even if it is invalid.
+    /// Sends a validator set change that was approved but is no longer wanted to all validators. Byzantine
+    /// ones propose it even if it is invalid.
     pub(super) fn smuggle(&mut self, paper: &Paper) -> Step {
         let Some(transaction) = self.transaction(paper) else { return Ok(()) };
         self.fired("unwanted change sent");
@@ -102,7 +104,8 @@ impl World {
         self.settle()
     }
 
-    /// Replays once each collected change that applies to the current validator set.
+    /// Replays once each signed validator set change that the attacker has collected and that applies to the
+    /// current set.
     pub(super) fn replay(&mut self) -> Step {
         let seated = self.seated();
         let fits = |paper: &mut Paper| paper.change.leaves.is_none_or(|node| seated.contains(&node));

@@ -1,4 +1,4 @@
-//! The steps from which scripted membership scenarios are built.
+//! The steps from which scripted scenarios of validator set changes are built.
 
 use super::Step;
 use super::links::of;
@@ -16,7 +16,7 @@ use quorate_types::validator::{KEYS_KEPT_MS, PRESENCE_MS};
 
 /// Time limit for any condition that a scenario waits for, in milliseconds.
 const PATIENCE_MS: u64 = 3 * TIMEOUT_MAX_MS;
-/// Time between two operator actions, in milliseconds.
+/// Time between two validator set changes or other actions of the simulated operator, in milliseconds.
 pub(super) const PAUSE_MS: u64 = KEYS_KEPT_MS + 2 * PRESENCE_MS;
 /// One day in milliseconds, which is longer than a Byzantine primary can backdate a block (R6).
 const DAY_MS: u64 = 24 * 3_600_000;
@@ -169,7 +169,8 @@ impl World {
     }
 
     /// Tries to replace a validator with a new one that the nodes in `deaf` cannot reach, and gives up if the
-    /// command refuses. In both cases, the chain must then continue without the nodes in `absent`.
+    /// operator's reachability check refuses the change. In both cases, the chain must then continue without
+    /// the nodes in `absent`.
     pub(super) fn try_behind_firewall(
         &mut self,
         (leaves, newcomer): (usize, usize),

@@ -10,14 +10,16 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// How long the result of an admission check is cached, in milliseconds.
+/// How long the result of the check whether a validator set change may enter a block is cached, in
+/// milliseconds.
 const SAME_FOR_MS: u64 = 4_000;
 
-/// Validation results that all nodes of a run share. Changes always have real signatures, whose verification
-/// would otherwise dominate the run time.
+/// Validation results that all nodes of a run share. Validator set changes always have real signatures, whose
+/// verification would otherwise dominate the run time.
 #[derive(Default)]
 pub(super) struct Verdicts {
-    /// Admission results by transaction and time. Their other inputs do not change within an epoch.
+    /// Whether a validator set change may enter a block, by transaction and time. The other inputs of that
+    /// check do not change within an epoch.
     admitted: BTreeMap<(TransactionId, u64), bool>,
     valid: BTreeSet<BlockHash>,
 }
@@ -25,14 +27,14 @@ pub(super) struct Verdicts {
 /// The pending validator set changes of one running node.
 pub(in super::super) struct Waiting {
     changes: Vec<Transaction>,
-    /// A change that a Byzantine primary proposes even if it is invalid.
+    /// A validator set change that a Byzantine primary proposes even if it is invalid.
     pub(super) forced: Option<Transaction>,
-    /// Changes whose omission no longer counts as censorship by the primary (R40).
+    /// Validator set changes whose omission no longer counts as censorship by the primary (R40).
     pub(in super::super) excused: BTreeSet<TransactionId>,
     verdicts: Rc<RefCell<Verdicts>>,
 }
 
-/// Returns whether a change is meant to end the ledger's current epoch.
+/// Returns whether a validator set change is meant to end the ledger's current epoch.
 fn is_due(change: &Transaction, ledger: &Ledger) -> bool {
     change.body().nonce.0 == ledger.tip().epoch.0
 }
@@ -46,7 +48,7 @@ impl Waiting {
         &self.changes
     }
 
-    /// Adds a pending change. Returns false if it is already known or is for another epoch.
+    /// Adds a pending validator set change. Returns false if it is already known or is for another epoch.
     pub(in super::super) fn insert(&mut self, ledger: &Ledger, change: &Transaction) -> bool {
         let is_new = is_due(change, ledger) && !self.changes.contains(change);
         self.changes.extend(is_new.then(|| change.clone()));
@@ -62,7 +64,7 @@ impl Waiting {
         self.forced.take_if(|change| !is_due(change, ledger));
     }
 
-    /// Returns the pending changes that a child of `parent` could include at the time `clock`.
+    /// Returns the pending validator set changes that a child of `parent` could include at the time `clock`.
     pub(in super::super) fn ready<'a>(
         &'a self,
         ledger: &'a Ledger,
@@ -88,7 +90,8 @@ impl Waiting {
         self.forced.iter().chain(self.changes.iter().filter(move |change| is_admitted(change) == Some(true)))
     }
 
-    /// Validates a block, caching the result for all nodes if it is a valid block with a change.
+    /// Validates a block, caching the result for all nodes if it is a valid block with a validator set
+    /// change.
     pub(in super::super) fn validate(
         &self,
         block: &SealedBlock,

@@ -1,5 +1,5 @@
-//! The generated membership scenario: a random sequence of episodes, most of which change the validator set
-//! during faults.
+//! The generated scenario of validator set changes: a random sequence of episodes, most of which change the
+//! validator set during faults.
 //!
 //! The scenario keeps a quorum of each set honest and online, and at most f keys of each epoch stolen or
 //! restored from a backup. The protocol must tolerate everything else.
@@ -13,10 +13,10 @@ use crate::sim::roster::Change;
 use crate::sim::world::World;
 use quorate_types::quorum::Quorum;
 
-/// Number of episodes in a run.
+/// Number of episodes, most of which change the validator set during faults, in a simulation run.
 const EPISODES: usize = 6;
-/// Number of points in a period of faults at which new faults begin, clients submit and disaster recovery is
-/// checked.
+/// Number of points in a period of faults at which new faults begin, clients submit transactions, and the
+/// simulator checks that disaster recovery would lose no certified block.
 const GUSTS: usize = 4;
 /// Minimum number of validators. A smaller set tolerates no fault.
 const SEATS_MIN: usize = 4;
@@ -93,8 +93,8 @@ impl World {
         }
     }
 
-    /// Injects faults while the pending change proceeds. The change must complete before the stopped
-    /// validators return, and without the old key of the node `unfit`.
+    /// Injects faults while the pending validator set change proceeds. The change must complete before the
+    /// stopped validators return, and without the old key of the node `unfit`.
     pub(super) fn storm(&mut self, unfit: Option<usize>) -> Step {
         let (seated, leaver) = (self.seated(), self.members.leaver.map(|(node, _)| node));
         let change = self.members.order.as_ref().map(|order| order.change);

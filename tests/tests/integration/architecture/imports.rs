@@ -158,7 +158,7 @@ impl Crate {
         in_cycles.map(|(from, to)| Edge { from: name(from), to: name(to) }).collect()
     }
 
-    /// Ignores the imports of the root's own file.
+    /// Ignores the imports of the crate root's own file (`lib.rs` or `main.rs`).
     pub(crate) fn without_root(mut self) -> Self {
         self.0.get_mut(&Vec::new()).unwrap().paths.clear();
         self

@@ -1,6 +1,7 @@
-//! Tests disaster recovery (R49) after every step of a run with full windows, slow machines and view changes.
-//! Some validators are destroyed, and the tests check which blocks the successor chain keeps. Each survivor
-//! has either everything that it wrote or, after a power loss, only what it synced.
+//! Tests disaster recovery, which starts a new chain from the survivors' data (R49), after every step of a
+//! run with the most blocks in flight, slow machines and view changes. Some validators are destroyed, and the
+//! tests check which blocks the successor chain keeps. Each survivor has either everything that it wrote or,
+//! after a power loss, only what it synced.
 //!
 //! ```text
 //! QUORATE_FIRE_SEEDS=200 cargo test -p quorate-tests --test integration fire:: -- --nocapture
@@ -16,8 +17,8 @@ use world::{Disk, SEATS, World};
 
 const STEPS: u64 = 2_000;
 
-/// Calls `look` twice after each step: with the written disk contents, and with `true` and only the durable
-/// contents.
+/// Calls `look` twice after each step of a simulated network: with the written disk contents, and with `true`
+/// and only the durable contents.
 fn at_every_step(mut look: impl FnMut(&World, &[Disk], bool)) {
     let seeds = std::env::var("QUORATE_FIRE_SEEDS").map_or(5, |text| text.parse().unwrap());
     let (mut blocks, mut later_views) = (0, 0);
@@ -115,8 +116,9 @@ fn r49_three_of_four_burn_and_what_the_survivor_voted_for_is_kept() {
     assert!(0 < losses && losses < fires);
 }
 
-/// Checks that one survivor cannot recover what the other three committed as a quorum. Two runs with
-/// different payments leave it the same disk, so no rule could derive the right successor for both.
+/// Checks that in disaster recovery, one surviving validator cannot recover what the other three committed as
+/// a quorum. Two runs with different payments leave it the same disk, so no rule could derive the right new
+/// chain for both.
 #[test]
 fn r49_one_survivor_cannot_know_what_three_have_committed() {
     let [one, other] = [1, 1_000].map(|amount| {

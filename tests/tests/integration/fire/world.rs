@@ -230,8 +230,8 @@ impl World {
         Transaction::sign(body, CHAIN, &[&key]).unwrap()
     }
 
-    /// Builds a validator's final statement from a disk. It is left unsigned, because the tests build
-    /// millions.
+    /// Builds a validator's statement of its last blocks, the input to disaster recovery, from a disk. It is
+    /// left unsigned, because the tests build millions.
     pub(crate) fn seal(&self, seat: u16, disk: &Disk) -> Seal {
         let key = self.context.set.get(ValidatorIndex(seat)).unwrap().consensus;
         let word = LastWord::sign_by(&self.context, disk.tip.certificate.as_ref(), &disk.record, key, |_| {

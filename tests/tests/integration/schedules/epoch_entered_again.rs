@@ -22,8 +22,8 @@ fn comes_back(stage: &mut Stage) {
     remembers(stage);
 }
 
-/// Completes D's startup check with responses from B and Z only, which report none of its votes. A knows them
-/// but is unreachable.
+/// Answers the restarted validator D's query for what it signed earlier with responses from validators B and
+/// Z only, which report none of its votes. A knows them but is unreachable.
 fn remembers(stage: &mut Stage) {
     stage.recall(D, &[B]);
     let newest = stage.forge_newest(Z, D);

@@ -11,8 +11,8 @@ const UNWANTED: &str = "S7: ";
 /// one seed.
 const SEEDS: u64 = 4;
 
-/// Checks that a schedule passes with 4 to 10 validators, and that each of the injected bugs causes the
-/// violation `harm`.
+/// Checks that a scripted scenario of validator set changes passes with 4 to 10 validators, and that each of
+/// the injected bugs causes the violation `harm`.
 fn play(schedule: &str, mistakes: &[&str], harm: &str) {
     let scenario = Scenario::named(schedule).expect("a schedule");
     for n in 4..=10 {

@@ -45,8 +45,8 @@ fn schedule(mistakes: &[Mistake]) -> Stage {
     stage
 }
 
-/// Has A propose b2 to b4 in view 0. A, B and Z prepare them, and A and B send Commits that are not
-/// delivered.
+/// Has validator A propose blocks b2 to b4 in view 0. A, B and the Byzantine Z prepare them, and A and B send
+/// Commits that are not delivered.
 fn prepare_in_view_0(stage: &mut Stage) {
     for _ in 2..=4 {
         stage.submit(&[A]);
@@ -84,7 +84,8 @@ fn commit_in_view_1(stage: &mut Stage) {
     stage.lose(&of(&[Kind::Body]));
 }
 
-/// Has the Byzantine Z build a NewView for view 2 without B, and propose a different b3.
+/// Has the Byzantine Z build a NewView for view 2 without validator B's ViewChange, and propose a different
+/// block at height 3.
 fn fork_in_view_2(stage: &mut Stage) {
     let ask = stage.forge_ask(Z, 2, 0);
     stage.tell(&[A, D], Z, &ask);

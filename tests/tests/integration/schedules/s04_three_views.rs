@@ -1,8 +1,9 @@
 //! Schedule 4: validators are spread over three views (R28).
 //!
 //! The Byzantine Z is the primary of view 1 and is silent. All change to view 1. Only A's timer expires, and
-//! with one Ask from Z it moves on to view 2, while B and D stay at 1. If replicas counted only ViewChanges
-//! for exactly their own view, A would see one and B and D two, so no timer would ever run again.
+//! with one view change request (`Ask`) from Z it moves on to view 2, while B and D stay at 1. If replicas
+//! counted only ViewChanges for exactly their own view, A would see one and B and D two, so no timer would
+//! ever run again.
 
 use quorate_consensus::Mistake;
 use quorate_tests::schedule::{Kind, Setup, Stage, all, of};

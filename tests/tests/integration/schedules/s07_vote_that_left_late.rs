@@ -16,7 +16,8 @@ const Z: usize = 1;
 const B: usize = 2;
 const D: usize = 3;
 
-/// Returns a network in which A, Z and D have prepared b1, and D's Commit is waiting for its disk.
+/// Returns a network in which validators A, Z and D have prepared block b1, and D's Commit is waiting for its
+/// disk.
 fn prepared(mistakes: &[Mistake], slips: &[Slip]) -> Stage {
     let mut stage = Stage::new(Setup::of(4).byzantine(Z).mistakes(mistakes).slips(slips));
     stage.submit(&[A]);
@@ -55,7 +56,7 @@ fn loses_power(slips: &[Slip]) -> Stage {
     stage
 }
 
-/// Starts view 1 without A, where B, Z and D certify a different b1.
+/// Starts view 1 without validator A. In it, validators B, Z and D certify a different block at height 1.
 fn without_a(stage: &mut Stage) {
     let ask = stage.forge_ask(Z, 1, 0);
     stage.tell(&[B, D], Z, &ask);

@@ -15,14 +15,14 @@ const B: usize = 1;
 const Z: usize = 2;
 const D: usize = 3;
 
-/// Returns the validator set of epoch 1, in which D has a new key.
+/// Returns the validator set of epoch 1, in which validator D has a new key.
 fn next() -> ValidatorSet {
     let mut seats = validator_set(4).validators().to_vec();
     seats[D].consensus = consensus_key(7).public();
     ValidatorSet::new(seats).expect("distinct keys")
 }
 
-/// Returns a network in which only D has entered epoch 1.
+/// Returns a network in which only validator D has entered epoch 1.
 fn entered(slips: &[Slip]) -> Stage {
     let end = EpochEnd { height: Height(1), next: next() };
     let mut stage = Stage::new(Setup::of(4).byzantine(Z).epoch_ends(end).slips(slips));

@@ -19,8 +19,8 @@ fn schedule(wrong: &[usize]) -> Stage {
     stage
 }
 
-/// Returns the groups of validators that voted for each result, as a validator's divergence alarm reports
-/// them.
+/// Returns the groups of validators that voted for each execution result, as one validator reports them when
+/// it detects that results diverge.
 fn named(stage: &Stage, seat: usize) -> Option<Vec<Vec<ValidatorIndex>>> {
     stage.alarms(seat).iter().find_map(|alarm| {
         let Effect::ResultsDiffer(votes) = alarm else { return None };

@@ -35,7 +35,7 @@ fn views(stage: &Stage) -> [u64; 4] {
     ALL.map(|seat| stage.view(seat))
 }
 
-/// Returns a network and a transaction that only D holds and the first primary leaves out.
+/// Returns a network and a transaction that only validator D holds and the first primary leaves out.
 fn censored(mistakes: &[Mistake]) -> (Stage, Transaction) {
     let mut stage = stage(mistakes);
     others_go_on(&mut stage, 2, None);

@@ -1,4 +1,5 @@
-//! Schedule 16: one Ask and two Suspects must together end a view (R39).
+//! Schedule 16: one view change request (`Ask`) and two suspicions of the primary (`Suspect`) must together
+//! end a view (R39).
 //!
 //! The Byzantine Z, the primary of view 0, sends a valid proposal only to D. It sends A and B an unacceptable
 //! one, so D's relay of the valid one comes too late. After that, Z sends only its Status. D is waiting for a

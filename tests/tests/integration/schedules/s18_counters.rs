@@ -1,4 +1,4 @@
-//! Schedule 18: the counters that order a validator's Asks (R26, R27).
+//! Schedule 18: the counters that order a validator's view change requests, the Asks (R26, R27).
 //!
 //! *Restart.* Validator D asks for view 1 and withdraws the request. After a restart, its Ask is needed, as
 //! in schedule 16. If its counter restarted at zero, the old withdrawal would override the new Ask.
@@ -11,7 +11,8 @@ use quorate_consensus::Mistake;
 use quorate_tests::schedule::{Kind, Setup, Stage, all, of};
 use quorate_types::ResultHash;
 
-/// Runs the restart case, in which the Byzantine Z is the primary of view 0.
+/// Runs the case in which a validator's view change request after a restart must supersede its earlier
+/// withdrawal. The Byzantine validator Z is the primary of view 0.
 fn restarted(mistakes: &[Mistake]) -> Stage {
     const Z: usize = 0;
     const D: usize = 3;
@@ -43,7 +44,8 @@ fn restarted(mistakes: &[Mistake]) -> Stage {
     stage
 }
 
-/// Runs the case of a ViewChange after an older Ask, in which the Byzantine Z is the primary of view 2.
+/// Runs the case in which a validator's ViewChange must supersede its older view change request (`Ask`). The
+/// Byzantine validator Z is the primary of view 2.
 fn outranked(mistakes: &[Mistake]) -> Stage {
     const A: usize = 0;
     const B: usize = 1;

@@ -1,8 +1,9 @@
 //! Schedule 19: a validator that has stopped voting must still relay transactions (R33).
 //!
-//! Validator D leaves for view 1 after one Ask from the Byzantine Z, which then falls silent. D's timer is
-//! off, because no other validator asks. A client's transaction reaches only D. A and B have no work and no
-//! running timer, so if D relayed nothing while it does not vote, the transaction would never commit.
+//! Validator D leaves for view 1 after one view change request (`Ask`) from the Byzantine Z, which then falls
+//! silent. D's timer is off, because no other validator asks. A client's transaction reaches only D. A and B
+//! have no work and no running timer, so if D relayed nothing while it does not vote, the transaction would
+//! never commit.
 
 use quorate_consensus::Mistake;
 use quorate_tests::schedule::{Setup, Stage, all};

@@ -12,7 +12,7 @@ use quorate_types::{Address, Amount, Digest, Instruction, TransactionId, Word};
 use serde_json::Value;
 
 const VAULT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/sdk/contracts/Vault.json");
-/// A number that JavaScript would round.
+/// The amount of the test's contract deposit, which is so large that JavaScript would round.
 const DEPOSIT: u128 = (1 << 100) + 1;
 
 fn call(address: Address, signature: &str, words: &[Word]) -> Instruction {
@@ -26,7 +26,8 @@ struct Contracts {
     holder: Address,
     vault: Address,
     token: Address,
-    /// The transaction that has deposited in the vault and transferred 25 of the token's 1,000 units.
+    /// The transaction that has deposited in the test's vault contract and transferred 25 of the token's
+    /// 1,000 units.
     calls: TransactionId,
 }
 
@@ -55,7 +56,7 @@ impl Contracts {
         Self { scene, holder, vault, token, calls: calls.id() }
     }
 
-    /// Saves a proof with `quorate contract`, selects it in the page, and returns its text.
+    /// Saves a proof with `quorate contract`, loads it into the explorer page, and returns its text.
     fn select(&self, name: &str, command: &[&str]) -> String {
         let file = self.scene.devnet.beside(name).display().to_string();
         succeed(&[&["contract"], command, &["--rpc", &self.scene.root, "--out", &file]].concat());
@@ -63,7 +64,8 @@ impl Contracts {
         std::fs::read_to_string(file).unwrap()
     }
 
-    /// Selects a changed proof, and checks that the page shows no variable.
+    /// Loads a falsified contract storage proof into the explorer page, and checks that the page gives
+    /// `verdict` and shows no contract variable.
     fn select_forged(&self, name: &str, text: &str, verdict: &str) {
         let file = self.scene.devnet.beside(name);
         std::fs::write(&file, text).unwrap();

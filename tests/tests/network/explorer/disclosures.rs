@@ -1,4 +1,5 @@
-//! The browser verifies the published test vectors of disclosures.
+//! Tests that the explorer in a browser verifies the published test vectors of disclosures, which are files
+//! that reveal fields of a private data record with a proof.
 
 use super::Scene;
 use crate::browser::{Browser, PHONE, WIDE};

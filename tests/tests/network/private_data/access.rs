@@ -1,5 +1,5 @@
-//! Acceptance checks 5, 6 and 8 of private data: who can read, write and erase, and how vaults find each
-//! other.
+//! Acceptance checks 5, 6 and 8 of private data: who can read, write and erase, and how vaults (the
+//! organisations' stores of private records) find each other.
 
 use super::consortium::{commit, now, send};
 use super::member::{fields, new_vault_key, patiently, payment, prepare};
@@ -19,7 +19,8 @@ use quorate_types::transaction::TransactionBody;
 use quorate_types::{AccountId, Commitment, Digest, Instruction, TimestampMs, Transaction};
 use std::fs;
 
-/// A key, and the descriptor under which it claims to sign.
+/// A signing key, and the descriptor (an organisation's published list of private data vaults) under which it
+/// claims to sign.
 type Signer<'a> = (&'a SecretKey, VaultDescriptor);
 
 #[test]
@@ -56,7 +57,8 @@ fn sign(scenario: &Scenario, statement: &impl VaultStatement, signers: &[Signer<
     List::new(signatures).unwrap()
 }
 
-/// Returns a step that commits a digest in the name of the first signer, without any vault's involvement.
+/// Returns an instruction that records a private record's digest on the chain in the name of the first
+/// signer's organisation, although no vault has stored the record.
 fn put_step(scenario: &Scenario, actor: AccountId, digest: Digest, signers: &[Signer<'_>]) -> Instruction {
     let (collection, written_by) = (scenario.collection, signers[0].1.organisation);
     let (commitment, until_ms) =
@@ -125,7 +127,7 @@ fn check_5_a_revoked_key_has_no_access(scenario: &mut Scenario) {
     scenario.expect_available(A, after, &fields("after"));
 }
 
-/// Gives the accounts of A and B to the admin's key, with all roles.
+/// Puts the accounts of the organisations A and B under the chain admin's key, and grants them all roles.
 fn take_over_accounts(scenario: &mut Scenario) {
     let keys = List::new(vec![AccountKey { key: scenario.network.admin.key.public(), weight: 1 }]).unwrap();
     for account in [A, B].map(|member| scenario.network.members[member].wallet.address()) {
@@ -136,7 +138,8 @@ fn take_over_accounts(scenario: &mut Scenario) {
     }
 }
 
-/// Sends a step from the account of A with the admin's key, and returns its error.
+/// Sends an instruction from the account of organisation A, signed with the chain admin's key, and returns
+/// its error.
 fn send_as_member(scenario: &Scenario, step: Instruction) -> Option<ExecutionError> {
     let network = &scenario.network;
     let (Wallet { key, chain, .. }, account) = (&network.admin, network.members[A].wallet.address());
@@ -146,7 +149,8 @@ fn send_as_member(scenario: &Scenario, step: Instruction) -> Option<ExecutionErr
     patiently(|| network.clients[0].broadcast_tx_commit(&transaction)).receipt.error
 }
 
-/// Returns the steps that would give C access, signed with the keys that the admin has.
+/// Returns the instructions that would give the outside organisation C access to a private data collection,
+/// signed with the keys that the chain admin has.
 fn forged_steps(scenario: &Scenario, record: Commitment) -> [Instruction; 5] {
     let (members, chain, collection) =
         (&scenario.network.members, scenario.network.chain, scenario.collection);

@@ -1,4 +1,5 @@
-//! A network of real nodes on which organisations run vaults. The benchmark `private_data` uses it too.
+//! A network of real nodes on which organisations run vaults (stores of private data records). The benchmark
+//! `private_data` uses it too.
 
 use super::member::Member;
 use crate::nodes::Node;
@@ -22,20 +23,22 @@ use std::time::UNIX_EPOCH;
 /// The number of consecutive ports of each node.
 const NODE_PORTS: u16 = 5;
 
-/// The layout of a test network: its nodes, validators and vaults.
+/// The layout of a test network: its nodes, validators and private data vaults.
 pub(crate) struct Layout {
     /// The number of nodes. Those after the validators are observers.
     pub(crate) nodes: usize,
     pub(crate) validators: usize,
-    /// The nodes with a vault, each of another organisation.
+    /// The nodes with a vault (a store of private data records), each of a different organisation.
     pub(crate) vaults: Range<usize>,
-    /// Whether the published addresses are those of relays, which the caller runs.
+    /// Whether the addresses that nodes publish are those of TCP relays, which the caller runs to record the
+    /// traffic.
     pub(crate) relayed: bool,
     /// More lines for every node's `config.toml`.
     pub(crate) settings: String,
 }
 
-/// The ports of a node. The published ones differ from those on which it listens only in a relayed network.
+/// The ports of a node. The published ones differ from those on which it listens only if the test puts TCP
+/// relays in front of the nodes.
 #[derive(Clone, Copy)]
 pub(crate) struct Ports {
     pub(crate) rpc: u16,
@@ -103,7 +106,8 @@ fn write_genesis(layout: &Layout, base_port: u16, homes: &[PathBuf], admin: &Sec
 }
 
 impl Consortium {
-    /// Starts the nodes, registers the organisations with one account each, and publishes their vaults.
+    /// Starts the nodes, registers the organisations with one account each, and publishes the keys and
+    /// addresses of their private data vaults on the chain.
     pub(crate) fn start(program: &Path, layout: &Layout, base_port: u16) -> Self {
         let directory = tempfile::tempdir().unwrap();
         let homes: Vec<_> =
@@ -151,7 +155,8 @@ impl Consortium {
         commit(&self.clients[0], &mut self.admin, steps);
     }
 
-    /// Creates a collection in which all given members write, and two must store a record or agree to erase it.
+    /// Creates a private data collection in which all given member organisations may write, and two of them
+    /// must store a record or agree to erase it.
     pub(crate) fn create_collection(&mut self, name: &str, members: &[usize]) -> CollectionId {
         let mut signers: Vec<_> = members.iter().map(|index| &self.members[*index]).collect();
         signers.sort_by_key(|member| member.id());
@@ -177,14 +182,14 @@ impl Consortium {
         collection
     }
 
-    /// Kills the node of a member, and waits for its end.
+    /// Kills the node of a member organisation, and waits for its end.
     pub(crate) fn kill(&mut self, member: usize) {
         let node = &mut self.nodes[self.members[member].node];
         node.kill();
         node.wait();
     }
 
-    /// Starts the node of a member again, without waiting for it.
+    /// Starts the node of a member organisation again, without waiting for it.
     pub(crate) fn restart(&mut self, member: usize) {
         self.nodes[self.members[member].node].start_again();
     }

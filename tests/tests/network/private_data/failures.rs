@@ -23,14 +23,14 @@ fn copy(from: &Path, to: &Path) {
     tool("cp", &["-a", &path(from), &path(to)]);
 }
 
-/// Commits a record, and waits until all members have it.
+/// Commits a private data record, and waits until all member organisations of its collection have it.
 fn write_to_all(scenario: &mut Scenario, value: &str) -> Commitment {
     let record = scenario.write(A, fields(value));
     [A, B, C].into_iter().for_each(|member| scenario.expect_available(member, record, &fields(value)));
     record
 }
 
-/// Erases a record, and waits until A and B have applied that.
+/// Erases a private data record, and waits until the organisations A and B have applied the erasure.
 fn erase(scenario: &mut Scenario, record: Commitment) {
     scenario.erase(record);
     for member in [A, B].map(|member| &scenario.network.members[member]) {

@@ -1,4 +1,5 @@
-//! An organisation with an identity key, an account and a vault, as its operator and its application see it.
+//! An organisation with an identity key, an account and a vault (its store of private data records), as its
+//! operator and its application see it.
 
 use crate::program::{command_of, text, wait_for, wait_until};
 use crate::wallet::Wallet;
@@ -19,21 +20,21 @@ use std::path::{Path, PathBuf};
 
 pub(crate) struct Member {
     pub(crate) name: String,
-    /// The index of the node that runs the vault.
+    /// The index of the node that runs the organisation's private data vault.
     pub(crate) node: usize,
     pub(crate) home: PathBuf,
     pub(crate) identity: SecretKey,
     pub(crate) vault_key: SecretKey,
-    /// The published address of the vault.
+    /// The network address of the organisation's private data vault, as published on the chain.
     pub(crate) address: String,
     pub(crate) wallet: Wallet,
     pub(crate) url: String,
-    /// A token with all rights for all collections.
+    /// An API token with all rights to all private data collections.
     pub(crate) token: String,
     pub(crate) client: Client,
 }
 
-/// Returns the fields of a record with one value.
+/// Returns the fields of a private data record with one value.
 pub(crate) fn fields(value: impl Into<Vec<u8>>) -> Fields {
     Fields([("value".to_owned(), value.into().into())].into())
 }
@@ -52,7 +53,8 @@ pub(crate) fn patiently<T>(mut call: impl FnMut() -> Result<T, ClientError>) -> 
     })
 }
 
-/// Stores a record in enough vaults, and returns the step that commits it.
+/// Stores a private record in as many organisations' vaults as its collection requires, and returns the
+/// instruction that records it on the chain.
 pub(crate) fn prepare(
     vault: &Client,
     collection: CollectionId,
@@ -67,7 +69,7 @@ fn client(url: &str, token: &str) -> Client {
     Client::with_access(url, Access { token: Some(token.to_owned()), ..Access::default() }).unwrap()
 }
 
-/// Writes a new vault key into a node's directory, in place of any previous one.
+/// Writes a new key for the private data vault into a node's directory, in place of any previous one.
 pub(crate) fn new_vault_key(home: &Path) -> SecretKey {
     let (key, file) = (KeyFile::generate(KeyKind::Network), home.join("vault.key"));
     let _ = fs::remove_file(&file);
@@ -76,7 +78,7 @@ pub(crate) fn new_vault_key(home: &Path) -> SecretKey {
 }
 
 impl Member {
-    /// Adds a vault and a token to the directory of a node that has not started yet.
+    /// Adds a private data vault and an API token to the directory of a node that has not started yet.
     pub(crate) fn create(
         program: &Path,
         home: &Path,
@@ -123,13 +125,15 @@ impl Member {
         VaultDescriptor { organisation: self.id(), serial, vaults: List::new(vec![vault]).unwrap() }
     }
 
-    /// Returns the step that publishes the current vault key, and revokes all others.
+    /// Returns the instruction that publishes the current key of the organisation's private data vault on the
+    /// chain, and revokes its other vault keys.
     pub(crate) fn publication(&self, serial: u64) -> Instruction {
         let descriptor = self.descriptor(serial);
         Instruction::SetVaults { signature: descriptor.sign(self.wallet.chain, &self.identity), descriptor }
     }
 
-    /// Returns the steps with which a chain admin registers the organisation, its account and its vault.
+    /// Returns the instructions with which a chain admin registers the organisation, its account and its
+    /// private data vault.
     pub(crate) fn registration(&self) -> [Instruction; 4] {
         let (organisation, account) = (self.id(), self.wallet.address());
         [
@@ -155,7 +159,8 @@ impl Member {
         })
     }
 
-    /// Waits until the vaults of all members report to this one that they have caught up.
+    /// Waits until the private data vaults of all the collection's member organisations report to this
+    /// organisation's vault that they have caught up.
     pub(crate) fn wait_until_all_respond(&self, collection: CollectionId) {
         wait_until("all vaults respond", || {
             let vaults = self.status(collection).vaults;

@@ -1,5 +1,5 @@
-//! Acceptance check 7 of private data: killed processes lose no committed record, and a wiped member recovers
-//! although a peer sends wrong bytes.
+//! Acceptance check 7 of private data: killed processes lose no committed record, and an organisation whose
+//! disk was wiped recovers its private records although a peer sends wrong bytes.
 
 use super::consortium::{Consortium, commit};
 use super::member::{fields, patiently, payment};
@@ -13,7 +13,8 @@ use quorate_types::Height;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Instant;
 
-/// The number of records to recover, unless `QUORATE_PRIVATE_RECORDS` is set.
+/// The number of private data records that an organisation must fetch again after losing its disk, unless
+/// `QUORATE_PRIVATE_RECORDS` is set.
 const RECORDS: usize = 300;
 
 #[test]

@@ -1,4 +1,5 @@
-//! Runs the example `rogue_vault`, which uses a vault key without following the rules.
+//! Runs the example `rogue_vault`, a malicious peer that has the key of a private data vault but violates the
+//! protocol between vaults.
 
 use super::member::Member;
 use crate::program::wait_for;
@@ -10,14 +11,15 @@ use std::io::Write;
 use std::process::{Child, Command, Stdio};
 use tempfile::NamedTempFile;
 
-/// The process, which ends when this is dropped.
+/// The process of a malicious private data peer (`rogue_vault`), which ends when this is dropped.
 pub(super) struct Rogue {
     child: Child,
     output: NamedTempFile,
 }
 
 impl Rogue {
-    /// Starts a peer that listens at `listen`, and connects to the vault of `target`.
+    /// Starts a malicious peer that listens at `listen`, and connects to the private data vault of the
+    /// organisation `target`.
     pub(super) fn start(key: &SecretKey, listen: &str, target: &Member) -> Self {
         let program = artifacts::profile_directory().unwrap().join("examples/rogue_vault");
         assert!(program.exists(), "build it first: cargo build --workspace --example rogue_vault");
@@ -35,12 +37,13 @@ impl Rogue {
         fs::read_to_string(&self.output).unwrap().lines().filter(|printed| *printed == line).count()
     }
 
-    /// Returns the number of records for which the peer has sent wrong contents.
+    /// Returns the number of private data records for which the malicious peer has sent wrong contents.
     pub(super) fn lies(&self) -> usize {
         self.count("lied")
     }
 
-    /// Requests a record, and returns whether the vault sent it.
+    /// Requests a private data record as the malicious peer, and returns whether the honest organisation's
+    /// vault sent it.
     pub(super) fn receives(&mut self, collection: CollectionId, record: Commitment) -> bool {
         let (received, denied) = (self.count("received"), self.count("denied"));
         writeln!(self.child.stdin.as_mut().unwrap(), "{collection} {record}").unwrap();

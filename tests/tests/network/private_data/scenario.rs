@@ -1,4 +1,4 @@
-//! The network of the acceptance checks, and the actions that they share.
+//! The network on which the acceptance tests of private data run, and the actions that those tests share.
 
 use super::consortium::{Consortium, Layout, commit};
 use super::member::patiently;
@@ -14,12 +14,13 @@ pub(super) const A: usize = 0;
 pub(super) const B: usize = 1;
 pub(super) const C: usize = 2;
 
-/// One validator without a vault, and three observers with one each.
+/// Returns a network layout of one validator without a vault (a store of private data records), and three
+/// non-voting nodes with one each.
 pub(super) fn three_observers(settings: &str) -> Layout {
     Layout { nodes: 4, validators: 1, vaults: 1..4, relayed: false, settings: settings.to_owned() }
 }
 
-/// A network with one collection.
+/// A test network with one private data collection.
 pub(super) struct Scenario {
     pub(super) network: Consortium,
     pub(super) collection: CollectionId,
@@ -42,7 +43,7 @@ impl Scenario {
         Self { network, collection, base_port, _reservation: reservation }
     }
 
-    /// Stores and commits a record.
+    /// Stores a private record in the member organisations' vaults, and commits its hash on the chain.
     pub(super) fn write(&mut self, member: usize, fields: Fields) -> Commitment {
         let member = &mut self.network.members[member];
         let put = member.prepare(self.collection, fields);
@@ -50,7 +51,7 @@ impl Scenario {
         put.commitment
     }
 
-    /// Erases a record with the consent of A and B.
+    /// Erases a private data record with the consent of the organisations A and B.
     pub(super) fn erase(&mut self, record: Commitment) {
         let call = PrivateErase::new(self.collection, record);
         let step = wait_for("two members agree", || {
@@ -60,7 +61,8 @@ impl Scenario {
         self.network.administer(vec![step.instruction]);
     }
 
-    /// Waits until a member has the committed record. No response on the way may have other fields.
+    /// Waits until a member organisation serves the committed private record. No response until then may have
+    /// other fields.
     #[track_caller]
     pub(super) fn expect_available(&self, member: usize, record: Commitment, fields: &Fields) {
         wait_until("the record is available", || {
@@ -70,7 +72,8 @@ impl Scenario {
         });
     }
 
-    /// Waits until a member reports the erasure. No response on the way may have fields.
+    /// Waits until a member organisation reports the private record as erased. No response until then may
+    /// have the record's fields.
     #[track_caller]
     pub(super) fn expect_never_served(&self, member: usize, record: Commitment) {
         wait_until("the record is erased", || {
@@ -80,7 +83,7 @@ impl Scenario {
         });
     }
 
-    /// Waits until a member's vault stores exactly this many records.
+    /// Waits until a member organisation's vault stores exactly this many private records.
     pub(super) fn expect_stored(&self, member: usize, records: usize) {
         let member = &self.network.members[member];
         wait_until(&format!("{} stores {records} records", member.name), || {
@@ -88,7 +91,7 @@ impl Scenario {
         });
     }
 
-    /// Deletes directories of a stopped member's node.
+    /// Deletes directories of a member organisation's stopped node.
     pub(super) fn delete(&self, member: usize, directories: &[&str]) {
         for directory in directories {
             fs::remove_dir_all(self.network.members[member].home.join(directory)).unwrap();

@@ -18,12 +18,14 @@ use std::process::Command;
 
 const VALUE_MARKER: &str = "PrivateValueMarker7f3a91c2e5";
 const NAME_MARKER: &str = "PrivateNameMarker40b8d6";
-/// The memo of a payment, which shows that the search finds what is there.
+/// The memo of a payment, which is public. Finding it shows that the search for leaked private data works.
 const PUBLIC_MARKER: &str = "PublicMemoMarker5c1e88a0";
-/// The size of a record that does not fit into an offer, so that it is fetched.
+/// The size of a private record that is too large for the message that offers it to another vault, so that
+/// the receiver fetches it separately.
 const LARGE_BYTES: usize = 100_000;
 
-/// Returns the raw bytes, both forms of hex, the decimal list of `Debug`, and base64 at each of its three alignments.
+/// Returns the encodings in which a secret could leak: the raw bytes, both forms of hex, the decimal list of
+/// `Debug`, and base64 at each of its three alignments.
 fn encodings(secret: &[u8]) -> Vec<Vec<u8>> {
     let decimal = format!("{secret:?}").trim_matches(['[', ']']).to_owned();
     let base64 = (0..3).map(|skip| BASE64_STANDARD.encode(&secret[skip..][..(secret.len() - skip) / 3 * 3]));
@@ -95,7 +97,8 @@ fn record_keys(scenario: &Scenario, member: usize) -> BTreeSet<Vec<u8>> {
     file.chunks(32).map(<[u8]>::to_vec).collect()
 }
 
-/// Uses the markers in a search and in invalid requests, whose errors must not repeat them.
+/// Uses the secret marker strings of a private record in a search and in invalid API requests, whose errors
+/// must not repeat them.
 fn search_and_send_invalid_requests(scenario: &Scenario, marked: &Fields) {
     let (member, collection) = (&scenario.network.members[B], scenario.collection);
     let mut search = PrivateList::new(collection);

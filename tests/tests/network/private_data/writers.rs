@@ -1,4 +1,4 @@
-//! Accounts that write records concurrently. The benchmark `private_data` uses them too.
+//! Accounts that write private data records concurrently. The benchmark `private_data` uses them too.
 
 use super::consortium::{Consortium, commit};
 use super::member::{fields, payment, prepare};
@@ -8,10 +8,11 @@ use quorate_types::crypto::SecretKey;
 use quorate_types::{CollectionId, Commitment};
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-/// The number of records in one transaction of [`fill`].
+/// The number of private data records in one transaction of [`fill`].
 const BATCH_RECORDS: usize = 32;
 
-/// An account with its own connection to a member's node.
+/// An account with its own connection to a member organisation's node, through which it writes private data
+/// records.
 pub(crate) struct Writer {
     pub(crate) client: Client,
     pub(crate) wallet: Wallet,
@@ -23,7 +24,7 @@ pub(crate) fn kibibyte(number: usize) -> String {
 }
 
 impl Writer {
-    /// Creates and funds accounts, and assigns them to the given members in turn.
+    /// Creates and funds accounts, and assigns them to the given member organisations in turn.
     pub(crate) fn create(network: &mut Consortium, count: usize, members: &[usize]) -> Vec<Self> {
         let writer = |member: &usize| Self {
             client: network.members[*member].new_client(),
@@ -37,7 +38,8 @@ impl Writer {
         writers
     }
 
-    /// Commits records of 1 KiB in one transaction, and returns their commitments.
+    /// Commits private data records of 1 KiB in one transaction, and returns their commitments (on-chain
+    /// hashes).
     pub(crate) fn write(
         &mut self,
         collection: CollectionId,
@@ -50,7 +52,8 @@ impl Writer {
     }
 }
 
-/// Commits the records with the numbers from 0 up to `records`, in batches and with all writers at once.
+/// Commits the private data records with the numbers from 0 up to `records`, in batches and with all writers
+/// at once.
 pub(crate) fn fill(writers: &mut [Writer], collection: CollectionId, records: usize) {
     let next = &AtomicUsize::new(0);
     std::thread::scope(|scope| {
