@@ -1,7 +1,8 @@
 //! Fuzz targets: each takes any bytes, and panics when a property is broken.
 //!
 //! They run in two ways: on their committed corpus with a fixed number of mutations, as a plain test
-//! (`tests/fuzz.rs`), and under `cargo fuzz` (`tests/fuzz/README.md`), which only wraps them.
+//! (`tests/tests/integration/fuzz.rs`), and under `cargo fuzz` (`tests/fuzz/README.md`), which only wraps
+//! them.
 //!
 //! | File | Contents |
 //! | --- | --- |
