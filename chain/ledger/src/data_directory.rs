@@ -16,8 +16,8 @@ pub(super) const FORMAT_PRUNED: u32 = 7;
 /// The data format version once a block needs or activates protocol version 3. Releases before 0.5.0 cannot
 /// read it.
 pub(super) const FORMAT_WITH_CONTRACTS: u32 = 8;
-/// The data format version once the journal has a compressed segment or a commit with references. Releases
-/// before 0.5.0 cannot read it.
+/// The data format version once the journal has a compressed segment or a commit record that refers to values
+/// in its block's body. Releases before 0.5.0 cannot read it.
 pub(super) const FORMAT_COMPACT: u32 = 9;
 /// The highest data format version that this build opens.
 const FORMAT_LATEST: u32 = if cfg!(feature = "v0_5") { FORMAT_COMPACT } else { FORMAT_PRUNED };
@@ -77,8 +77,8 @@ pub(super) fn is_of(data: &Path, chain: ChainId) -> Result<bool, LedgerError> {
     Ok(format_of(data, chain)?.is_some())
 }
 
-/// Creates the file durably and atomically. `is_compact` says that the journal already needs [`FORMAT_COMPACT`], which
-/// happens if the file was lost (R69).
+/// Creates the data directory's `chain` file durably and atomically. `is_compact` says that the block journal
+/// already needs the data format [`FORMAT_COMPACT`], which happens if the file was lost (R69).
 pub(super) fn claim(data: &Path, chain: ChainId, is_compact: bool) -> Result<(), LedgerError> {
     write(data, chain, if is_compact { FORMAT_COMPACT } else { FORMAT })
 }

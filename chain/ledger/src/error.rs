@@ -134,7 +134,8 @@ pub enum LedgerError {
     /// by the next.
     #[error("cannot execute another block, because {0} executed blocks are already waiting to be committed")]
     OverlaysFull(usize),
-    /// Too many bodies wait for a commit. This is never returned, because the journal keeps any number of them.
+    /// Too many block bodies wait for a commit. This is never returned, because the journal keeps any number
+    /// of them.
     #[error("cannot store another block, because {0} blocks are already waiting to be committed")]
     BodiesFull(usize),
 }
@@ -178,7 +179,8 @@ impl LedgerError {
     }
 }
 
-/// The cause of a full-disk error that the store's migration returns before it writes anything.
+/// The cause of a full-disk error that the state store's migration from an older release returns before it
+/// writes anything.
 #[derive(Debug, thiserror::Error)]
 #[error("migrating the state store needs {needed} bytes of free disk space, but only {free} bytes are free")]
 pub(crate) struct NoRoomToMigrate {

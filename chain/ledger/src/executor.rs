@@ -89,7 +89,8 @@ pub struct ParentState<'a> {
 }
 
 enum Entries<'a> {
-    /// The writer's state. It has its own variant so that executing a block makes no dynamic call per read.
+    /// The state as the ledger's block-committing thread reads it. It has its own variant so that executing a
+    /// block makes no dynamic call per read.
     Version(VersionReader<'a>),
     Other(&'a dyn StateReader),
 }

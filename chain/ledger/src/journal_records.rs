@@ -29,14 +29,18 @@ use references::Reference;
 pub(super) const BODY: u8 = 1;
 /// Kind of a record that holds a [`CommitRecord`].
 pub(super) const COMMIT: u8 = 2;
-/// Kind of a record that holds part of the [`Changes`] of a long commit, which follows later in the journal.
+/// Kind of a record that holds part of the [`Changes`] of a long commit (one too large for a single record),
+/// which follows later in the journal.
 pub(super) const CHANGES: u8 = 3;
-/// Kind of a record that holds a [`LongCommit`].
+/// Kind of a record that holds a [`LongCommit`], a block's commit whose state changes are partly in other
+/// records.
 pub(super) const LONG_COMMIT: u8 = 4;
-/// Kind of a record that holds a [`LongCommit`] with references to its body. It needs data format 9.
+/// Kind of a record that holds a [`LongCommit`] which refers to long values in its block's body instead of
+/// repeating them. It needs data format 9.
 pub(super) const COMPACT_COMMIT: u8 = 5;
 
-/// Maximum size in bytes of one record with changes of a long commit. Each is written and read as a whole.
+/// Maximum size in bytes of one journal record with part of a block's state changes. Each is written and read
+/// as a whole.
 const CHANGES_BYTES_MAX: u64 = 4 * 1024 * 1024;
 
 /// A borrowed entry of [`Changes`]. A list of them has the same encoding.
@@ -71,15 +75,16 @@ pub(super) struct CommitRef<'a> {
     pub(super) changes: &'a Changes,
 }
 
-/// A commit whose state changes may be stored partly in other records. Changes to the parameters and the
-/// validator set, which the next block depends on, are always in the commit itself.
+/// The commit record of a block whose state changes may be stored partly in other journal records. Changes to
+/// the parameters and the validator set, which the next block depends on, are always in the commit itself.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct LongCommit {
     pub(super) commit: CommitRecord,
     /// The positions of the records with the remaining changes, in key order. It is empty if the commit fits
     /// into one record.
     pub(super) others: Vec<Position>,
-    /// The changes whose values are in the body, ascending by key.
+    /// The state changes whose values are stored in the block's body instead of this record, ascending by
+    /// key.
     pub(super) references: Vec<Reference>,
 }
 
@@ -92,7 +97,8 @@ impl CommitRecord {
 }
 
 impl LongCommit {
-    /// Reads the changes that are in other records, including the body, one record at a time. Keys ascend only within each.
+    /// Reads the commit's state changes that are in other journal records, including the block's body, one
+    /// record at a time. Keys ascend only within each.
     pub(super) fn others<'a>(
         &'a self,
         journal: &'a journal::Reader,
@@ -107,7 +113,7 @@ impl LongCommit {
     }
 }
 
-/// Whether a record of this kind makes a block final.
+/// Whether a journal record of this kind makes a block final.
 pub(super) const fn is_commit(kind: u8) -> bool {
     matches!(kind, COMMIT | LONG_COMMIT | COMPACT_COMMIT)
 }
@@ -122,7 +128,8 @@ pub(super) fn decode_commit(kind: u8, payload: &[u8]) -> Result<LongCommit, Deco
     Ok(LongCommit { commit, others, references })
 }
 
-/// Appends a commit, in several records if one cannot hold it. The changes in `references` are not written again.
+/// Appends a block's commit to the journal, in several records if one cannot hold it. The changes in
+/// `references` are not written again.
 ///
 /// Returns the position of the record that makes the block final, and the bytes of all records and referenced values.
 ///
@@ -176,7 +183,7 @@ pub(super) fn length(value: &impl BorshSerialize) -> u64 {
     borsh::object_length(value).unwrap_or(0) as u64
 }
 
-/// Returns how many leading entries fit into `bytes_max` bytes, but at least one.
+/// Returns how many leading state changes fit into `bytes_max` bytes, but at least one.
 fn fitting(entries: &[Change<'_>], bytes_max: u64) -> usize {
     let mut bytes = size_of::<u32>();
     let fits = |entry: &&Change<'_>| {
@@ -296,7 +303,8 @@ mod tests {
         }
     }
 
-    /// Pins the encoding of a long commit, which must stay readable in all later releases.
+    /// Pins the encoding of a commit whose state changes span several journal records, which must stay
+    /// readable in all later releases.
     #[test]
     fn golden_bytes_of_a_long_commit() {
         assert_eq!((BODY, COMMIT, CHANGES, LONG_COMMIT, COMPACT_COMMIT), (1, 2, 3, 4, 5));

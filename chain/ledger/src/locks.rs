@@ -12,15 +12,19 @@ use std::time::Duration;
 /// The locks, in the order in which a thread may take them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Rank {
-    /// The right to change the set of consumers: held while their positions are written, and while pruning decides.
+    /// The lock for changing the set of block stream consumers. It is held while their positions are written,
+    /// and while pruning decides which blocks to keep.
     ConsumerFiles,
-    /// The scrub's position. It is held while the scrub reads a Merkle tree leaf or a block.
+    /// The lock on the position of the scrub, the background check of stored data. It is held while the scrub
+    /// reads a Merkle tree leaf or a block.
     Walk,
     /// The right to write into the state store. It is held while one slice of a batch is written.
     WriteState,
-    /// The right to write state entries into sled, and to fold them into pages.
+    /// The right to write state entries into sled, and to fold recently written ones into pages, which pack
+    /// many entries into one sled row.
     StateWriter,
-    /// The state's pages in sled. It is held while entries are read, or while one page is written.
+    /// The lock on the state's pages, which are sled rows that each pack many entries. It is held while
+    /// entries are read, or while one page is written.
     Pages,
     /// A store's internal lock. It comes before `Commits`, so that the holder of that lock, which all readers
     /// need, never waits for the store.
@@ -29,9 +33,9 @@ pub(super) enum Rank {
     Floor,
     /// The in-memory data that each commit changes: recent states, unwritten batches and cached values.
     Commits,
-    /// The copy of the tip for readers that need nothing else.
+    /// The lock on the copy of the tip (the last committed block) for readers that need nothing else.
     Tip,
-    /// The current set of index runs.
+    /// The lock on the current set of index runs (files of sorted index entries).
     Runs,
     /// The cache of Merkle tree leaves.
     Leaves,
@@ -41,7 +45,7 @@ pub(super) enum Rank {
     Snapshots,
     /// The data directory's format version. It is held while the version is written.
     Format,
-    /// The positions of consumers in memory.
+    /// The lock on the in-memory positions of the block stream's consumers.
     ConsumerPositions,
     /// The list of calls into sled that are in progress.
     Calls,

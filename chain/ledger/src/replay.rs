@@ -26,16 +26,16 @@ use std::sync::Arc;
 /// Bytes of changes that replay collects before it writes them to the store. A key is written only once per
 /// batch.
 const REPLAY_BATCH_BYTES: usize = 16 * 1024 * 1024;
-/// The part of a batch that replay writes before it advances the merges of index runs.
+/// The part of a batch of changes that journal replay writes before it advances the merges of index files.
 const REPLAY_SLICE: Slice = Slice { rows: 4_096, run_entries: 4_096 };
 /// Replayed blocks between two lines of progress in the log.
 const PROGRESS_HEIGHTS: u64 = 10_000;
 
-/// The outcome of a replay, after which the store holds everything up to the tip.
+/// The outcome of replaying the journal, after which the state store holds everything up to the tip.
 pub(super) struct Replayed {
     pub(super) tip: Tip,
     pub(super) tree: Tree,
-    /// The writer that continues the index runs.
+    /// The writer that appends further index runs (files of sorted index entries).
     pub(super) runs: Writer,
     /// The durable but uncommitted block bodies above the tip, with their heights and journal positions.
     pub(super) bodies: BTreeMap<BlockHash, (Height, Position)>,
@@ -78,7 +78,7 @@ pub(super) fn damaged(height: Height, what: &str) -> LedgerError {
     LedgerError::Damaged { height, what: what.to_owned() }
 }
 
-/// Brings the store to the journal's last commit.
+/// Replays commits until the state store has reached the journal's last commit.
 pub(super) fn catch_up(
     sources: Sources<'_>,
     store: &dyn Store,
@@ -207,7 +207,7 @@ impl Replay<'_> {
         }
     }
 
-    /// Writes the collected batch into the store, and starts an empty one.
+    /// Writes the collected batch of replayed changes into the state store, and starts an empty one.
     fn write(&mut self) -> Result<(), LedgerError> {
         let next = Batch::new(self.batch.applied, Tree::EMPTY, 0);
         let batch = std::mem::replace(&mut self.batch, next);
@@ -285,7 +285,8 @@ fn stored<T: borsh::BorshDeserialize>(
     decoded(store.get(table, &key)?, table.name(), &key)
 }
 
-/// Writes a whole batch into the store, and advances the merges of index runs between its slices.
+/// Writes a whole batch of replayed changes into the store, and advances the merges of index files between
+/// its slices.
 fn write(store: &dyn Store, runs: &mut Writer, batch: &Batch) -> Result<(), LedgerError> {
     if batch.is_empty() {
         return Ok(());

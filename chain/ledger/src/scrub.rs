@@ -18,27 +18,29 @@ use std::sync::Arc;
 use std::sync::mpsc::{Receiver, RecvTimeoutError};
 use std::time::{Duration, Instant};
 
-/// After each step, the scrub sleeps for this multiple of the time that the step took.
+/// After each step, the scrub (the background check of stored data) sleeps for this multiple of the time that
+/// the step took.
 const PAUSE_FACTOR: u32 = 20;
-/// Shortest pause between two steps.
+/// Shortest pause between two steps of the scrub, the background check of stored data.
 const PAUSE_MIN: Duration = Duration::from_millis(1);
-/// The time for which the scrub pauses after a resource shortage, such as reaching the limit on open files.
+/// The time for which the scrub (the background check of stored data) pauses after a resource shortage, such
+/// as reaching the limit on open files.
 const LACKING_PAUSE: Duration = Duration::from_secs(60);
 
 /// The progress of the scrub, the background check of stored data.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ScrubStatus {
-    /// Whether a scrub is in progress.
+    /// Whether a scrub (a background check of all stored data) is in progress.
     pub running: bool,
     /// The share of the state that has been checked, in percent.
     pub state_percent: u8,
-    /// The last block that was checked; 0 before the first.
+    /// The height of the last block that the background check has verified; 0 before the first.
     pub height: Height,
-    /// Number of complete passes since the ledger was opened.
+    /// Number of complete passes over all stored data since the ledger was opened.
     pub rounds: u64,
 }
 
-/// The position at which the scrub continues.
+/// The position at which the scrub (the background check of stored data) continues.
 #[derive(Debug, Default)]
 enum Place {
     #[default]
@@ -47,21 +49,22 @@ enum Place {
     Block(Height),
 }
 
-/// The position and progress of the current scrub pass.
+/// The position and progress of the current pass of the background check of stored data.
 #[derive(Debug, Default)]
 struct Walk {
     place: Place,
     status: ScrubStatus,
 }
 
-/// A ledger's scrub. There is only one pass at a time, whichever thread advances it.
+/// A ledger's background check of all stored data. There is only one pass at a time, whichever thread
+/// advances it.
 pub(super) struct Scrub {
     shared: Arc<Shared>,
     walk: Mutex<Walk>,
 }
 
-/// A leaf source that bypasses the leaf cache, so that it reads what the store and the unwritten commits
-/// really hold.
+/// A source of Merkle tree leaves that bypasses the leaf cache, so that it reads what the store and the
+/// unwritten commits really hold.
 struct Bare<'a>(Leaves<'a>);
 
 impl LeafSource for Bare<'_> {
@@ -79,7 +82,7 @@ impl Scrub {
         self.walk.lock().status
     }
 
-    /// Checks the next leaf or block. Returns `false` when the pass is complete.
+    /// Checks the next Merkle tree leaf or block for damage. Returns `false` when the pass is complete.
     pub(super) fn step(&self) -> Result<bool, LedgerError> {
         self.shared.check()?;
         let mut walk = self.walk.lock();
@@ -119,8 +122,8 @@ impl Scrub {
         Ok(true)
     }
 
-    /// Checks the first leaf at or above a key hash. Returns the hash at which to continue, or `None` at the
-    /// end.
+    /// Checks the first Merkle tree leaf at or above a key hash. Returns the hash at which to continue, or
+    /// `None` at the end.
     pub(super) fn check_leaf(&self, from: &KeyHash) -> Result<Option<KeyHash>, LedgerError> {
         let (height, tree) = {
             let inner = self.shared.inner();
@@ -192,7 +195,8 @@ impl Scrub {
         }
     }
 
-    /// Runs one throttled pass. Returns `false` if the ledger closes or has failed.
+    /// Runs one throttled pass of the check of all stored data. Returns `false` if the ledger closes or has
+    /// failed.
     fn round(&self, closes: &Receiver<()>) -> bool {
         tracing::info!("starting the background check of stored data (scrub)");
         let mut told = 0;
@@ -229,7 +233,7 @@ impl Scrub {
         }
     }
 
-    /// Runs passes separated by `interval`, until the ledger closes.
+    /// Runs passes of the check of all stored data, separated by `interval`, until the ledger closes.
     pub(super) fn run(&self, interval: Duration, closes: &Receiver<()>) {
         while self.round(closes) && pause(closes, interval) {}
     }
@@ -245,7 +249,8 @@ fn is_passing(error: &LedgerError) -> bool {
     error.lack().is_some_and(Lack::passes)
 }
 
-/// Whether header, transactions, receipts, result and certificate are of one block.
+/// Returns whether a stored header, transactions, receipts, result and certificate all belong to the same
+/// block.
 fn fits(block: &Block, commit: &CommitRecord) -> bool {
     let certified = commit.path.first().map_or(commit.certificate.result_hash, |child| child.parent_result);
     block.header.transactions_root == transactions_root(&block.transactions)

@@ -18,22 +18,23 @@ use quorate_types::state::{Changes, StateKey, StateValue};
 use quorate_types::validator::ValidatorSet;
 use std::cmp::Ordering;
 
-/// A key of the index tables.
+/// A key of the store's index tables.
 pub(super) type IndexKey = (Table, Vec<u8>);
-/// Maximum key length in the index runs, in bytes. The longest key is an account, a height and an index in
+/// Maximum key length in the index files, in bytes. The longest key is an account, a height and an index in
 /// the block.
 pub(super) const RUN_KEY_BYTES_MAX: usize = 44;
-/// Maximum value length in the index runs, in bytes. The longest value is a height and an index in the block.
+/// Maximum value length in the index files, in bytes. The longest value is a height and an index in the
+/// block.
 const RUN_VALUE_BYTES_MAX: usize = 12;
 
-/// A key in one of the indexes that are stored as runs. Each transaction has several, so keys and values are
-/// stored inline to avoid allocations.
+/// A key in one of the indexes that are stored as sorted files (runs). Each transaction has several, so keys
+/// and values are stored inline to avoid allocations.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct RunKey {
     pub(super) index: Index,
     pub(super) key: ArrayVec<u8, RUN_KEY_BYTES_MAX>,
 }
-/// A value in one of the indexes that are stored as runs.
+/// A value in one of the indexes that are stored as sorted files (runs).
 pub(super) type RunValue = ArrayVec<u8, RUN_VALUE_BYTES_MAX>;
 
 impl RunKey {
@@ -93,7 +94,7 @@ pub(super) fn next_epoch(changes: &Changes) -> Option<(Epoch, &ValidatorSet)> {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Commit<'a> {
     pub(super) record: CommitRef<'a>,
-    /// Where the record is in the journal.
+    /// The position of the commit record in the journal.
     pub(super) position: Position,
     pub(super) block: &'a Block,
 }
@@ -112,13 +113,15 @@ pub(super) fn index_entries(commit: &Commit<'_>) -> Vec<(IndexKey, Option<Vec<u8
 }
 
 impl Commit<'_> {
-    /// Returns the [`run_entries`] of the committed block.
+    /// Returns the committed block's entries for the indexes that are stored as sorted files (see
+    /// [`run_entries`]).
     pub(super) fn run_entries(&self, level: IndexLevel) -> Vec<(RunKey, RunValue)> {
         run_entries(self.record.block, self.block, self.record.receipts, level)
     }
 }
 
-/// Returns the entries of a block in the indexes that are stored as runs, in ascending order of key.
+/// Returns the entries of a block in the indexes that are stored as sorted files (runs), in ascending order
+/// of key.
 pub(super) fn run_entries(
     hash: BlockHash,
     block: &Block,
@@ -149,8 +152,8 @@ pub(super) fn run_entries(
     entries
 }
 
-/// Builds a key of the history index from an account, a height and an index in the block. An account's keys
-/// sort in commit order.
+/// Builds a key of the index of accounts' transaction histories from an account, a height and an index in the
+/// block. An account's keys sort in commit order.
 pub(super) fn history_key(account: AccountId, height: Height, index: u32) -> [u8; RUN_KEY_BYTES_MAX] {
     let mut key = [0; RUN_KEY_BYTES_MAX];
     key[..32].copy_from_slice(&account.0);
@@ -159,7 +162,7 @@ pub(super) fn history_key(account: AccountId, height: Height, index: u32) -> [u8
     key
 }
 
-/// Height and index of a key of [`Index::History`].
+/// Decodes the block height and the transaction's index in that block from a key of [`Index::History`].
 pub(super) fn history_place(key: &[u8]) -> Option<(Height, u32)> {
     let (height, index) = key.get(32..)?.split_at_checked(8)?;
     Some((Height(u64::from_be_bytes(height.try_into().ok()?)), u32::from_be_bytes(index.try_into().ok()?)))
@@ -174,8 +177,8 @@ pub(super) fn epoch_entry(
     ((Table::Epochs, epoch.0.to_be_bytes().to_vec()), Some(encode(&start)))
 }
 
-/// Returns the holdings index entry for the state key of a balance, or `None` for other keys. If `held` is
-/// false, the entry is a removal.
+/// Returns the entry for a balance's state key in the index of each account's assets, or `None` for other
+/// keys. If `held` is false, the entry is a removal.
 pub(super) fn holding(key: &StateKey, held: bool) -> Option<(IndexKey, Option<Vec<u8>>)> {
     match key {
         StateKey::Balance(account, asset) => {

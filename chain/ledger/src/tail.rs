@@ -24,12 +24,13 @@ use std::collections::BTreeMap;
 use std::ops::Bound;
 use std::sync::Arc;
 
-/// Estimated memory that a batch uses to track one state entry, in bytes.
+/// Estimated memory that a batch of unwritten commits uses to track one state entry, in bytes.
 const STATE_BYTES: usize = 64;
 /// Estimated memory of an index entry in addition to its key and value, in bytes.
 const INDEX_BYTES: usize = 160;
 
-/// A reference to one changed entry, as its block's shared changes and an index into them.
+/// A reference to one changed state entry, as the shared list of its block's changes and an index into that
+/// list.
 struct Changed(Arc<Changes>, u32);
 
 impl Changed {
@@ -55,7 +56,8 @@ pub(super) fn weight(entry: &Entry) -> usize {
 
 /// The state and index entries that consecutive commits write to the store, as absolute values.
 pub(super) struct Batch {
-    /// The checkpoint that the store reaches once the whole batch is written.
+    /// The checkpoint (height and journal position) that the state store reaches once this whole batch of
+    /// commits is written.
     pub(super) applied: Applied,
     /// The Merkle tree after the batch's last commit.
     pub(super) tree: Tree,
@@ -69,16 +71,17 @@ pub(super) struct Batch {
     runs: Entered,
 }
 
-/// The amount of work that is done at once. An entry of a run costs far less than a row of the store.
+/// The amount that one background step writes to the state store. An entry of an index file costs far less
+/// than a row of the store.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Slice {
     /// Maximum number of rows to write to the store.
     pub(super) rows: usize,
-    /// Maximum number of entries to add to runs, and to pass through each merge.
+    /// Maximum number of entries to add to index files, and to pass through each merge of such files.
     pub(super) run_entries: usize,
 }
 
-/// The position up to which a batch has been written to the store.
+/// The position up to which a batch of commits has been written to the store.
 #[derive(Clone, Debug, Default)]
 pub(super) enum Cursor {
     #[default]
@@ -99,8 +102,8 @@ impl Batch {
         self.state.is_empty() && self.index.is_empty() && self.runs.is_empty()
     }
 
-    /// Adds all or part of a block's state changes, and the resulting updates of the holdings index. `places`
-    /// gives each key's hash and its index in `changes`, preferably sorted by hash.
+    /// Adds all or part of a block's state changes, and the resulting updates of the index of each account's
+    /// assets. `places` gives each key's hash and its index in `changes`, preferably sorted by hash.
     pub(super) fn set(&mut self, changes: &Arc<Changes>, places: impl IntoIterator<Item = (KeyHash, u32)>) {
         // Count all changes, because a reference to one keeps all of them in memory.
         self.bytes += changes.iter().map(|entry| STATE_BYTES + weight(entry)).sum::<usize>();
@@ -118,13 +121,14 @@ impl Batch {
         }
     }
 
-    /// Adds the index entries of a commit. `runs` are its sorted entries for the indexes that are stored as runs.
+    /// Adds the index entries of a commit. `runs` are its sorted entries for the indexes that are stored as
+    /// sorted files.
     pub(super) fn index(&mut self, commit: &Commit<'_>, runs: Vec<Row>) {
         index_entries(commit).into_iter().for_each(|(key, value)| self.put(key, value));
         self.enter(runs);
     }
 
-    /// Adds the sorted run entries of the block at one height.
+    /// Adds the sorted entries that one block contributes to the index files.
     pub(super) fn enter(&mut self, entries: impl IntoIterator<Item = (RunKey, RunValue)>) {
         let rows: Vec<Row> = entries.into_iter().collect();
         self.bytes += size_of_val(&*rows);
@@ -170,7 +174,8 @@ impl Batch {
         self.state.range(range).map(|(hash, changed)| (hash, changed.entry()))
     }
 
-    /// Writes the next slice, and returns whether the batch and its runs are complete.
+    /// Writes the next part of this batch of commits to the store, and returns whether the batch and its
+    /// index files are complete.
     pub(super) fn write(
         &self,
         store: &dyn Store,

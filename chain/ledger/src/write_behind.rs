@@ -11,29 +11,29 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-/// The size of one slice of writing, which takes about a millisecond.
+/// The size of one step of writing commits to the state store, which takes about a millisecond.
 const SLICE: Slice = Slice { rows: 128, run_entries: 2_048 };
-/// The pause between two slices while commits are not waiting, which leaves the disk and the CPU to other
-/// work.
+/// The pause between two steps of writing to the state store while commits are not waiting, which leaves the
+/// disk and the CPU to other work.
 const PAUSE: Duration = Duration::from_millis(1);
-/// The time for which a batch waits for more commits. Larger batches write a frequently changed entry only
-/// once, and create fewer runs to merge.
+/// The time for which a batch waits for more commits before it is written to the state store. Larger batches
+/// write a frequently changed entry only once, and create fewer index files to merge.
 const LINGER: Duration = Duration::from_secs(2);
-/// Heights after which a checkpoint is due.
+/// Number of blocks after which a checkpoint (a sync) of the state store is due.
 pub(super) const CHECKPOINT_HEIGHTS: u64 = 2_000;
-/// Journal bytes after which a checkpoint is due.
+/// Journal bytes after which a checkpoint (a sync) of the state store is due.
 pub(super) const CHECKPOINT_BYTES: u64 = 64 * 1024 * 1024;
-/// A checkpoint also saves the Merkle tree if its file is at most this many bytes, or at most the bytes
-/// committed since the tree was last saved.
+/// A checkpoint of the state store also saves the Merkle tree if its file is at most this many bytes, or at
+/// most the bytes committed since the tree was last saved.
 const TREE_FILE_BYTES: u64 = 1024 * 1024;
 /// Approximate bytes per key in the Merkle tree's file. A leaf takes 33 bytes, and is about a third full.
 const TREE_KEY_BYTES: u64 = 4;
 
-/// The next task of the background thread.
+/// The next task of the background thread that writes the state store.
 enum Work {
-    /// Write one slice of a batch.
+    /// Write a small part of a batch of commits to the state store.
     Write,
-    /// Advance the merges of index runs by one slice, while the next batch still grows.
+    /// Advance the merges of index files by one small step, while the next batch of commits still grows.
     Merge,
 }
 
@@ -42,7 +42,7 @@ enum Work {
 struct WriteState {
     at: Cursor,
     runs: Writer,
-    /// Height and journal bytes of the last checkpoint.
+    /// Height and journal bytes of the state store's last checkpoint.
     checkpointed: (u64, u64),
     /// The count of committed journal bytes when the Merkle tree was last saved.
     tree_at: Option<u64>,
@@ -55,13 +55,13 @@ pub(super) struct WriteBehind {
     /// for that.
     write_state: Mutex<WriteState>,
     shared: Arc<Shared>,
-    /// Whether runs are to be merged or removed.
+    /// Whether index files are to be merged or removed.
     merging: AtomicBool,
     closing: AtomicBool,
 }
 
 impl WriteBehind {
-    /// Creates the background writer, which continues the given index runs.
+    /// Creates the background writer of the state store, which writes index files through `runs`.
     pub(super) fn new(shared: Arc<Shared>, runs: Writer) -> Self {
         let merging = AtomicBool::new(runs.is_busy());
         let write_state = Mutex::new(
@@ -71,8 +71,8 @@ impl WriteBehind {
         Self { write_state, shared, merging, closing: AtomicBool::new(false) }
     }
 
-    /// Writes at most `max` pending entries into the store, and advances the merges. Returns whether work
-    /// remains.
+    /// Writes at most `max` pending entries into the store, and advances the merges of index files. Returns
+    /// whether work remains.
     pub(super) fn write_slice(&self, max: usize) -> Result<bool, LedgerError> {
         self.write(Slice { rows: max, run_entries: max })
     }
@@ -112,8 +112,8 @@ impl WriteBehind {
         Ok(more)
     }
 
-    /// Advances each merge by at most `max` entries, and publishes the current runs to readers. Returns
-    /// whether runs remain to be merged or removed.
+    /// Advances each merge of index files by at most `max` entries, and publishes the current files to
+    /// readers. Returns whether files remain to be merged or removed.
     fn merge(&self, write_state: &mut WriteState, max: usize) -> Result<bool, LedgerError> {
         let show = |runs: &Arc<_>| self.shared.show_runs(runs);
         let merged = guarded::<_, StoreError>(|| write_state.runs.work(max, show));
@@ -123,7 +123,8 @@ impl WriteBehind {
         Ok(busy)
     }
 
-    /// Removes one slice of the index entries of the blocks below `first`. Returns whether more remain.
+    /// Removes a bounded number of the index entries of the blocks below `first`. Returns whether more
+    /// remain.
     pub(super) fn prune_slice(&self, first: Height) -> Result<bool, LedgerError> {
         self.shared.check()?;
         let (mut write_state, store) = (self.write_state.lock(), self.shared.store.as_ref());
@@ -139,8 +140,8 @@ impl WriteBehind {
         self.merge(&mut write_state, SLICE.run_entries).map(|_| false)
     }
 
-    /// Takes a checkpoint at a batch that has been written completely, and saves the Merkle tree if that is
-    /// due.
+    /// Takes a checkpoint of the state store at a batch of commits that has been written completely, and
+    /// saves the Merkle tree if that is due.
     fn checkpoint_at(&self, write_state: &mut WriteState, batch: &Batch) -> Result<(), LedgerError> {
         let bytes = batch.tree.len().saturating_mul(TREE_KEY_BYTES);
         let since = write_state.tree_at.map_or(u64::MAX, |at| batch.journal_bytes - at);
@@ -158,7 +159,8 @@ impl WriteBehind {
         Ok(())
     }
 
-    /// Writes all pending batches and takes a checkpoint. `current` is an empty batch that describes the tip.
+    /// Writes all pending batches of commits to the state store and takes a checkpoint. `current` is an empty
+    /// batch that describes the tip.
     pub(super) fn checkpoint(&self, current: Batch) -> Result<(), LedgerError> {
         while self.shared.inner().batches().next().is_some() {
             self.write(SLICE)?;
@@ -208,7 +210,7 @@ impl WriteBehind {
         None
     }
 
-    /// Stops the background thread after its current slice.
+    /// Stops the background thread after its current step of writing to the state store.
     pub(super) fn close(&self) {
         // Hold the lock that the thread waits with, so that it either sees the flag before waiting or is
         // woken.
@@ -218,7 +220,7 @@ impl WriteBehind {
         self.shared.work.notify_all();
     }
 
-    /// Writes until the ledger closes or fails.
+    /// Writes commits to the state store until the ledger closes or fails.
     pub(super) fn run(&self) {
         while let Some(work) = self.wait_for_work() {
             let done = match work {

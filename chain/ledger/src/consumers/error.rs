@@ -1,14 +1,15 @@
-//! [`StreamError`], the error type of the block stream and its consumers.
+//! [`StreamError`], the error type of the stream of committed blocks and of its consumers, such as indexers.
 
 use super::positions::{CONSUMER_NAME_BYTES_MAX, CONSUMERS_MAX};
 use crate::error::LedgerError;
 use quorate_types::Height;
 
-/// A failure to read the block stream or to change the registry of consumers.
+/// A failure to read the stream of committed blocks, or to change the registry of its consumers (such as
+/// indexers).
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum StreamError {
-    /// The block was pruned, or state transfer skipped it. This node will not have it again.
+    /// The block was pruned, or state sync skipped it. This node will not have it again.
     #[error(
         "block {height} is not stored on this node, because it was pruned or skipped by state sync. The \
          first stored block is {first}. Read the missing blocks from an archive node"
@@ -40,7 +41,7 @@ pub enum StreamError {
         CONSUMER_NAME_BYTES_MAX
     )]
     InvalidName,
-    /// [`CONSUMERS_MAX`] consumers are already registered.
+    /// [`CONSUMERS_MAX`] consumers of the block stream are already registered.
     #[error("cannot register more than {} consumers. Unregister one that is no longer used", CONSUMERS_MAX)]
     TooManyConsumers,
     /// No consumer with this name is registered.
@@ -49,7 +50,7 @@ pub enum StreamError {
     /// The [`Ledger`](crate::Ledger) has been dropped.
     #[error("the ledger is closed. Open it again and register the consumer there")]
     Closed,
-    /// Reading the ledger or writing the positions failed.
+    /// Reading the ledger or writing the consumers' positions in the block stream failed.
     #[error(transparent)]
     Ledger(#[from] LedgerError),
 }

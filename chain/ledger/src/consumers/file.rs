@@ -1,4 +1,4 @@
-//! The stored positions of consumers: two checksummed files that are overwritten in turn.
+//! The stored positions of the block stream's consumers: two checksummed files that are overwritten in turn.
 //!
 //! A write never touches the file with the newest complete generation, so a crash leaves either the old positions or
 //! the new ones. `docs/reference/formats.md` describes the bytes.
@@ -13,7 +13,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 const MAGIC: [u8; 8] = *b"QRTCONS1";
-/// Length of a file with the most consumers and the longest names. Bytes beyond it are not read.
+/// Length of a positions file with the maximum number of block stream consumers, all with the longest names.
+/// Bytes beyond it are not read.
 const FULL_FILE_BYTES: usize = 8 + 32 + 8 + 4 + CONSUMERS_MAX * (4 + CONSUMER_NAME_BYTES_MAX + 8) + 32;
 
 pub(super) struct PositionFiles {
@@ -45,7 +46,7 @@ impl PositionFiles {
         Ok((files, positions))
     }
 
-    /// Writes the positions durably as the next generation.
+    /// Writes the consumers' positions in the block stream durably, as the next generation of the file.
     pub(super) fn write(&mut self, positions: &Positions) -> Result<(), LedgerError> {
         let path = self.path(self.next_generation);
         let bytes = encode_file(self.chain, self.next_generation, positions);

@@ -19,5 +19,5 @@ pub use error::StreamError;
 pub use positions::{CONSUMER_NAME_BYTES_MAX, CONSUMERS_MAX, Consumer};
 pub(crate) use registry::{CloseOnDrop, Registry};
 
-/// Name of the directory that holds the positions.
+/// Name of the directory that holds the positions of the block stream's consumers.
 pub(crate) const DIRECTORY: &str = "consumers";

@@ -1,4 +1,4 @@
-//! The positions of consumers in memory, and when they are written to disk.
+//! The positions of the block stream's consumers in memory, and when they are written to disk.
 //!
 //! Registering and unregistering are written at once. An acknowledgement only changes memory, under a lock that is never
 //! held during I/O, and is written by the next [`LockedRegistry::save`].
@@ -20,7 +20,7 @@ pub(crate) struct Registry {
 
 struct Stored {
     files: PositionFiles,
-    /// The positions on disk, or `None` if they are unknown because a write failed.
+    /// The consumers' block stream positions on disk, or `None` if they are unknown because a write failed.
     positions: Option<Positions>,
 }
 
@@ -61,7 +61,8 @@ impl Registry {
         Ok(())
     }
 
-    /// Takes the right to change the set of consumers and to write the files. Returns `None` if the ledger is closed.
+    /// Takes the right to change the set of block stream consumers and to write their position files. Returns
+    /// `None` if the ledger is closed.
     ///
     /// Pruning holds this lock from reading the positions until it has raised the first kept block. So a consumer that
     /// registers at the same time is either protected or rejected.
@@ -78,7 +79,8 @@ pub(crate) struct LockedRegistry<'a> {
 }
 
 impl LockedRegistry<'_> {
-    /// Adds a consumer unless it exists, and returns its position. `first` is the lowest height that the ledger keeps.
+    /// Adds a block stream consumer unless it exists, and returns its position. `first` is the lowest height
+    /// that the ledger keeps.
     pub(crate) fn register(
         &mut self,
         name: &str,
@@ -107,7 +109,7 @@ impl LockedRegistry<'_> {
         Ok(from)
     }
 
-    /// Removes a consumer, and returns whether it was registered.
+    /// Removes a block stream consumer, and returns whether it was registered.
     pub(crate) fn unregister(&mut self, name: &str) -> Result<bool, LedgerError> {
         let mut positions = self.positions();
         if positions.remove(name).is_none() {
@@ -118,7 +120,8 @@ impl LockedRegistry<'_> {
         Ok(true)
     }
 
-    /// Makes all acknowledgements so far durable. Does no I/O if they already are.
+    /// Makes durable all acknowledgements of blocks that consumers have made so far. Does no I/O if they
+    /// already are.
     pub(crate) fn save(&mut self) -> Result<(), LedgerError> {
         let positions = self.positions();
         if self.stored.positions.as_ref() == Some(&positions) { Ok(()) } else { self.write(&positions) }
@@ -128,7 +131,8 @@ impl LockedRegistry<'_> {
         self.current.lock().positions.clone()
     }
 
-    /// Writes both files, so that later damage to one of them cannot change the set of consumers.
+    /// Writes the positions to both files, so that later damage to one of them cannot change the set of block
+    /// stream consumers.
     fn write_both_copies(&mut self, positions: &Positions) -> Result<(), LedgerError> {
         self.write(positions)?;
         self.write(positions)
@@ -142,7 +146,8 @@ impl LockedRegistry<'_> {
     }
 }
 
-/// A guard, owned by the ledger, that saves and closes the registry when the ledger is dropped.
+/// A guard, owned by the ledger, that saves and closes the registry of block stream consumers when the ledger
+/// is dropped.
 pub(crate) struct CloseOnDrop(pub(crate) Arc<Registry>);
 
 impl Drop for CloseOnDrop {

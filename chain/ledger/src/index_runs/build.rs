@@ -1,4 +1,4 @@
-//! Writing one run file from its entries in ascending order.
+//! Writing one index run (an immutable file of sorted index entries) from its entries in ascending order.
 
 use super::file::RunFile;
 use super::page::{Address, Encoder, PAGE_BYTES};
@@ -9,20 +9,23 @@ use std::sync::Arc;
 
 /// Number of pages that are written at once.
 const WRITE_PAGES: u64 = 16;
-/// Number of pages after which a long file is synced, so that little is left for the checkpoint that first lists it.
+/// Number of pages after which a long index file is synced, so that little is left to sync for the store
+/// checkpoint that first lists it.
 const SYNC_PAGES: u64 = 256 * WRITE_PAGES;
 
-/// A complete run, and its file if it has entries. The file is not durable yet.
+/// A complete index run (a sorted set of index entries), and its file if it has entries. The file is not
+/// durable yet.
 pub(super) type Built = (Run, Option<Arc<RunFile>>);
 
-/// A run that is being written. Its heights are known from the start. Dropping it removes the unfinished file.
+/// An index run (a file of sorted index entries) that is being written. Its block heights are known from the
+/// start. Dropping it removes the unfinished file.
 #[derive(Debug)]
 pub(super) struct Build {
     run: Run,
     directory: RunDirectory,
     /// The output file, which the first write creates.
     file: Option<Arc<dyn DiskFile>>,
-    /// The unfinished page of each depth, starting with the leaf.
+    /// The unfinished page of each B-tree depth, starting with the leaf.
     open_pages: Vec<Encoder>,
     /// Finished pages that are not written yet.
     buffer: Vec<u8>,
@@ -74,7 +77,7 @@ impl Build {
         Ok(())
     }
 
-    /// Finishes the open page of a depth and adds it to its parent.
+    /// Finishes the unfinished page at one depth of the index file's B-tree, and adds it to its parent.
     fn finish_child(&mut self, depth: usize) -> Result<(), StoreError> {
         let first_key = self.open_pages[depth].first_key().to_vec();
         let number = self.pages;
@@ -101,7 +104,7 @@ impl Build {
         if self.pages.is_multiple_of(SYNC_PAGES) { file.sync_data().map_err(failed) } else { Ok(()) }
     }
 
-    /// Writes the remaining pages, with the root last.
+    /// Writes the remaining pages of the index file's B-tree, with the root last.
     pub(super) fn finish(mut self) -> Result<Built, StoreError> {
         if self.run.entries > 0 {
             let mut depth = 0;

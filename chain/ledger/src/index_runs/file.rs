@@ -1,5 +1,5 @@
-//! Searches and iterates over one run file. A missing or damaged page causes an error, and is never treated
-//! as an absent key.
+//! Searches and iterates over one index run (an immutable file of sorted index entries). A missing or damaged
+//! page causes an error, and is never treated as an absent key.
 
 use super::page::{Address, Decoder, Malformed, PAGE_BYTES};
 use crate::error::StoreError;
@@ -7,13 +7,13 @@ use crate::store::{Run, RunDirectory};
 use quorate_journal::{DiskFile, read_exact_at};
 use std::sync::Arc;
 
-/// Receives the key and the value of an entry.
+/// A callback that receives the key and the value of an index entry.
 pub(super) type Visit<'a> = &'a mut dyn FnMut(&[u8], &[u8]) -> Result<(), StoreError>;
 
 /// Number of pages that a [`Cursor`] reads at once.
 const READ_AHEAD_PAGES: u64 = 4;
 
-/// The open file of a complete run. Its last page is the root.
+/// The open file of a complete index run, a B-tree of sorted index entries. Its last page is the root.
 #[derive(Debug)]
 pub(super) struct RunFile {
     pub(super) run: Run,
@@ -24,12 +24,12 @@ pub(super) struct RunFile {
 }
 
 impl RunFile {
-    /// Opens the file of a run that has entries.
+    /// Opens the file of an index run (a sorted set of index entries) that is not empty.
     pub(super) fn open(directory: &RunDirectory, run: Run) -> Result<Arc<Self>, StoreError> {
         Self::new(directory, run, directory.open(&run)?)
     }
 
-    /// Reads and checks the root of an open file.
+    /// Reads and checks the B-tree root page of an open index file.
     pub(super) fn new(
         directory: &RunDirectory,
         run: Run,
@@ -84,7 +84,7 @@ impl RunFile {
         Ok(page)
     }
 
-    /// Finds the last leaf that starts at or below `last`, and visits its entries up to that key.
+    /// Finds the last B-tree leaf that starts at or below `last`, and visits its entries up to that key.
     fn visit_leaf(&self, last: &[u8], mut visit: impl FnMut(&Decoder)) -> Result<(), StoreError> {
         let mut number = self.pages - 1;
         let mut below_root = None;
@@ -151,7 +151,8 @@ fn key_before(key: &[u8]) -> Option<Vec<u8>> {
     Some(below)
 }
 
-/// A walk over the entries of a run in ascending order. It starts before the first entry and verifies every page.
+/// A walk over the entries of one index file in ascending order. It starts before the first entry and
+/// verifies every page.
 #[derive(Debug)]
 pub(super) struct Cursor {
     file: Arc<RunFile>,

@@ -1,4 +1,4 @@
-//! One run file: its bytes, searches in it, and damage to it.
+//! Tests of one index run (a file of sorted index entries): its bytes, searches in it, and damage to it.
 
 use super::build::Build;
 use super::file::{Cursor, RunFile};
@@ -15,7 +15,7 @@ fn hash(number: u32) -> [u8; 32] {
     *blake3::hash(&number.to_le_bytes()).as_bytes()
 }
 
-/// Builds a run of `count` entries, whose values repeat the start of their keys.
+/// Builds an index file of `count` entries, whose values repeat the start of their keys.
 fn built(count: u32) -> (MemoryStore, RunDirectory, Arc<RunFile>) {
     let store = MemoryStore::default();
     let directory = RunDirectory::of(&store).unwrap();
@@ -118,7 +118,7 @@ fn mutated_pages_with_valid_checksums_cause_no_panic_or_endless_search() {
     assert!(rejected > 20, "{rejected}");
 }
 
-/// Changing these bytes changes the format.
+/// Pins the encoding of an index file. Changing these bytes changes the on-disk format.
 #[test]
 fn golden_bytes() {
     let store = MemoryStore::default();

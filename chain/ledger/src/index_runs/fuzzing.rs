@@ -6,11 +6,11 @@ use crate::error::StoreError;
 use crate::store::{Index, MemoryStore, Run, RunDirectory, decode_sled_files};
 use quorate_types::ids::Height;
 
-/// Number of input bytes that start each page. The rest of the page is zeros.
+/// Number of fuzzer input bytes that start each page of the index file. The rest of the page is zeros.
 const INPUT_PAGE_BYTES: usize = 256;
 
-/// Decodes `bytes` as sled's log, as sled's snapshot, and as the pages of a run file with valid checksums. No input may
-/// cause a panic or an endless search.
+/// Decodes `bytes` as sled's log, as sled's snapshot, and as the pages of an index run file with valid
+/// checksums. No input may cause a panic or an endless search.
 ///
 /// # Errors
 /// Fails if the bytes are no valid run file, which is true of most inputs.

@@ -1,4 +1,5 @@
-//! Runs that releases before 0.5 kept in [`Table::Runs`], and their migration to files.
+//! Index runs (sorted sets of index entries) that releases before 0.5 kept in [`Table::Runs`], and their
+//! migration to files.
 //!
 //! A row of that table is one page. Its key is the run's name, followed by the page's first key except in the first page.
 //! Its value is 1 and the first key of the next page, or 0 in the last page, followed by the keys and values.
@@ -11,14 +12,16 @@ use crate::error::StoreError;
 use crate::store::{Run, RunDirectory, Store, StoreBug, Table};
 use std::sync::Arc;
 
-/// A key that is greater than the key of every row in the table of runs.
+/// A key that is greater than the key of every row in the database table in which releases before 0.5 kept
+/// their index runs.
 const END: [u8; 80] = [u8::MAX; 80];
-/// Number of rows that are read at once to be removed.
+/// Number of rows of the old index table that are read at once, to be removed after the migration to files.
 const REMOVED_ROWS: usize = 64;
-/// Number of migrated entries between two progress messages.
+/// Number of index entries that are migrated to files between two progress messages.
 const PROGRESS_ENTRIES: u64 = 1 << 22;
 
-/// Visits the entries of a run that has not been migrated, in ascending order.
+/// Visits the entries of an index run that is still in database rows, as releases before 0.5 kept it, in
+/// ascending order.
 pub(super) fn walk_rows(store: &dyn Store, run: &Run, visit: Visit<'_>) -> Result<(), StoreError> {
     let damaged = || StoreError::Failed(format!("a page of {run} is missing or damaged"));
     let (key_bytes, value_bytes) = run.index.widths();
@@ -41,7 +44,8 @@ pub(super) fn walk_rows(store: &dyn Store, run: &Run, visit: Visit<'_>) -> Resul
     if left == 0 { Ok(()) } else { Err(damaged()) }
 }
 
-/// Writes a durable file for each run of the last checkpoint, and keeps the complete files of an earlier attempt.
+/// Copies each index run of the last store checkpoint from database rows to a durable file, and keeps the
+/// complete files of an earlier attempt.
 ///
 /// # Errors
 /// Fails if the rows are damaged or a file cannot be written. The rows are unchanged in either case.
@@ -77,15 +81,15 @@ pub(crate) fn copy_to_files(store: &dyn Store) -> Result<(), StoreError> {
     directory.sync()
 }
 
-/// Returns the file of a run if all its pages are intact.
+/// Returns the file of an index run if all its pages are intact.
 fn complete_file(directory: &RunDirectory, run: &Run) -> Result<Option<Arc<RunFile>>, StoreError> {
     let read = RunFile::open(directory, *run).and_then(|file| file.walk(&mut |_, _| Ok(())).map(|()| file));
     // A file that merely cannot be read now may be the only copy, so it must not be overwritten.
     if directory.refusal().is_some() { read.map(Some) } else { Ok(read.ok()) }
 }
 
-/// Moves the runs of any store to files, if it still has rows. A node's own store is migrated earlier, in a way that
-/// also shrinks its database.
+/// Moves the index runs (sorted sets of index entries) of any store from database rows to files, if it still
+/// has such rows. A node's own store is migrated earlier, in a way that also shrinks its database.
 ///
 /// # Errors
 /// Fails if the rows are damaged or anything cannot be written. The next call continues the migration.
@@ -102,7 +106,8 @@ pub(crate) fn migrate(store: &dyn Store) -> Result<(), StoreError> {
     Ok(())
 }
 
-/// Moves the runs of a store from files back to rows, so that tests can migrate it.
+/// Moves the index runs of a store from files back to the database rows of releases before 0.5, so that tests
+/// can migrate it.
 ///
 /// # Errors
 /// Fails if the store is damaged or cannot be written.

@@ -1,4 +1,5 @@
-//! Merging runs into one in slices, without the entries of pruned blocks.
+//! Merges index runs (files of sorted index entries) into one in small steps, and drops the entries of pruned
+//! blocks.
 
 use super::build::Build;
 use super::file::Cursor;
@@ -9,18 +10,20 @@ use crate::error::StoreError;
 use crate::store::{Index, Run, RunDirectory};
 use std::sync::Arc;
 
-/// Runs of consecutive heights that are being merged into one. Their files do not change.
+/// Index runs (files of sorted index entries) for consecutive block heights that are being merged into one.
+/// Their files do not change.
 #[derive(Debug)]
 pub(super) struct Merge {
     pub(super) inputs: Vec<Run>,
     pub(super) output: Build,
     pub(super) need: Need,
-    /// One cursor for each input that has entries left.
+    /// One cursor for each input file that has entries left.
     cursors: Vec<Cursor>,
 }
 
 impl Merge {
-    /// Starts to merge `inputs` into `output`. Entries below the first height of `output` are dropped.
+    /// Starts to merge the index runs `inputs` into `output`. Entries below the first height of `output` are
+    /// dropped.
     pub(super) fn new(
         directory: &RunDirectory,
         runs: &RunSet,
@@ -38,7 +41,7 @@ impl Merge {
         Ok(Self { inputs, output: Build::new(directory, output), need, cursors })
     }
 
-    /// Checks whether the inputs have the index and level of `run`.
+    /// Checks whether this merge's inputs belong to the same index and merge level as `run`.
     pub(super) fn is_of(&self, run: &Run) -> bool {
         self.inputs.first().is_some_and(|input| (input.index, input.level) == (run.index, run.level))
     }

@@ -43,9 +43,9 @@ pub(super) use set::RunSet;
 pub(super) use walk::walk;
 pub(super) use writer::Writer;
 
-/// Number of runs of one level that are merged into one run of the next.
+/// Number of index runs (sorted index files) of one merge level that are merged into one run of the next.
 const MERGED_RUNS: usize = 8;
-/// Maximum number of runs in one level of an index, which also bounds the open files. If a level exceeds it,
-/// its merge is finished at once. The level grows further only while the disk has no room for the merge's
-/// output.
+/// Maximum number of runs (sorted files) in one merge level of an index, which also bounds the open files. If
+/// a level exceeds it, its merge is finished at once. The level grows further only while the disk has no room
+/// for the merge's output.
 const RUNS_A_LEVEL_MAX: usize = 16;

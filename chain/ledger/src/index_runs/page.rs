@@ -1,4 +1,4 @@
-//! The encoding of one page of a run file.
+//! The encoding of one page of an index run (a B-tree file of sorted index entries).
 //!
 //! A page has a CRC-32, its depth (0 for a leaf), its number of entries, the entries in ascending order, and zeros up to
 //! [`PAGE_BYTES`]. An entry starts with the number of bytes that its key shares with the previous key in the page. The
@@ -6,20 +6,22 @@
 
 use crate::store::{Index, Run};
 
-/// Size of every page of a run file, in bytes.
+/// Size of every page of an index run (a file of sorted index entries), in bytes.
 pub(super) const PAGE_BYTES: usize = 4_096;
 const CHECKSUM_BYTES: usize = 4;
 const HEADER_BYTES: usize = CHECKSUM_BYTES + 3;
-/// Size in bytes of the largest entry, which is a key of the history index with a page number.
+/// Size in bytes of the largest entry of an index page, which is a key of the account history index with a
+/// page number.
 const ENTRY_BYTES: usize = 52;
 
-/// The position of a page, which its checksum covers so that a page in the wrong place is detected.
+/// The position of a page in the index files, which its checksum covers so that a page in the wrong place is
+/// detected.
 #[derive(Clone, Copy)]
 pub(super) struct Address<'a> {
     pub(super) run: &'a Run,
     pub(super) number: u64,
-    /// Whether the page is the root. The root's checksum also covers the run's number of entries, so a
-    /// truncated file has no valid root.
+    /// Whether the page is the root of the index file's B-tree. The root's checksum also covers the file's
+    /// number of entries, so a truncated file has no valid root.
     pub(super) is_root: bool,
 }
 
@@ -40,7 +42,7 @@ impl Address<'_> {
     }
 }
 
-/// A page that is being filled.
+/// A page of an index file that is being filled.
 #[derive(Debug)]
 pub(super) struct Encoder {
     entries: Vec<u8>,

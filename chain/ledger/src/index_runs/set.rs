@@ -1,4 +1,4 @@
-//! The runs that exist at one moment, with their open files.
+//! The index runs (immutable, sorted sets of index entries) that exist at one moment, with their open files.
 
 use super::file::RunFile;
 use super::page::PAGE_BYTES;
@@ -7,11 +7,11 @@ use crate::store::{Index, Manifest, Run};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// The runs of all indexes. No file is removed while a set refers to it.
+/// The runs (immutable files of sorted entries) of all indexes. No file is removed while a set refers to it.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct RunSet {
     pub(super) manifest: Manifest,
-    /// The open file of each run. A run without entries has no file.
+    /// The open file of each index run. A run without entries has no file.
     pub(super) files: BTreeMap<Run, Arc<RunFile>>,
 }
 

@@ -1,14 +1,17 @@
-//! The free disk space that merges need. A merge writes a second copy of its inputs before they are removed.
+//! The free disk space that merges of index files need. A merge writes a second copy of its inputs before
+//! they are removed.
 
 use crate::store::{Index, Run, RunDirectory};
 use std::collections::BTreeSet;
 
-/// Free bytes that a large merge leaves to the rest of the node, which is twice the default of `disk_reserve_bytes`.
+/// Free bytes that a large merge of index files leaves to the rest of the node, which is twice the default of
+/// `disk_reserve_bytes`.
 const MARGIN_BYTES: u64 = 1024 * 1024 * 1024;
-/// A small merge leaves only this multiple of its size, so that it still runs on a nearly full disk.
+/// A small merge of index files needs only this multiple of its size as spare disk space, so that it still
+/// runs on a nearly full disk.
 const MARGIN_FACTOR: u64 = 15;
 
-/// The disk space that one merge needs.
+/// The disk space that one merge of index files needs.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Need {
     /// Size of the input files, which is an upper estimate of the output.
@@ -18,7 +21,8 @@ pub(super) struct Need {
 }
 
 impl Need {
-    /// Returns the need of a merge whose input files have this size. An urgent merge leaves no margin.
+    /// Returns the disk space needed to merge index files of this total size. An urgent merge needs no spare
+    /// space beyond its output.
     pub(super) fn new(bytes: u64, is_urgent: bool) -> Self {
         let margin = if is_urgent { 0 } else { bytes.saturating_mul(MARGIN_FACTOR).min(MARGIN_BYTES) };
         Self { bytes, margin }
@@ -46,12 +50,14 @@ pub(super) fn free_bytes(directory: &RunDirectory) -> u64 {
     directory.disk().free_bytes(directory.path()).unwrap_or(u64::MAX)
 }
 
-/// The index levels whose merge waits for space. Each is logged once until its merge has finished.
+/// The (index, merge level) pairs whose merge of index files waits for disk space. Each is logged once until
+/// its merge has finished.
 #[derive(Debug, Default)]
 pub(super) struct Postponed(BTreeSet<(Index, u8)>);
 
 impl Postponed {
-    /// Records that the merge that starts with the run `oldest` has to wait, and returns whether that was logged.
+    /// Records that the merge that starts with the index run `oldest` has to wait for disk space, and returns
+    /// whether that was logged.
     pub(super) fn insert(&mut self, oldest: &Run, needed_bytes: u64, free_bytes: u64) -> bool {
         let is_new = self.0.insert((oldest.index, oldest.level));
         if is_new {
@@ -66,7 +72,7 @@ impl Postponed {
         is_new
     }
 
-    /// Records that the merge that starts with the run `oldest` has finished.
+    /// Records that the merge that starts with the index run `oldest` has finished.
     pub(super) fn remove(&mut self, oldest: &Run) {
         self.0.remove(&(oldest.index, oldest.level));
     }

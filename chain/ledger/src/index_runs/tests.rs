@@ -1,5 +1,5 @@
-//! Tests that index runs return exactly what was written, across batches, merges, pruning, crashes and the
-//! migration.
+//! Tests that index runs (files of sorted index entries) return exactly what was written, across batches,
+//! merges, pruning, crashes and the migration.
 
 use super::*;
 use crate::options::IndexLevel;
@@ -32,7 +32,7 @@ fn history_key(account: u8, height: u64, at: u64) -> Vec<u8> {
     [&[account; 32][..], &height.to_be_bytes(), &(at as u32).to_be_bytes()].concat()
 }
 
-/// A writer over a store, and the height that it has reached.
+/// A test rig with a writer of index files, its store, and the block height that it has reached.
 struct Rig {
     store: MemoryStore,
     writer: Writer,
@@ -57,7 +57,7 @@ impl Rig {
         self.writer.work(max, |_| {}).unwrap();
     }
 
-    /// Finishes all merges and takes a checkpoint.
+    /// Finishes all merges of index files and takes a store checkpoint.
     fn settle(&mut self) {
         while self.writer.is_busy() {
             self.work(500);
@@ -65,7 +65,7 @@ impl Rig {
         self.checkpoint();
     }
 
-    /// Writes the next heights as one batch.
+    /// Writes the index entries of the next `heights` blocks as one batch.
     fn batch(&mut self, heights: u64) {
         let last = self.tip + heights;
         let entries: BTreeMap<_, _> = (self.tip + 1..=last).flat_map(|h| entered(self.seed, h)).collect();
@@ -98,7 +98,7 @@ impl Rig {
         directory.disk().list(directory.path()).unwrap().len() == self.store.manifest().stored().count()
     }
 
-    /// Reopens what a crash leaves, and writes the lost heights in one batch.
+    /// Simulates a crash, reopens the store, and writes the index entries of the lost blocks in one batch.
     fn crash(&mut self, kind: u8, seed: u64) {
         match kind {
             0 => self.store.lose_power(),
@@ -115,7 +115,7 @@ impl Rig {
         }
     }
 
-    /// Asserts that the runs contain exactly the expected keys.
+    /// Asserts that the index files contain exactly the expected keys.
     fn check(&self) {
         let runs = self.writer.runs();
         runs.manifest.check(IndexLevel::Full, Height(self.tip)).unwrap();
@@ -188,7 +188,7 @@ proptest! {
     }
 }
 
-/// Returns runs with a few pages each, some of them merged.
+/// Returns a test rig with index files of a few pages each, some of them merged.
 fn several() -> Rig {
     let mut rig = Rig::new(1);
     for _ in 0..12 {
@@ -252,7 +252,8 @@ fn pruning_keeps_the_runs_proportional_to_the_retained_blocks() {
     rig.check();
 }
 
-/// Migrates a store whose power fails at each operation on the run files in turn. Returns how often that lost a run.
+/// Migrates a store's index runs from database rows to files, with a power failure at each file operation in
+/// turn. Returns how often that lost a run.
 fn losses_in_migration() -> usize {
     let mut rig = several();
     let mut losses = 0;
@@ -309,7 +310,8 @@ fn a_level_has_a_bounded_number_of_runs_though_nobody_merges() {
     rig.check();
 }
 
-/// If each batch merges as many entries as it wrote, every merge finishes before the next one is due.
+/// If each batch of blocks also merges as many index entries as it wrote, every merge of index files finishes
+/// before the next one is due.
 #[test]
 fn merges_keep_pace_with_batches() {
     let mut rig = Rig::new(4);
@@ -341,7 +343,7 @@ impl Rig {
     }
 }
 
-/// Returns a writer that has written a part of the file of a merge.
+/// Returns a test rig in which a merge of index files has written a part of its output.
 fn merging() -> Rig {
     let mut rig = Rig::new(6);
     (0..8).for_each(|_| rig.batch(12));

@@ -1,11 +1,13 @@
-//! Reading all entries of a run, for tools that must not change the store.
+//! Reading all entries of an index run (a sorted set of index entries), for tools that must not change the
+//! store.
 
 use super::file::{RunFile, Visit};
 use super::legacy;
 use crate::error::StoreError;
 use crate::store::{Run, RunDirectory, Store, Table};
 
-/// Visits the entries of a run in ascending order, whether it has been migrated to a file or not.
+/// Visits the entries of an index run in ascending order, whether it is in a file or still in the database
+/// rows of an older release.
 ///
 /// # Errors
 /// Fails if the run is damaged or incomplete, or if `visit` fails.

@@ -16,31 +16,33 @@ use quorate_types::ids::Height;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 
-/// A run is rewritten once the pruned share of its heights reaches 1 divided by this value.
+/// An index file is rewritten once the pruned share of its blocks reaches 1 divided by this value.
 const PRUNED_SHARE: u64 = 3;
-/// Live bytes of replaced runs that justify an early checkpoint, which allows their files to be removed.
+/// Bytes of entries in replaced index runs that justify an early store checkpoint, which allows their files
+/// to be removed.
 const RECLAIM_BYTES: u64 = 16 * 1024 * 1024;
 
-/// Writes a run for each batch, merges runs, and removes the files that were replaced.
+/// Writes an index run (a file of sorted index entries) for each batch of blocks, merges runs, and removes
+/// the files that were replaced.
 #[derive(Debug)]
 pub(crate) struct Writer {
     directory: RunDirectory,
     runs: Arc<RunSet>,
-    /// The manifest of the last checkpoint.
+    /// The list of index files that the last store checkpoint recorded.
     durable: Manifest,
-    /// The runs of the batch that is being written.
+    /// The unfinished index files for the batch of blocks that is being written.
     builds: Vec<Build>,
     merges: Vec<Merge>,
     postponed: Postponed,
-    /// Files that the last checkpoint or a reader may still need.
+    /// Replaced index files that the last store checkpoint or a reader may still need.
     retired: BTreeMap<Run, Weak<RunFile>>,
     /// The first height that is not pruned.
     first_kept: Height,
 }
 
 impl Writer {
-    /// Continues from the manifest of a checkpoint, at the same or a lower index level. Removes all files that the
-    /// manifest does not list.
+    /// Creates a writer of index files that continues from a store checkpoint's manifest (its list of those
+    /// files), with the same or fewer indexes. Removes all files that the manifest does not list.
     ///
     /// # Errors
     /// Fails if a file is missing, damaged or cannot be read.
@@ -65,12 +67,13 @@ impl Writer {
         Ok(writer)
     }
 
-    /// Returns the complete runs, which readers may search.
+    /// Returns the complete index runs (files of sorted index entries), which readers may search.
     pub(crate) const fn runs(&self) -> &Arc<RunSet> {
         &self.runs
     }
 
-    /// Adds an entry of the batch that ends at the height `last`. The entries of an index must ascend.
+    /// Adds an index entry of the batch of blocks that ends at the height `last`. The entries of an index
+    /// must ascend.
     ///
     /// # Errors
     /// Fails if the file cannot be written or the entry is out of order.
@@ -94,7 +97,7 @@ impl Writer {
         &mut self.builds[at]
     }
 
-    /// Ends a batch, which adds one run to each index that `level` keeps.
+    /// Ends a batch of blocks, which adds one run (a sorted file) to each index that `level` keeps.
     ///
     /// # Errors
     /// Fails if a file cannot be written, or if a file that is merged is damaged.
@@ -126,7 +129,7 @@ impl Writer {
         runs.files.extend(file.map(|file| (run, file)));
     }
 
-    /// Takes runs out of the set, and schedules the removal of their files.
+    /// Takes index runs out of the set that readers search, and schedules the removal of their files.
     fn retire(&mut self, gone: &[Run]) {
         let runs = Arc::make_mut(&mut self.runs);
         runs.manifest.remove(gone);
@@ -134,14 +137,15 @@ impl Writer {
         self.retired.extend(files.map(|file| (file.run, Arc::downgrade(&file))));
     }
 
-    /// Retires the runs of an index that end at or below a height.
+    /// Schedules the removal of an index's runs (sorted files) that end at or below a height.
     fn retire_up_to(&mut self, index: Index, last: Height) {
         let gone = Arc::make_mut(&mut self.runs).manifest.prune(index, last);
         self.retire(&gone);
     }
 
-    /// Retires the runs that are completely pruned, and starts the merges that are due, at most one for each level. A
-    /// merge that has no room is considered again after the next batch, merge or pruning.
+    /// Schedules the removal of the index files whose blocks are all pruned, and starts the merges that are
+    /// due, at most one for each level. A merge that has no room is considered again after the next batch,
+    /// merge or pruning.
     fn plan(&mut self) -> Result<(), StoreError> {
         for index in Index::ALL {
             let is_merged = |run: &Run| self.merges.iter().any(|merge| merge.inputs.contains(run));
@@ -168,7 +172,8 @@ impl Writer {
         Ok(())
     }
 
-    /// Starts a merge if the disk has room for it beside the running merges, and returns whether it has started.
+    /// Starts a merge of index files if the disk has room for it beside the running merges, and returns
+    /// whether it has started.
     fn start(&mut self, inputs: &[Run], output: Run, is_urgent: bool) -> Result<bool, StoreError> {
         let files = inputs.iter().filter_map(|run| self.runs.files.get(run));
         let need = Need::new(files.map(|file| file.disk_bytes()).sum(), is_urgent);
@@ -184,7 +189,8 @@ impl Writer {
         Ok(true)
     }
 
-    /// Abandons the merges for which the disk no longer has room, which removes their unfinished files.
+    /// Abandons the merges of index files for which the disk no longer has room, which removes their
+    /// unfinished files.
     fn abandon_merges_without_room(&mut self) {
         self.merges.retain(|merge| {
             let needed = merge.need.to_continue(merge.output.written_bytes());
@@ -196,12 +202,14 @@ impl Writer {
         });
     }
 
-    /// Abandons all merges after a failure, so that their unfinished files do not occupy the disk until the ledger closes.
+    /// Abandons all merges of index files after a failure, so that their unfinished files do not occupy the
+    /// disk until the ledger closes.
     pub(crate) fn abandon_merges(&mut self) {
         self.merges.clear();
     }
 
-    /// Advances one merge by at most `max` entries, and returns whether its run has replaced the inputs.
+    /// Advances one merge of index files by at most `max` entries, and returns whether its output has
+    /// replaced the inputs.
     fn step(&mut self, at: usize, max: usize) -> Result<bool, StoreError> {
         if !self.merges[at].step(max).inspect_err(|_| self.abandon_merges())? {
             return Ok(false);
@@ -219,7 +227,7 @@ impl Writer {
         Ok(true)
     }
 
-    /// Starts to drop the entries of the blocks below `first`.
+    /// Starts to drop the index entries of the blocks below `first`.
     ///
     /// # Errors
     /// Fails if a file that must be rewritten is damaged.
@@ -228,7 +236,7 @@ impl Writer {
         self.plan()
     }
 
-    /// Makes the indexes of `level` that have no run yet begin at the height `first`.
+    /// Makes the indexes of `level` that have no run (sorted file) yet begin at the height `first`.
     pub(crate) fn begin_at(&mut self, first: Height, level: IndexLevel) {
         for index in Index::ALL {
             if index.is_kept(level) && self.runs.manifest.last(index) == Height::ZERO {
@@ -252,18 +260,19 @@ impl Writer {
         Ok(())
     }
 
-    /// Checks whether [`Self::work`] has anything to do.
+    /// Checks whether [`Self::work`] has any index files to merge or remove.
     pub(crate) fn is_busy(&self) -> bool {
         !self.merges.is_empty() || self.removable().next().is_some()
     }
 
-    /// Checks whether a checkpoint would free enough disk space to be worth taking early.
+    /// Checks whether a store checkpoint would release enough replaced index files to be worth taking early.
     pub(crate) fn is_checkpoint_due(&self) -> bool {
         self.retired.keys().map(Run::live_bytes).sum::<u64>() >= RECLAIM_BYTES
     }
 
-    /// Advances every merge by at most `max` entries, passes the current runs to `publish`, and removes the files that are
-    /// no longer needed. Merges keep pace if `max` is the number of entries that batches add in the same time.
+    /// Advances every merge of index runs (sorted index files) by at most `max` entries, passes the current
+    /// runs to `publish`, and removes the files that are no longer needed. Merges keep pace if `max` is the
+    /// number of entries that batches add in the same time.
     ///
     /// # Errors
     /// Fails if a file is damaged or cannot be written.
@@ -280,7 +289,8 @@ impl Writer {
         self.remove_unneeded()
     }
 
-    /// Syncs the new files, takes a checkpoint of the store that lists the current runs, and removes the replaced files.
+    /// Syncs the new index files, takes a checkpoint of the store that lists the current ones, and removes
+    /// the replaced files.
     ///
     /// # Errors
     /// Fails if anything cannot be synced.
@@ -298,8 +308,9 @@ impl Writer {
     }
 }
 
-/// Returns the inputs and the output of each merge that is due among the runs of one level, the preferred one first. The
-/// oldest run alone is rewritten if enough of its heights lie below `first_kept`. `level` must not be empty.
+/// Returns the inputs and the output of each merge that is due among the index runs (sorted index files) of
+/// one merge level, the preferred one first. The oldest run alone is rewritten if enough of its heights lie
+/// below `first_kept`. `level` must not be empty.
 fn due_merges(level: &[Run], first_kept: Height) -> impl Iterator<Item = (&[Run], Run)> {
     let oldest = level[0];
     let first = oldest.first.max(first_kept);

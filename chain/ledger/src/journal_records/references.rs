@@ -11,20 +11,23 @@ use quorate_types::state::{Changes, DataEntry, Entry, StateKey, StateValue};
 use quorate_types::transaction::Transaction;
 use std::collections::BTreeMap;
 
-/// Shorter values stay in the commit, because a reference makes readers of the changes load the body.
+/// Minimum size of a state value that a commit record stores as a reference into the block's body. Shorter
+/// values are copied, because a reference makes readers of the changes load the body.
 const REFERENCED_BYTES_MIN: usize = 128;
-/// Number of leading bytes by which a value is searched for in its transaction.
+/// Number of leading bytes by which a changed state value is searched for in its transaction.
 const PREFIX_BYTES: usize = 32;
-/// Maximum number of places at which a value is compared in full. It keeps the search linear for any input.
+/// Maximum number of places in a transaction at which a changed state value is compared in full. It keeps the
+/// search linear for any input.
 const COMPARISONS_MAX: usize = 8;
 /// Size of the length that precedes a list or a transaction in a body.
 const LENGTH_BYTES: usize = size_of::<u32>();
 
-/// A changed entry whose long byte string is stored in the block's body.
+/// A changed state entry whose long byte string is stored only in the block's body, and not in the commit
+/// record.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(crate) struct Reference {
     pub(super) key: StateKey,
-    /// The new value with an empty byte string.
+    /// The entry's new value, with its long byte string left empty because the block's body holds it.
     value: StateValue,
     /// The offset of the byte string in the payload of the body's record.
     offset: u32,
@@ -58,7 +61,8 @@ pub(crate) fn find_references(block: &Block, receipts: &[Receipt], changes: &Cha
     references.into_values().collect()
 }
 
-/// Returns the referenced changes, or `None` if a reference does not fit the payload of the body's record.
+/// Returns the state changes with their long values copied back from the block's body, or `None` if a
+/// reference does not fit the payload of the body's record.
 pub(super) fn resolve(references: &[Reference], body: &[u8]) -> Option<Changes> {
     // Genuine references never overlap, so a forged record cannot multiply the body in memory.
     let total: u64 = references.iter().map(|reference| u64::from(reference.bytes)).sum();
@@ -79,7 +83,7 @@ impl Reference {
     }
 }
 
-/// Returns the changed entries that may hold bytes of this transaction.
+/// Returns the changed state entries that may hold bytes of this transaction.
 fn written_entries<'a>(transaction: &Transaction, receipt: &Receipt, changes: &'a Changes) -> Vec<&'a Entry> {
     let data = transaction.body().instructions.iter().filter_map(|step| {
         let Instruction::PutData { namespace, key, value } = &step.instruction else { return None };
@@ -108,7 +112,8 @@ const fn deployed_code<'a>(_: &Receipt, _: &'a Changes) -> Option<&'a Entry> {
     None
 }
 
-/// Returns an entry's new value and its byte string, if that is long enough for a reference.
+/// Returns a state entry's new value and its byte string, if that is long enough to be stored as a reference
+/// into the block's body.
 fn long_value(entry: &Entry) -> Option<(&StateValue, &[u8])> {
     let value = entry.value.as_ref()?;
     let bytes: &[u8] = match value {
@@ -121,7 +126,8 @@ fn long_value(entry: &Entry) -> Option<(&StateValue, &[u8])> {
     (bytes.len() >= REFERENCED_BYTES_MIN).then_some((value, bytes))
 }
 
-/// Returns a value with another byte string, or `None` if it has none or the new one is too long for it.
+/// Returns a state value with its byte string (data or contract code) replaced, or `None` if it has none or
+/// the new one is too long for it.
 fn with_bytes(value: &StateValue, bytes: &[u8]) -> Option<StateValue> {
     Some(match value {
         StateValue::Data(data) => {

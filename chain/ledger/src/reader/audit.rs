@@ -24,7 +24,8 @@ use std::thread;
 const BLOCKS_PERCENT: u64 = 50;
 /// Maximum number of threads that verify the state. Fewer are used on a machine with fewer cores.
 const THREADS: usize = 4;
-/// Number of parts into which the state is split for the threads, by the first byte of each key's hash.
+/// Number of parts into which the state is split for the audit's threads, by the first byte of each key's
+/// hash.
 const SHARES: u64 = 256;
 
 type Progress<'a> = &'a mut dyn FnMut(u8) -> ControlFlow<()>;

@@ -19,7 +19,7 @@ const ENTRY_BYTES: u64 = 96;
 
 type Hashes = BTreeMap<KeyHash, Option<ValueHash>>;
 
-/// The leaf source of a tree that never evicts a leaf.
+/// The placeholder source of leaves for a Merkle tree that never evicts a leaf.
 struct AllLoaded;
 
 impl LeafSource for AllLoaded {
@@ -107,7 +107,7 @@ impl Reader {
         Ok(None)
     }
 
-    /// Reads a snapshot's hashes, and stops early if they are too many.
+    /// Reads a state snapshot's hashes into a Merkle tree, and stops early if they need too much memory.
     fn snapshot_tree(&self, snapshot: &Snapshot, pace: Pace<'_>) -> Result<Tree, LedgerError> {
         let file = self.shelf().file(snapshot)?;
         let mut tree = Tree::EMPTY;

@@ -7,7 +7,8 @@ use quorate_types::Height;
 use std::fmt;
 use std::sync::Arc;
 
-/// The registry of named consumers of the block stream, with positions that survive restarts.
+/// The registry of named consumers of the stream of committed blocks, such as indexers, with positions that
+/// survive restarts.
 ///
 /// Pruning keeps the blocks that a registered consumer has not acknowledged, up to the limits in
 /// [`UpkeepOptions`](crate::UpkeepOptions). Delivery is at least once: after a crash a consumer resumes at the last saved
@@ -50,7 +51,8 @@ impl Reader {
 }
 
 impl Consumers {
-    /// Registers a consumer durably, and returns the height of the first block that it should read. Blocks on disk I/O.
+    /// Registers a block stream consumer (such as an indexer) durably, and returns the height of the first
+    /// block that it should read. Blocks on disk I/O.
     ///
     /// A new consumer starts at `from`, which may be above the tip. If the name is already registered, `from` is ignored
     /// and the stored position is returned. To move a consumer back, unregister it first.
@@ -64,7 +66,8 @@ impl Consumers {
         registry.register(name, from, self.shared.shelf.first())
     }
 
-    /// Records that a consumer has processed all blocks up to and including `height`. This call does no I/O.
+    /// Records that a block stream consumer has processed all blocks up to and including `height`. This call
+    /// does no I/O.
     ///
     /// A position never moves back, so acknowledging an earlier block has no effect. The position is saved by
     /// [`Upkeep::step`](crate::Upkeep::step), by [`Self::flush`], and when the ledger is dropped.
@@ -76,7 +79,7 @@ impl Consumers {
         self.shared.consumers.acknowledge(name, height, self.shared.durable_height())
     }
 
-    /// Removes a consumer durably, and returns whether it was registered. Blocks on disk I/O.
+    /// Removes a block stream consumer durably, and returns whether it was registered. Blocks on disk I/O.
     ///
     /// # Errors
     /// Fails if the ledger is closed or the positions cannot be written.
@@ -84,13 +87,13 @@ impl Consumers {
         Ok(self.shared.consumers.lock().ok_or(StreamError::Closed)?.unregister(name)?)
     }
 
-    /// Returns all registered consumers, sorted by name. This call does no I/O.
+    /// Returns all registered consumers of the block stream, sorted by name. This call does no I/O.
     #[must_use]
     pub fn list(&self) -> Vec<Consumer> {
         self.shared.consumers.list()
     }
 
-    /// Makes all acknowledgements so far durable. Blocks on disk I/O.
+    /// Makes durable all acknowledgements of blocks that consumers have made so far. Blocks on disk I/O.
     ///
     /// # Errors
     /// Fails if the ledger is closed or the positions cannot be written.

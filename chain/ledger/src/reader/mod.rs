@@ -192,7 +192,8 @@ impl Reader {
         Ok(self.indexed_transaction(id)?.filter(|found| found.transaction.id() == id))
     }
 
-    /// Returns the committed wrapper of the Ethereum transaction with this Keccak-256 hash.
+    /// Returns the committed native transaction that wraps the Ethereum transaction with this Keccak-256
+    /// hash.
     ///
     /// # Errors
     /// Fails if the journal or the store cannot be read.
@@ -271,7 +272,7 @@ impl Reader {
         self.at_tip(|state| state.account(id))
     }
 
-    /// An entry with its proof under the tip's state root.
+    /// Returns a state entry with its proof under the tip's state root.
     ///
     /// # Errors
     /// Fails if the store cannot be read or does not match the Merkle tree.

@@ -5,15 +5,15 @@ use super::{Reader, TransactionRecord};
 use crate::error::LedgerError;
 use quorate_types::ids::{AccountId, Height, Nonce};
 
-/// Maximum number of blocks that one search step skips because they have only other accounts' transactions
-/// that affected this account. Beyond it, the search gives up.
+/// Maximum number of blocks that one step of the search for an account's transaction by nonce skips because
+/// they have only other accounts' transactions that affected this account. Beyond it, the search gives up.
 const PASSED_MAX: usize = 1_024;
-/// Number of history entries that are read at once.
+/// Number of entries of an account's transaction history that are read at once.
 const PAGE: usize = 64;
 
 /// The result of looking for the last block below a height in which the account sent a transaction.
 enum Look {
-    /// That block contains the transaction with the requested nonce.
+    /// The account's last block below the height contains the transaction with the requested nonce.
     Found(Box<TransactionRecord>),
     Other(Height, Nonce),
     /// The account sent no transaction below the height.

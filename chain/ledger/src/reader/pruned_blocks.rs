@@ -17,7 +17,7 @@ impl Reader {
     }
 
     /// Returns the lowest height whose block is kept, which is 1 on an archive node. Right after a state
-    /// transfer, it is the height above the tip.
+    /// sync, it is the height above the tip.
     #[must_use]
     pub fn first_block(&self) -> Height {
         self.shelf().first()

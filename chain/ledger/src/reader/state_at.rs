@@ -108,7 +108,7 @@ impl StateAt {
         }
     }
 
-    /// An entry with its proof under the height's state root.
+    /// Returns a state entry with its Merkle proof under this height's state root.
     ///
     /// # Errors
     /// Fails like [`Self::get`]. A store that does not match the state root is reported as damaged.

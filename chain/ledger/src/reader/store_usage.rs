@@ -1,4 +1,4 @@
-//! The disk space that the store of a running ledger uses.
+//! The disk space that the state store of a running ledger uses.
 
 use super::Reader;
 

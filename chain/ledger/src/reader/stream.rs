@@ -43,8 +43,9 @@ impl Reader {
     /// for the same height again later. Register with [`Self::consumers`] to keep unread blocks from being pruned.
     ///
     /// # Errors
-    /// Returns [`StreamError::Pruned`] if the block was pruned or skipped by state transfer, [`StreamError::Genesis`]
-    /// for height 0, and [`StreamError::Ledger`] if the journal or the store cannot be read.
+    /// Returns [`StreamError::Pruned`] if the block was pruned or skipped by state sync,
+    /// [`StreamError::Genesis`] for height 0, and [`StreamError::Ledger`] if the journal or the store cannot
+    /// be read.
     pub fn block_with_changes(&self, height: Height) -> Result<Option<BlockWithChanges>, StreamError> {
         if height == Height::ZERO {
             return Err(StreamError::Genesis);

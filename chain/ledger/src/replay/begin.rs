@@ -61,8 +61,8 @@ fn at_genesis(
     Ok(applied)
 }
 
-/// Writes the next state entries, which must ascend by key hash, and adds their balances to the holdings
-/// index.
+/// Writes the next state entries, which must ascend by key hash, and adds their balances to the index of the
+/// assets that each account holds.
 fn fill(store: &dyn Store, entries: impl Iterator<Item = (KeyHash, Vec<u8>)>) -> Result<(), StoreError> {
     let entries: Vec<_> = entries.map(|(hash, entry)| (hash.0.to_vec(), entry)).collect();
     let keys = entries.iter().filter_map(|(_, entry)| StateKey::deserialize(&mut &entry[..]).ok());
@@ -78,7 +78,7 @@ fn set_epoch(store: &dyn Store, epoch: Epoch, after: Height, set: &ValidatorSet)
 }
 
 /// Initialises the store from a state snapshot. Returns `None` if the journal ends below the snapshot, which
-/// happens after a crash between the last two steps of a state transfer.
+/// happens after a crash between the last two steps of a state sync.
 fn at_snapshot(
     sources: Sources<'_>,
     snapshot: &Snapshot,

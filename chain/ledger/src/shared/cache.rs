@@ -8,9 +8,9 @@ use quorate_types::state::{Entry, StateKey};
 use std::hash::{BuildHasher, Hash};
 use std::sync::Arc;
 
-/// Memory that an entry's slot and hash table entry use in addition to its value, in bytes.
+/// Memory that a cache entry's slot and hash table entry use in addition to its value, in bytes.
 const ENTRY_BYTES: usize = 48;
-/// The number of entries that one step of a resize evicts.
+/// The number of entries that one step of shrinking the cache evicts.
 const EVICTIONS_PER_STEP: usize = 1_024;
 
 /// A cacheable value that contains its own key.
@@ -153,7 +153,8 @@ impl<V: Keyed> Cache<V> {
         }
     }
 
-    /// Moves the limit towards `bytes_max` with a bounded number of evictions. Returns whether it has reached that limit.
+    /// Moves the cache's size limit towards `bytes_max` with a bounded number of evictions. Returns whether
+    /// it has reached that limit.
     pub(super) fn resize_step(&mut self, bytes_max: usize) -> bool {
         for _ in 0..EVICTIONS_PER_STEP {
             if self.bytes > bytes_max {

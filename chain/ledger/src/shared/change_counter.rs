@@ -6,8 +6,8 @@ use quorate_types::ids::Height;
 use quorate_types::state::Changes;
 use std::collections::VecDeque;
 
-/// Number of heights whose sizes are remembered. It covers minutes of a busy chain, because the schedule
-/// reads none of them while a snapshot is created.
+/// Number of blocks for which the size of the state changes is remembered. It covers minutes of a busy chain,
+/// because the scheduler of state snapshots reads none of them while a snapshot is created.
 const HEIGHTS_MAX: usize = 16_384;
 
 /// Returns the encoded size of state changes in bytes. It does not depend on how they are split into journal

@@ -13,14 +13,14 @@ use std::sync::Arc;
 
 /// The default memory limit of the recent states, in bytes. Above it, fewer states are kept than `retain_states`.
 pub(crate) const HISTORY_BYTES_MAX: usize = 64 * 1024 * 1024;
-/// Number of states that are kept regardless of the memory limit.
+/// Number of recent states (one per block) that stay readable regardless of the memory limit.
 const KEPT_MIN: usize = 2;
 /// Estimated memory of an inner node of the Merkle tree, in bytes.
 const INNER_NODE_BYTES: usize = 720;
 /// Estimated memory of an overwritten entry in addition to its value, in bytes.
 const ENTRY_BYTES: usize = 32;
 
-/// An entry as it was before a block changed it.
+/// A state entry as it was before a block changed it.
 pub(crate) type Before = (KeyHash, Entry);
 
 /// The state after one block.
@@ -126,7 +126,7 @@ impl History {
         }
     }
 
-    /// Iterates over the retained states above `height`, in ascending order.
+    /// Iterates over the retained in-memory states above `height`, in ascending order.
     fn above(&self, height: Height) -> impl DoubleEndedIterator<Item = &Past> {
         let skipped = height.0.saturating_add(1).saturating_sub(self.first().0);
         self.past.iter().skip(usize::try_from(skipped).unwrap_or(usize::MAX))

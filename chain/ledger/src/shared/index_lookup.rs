@@ -2,8 +2,8 @@
 //!
 //! sled can silently lose pages of a damaged file, so absence is always cross-checked. A state entry is
 //! compared with the Merkle tree. Every block and epoch up to the tip must be present, and an account records
-//! how many balances it has. The other indexes are files with checksummed pages, which the manifest lists
-//! (`index_runs/`).
+//! how many balances it has. The other indexes are files with checksummed pages, which the store's checkpoint
+//! lists (`index_runs/`).
 
 use super::Shared;
 use crate::error::{LedgerError, StoreError};
@@ -43,19 +43,21 @@ impl Shared {
         decoded(bytes, index, key).map_err(|error| self.unreadable(error))
     }
 
-    /// Returns the current runs. A caller that also searches the tail must do that first.
+    /// Returns the current index runs (files of sorted index entries). A caller that also searches the
+    /// commits that are not in the store yet must do that first.
     pub(crate) fn runs(&self) -> Arc<RunSet> {
         Arc::clone(&self.runs.read())
     }
 
-    /// Publishes the current runs to readers.
+    /// Publishes the current index runs (files of sorted index entries) to readers.
     pub(crate) fn show_runs(&self, runs: &Arc<RunSet>) {
         if !Arc::ptr_eq(&self.runs(), runs) {
             *self.runs.write() = Arc::clone(runs);
         }
     }
 
-    /// Searches the current runs, whose files stay until `read` returns. An error stops the ledger.
+    /// Searches the current index files, none of which is removed until `read` returns. An error stops the
+    /// ledger.
     pub(crate) fn read_runs<T>(
         &self,
         read: impl FnOnce(&RunSet) -> Result<T, StoreError>,
@@ -63,7 +65,8 @@ impl Shared {
         read(&self.runs()).map_err(|error| self.unreadable(error))
     }
 
-    /// Returns the value at a key of an index that is stored in runs, including unwritten entries.
+    /// Returns the value at a key of an index that is stored in sorted files (runs), including unwritten
+    /// entries.
     fn entered<T: borsh::BorshDeserialize>(
         &self,
         index: Index,
@@ -118,7 +121,8 @@ impl Shared {
         self.there(start, epoch <= last, || format!("the index entry for epoch {epoch} is missing"))
     }
 
-    /// Fails with `NotIndexed` if this node's index level is below `level`.
+    /// Fails with `NotIndexed` if this node's index level (its choice of transaction indexes) is below
+    /// `level`.
     pub(crate) fn needs(&self, level: IndexLevel, what: &'static str) -> Result<(), LedgerError> {
         let own = self.options.index;
         if own >= level { Ok(()) } else { Err(LedgerError::NotIndexed { what, level, own }) }

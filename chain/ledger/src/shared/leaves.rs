@@ -11,12 +11,12 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Maximum number of attempts to read a leaf that concurrent commits keep changing.
+/// Maximum number of attempts to read a Merkle tree leaf that concurrent commits keep changing.
 const LEAF_READS_MAX: usize = 64;
 
 impl Shared {
-    /// Returns the key hashes and value hashes under a prefix at `height`, or at the tip for `None`. Each
-    /// entry that is read from the store is also passed to `show`.
+    /// Returns the key hashes and value hashes under a prefix of the Merkle tree at `height`, or at the tip
+    /// for `None`. Each entry that is read from the store is also passed to `show`.
     fn pairs(
         &self,
         height: Option<Height>,
@@ -86,12 +86,13 @@ impl LeafSource for Leaves<'_> {
     }
 }
 
-/// A leaf source that also captures the stored bytes of one wanted entry while reading its leaf, which saves
-/// a second read.
+/// A source of Merkle tree leaves that also captures the stored bytes of one wanted entry while reading its
+/// leaf, which saves a second read.
 pub(super) struct CapturingLeaves<'a> {
     leaves: Leaves<'a>,
     wanted: KeyHash,
-    /// The wanted entry's stored bytes or its absence. The outer value is `None` until a leaf has been read.
+    /// The stored bytes of the requested state entry, or its absence. The outer value is `None` until a
+    /// Merkle tree leaf has been read.
     seen: RefCell<Option<Option<Vec<u8>>>>,
 }
 
@@ -101,7 +102,8 @@ impl<'a> CapturingLeaves<'a> {
         Self { leaves, wanted, seen: RefCell::default() }
     }
 
-    /// Returns the wanted entry's stored bytes, and reads the store only if they were not captured.
+    /// Returns the requested state entry's stored bytes, and reads the store only if they were not seen while
+    /// its Merkle tree leaf was read.
     pub(super) fn entry(self) -> Result<Option<Vec<u8>>, StateError> {
         let Leaves { shared, .. } = self.leaves;
         match self.seen.into_inner() {

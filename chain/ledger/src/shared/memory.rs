@@ -20,7 +20,7 @@ pub struct LedgerMemory {
 }
 
 impl Shared {
-    /// Returns the memory of all parts except the recent blocks, which the reader holds.
+    /// Returns the memory of all the ledger's parts except the recent blocks, which the reader holds.
     pub(crate) fn memory(&self) -> LedgerMemory {
         let leaves = self.leaves.lock().bytes();
         let inner = self.inner();
@@ -34,7 +34,8 @@ impl Shared {
         }
     }
 
-    /// Limits both caches together. Leaves may take three quarters, and values get the room that leaves do not use.
+    /// Limits the caches of Merkle tree leaves and of state values together. Leaves may take three quarters,
+    /// and values get the room that leaves do not use.
     pub(crate) fn resize_caches(&self, bytes: usize) {
         // The locks are released between steps, so that commits and reads do not wait for a long eviction.
         while !self.leaves.lock().resize_step(bytes / 4 * 3) {}

@@ -63,7 +63,7 @@ pub(super) struct Shared {
     pub(super) journal: journal::Reader,
     pub(super) options: LedgerOptions,
     inner: Mutex<Inner>,
-    /// Signalled when a batch has been written to the store, and when the ledger stops.
+    /// Signalled when a batch of commits has been written to the store, and when the ledger stops.
     pub(super) room: Condvar,
     /// Signalled when enough commits wait to be written to the store, and when the ledger closes.
     pub(super) work: Condvar,
@@ -71,7 +71,7 @@ pub(super) struct Shared {
     tip: RwLock<Arc<Tip>>,
     /// The cache of Merkle tree leaves, by digest.
     leaves: Mutex<Cache<(Digest, Arc<[Pair]>)>>,
-    /// The current set of index runs.
+    /// The current set of index runs (files of sorted index entries).
     runs: RwLock<Arc<RunSet>>,
     failure: OnceLock<String>,
 }
@@ -81,8 +81,9 @@ pub(super) struct Inner {
     pub(super) history: History,
     pub(super) changed: ChangedBytes,
     pub(super) active: Option<Batch>,
-    /// Number of commits that are not synced to the journal yet. While there are any, the active batch must
-    /// not be written, because the store must never hold a commit that the journal could lose.
+    /// Number of commits that are not synced to the journal yet. While there are any, the batch that collects
+    /// new commits must not be written to the state store, because the store must never hold a commit that
+    /// the journal could lose.
     pub(super) unsynced: u64,
     pub(super) sealed: Option<Arc<Batch>>,
     /// The cache of state entries at the tip.
@@ -92,7 +93,7 @@ pub(super) struct Inner {
 /// The data needed to make a commit visible to readers.
 pub(super) struct Publication<'a> {
     pub(super) commit: Commit<'a>,
-    /// The commit's entries for the index runs. They are computed in advance, because readers wait while a
+    /// The commit's entries for the index files. They are computed in advance, because readers wait while a
     /// commit is published.
     pub(super) runs: Vec<(RunKey, RunValue)>,
     pub(super) version: &'a Version,
@@ -260,7 +261,7 @@ impl Shared {
         value.map(Some).ok_or_else(|| format!("the stored entry {key:?} does not match the state root"))
     }
 
-    /// Returns the values at the tip of the entries that a block is about to change.
+    /// Returns the values at the tip of the state entries that a block is about to change.
     pub(super) fn before(&self, version: &Version) -> Result<Vec<Before>, LedgerError> {
         let before = version.hashed().map(|(hash, Entry { key, .. })| {
             let value = self.read(None, key)?;
@@ -328,8 +329,8 @@ impl Shared {
 }
 
 impl Inner {
-    /// Returns whether the active batch should be written to the store, because it is durable and has reached
-    /// half of a lag limit.
+    /// Returns whether the batch that collects new commits should be written to the store, because it is
+    /// durable and has reached half of a limit on how far the store may lag.
     pub(super) fn is_full(&self, options: &LedgerOptions) -> bool {
         self.unsynced == 0
             && self.active.as_ref().is_some_and(|batch| {
@@ -338,15 +339,15 @@ impl Inner {
             })
     }
 
-    /// Closes the active batch so that it is written to the store next. Does nothing while another batch is
-    /// being written or a commit is unsynced.
+    /// Closes the batch that collects new commits, so that it is written to the store next. Does nothing
+    /// while another batch is being written or a commit is unsynced.
     pub(super) fn seal(&mut self) {
         if self.sealed.is_none() && self.unsynced == 0 {
             self.sealed = self.active.take().map(Arc::new);
         }
     }
 
-    /// Returns the batches that are not completely in the store yet, oldest first.
+    /// Returns the batches of commits that are not completely in the store yet, oldest first.
     pub(super) fn batches(&self) -> impl DoubleEndedIterator<Item = &Batch> {
         self.sealed.as_deref().into_iter().chain(&self.active)
     }

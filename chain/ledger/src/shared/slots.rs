@@ -8,7 +8,7 @@ use std::ops::{Index, IndexMut};
 /// The number of items in a full chunk.
 const CHUNK_ITEMS: usize = 1_024;
 
-/// Every chunk except the last one is full, and no chunk is empty.
+/// A list that is allocated in chunks. Every chunk except the last one is full, and no chunk is empty.
 pub(super) struct Slots<T>(Vec<Vec<T>>);
 
 impl<T> Slots<T> {

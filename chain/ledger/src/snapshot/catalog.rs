@@ -1,5 +1,5 @@
-//! The catalog of complete state snapshots, epoch ends and the first kept block. Any thread can read it, and
-//! one thread writes.
+//! The catalog of complete state snapshots, the last header of each epoch, and the lowest height that is not
+//! pruned. Any thread can read it, and one thread writes.
 
 use super::file::SnapshotFile;
 use super::files::{Kind, Pace, SnapshotDirectory};
@@ -62,7 +62,8 @@ pub struct Shelf {
     pub(crate) first_validators: ValidatorSet,
     first: AtomicU64,
     snapshots: Mutex<BTreeMap<Height, Arc<Snapshot>>>,
-    /// The reported status, except for the list of snapshots, which `status` adds.
+    /// The status of the state snapshots that is reported to operators, except for the list of snapshots,
+    /// which `status` adds.
     shown: Mutex<BaseStatus>,
 }
 
@@ -109,8 +110,8 @@ impl Shelf {
         })
     }
 
-    /// Syncs the snapshot manifests before anything relies on them, because a killed process may have left
-    /// them unsynced.
+    /// Syncs the state snapshots' manifest files before anything relies on them, because a killed process may
+    /// have left them unsynced.
     pub(crate) fn settle(&self) -> Result<(), LedgerError> {
         for snapshot in self.snapshots() {
             self.directory.keep(Kind::Note, snapshot.id.height.0, &(snapshot.id, snapshot.note.clone()))?;
@@ -188,8 +189,8 @@ impl Shelf {
             .fold(end, |end, snapshot| snapshot.judge(end))
     }
 
-    /// Reads the ends of all epochs before a snapshot. Fails if one of them or the snapshot's manifest is
-    /// missing or damaged.
+    /// Reads the certified last headers of all epochs before a state snapshot. Fails if one of them or the
+    /// snapshot's manifest is missing or damaged.
     pub(crate) fn ends(&self, id: &BaseId) -> Result<Vec<End>, LedgerError> {
         let ends: Vec<_> =
             (0..id.epoch.0).map(|epoch| self.needed_end(Epoch(epoch))).collect::<Result<_, _>>()?;
@@ -198,8 +199,8 @@ impl Shelf {
         if is_whole { Ok(ends) } else { Err(self.missing(id.height, Kind::Note, id.height.0)) }
     }
 
-    /// Returns the epoch of `height` and its validator set, as far as the stored epoch ends show. Without a
-    /// later record, the result is the last known epoch.
+    /// Returns the epoch of `height` and its validator set, as far as the stored last headers of epochs show.
+    /// Without a later record, the result is the last known epoch.
     ///
     /// # Errors
     /// Fails if a file cannot be read.
@@ -251,7 +252,7 @@ impl Shelf {
     }
 
     /// Adds a snapshot to the catalog. It counts only once it is durable and has been read back, together
-    /// with the ends of all earlier epochs (R56).
+    /// with the last headers of all earlier epochs (R56).
     pub(crate) fn add(
         &self,
         file: &SnapshotFile,
@@ -308,7 +309,8 @@ impl Shelf {
         Ok(())
     }
 
-    /// Removes the files of unfinished work, except for the snapshot at `begun`, which will be resumed.
+    /// Removes the files of unfinished state snapshots, except for the one at the height `begun`, which will
+    /// be resumed.
     pub(crate) fn sweep(&self, begun: Option<Height>) -> Result<(), LedgerError> {
         for kind in [Kind::Sort, Kind::Note, Kind::Snapshot] {
             for height in self.directory.list(kind)?.into_iter().map(Height) {

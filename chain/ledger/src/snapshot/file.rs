@@ -52,7 +52,7 @@ impl SnapshotFile {
         })
     }
 
-    /// Writes the file's header and its table of ranges, and syncs the file.
+    /// Writes the state snapshot file's header and its table of ranges (chunks), and syncs the file.
     pub(crate) fn close(&mut self, rows: &[Row]) -> Result<(), LedgerError> {
         let table: Vec<_> = rows.iter().flat_map(encode).chain(self.id.ranges.to_le_bytes()).collect();
         self.file.write(0, &self.head())?;
@@ -79,8 +79,8 @@ impl SnapshotFile {
         row.open(&self.read(row.offset, row.length as usize)?).map_err(|what| self.damaged(what))
     }
 
-    /// Reads and verifies one range, using only its own row of the table. A damaged row is detected because
-    /// no range matches it.
+    /// Reads and verifies one range (chunk) of the state snapshot, using only its own row of the snapshot's
+    /// table. A damaged row is detected because no range matches it.
     pub(crate) fn range(&self, index: u32) -> Result<Vec<u8>, LedgerError> {
         let row = self.read(row_at(&self.id, index), ROW_BYTES)?;
         let row =
@@ -92,7 +92,8 @@ impl SnapshotFile {
         Ok(bytes)
     }
 
-    /// Reads and verifies the whole file. `read` receives the size of each range in bytes.
+    /// Reads and verifies the whole state snapshot file. `read` receives the size of each range (chunk) in
+    /// bytes.
     pub(crate) fn check(&self, mut read: impl FnMut(u64), pace: Pace<'_>) -> Result<(), LedgerError> {
         for row in self.table()? {
             self.items(&row)?;

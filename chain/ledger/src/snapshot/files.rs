@@ -30,7 +30,8 @@ pub(crate) fn rest(pace: Pace<'_>) -> Result<(), LedgerError> {
 pub(crate) enum Kind {
     /// A state snapshot, which holds the whole state after one height.
     Snapshot,
-    /// The manifest of a snapshot. A snapshot counts only once this file exists.
+    /// The manifest of a state snapshot, with the certified headers that prove it. A snapshot is complete
+    /// only once this file exists.
     Note,
     /// A temporary file of sorted state changes, used while a snapshot is created.
     Sort,

@@ -21,7 +21,7 @@ pub struct BaseId {
     pub bytes: u64,
     /// Number of ranges (chunks) into which the entries are split.
     pub ranges: u32,
-    /// The hash of the snapshot's table of ranges.
+    /// The hash of the snapshot's table of ranges (chunks), which holds the location and digest of each.
     pub table: Digest,
     /// The hash of the last headers and results of all earlier epochs.
     pub ends: Digest,

@@ -7,8 +7,8 @@ use quorate_types::mistakes::Mistake;
 use quorate_types::state::tree::{Digest, EMPTY, KeyHash, Pair, Prefix, inner_digest, leaf_digest};
 use quorate_types::state::{StateKey, StateValue};
 
-/// Maximum size of a range, in bytes. The largest leaf is about three quarters of this, so a larger subtree
-/// can always be split.
+/// Maximum size of a range (one chunk of a state snapshot), in bytes. The largest Merkle tree leaf is about
+/// three quarters of this, so a larger subtree can always be split.
 pub(crate) const RANGE_BYTES_MAX: usize = 1024 * 1024;
 
 /// A state entry in the encoding that snapshots and the store use, with its key hash and value hash.
@@ -24,18 +24,20 @@ impl Item {
     }
 }
 
-/// One row of a snapshot's table, which locates a range and gives its digest.
+/// One row of a state snapshot's table, which locates a range (a chunk of state entries) and gives its
+/// digest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(crate) struct Row {
     pub(crate) prefix: Prefix,
-    /// The range's byte offset in the snapshot file.
+    /// The byte offset of this range (chunk) in the snapshot file.
     pub(crate) offset: u64,
     pub(crate) length: u32,
     pub(crate) digest: Digest,
 }
 
 impl Row {
-    /// Decodes the bytes of a range and verifies them against this row. The error describes the mismatch.
+    /// Decodes the bytes of a state snapshot's range (chunk) and verifies them against this row of its table.
+    /// The error describes the mismatch.
     pub(crate) fn open(&self, mut bytes: &[u8]) -> Result<Vec<Item>, String> {
         let prefix = self.prefix;
         if bytes.len() != self.length as usize {
@@ -68,7 +70,8 @@ impl Row {
     }
 }
 
-/// Computes the digest of the subtree at `prefix`. The pairs must lie under that prefix, in ascending order.
+/// Computes the digest of the Merkle subtree at `prefix`. The (key hash, value hash) pairs must lie under
+/// that prefix, in ascending order.
 pub(crate) fn digest(prefix: &Prefix, mut pairs: &[Pair]) -> Digest {
     leaf_digest(pairs).unwrap_or_else(|| {
         inner_digest(&std::array::from_fn(|nibble| {

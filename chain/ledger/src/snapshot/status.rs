@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 pub enum Task {
     /// The snapshot is being created from the previous snapshot and the journal.
     Making,
-    /// The snapshot's ranges, or only its damaged ones, are being downloaded from peers.
+    /// The snapshot's ranges (chunks), or only its damaged ones, are being downloaded from peers.
     Fetching,
     /// The snapshot is being read back and verified before it is used.
     Checking,
@@ -71,8 +71,8 @@ pub struct BaseStatus {
     pub bases: Vec<(BaseId, Option<String>)>,
     /// The task that is in progress, if any.
     pub work: Option<Work>,
-    /// The reason why due work is delayed, if it is.
+    /// The reason why due work on the state snapshots is delayed, if it is.
     pub waits: Option<String>,
-    /// The peers that misbehaved or failed during the last state transfer, each with the reason.
+    /// The peers that misbehaved or failed during the last state sync, each with the reason.
     pub blamed: BTreeMap<String, String>,
 }

@@ -1,4 +1,5 @@
-//! A snapshot's table, which has one row per range in ascending order of prefix. Empty subtrees have no row.
+//! A state snapshot's table, which has one row per range (a chunk of entries), in ascending order of Merkle
+//! tree prefix. Empty subtrees have no row.
 
 use super::manifest_file::BaseId;
 use super::range::{RANGE_BYTES_MAX, Row};
@@ -6,13 +7,13 @@ use quorate_types::StateRoot;
 use quorate_types::codec::encode;
 use quorate_types::state::tree::{Digest, EMPTY, Prefix, inner_digest};
 
-/// Size of the header before the first range in a snapshot file, in bytes.
+/// Size of the header before the first chunk of entries in a state snapshot file, in bytes.
 pub(crate) const HEAD_BYTES: u64 = 48;
-/// Maximum number of ranges in a snapshot that a node accepts from peers. It is enough for a terabyte of
-/// state.
+/// Maximum number of ranges (chunks) in a state snapshot that a node accepts from peers. It is enough for a
+/// terabyte of state.
 pub(crate) const RANGES_MAX: u32 = 1 << 21;
 
-/// Returns the hash of a table, which is part of the snapshot's id.
+/// Returns the hash of a state snapshot's table of ranges (chunks), which is part of the snapshot's id.
 pub(crate) fn table_digest(rows: &[Row]) -> Digest {
     let mut hasher = blake3::Hasher::new();
     for row in rows {
@@ -21,8 +22,9 @@ pub(crate) fn table_digest(rows: &[Row]) -> Digest {
     hasher.finalize().into()
 }
 
-/// Checks that the rows match the snapshot's id and hash to the state root. No certificate covers the lengths
-/// in the rows, so a length is confirmed only when its range matches its digest.
+/// Checks that the rows of a state snapshot's table, one per range (chunk), match the snapshot's id and hash
+/// to the state root. No certificate covers the lengths in the rows, so a length is confirmed only when its
+/// range matches its digest.
 pub(crate) fn check_table(rows: &[Row], id: &BaseId, root: StateRoot) -> Result<(), String> {
     let end = rows.iter().try_fold(HEAD_BYTES, |at, row| {
         let fits = row.offset == at && (1..=RANGE_BYTES_MAX).contains(&(row.length as usize));
@@ -39,8 +41,8 @@ pub(crate) fn check_table(rows: &[Row], id: &BaseId, root: StateRoot) -> Result<
     Ok(())
 }
 
-/// Consumes the leading rows that lie at or under `prefix`, and returns the digest of that subtree. A row
-/// that is out of order is never consumed.
+/// Consumes the leading rows of a snapshot's table that lie at or under the Merkle tree prefix `prefix`, and
+/// returns the digest of that subtree. A row that is out of order is never consumed.
 fn subtree(prefix: &Prefix, rows: &mut &[Row]) -> Digest {
     match rows.split_first() {
         Some((row, behind)) if row.prefix == *prefix => {

@@ -1,4 +1,5 @@
-//! The blocks that are retained for registered consumers, and the periodic saving of their positions.
+//! The blocks that pruning spares for registered consumers of the block stream (such as indexers), and the
+//! periodic saving of their positions.
 
 use super::Upkeep;
 use crate::consumers::Consumer;
@@ -6,15 +7,17 @@ use crate::error::LedgerError;
 use quorate_types::Height;
 use std::time::Instant;
 
-/// Default for the maximum number of unacknowledged blocks that are retained for a consumer.
+/// Default for the maximum number of unacknowledged blocks that are retained for a block stream consumer,
+/// such as an indexer.
 pub const CONSUMER_LAG_BLOCKS_MAX: u64 = 1_000_000;
-/// Default for the maximum size of the journal that is retained for a consumer, in bytes.
+/// Default for the maximum size of the journal that is retained for a block stream consumer (such as an
+/// indexer), in bytes.
 pub const CONSUMER_LAG_BYTES_MAX: u64 = 8 * 1024 * 1024 * 1024;
 
-/// The state of the periodic saving of positions.
+/// The state of the periodic saving of the block stream consumers' positions.
 pub(super) struct Saving {
     last_attempt: Instant,
-    /// Whether the last attempt to save failed and was logged.
+    /// Whether the last attempt to save the block stream consumers' positions failed and was logged.
     is_failing: bool,
 }
 
@@ -25,11 +28,11 @@ impl Saving {
 }
 
 impl Upkeep {
-    /// Returns the consumers within the lag limits that still need a block at or below `height`.
+    /// Returns the block stream consumers within the lag limits that still need a block at or below `height`.
     ///
-    /// State transfer to a snapshot skips and deletes all blocks up to the snapshot's height. If the result for that
-    /// height is not empty, the node should fetch blocks instead. Lag is measured against this ledger's own tip, so a
-    /// consumer that has stopped drops out once the node has fetched enough blocks.
+    /// State sync to a snapshot skips and deletes all blocks up to the snapshot's height. If the result for
+    /// that height is not empty, the node should fetch blocks instead. Lag is measured against this ledger's
+    /// own tip, so a consumer that has stopped drops out once the node has fetched enough blocks.
     #[must_use]
     pub fn consumers_needing(&self, height: Height) -> Vec<Consumer> {
         let mut consumers = self.shared.consumers.list();
@@ -37,7 +40,8 @@ impl Upkeep {
         consumers
     }
 
-    /// Returns whether the blocks from `next` on are still stored, and few and small enough to be retained.
+    /// Returns whether the blocks from `next` on are still stored, and few and small enough to be retained
+    /// for a lagging block stream consumer.
     fn is_within_lag_limits(&self, next: Height) -> bool {
         let lag_blocks = self.reader.tip().height.next().0.saturating_sub(next.0);
         next >= self.reader.first_block()
@@ -45,8 +49,9 @@ impl Upkeep {
             && self.reader.bytes_since(next).unwrap_or(0) <= self.options.consumer_lag_bytes_max
     }
 
-    /// Raises the first kept block as far as the retention settings and the consumers allow. `older` is the height of
-    /// the older snapshot, and `checkpoint` that of the store's last checkpoint.
+    /// Raises the lowest unpruned height as far as the retention settings and the block stream's consumers
+    /// allow. `older` is the height of the older of the two kept state snapshots, and `checkpoint` that of
+    /// the store's last checkpoint.
     pub(super) fn raise_first_block(&self, older: Height, checkpoint: Height) -> Result<(), LedgerError> {
         // Without the registry's lock, a consumer could register for blocks that are about to be deleted.
         let Some(mut registry) = self.shared.consumers.lock() else { return Ok(()) };
@@ -72,8 +77,8 @@ impl Upkeep {
         Ok(())
     }
 
-    /// Saves the consumers' positions if the interval has passed. A failure is only logged, because it costs nothing
-    /// but redelivery after a crash.
+    /// Saves the positions of the block stream's consumers if the interval has passed. A failure is only
+    /// logged, because it costs nothing but redelivery after a crash.
     pub(super) fn save_positions_if_due(&mut self) {
         if self.saving.last_attempt.elapsed() < self.options.consumer_save_interval {
             return;

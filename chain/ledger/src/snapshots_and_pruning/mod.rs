@@ -43,23 +43,26 @@ pub struct UpkeepOptions {
     pub retain_blocks: Option<u64>,
     /// Minimum time span of blocks to keep, measured back from the tip's timestamp.
     pub retain_time: Option<Duration>,
-    /// The disk reserve in bytes. A snapshot is started only if twice this amount would stay free.
+    /// The disk space that the node keeps free, in bytes. A state snapshot is started only if twice this
+    /// amount would stay free.
     pub reserve_bytes: u64,
     /// Minimum bytes of state changes between two snapshots. Nodes create identical snapshots only if they
     /// use the same value.
     pub distance_bytes: u64,
-    /// Maximum size of a snapshot's ranges in bytes, at most 1 MiB. Nodes create identical snapshots only if
-    /// they use the same value.
+    /// Maximum size of each range (chunk) of a state snapshot in bytes, at most 1 MiB. Nodes create identical
+    /// snapshots only if they use the same value.
     pub range_bytes: usize,
     /// Memory for sorting state changes while a snapshot is created, in bytes.
     pub sort_bytes: usize,
-    /// Maximum number of unacknowledged blocks that are retained for a registered consumer. Pruning ignores a consumer
-    /// that is further behind the tip. The default is [`CONSUMER_LAG_BLOCKS_MAX`].
+    /// Maximum number of unacknowledged blocks that are retained for a registered consumer of the block
+    /// stream. Pruning ignores a consumer that is further behind the tip. The default is
+    /// [`CONSUMER_LAG_BLOCKS_MAX`].
     pub consumer_lag_blocks_max: u64,
-    /// Maximum size of the journal after a consumer's first unacknowledged block, in bytes. Pruning ignores a consumer
-    /// that is further behind. The default is [`CONSUMER_LAG_BYTES_MAX`].
+    /// Maximum size of the journal after a block stream consumer's first unacknowledged block, in bytes.
+    /// Pruning ignores a consumer that is further behind. The default is [`CONSUMER_LAG_BYTES_MAX`].
     pub consumer_lag_bytes_max: u64,
-    /// Minimum time between two periodic writes of the consumers' positions. The default is one second.
+    /// Minimum time between two periodic writes of the block stream consumers' positions. The default is one
+    /// second.
     pub consumer_save_interval: Duration,
 }
 
@@ -87,7 +90,8 @@ impl UpkeepOptions {
     }
 }
 
-/// The blocks that follow the last snapshot (or genesis) and have been counted towards the next one.
+/// The blocks that follow the last state snapshot (or genesis), and whose changes have been counted towards
+/// the threshold for the next one.
 #[derive(Clone, Copy, Debug, Default)]
 struct Stretch {
     after: Height,
@@ -108,7 +112,8 @@ pub struct Upkeep {
     counted: Stretch,
     pruning: Pruning,
     saving: Saving,
-    /// The height of the snapshot that the scrub is checking, and the index of its next range.
+    /// The height of the state snapshot that is being checked for damage, and the index of its next range
+    /// (chunk).
     scrubbed: (Height, u32),
 }
 
@@ -162,8 +167,8 @@ impl Upkeep {
         }
     }
 
-    /// Verifies the next range of the state snapshots, and returns `false` once all are checked. Damage is
-    /// reported in [`Shelf::status`](crate::Shelf::status).
+    /// Verifies the next range (chunk) of the state snapshots, and returns `false` once all are checked.
+    /// Damage is reported in [`Shelf::status`](crate::Shelf::status).
     ///
     /// # Errors
     /// Fails on an I/O error that is not damage, such as a resource shortage.

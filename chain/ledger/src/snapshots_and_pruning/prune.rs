@@ -21,7 +21,8 @@ pub(super) struct Pruning {
     write_behind: Arc<WriteBehind>,
     /// The highest block whose body each journal segment holds. Bodies are not stored in order of height.
     highest: BTreeMap<u64, Height>,
-    /// The height up to which `highest` has been filled.
+    /// The height up to which blocks have been entered in `highest`, the map of each journal segment's
+    /// highest block.
     seen: Height,
     /// The height below which the store's block index entries have been removed.
     swept: Height,
@@ -68,8 +69,8 @@ impl Upkeep {
         Ok(())
     }
 
-    /// Returns the first block to keep, which is raised no further than `limit`. It rises only to a height that frees a
-    /// journal segment, or to the older snapshot.
+    /// Returns the first block to keep, which is raised no further than `limit`. It rises only to a height
+    /// that frees a journal segment, or to the older of the two kept state snapshots.
     pub(super) fn first_to_keep(&self, older: Height, limit: Height) -> Result<Height, LedgerError> {
         let (tip, mut first) = (self.reader.tip(), self.reader.first_block());
         let counted = Height(tip.height.next().0.saturating_sub(self.options.retain_blocks.unwrap_or(0)));

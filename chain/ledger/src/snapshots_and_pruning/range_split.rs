@@ -1,5 +1,5 @@
-//! Splits sorted entries into a snapshot's ranges. Each range is the largest subtree that fits the size
-//! limit, or a single leaf.
+//! Splits sorted state entries into a snapshot's ranges (chunks). Each range is the largest Merkle subtree
+//! that fits the size limit, or a single leaf.
 
 use crate::error::LedgerError;
 use crate::replay::damaged;
@@ -11,10 +11,10 @@ use std::collections::VecDeque;
 pub(super) struct RangeSplitter {
     file: File,
     rows: Vec<Row>,
-    /// A stack of the subtrees that are not written yet, with the next one on top.
+    /// A stack of the Merkle subtrees that are not written to the snapshot yet, with the next one on top.
     open: Vec<Prefix>,
-    /// The buffered entries, each with the file offset at which it will end. They exceed one range by at most
-    /// one entry.
+    /// The buffered entries, each with the file offset at which it will end. They exceed one range (snapshot
+    /// chunk) by at most one entry.
     held: VecDeque<(Item, u64)>,
     last: Option<KeyHash>,
     written: u64,
@@ -35,7 +35,7 @@ impl RangeSplitter {
         }
     }
 
-    /// Adds the next entry, and returns whether that caused a range to be written.
+    /// Adds the next state entry, and returns whether that caused a range (snapshot chunk) to be written.
     pub(super) fn push(&mut self, item: Item) -> Result<bool, LedgerError> {
         if self.last.replace(item.pair.0) >= Some(item.pair.0) {
             return Err(damaged(
@@ -56,8 +56,8 @@ impl RangeSplitter {
         entries > LEAF_KEYS_MAX && self.held[entries - 1].1 - self.written > self.bytes_max
     }
 
-    /// Writes the next subtree as a range, or splits it into its children if it is too large. The buffer must
-    /// hold either the whole subtree or more than one range.
+    /// Writes the next Merkle subtree as a range (snapshot chunk), or splits it into its children if it is
+    /// too large. The buffer must hold either the whole subtree or more than one range.
     fn cut(&mut self) -> Result<(), LedgerError> {
         let prefix = self
             .open
@@ -82,7 +82,8 @@ impl RangeSplitter {
         Ok(())
     }
 
-    /// Writes the remaining ranges, and returns the file with the rows of its table.
+    /// Writes the remaining ranges (chunks) of the snapshot, and returns the file with one table row per
+    /// range.
     pub(super) fn finish(mut self) -> Result<(File, Vec<Row>), LedgerError> {
         while !self.held.is_empty() {
             self.cut()?;
@@ -101,8 +102,8 @@ mod tests {
     use quorate_types::{Epoch, StateRoot};
     use std::collections::BTreeMap;
 
-    /// Splits entries with the given keys and lengths into ranges, and asserts that the table hashes to their
-    /// Merkle root.
+    /// Splits entries with the given keys and lengths into snapshot ranges (chunks), and asserts that the
+    /// table of ranges hashes to their Merkle root.
     fn cut(entries: &BTreeMap<KeyHash, usize>, bytes_max: usize) -> Vec<Row> {
         let items: Vec<_> =
             entries.iter().map(|(key, bytes)| Item::new(*key, vec![key.0[31]; *bytes])).collect();

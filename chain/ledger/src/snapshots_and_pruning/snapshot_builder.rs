@@ -17,8 +17,8 @@ use quorate_types::state::Entry;
 use quorate_types::state::tree::KeyHash;
 use quorate_types::{Epoch, Height};
 
-/// Passes the sorted changes up to the key `last` to the range splitter. Returns whether `last` itself was
-/// changed.
+/// Passes the sorted changes up to the key `last` to the writer of the new snapshot's chunks. Returns whether
+/// `last` itself was changed.
 fn changes_up_to(
     last: KeyHash,
     sorted: &mut Sorted,
@@ -38,7 +38,8 @@ fn changes_up_to(
 }
 
 impl Upkeep {
-    /// Creates the snapshot at the last counted height, starting from the snapshot `before` or from genesis.
+    /// Creates the state snapshot at the height at which it became due, starting from the snapshot `before`
+    /// or from genesis.
     pub(super) fn make(&self, before: Option<&Snapshot>, pace: Pace<'_>) -> Result<(), LedgerError> {
         let (shelf, Stretch { last: height, changed, .. }) = (&self.shared.shelf, self.counted);
         let (note, ends) = (self.note(height)?, self.ends(height)?);

@@ -6,13 +6,13 @@ use crate::shared::change_counter::changed_bytes;
 use crate::snapshot::{Pace, rest};
 use quorate_types::Height;
 
-/// Bytes that each block counts for in addition to its changes, so that a chain of empty blocks is also
-/// pruned.
+/// Bytes that each block counts towards the next state snapshot in addition to its state changes, so that a
+/// chain of empty blocks is also pruned.
 const BLOCK_BYTES: u64 = 1024;
 
 impl Upkeep {
-    /// Saves the consumers' positions, prunes old blocks, and makes the next snapshot if it is due. Returns whether it
-    /// made one.
+    /// Saves the positions of the block stream's consumers, prunes old blocks, and makes the next snapshot if
+    /// it is due. Returns whether it made one.
     ///
     /// # Errors
     /// Fails on a full disk, for example. No error harms the ledger, and the next call tries again.
@@ -42,8 +42,8 @@ impl Upkeep {
         self.shared.shelf.trim(durable).map(|()| true)
     }
 
-    /// Counts the blocks above `after` until their changes reach `due` bytes. Returns `false` if it reaches
-    /// `tip` first.
+    /// Counts the blocks above `after` until their state changes reach `due` bytes, the threshold for the
+    /// next snapshot. Returns `false` if it reaches `tip` first.
     fn count(&mut self, after: Height, tip: Height, due: u64, pace: Pace<'_>) -> Result<bool, LedgerError> {
         if self.counted.after != after {
             self.counted = Stretch { after, last: after, changed: 0 };

@@ -10,7 +10,7 @@ use quorate_types::codec::{decode, encode};
 use quorate_types::state::tree::KeyHash;
 use std::collections::{BTreeMap, VecDeque};
 
-/// Size in bytes of the chunk of each run that is in memory during the merge.
+/// Size in bytes of the chunk of each sorted run that is in memory during the external merge sort.
 const CHUNK_BYTES: usize = 32 * 1024;
 /// Estimated memory of a change in addition to its entry, in bytes.
 const CHANGE_BYTES: usize = 96;

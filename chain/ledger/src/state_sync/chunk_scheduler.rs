@@ -1,8 +1,8 @@
 //! Assigns the requests of a snapshot download to peers. A slow request is also sent to another peer, so no
 //! single peer can stall the download.
 //!
-//! The proof of the snapshot's table comes from one peer at a time, so that a failure can be attributed to
-//! that peer. The ranges come from all peers.
+//! The proof of the snapshot's table of ranges (chunks) comes from one peer at a time, so that a failure can
+//! be attributed to that peer. The ranges come from all peers.
 
 use super::chunk_writer::ChunkWriter;
 use super::messages::Ask;
@@ -16,7 +16,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 use std::time::{Duration, Instant};
 
-/// Maximum number of ranges requested from one peer at once, while it answers quickly.
+/// Maximum number of snapshot ranges (chunks) requested from one peer at once, while it answers quickly.
 const WINDOW: usize = 8;
 /// Maximum number of outstanding requests over all peers.
 const ASKED_MAX: usize = 32;
@@ -27,14 +27,15 @@ const PATIENCE: Duration = Duration::from_millis(500);
 const SLOW: Duration = Duration::from_secs(2);
 /// Number of consecutive unanswered requests after which a peer is dropped.
 const SILENCES: u32 = 3;
-/// Maximum number of requested items that a peer may lack. A peer that lacks more is assumed to have removed
-/// the snapshot.
+/// Maximum number of requested parts of a state snapshot that a peer may lack. A peer that lacks more is
+/// assumed to have removed the snapshot.
 const LACKS: usize = 256;
 
 #[derive(Debug, Default)]
 struct Source {
     verifier: Option<SnapshotVerifier>,
-    /// Whether this peer has already been asked to prove the snapshot.
+    /// Whether this peer has already been asked to send the certified headers and the chunk table that prove
+    /// the state snapshot.
     tried: bool,
     asked: BTreeMap<Ask, Instant>,
     /// Number of outstanding requests that this peer may have in addition to the first.
@@ -51,18 +52,20 @@ pub struct Transfer<'a, P> {
     trust: Option<Pin>,
     reserve_bytes: u64,
     sources: BTreeMap<P, Source>,
-    /// The time at which a peer was last asked to start a proof.
+    /// The time at which a peer was last asked to start sending the headers and the chunk table that prove
+    /// the state snapshot.
     turn: Option<Instant>,
     chunk_writer: Option<ChunkWriter<'a>>,
     blamed: BTreeMap<String, String>,
     received_bytes: u64,
-    /// The response time of the last range that was answered quickly.
+    /// The response time of the last request for a snapshot chunk that was answered quickly.
     range_time: Duration,
 }
 
 impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
-    /// Starts a download. `trust` is the latest epoch that the node trusts, from its own ledger or from a
-    /// trusted checkpoint (R50). Nothing else may write to `shelf` during the download.
+    /// Starts the download of a state snapshot. `trust` is the latest epoch that the node trusts, from its
+    /// own ledger or from a trusted checkpoint (R50). Nothing else may write to the snapshot catalog `shelf`
+    /// during the download.
     #[must_use]
     pub fn new(shelf: &'a Shelf, choice: Choice<P>, trust: Option<Pin>, reserve_bytes: u64) -> Self {
         let sources = choice.sources.iter().map(|peer| (*peer, Source::default())).collect();
@@ -187,7 +190,7 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
         self.received_bytes
     }
 
-    /// Returns the header of the snapshot's block, once a source has proven it.
+    /// Returns the header of the snapshot's block, once a peer has proven it.
     #[must_use]
     pub fn proven_header(&self) -> Option<&Header> {
         self.chunk_writer.as_ref().map(ChunkWriter::header)
@@ -217,7 +220,7 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
     }
 
     /// Adds the downloaded snapshot to the catalog. If parts are missing, the inner error describes them, and
-    /// the received ranges are kept for the next attempt.
+    /// the received ranges (chunks) are kept for the next attempt.
     ///
     /// # Errors
     /// Fails if this node's disk fails.

@@ -1,5 +1,6 @@
-//! Writes received ranges into the file of a snapshot whose table is verified. Valid ranges that are already
-//! in the file are kept, so a transfer resumes after a crash, and a repair fetches only the damaged ranges.
+//! Writes received ranges (chunks) into the file of a state snapshot whose table of ranges is verified. Valid
+//! ranges that are already in the file are kept, so a transfer resumes after a crash, and a repair fetches
+//! only the damaged ranges.
 
 use super::snapshot_verification::SnapshotVerifier;
 use crate::error::LedgerError;
@@ -15,14 +16,14 @@ pub(crate) struct ChunkWriter<'a> {
     ends: Vec<End>,
     note: Note,
     rows: Vec<Row>,
-    /// The table indexes of the ranges that are still missing.
+    /// The table indexes of the state snapshot's ranges (chunks) that are still missing.
     pub(crate) missing: BTreeSet<u32>,
     working: Working<'a>,
 }
 
 impl<'a> ChunkWriter<'a> {
-    /// Opens or creates the snapshot's file, and finds the missing ranges. Fails if completing the file would
-    /// leave less than twice `reserve_bytes` free.
+    /// Opens or creates the snapshot's file, and finds the missing ranges (chunks). Fails if completing the
+    /// file would leave less than twice `reserve_bytes` free.
     pub(crate) fn begin(
         shelf: &'a Shelf,
         proven: SnapshotVerifier,
@@ -65,7 +66,8 @@ impl<'a> ChunkWriter<'a> {
         &self.note.certified.header
     }
 
-    /// Verifies a range and writes it. The inner error describes why the range is invalid.
+    /// Verifies a downloaded range (chunk) of a state snapshot and writes it. The inner error describes why
+    /// the range is invalid.
     pub(crate) fn take(&mut self, index: u32, bytes: &[u8]) -> Result<Result<(), String>, LedgerError> {
         let row = &self.rows[index as usize];
         let verdict = row.open(bytes).map(drop);

@@ -1,4 +1,5 @@
-//! Finds the last committed block of a ledger that cannot be opened, so that its repair can tell which blocks are at stake.
+//! Finds the last committed block of a ledger that cannot be opened, so that its repair can tell which blocks
+//! it might lose.
 
 use crate::error::LedgerError;
 use crate::journal_records;

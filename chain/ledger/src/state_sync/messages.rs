@@ -1,5 +1,5 @@
-//! The requests and responses of state transfer. An empty response means that the peer lacks the data, or
-//! that its copy is damaged.
+//! The requests and responses of state sync. An empty response means that the peer lacks the data, or that
+//! its copy is damaged.
 
 use crate::error::LedgerError;
 use crate::reader::Reader;
@@ -8,18 +8,20 @@ use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::codec::{List, encode};
 use quorate_types::{Epoch, Header, Height};
 
-/// Maximum number of snapshots in an offer: the two that a node keeps, and one that is about to replace the
-/// older.
+/// Maximum number of state snapshots that a peer lists as available: the two that a node keeps, and one that
+/// is about to replace the older.
 const OFFERED: usize = 3;
 const PAGE_ENDS: usize = 32;
 const PAGE_HEADERS: usize = 512;
 const PAGE_ROWS: usize = 8_192;
 
-/// Answer to [`Ask::Ends`].
+/// The response to the state sync request [`Ask::Ends`]: the certified last headers of epochs, each with the
+/// next validator set.
 pub(super) type Ends = List<End, 1, PAGE_ENDS>;
-/// Answer to [`Ask::Headers`].
+/// The response to the state sync request [`Ask::Headers`]: block headers in descending order of height.
 pub(super) type Headers = List<Header, 1, PAGE_HEADERS>;
-/// Answer to [`Ask::Table`].
+/// The response to the state sync request [`Ask::Table`]: rows that each give the location and digest of one
+/// chunk of a snapshot.
 pub(super) type Rows = List<Row, 1, PAGE_ROWS>;
 
 /// A request for state snapshot data. No response is much larger than 1 MiB.
@@ -38,9 +40,9 @@ pub enum Ask {
     Opening(Epoch) = 4,
     /// Requests block headers from this height downwards.
     Headers(Height) = 5,
-    /// Requests the table of the snapshot at this height, starting with this row.
+    /// Requests the table of ranges (chunks) of the state snapshot at this height, starting with this row.
     Table(Height, u32) = 6,
-    /// Requests one range of the snapshot at this height, by its row in the table.
+    /// Requests one range (chunk) of the state snapshot at this height, by its row in the table.
     Range(Height, u32) = 7,
 }
 
@@ -49,8 +51,8 @@ pub enum Ask {
 pub struct Offer {
     /// The lowest height whose block the node keeps.
     pub first: Height,
-    /// The node's snapshots, newest first. Damaged ones are included, because most of their ranges are still
-    /// usable.
+    /// The node's snapshots, newest first. Damaged ones are included, because most of their ranges (chunks)
+    /// are still usable.
     pub bases: List<BaseId, 0, OFFERED>,
 }
 
@@ -68,8 +70,8 @@ fn served(found: Result<Option<Vec<u8>>, LedgerError>) -> Vec<u8> {
 }
 
 impl Shelf {
-    /// Answers a request from the snapshot files alone, which also works if the ledger cannot be opened.
-    /// Requests that need blocks get an empty response.
+    /// Answers a peer's state sync request from the snapshot files alone, which also works if the ledger
+    /// cannot be opened. Requests that need blocks get an empty response.
     #[must_use]
     pub fn answer(&self, ask: Ask) -> Vec<u8> {
         served(self.find(ask))

@@ -37,8 +37,8 @@ pub struct Choice<P> {
     pub(super) dissenters: BTreeSet<P>,
 }
 
-/// Returns the offered snapshots that meet a need, the best first. `enough` is the number of equal offers
-/// that guarantees at least one honest peer among them.
+/// Returns the state snapshots that peers offer and that suit the node's reason for downloading one, the best
+/// first. `enough` is the number of equal offers that guarantees at least one honest peer among them.
 #[must_use]
 pub fn choose<P: Copy + Ord>(
     shelf: &Shelf,
@@ -49,8 +49,9 @@ pub fn choose<P: Copy + Ord>(
     choose_among(shelf, need, offers, enough, |_| true)
 }
 
-/// Returns the snapshots that meet a need, the best first. Every peer may serve a snapshot, but only the offers of peers for
-/// which `counts` is true, such as validators, count towards `enough`.
+/// Returns the offered state snapshots that suit the node's reason for downloading one, the best first. Every
+/// peer may serve a snapshot, but only the offers of peers for which `counts` is true, such as validators,
+/// count towards the `enough` equal offers that a snapshot needs.
 #[must_use]
 pub fn choose_among<P: Copy + Ord>(
     shelf: &Shelf,

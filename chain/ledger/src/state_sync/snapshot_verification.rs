@@ -1,4 +1,5 @@
-//! Verifies a snapshot's table, starting from the genesis document and using the responses of one peer (R57).
+//! Verifies a state snapshot's table of chunks, starting from the genesis document and using the responses of
+//! one peer (R57).
 //!
 //! A snapshot is not checked by execution, so an attacker with the keys of an old epoch could certify any
 //! state. A snapshot from before the trusted epoch is therefore accepted only if a chain of headers links it
@@ -12,8 +13,8 @@ use quorate_types::mistakes::Mistake;
 use quorate_types::proof::{EpochEnd, LightClient, Pin};
 use quorate_types::{Header, ValidatorSet};
 
-/// Maximum total size of the epoch ends that one peer may send, in bytes. It allows 100,000 epochs with ten
-/// validators.
+/// Maximum total size of the epochs' last headers and validator sets that one peer may send during state
+/// sync, in bytes. It allows 100,000 epochs with ten validators.
 const ENDS_BYTES_MAX: usize = 256 * 1024 * 1024;
 
 /// The reason why a peer's response is rejected.
@@ -27,7 +28,8 @@ pub(crate) struct SnapshotVerifier {
     pub(super) ends: Vec<End>,
     ends_bytes: usize,
     pub(super) note: Option<Note>,
-    /// The trusted checkpoint. It becomes `None` once the snapshot's header is linked to it.
+    /// The trusted checkpoint (an epoch and the hash of its validator set). It becomes `None` once the
+    /// snapshot's header is linked to it.
     trust: Option<Pin>,
     /// The lowest header that has been linked to the trusted checkpoint so far.
     trusted: Option<Header>,
@@ -54,7 +56,7 @@ impl SnapshotVerifier {
         }
     }
 
-    /// Returns the next request to send, or `None` once the table is verified.
+    /// Returns the next request to send, or `None` once the state snapshot's table of chunks is verified.
     pub(crate) fn wants(&self) -> Option<Ask> {
         let (height, rows) = (self.id.height, self.rows.len() as u32);
         match (&self.note, self.trust, &self.trusted) {

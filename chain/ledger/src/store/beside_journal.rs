@@ -1,4 +1,4 @@
-//! A directory of index runs beside the journal, for a store that has none of its own.
+//! A directory of index files beside the journal, for a state store that has no such directory of its own.
 
 use super::run_directory::RUNS;
 use super::{Applied, Manifest, Pair, RunDirectory, Store, Table, TreeFile};
@@ -7,7 +7,8 @@ use quorate_journal::Disk;
 use std::path::Path;
 use std::sync::Arc;
 
-/// Returns a store that has a [`RunDirectory`], which is inside the journal's directory unless `store` names another.
+/// Returns a store that has a directory for index files ([`RunDirectory`]), which is inside the journal's
+/// directory unless `store` names another.
 pub(crate) fn with_run_directory(
     store: Box<dyn Store>,
     disk: &Arc<dyn Disk>,
@@ -18,8 +19,8 @@ pub(crate) fn with_run_directory(
     Box::new(WithRuns { store, runs })
 }
 
-/// A store combined with its run directory. It also reports the resource shortages that occur in that
-/// directory.
+/// A state store combined with the directory of its index files. It also reports the resource shortages that
+/// occur in that directory.
 struct WithRuns {
     store: Box<dyn Store>,
     runs: RunDirectory,

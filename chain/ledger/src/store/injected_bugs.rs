@@ -6,15 +6,19 @@
 #[non_exhaustive]
 #[cfg_attr(not(feature = "mistakes"), allow(unreachable_pub, reason = "only that feature exports it"))]
 pub enum StoreBug {
-    /// R64: a checkpoint lists a run whose file is not synced.
+    /// A store checkpoint lists an index file that is not synced, which breaks R64.
     RunNotSynced,
-    /// R64: a merged run's file is removed while the last checkpoint still lists it.
+    /// An index file that has been merged is removed while the last store checkpoint still lists it, which
+    /// breaks R64.
     RunRemovedBeforeCheckpoint,
-    /// R65: the durable position of sled's log (the floor) passes a blob file that is not synced.
+    /// The position up to which sled's log counts as durable passes a blob (the file of a large record) that
+    /// is not synced, which breaks R65.
     BlobNotSynced,
-    /// R65: a page's blobs are removed when a change is appended to the page, although they are still part of it.
+    /// The blobs (files of large records) of a sled page are removed when a change is appended to the page,
+    /// although they are still part of it. This breaks R65.
     LiveBlobRemoved,
-    /// R66: the migration gives up the old runs before their files are synced.
+    /// The migration of the indexes from sled to files drops the old rows before the new files are synced,
+    /// which breaks R66.
     OldRunsDroppedBeforeSync,
 }
 

@@ -1,4 +1,5 @@
-//! The manifest, which lists the index runs (`index_runs/`). A store saves it with each checkpoint.
+//! The manifest, which lists the index runs (files of sorted index entries, see `index_runs/`). A store saves
+//! it with each checkpoint.
 
 use crate::error::StoreError;
 use crate::options::IndexLevel;
@@ -6,7 +7,7 @@ use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::ids::Height;
 use std::fmt;
 
-/// An index whose entries never change once written, and which is stored as sorted runs.
+/// An index whose entries never change once written, and which is stored as sorted, immutable files (runs).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize, BorshDeserialize)]
 pub enum Index {
     /// Block hash → height.
@@ -40,7 +41,8 @@ impl Index {
         }
     }
 
-    /// Returns the byte that identifies this index at the start of a run's name.
+    /// Returns the byte that identifies this index at the start of the name of each of its runs (sorted
+    /// files).
     const fn tag(self) -> u8 {
         match self {
             Self::Hashes => 0,
@@ -49,7 +51,7 @@ impl Index {
         }
     }
 
-    /// Returns whether a node with this index level keeps the index.
+    /// Returns whether a node with this index level (its choice of transaction indexes) keeps the index.
     pub(crate) const fn is_kept(self, level: IndexLevel) -> bool {
         matches!(
             (self, level),
@@ -63,26 +65,28 @@ impl Index {
 /// A run, which holds the sorted entries that a range of consecutive blocks added to one index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, BorshDeserialize)]
 pub struct Run {
-    /// The index that the run belongs to.
+    /// The index that this run (a file of sorted index entries) belongs to.
     pub index: Index,
-    /// The first height that the run covers.
+    /// The first block height whose index entries this run holds.
     pub first: Height,
-    /// The last height that the run covers.
+    /// The last block height whose index entries this run holds.
     pub last: Height,
     /// The merge level, which is the number of times that the entries have been merged.
     pub level: u8,
-    /// Number of entries in the run.
+    /// Number of index entries in this run (a sorted index file).
     pub entries: u64,
 }
 
-/// The level of the placeholder run that covers the pruned heights. That run has no entries and is never
-/// merged.
+/// The merge level of the placeholder index run that stands for the pruned heights. That run has no entries
+/// and is never merged.
 const PRUNED: u8 = u8::MAX;
-/// Size in bytes of a run's name, which encodes its index and its range of heights.
+/// Size in bytes of the name of an index run (a sorted index file), which encodes its index and its range of
+/// heights.
 const NAME_BYTES: usize = 17;
 
 impl Run {
-    /// Returns the index and the heights as bytes, which the checksums of the run's pages cover.
+    /// Returns this run's index and range of block heights as bytes, which the checksums of the pages in its
+    /// file cover.
     pub(crate) fn name(&self) -> [u8; NAME_BYTES] {
         let mut name = [self.index.tag(); NAME_BYTES];
         name[1..9].copy_from_slice(&self.first.0.to_be_bytes());
@@ -103,34 +107,35 @@ impl fmt::Display for Run {
     }
 }
 
-/// The list of all index runs, which is saved with each checkpoint. The runs of an index cover all heights
-/// from 1, in order and without gaps.
+/// The list of all index runs (files of sorted index entries), which is saved with each checkpoint. The runs
+/// of an index cover all heights from 1, in order and without gaps.
 #[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Manifest(Vec<Run>);
 
 impl Manifest {
-    /// The runs of an index, oldest first.
+    /// Returns the runs (files of sorted entries) of an index, oldest first.
     pub fn of(&self, index: Index) -> impl DoubleEndedIterator<Item = &Run> {
         self.0.iter().filter(move |run| run.index == index)
     }
 
-    /// Returns the runs of all indexes.
+    /// Returns the runs (files of sorted entries) of all indexes.
     #[must_use]
     pub fn runs(&self) -> &[Run] {
         &self.0
     }
 
-    /// Returns the last height that an index covers, or 0 if it has no runs.
+    /// Returns the last height that an index covers, or 0 if it has no runs (sorted files).
     pub(crate) fn last(&self, index: Index) -> Height {
         self.of(index).next_back().map_or(Height::ZERO, |run| run.last)
     }
 
-    /// Returns the runs of an index without the one that stands for the pruned heights, oldest first.
+    /// Returns the runs (sorted files) of an index without the placeholder that stands for the pruned
+    /// heights, oldest first.
     pub(crate) fn retained(&self, index: Index) -> impl Iterator<Item = &Run> {
         self.of(index).filter(|run| run.level != PRUNED)
     }
 
-    /// Returns the runs that have entries, and therefore a file.
+    /// Returns the index runs that have entries, and therefore a file.
     pub(crate) fn stored(&self) -> impl Iterator<Item = &Run> {
         self.0.iter().filter(|run| run.entries > 0)
     }
@@ -139,7 +144,7 @@ impl Manifest {
         self.0.contains(run)
     }
 
-    /// Adds the run of the next heights.
+    /// Adds the run (sorted file) that holds an index's entries for the next blocks.
     pub(crate) fn add(&mut self, run: Run) {
         self.0.push(run);
         self.0.sort_unstable();
@@ -149,13 +154,13 @@ impl Manifest {
         self.0.retain(|run| !runs.contains(run));
     }
 
-    /// Removes and returns the runs of the indexes that `level` does not keep.
+    /// Removes and returns the runs (sorted files) of the indexes that `level` does not keep.
     pub(crate) fn lower(&mut self, level: IndexLevel) -> Vec<Run> {
         self.0.extract_if(.., |run| !run.index.is_kept(level)).collect()
     }
 
-    /// Replaces an index's runs up to the height `last` with one empty placeholder run, and returns the
-    /// replaced runs.
+    /// Replaces an index's runs (sorted files) up to the height `last` with one empty placeholder run, and
+    /// returns the replaced runs.
     pub(crate) fn prune(&mut self, index: Index, last: Height) -> Vec<Run> {
         let gone: Vec<_> = self.0.extract_if(.., |run| run.index == index && run.last <= last).collect();
         if last > Height::ZERO {
@@ -164,7 +169,8 @@ impl Manifest {
         gone.into_iter().filter(|run| run.level != PRUNED).collect()
     }
 
-    /// Checks that the runs cover exactly the indexes of `level` and exactly the heights up to `height`.
+    /// Checks that the listed index files cover exactly the indexes of `level` and exactly the heights up to
+    /// `height`.
     ///
     /// # Errors
     /// Names the first index that covers too little or too much.

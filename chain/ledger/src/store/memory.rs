@@ -33,7 +33,7 @@ struct State {
 #[derive(Clone, Debug)]
 pub struct MemoryStore {
     state: Arc<Mutex<State>>,
-    /// Holds the files of the index runs.
+    /// The simulated disk that holds the index files.
     pub(crate) disk: MemDisk,
 }
 

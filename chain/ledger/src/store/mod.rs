@@ -47,7 +47,8 @@ pub enum Table {
     Blocks,
     /// Maps an epoch (big-endian) to its first height and its validator set.
     Epochs,
-    /// The pages of the index runs in a store from before release 0.5. Opening the ledger moves them to files.
+    /// The pages of sorted index entries in a store from before release 0.5. Opening the ledger moves them to
+    /// files.
     Runs,
 }
 
@@ -73,7 +74,7 @@ pub struct Applied {
     /// The journal position at which replay starts. It precedes all later commits and all bodies that were
     /// still uncommitted.
     pub scan_from: Position,
-    /// The index level that the store has.
+    /// The optional transaction indexes that the store contains.
     pub index: IndexLevel,
 }
 
@@ -116,7 +117,8 @@ pub trait Store: Send + Sync {
     /// Fails if the store cannot be read or a value is damaged.
     fn last(&self, table: Table, first: &[u8], last: &[u8], max: usize) -> Result<Vec<Pair>, StoreError>;
 
-    /// Makes all writes so far durable, and then durably records `applied` and the manifest of index runs.
+    /// Makes all writes so far durable, and then durably records the checkpoint `applied` and the manifest,
+    /// which lists the index files.
     ///
     /// # Errors
     /// Fails if anything could not be synced. The caller must then not rely on the store after a crash.
@@ -125,7 +127,7 @@ pub trait Store: Send + Sync {
     /// Returns the last checkpoint, or `None` if the store is new or its checkpoint record is invalid.
     fn applied(&self) -> Option<Applied>;
 
-    /// Returns the index runs as of the last checkpoint.
+    /// Returns the list of index files as of the last checkpoint.
     fn manifest(&self) -> Manifest;
 
     /// Durably saves the Merkle tree, replacing the previous one.
@@ -159,7 +161,7 @@ pub trait Store: Send + Sync {
         None
     }
 
-    /// Returns the directory for the files of the index runs. With `None`, the ledger keeps them in the directory `runs`
+    /// Returns the directory for the index files. With `None`, the ledger keeps them in the directory `runs`
     /// inside the journal's directory.
     fn run_directory(&self) -> Option<RunDirectory> {
         None

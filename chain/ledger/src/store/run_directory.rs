@@ -1,4 +1,4 @@
-//! The directory in which a store keeps the files of its index runs.
+//! The directory in which a store keeps its index runs, which are immutable files of sorted index entries.
 
 use super::refusal::Refusal;
 use super::{Manifest, Run, Store};
@@ -10,12 +10,14 @@ use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-/// The name of the directory inside a store's directory, or inside the journal's for a store that has none.
+/// The name of the directory of index files inside a store's directory, or inside the journal's for a store
+/// that has none.
 pub(super) const RUNS: &str = "runs";
-/// The extension of a run file.
+/// The extension of an index run's file.
 const EXTENSION: &str = ".run";
 
-/// The directory with the files of a store's index runs. The ledger creates it and manages its content.
+/// The directory with a store's index runs, which are immutable files of sorted index entries. The ledger
+/// creates it and manages its content.
 #[derive(Clone, Debug)]
 pub struct RunDirectory {
     disk: Arc<dyn Disk>,
@@ -40,7 +42,8 @@ impl RunDirectory {
         self.disk.as_ref()
     }
 
-    /// Returns the path of a run's file. A run without entries has no file.
+    /// Returns the path of the file of an index run (a sorted set of index entries). A run without entries
+    /// has no file.
     #[must_use]
     pub fn path_of(&self, run: &Run) -> PathBuf {
         self.path.join(file_name(run))
@@ -82,7 +85,7 @@ impl RunDirectory {
         self.disk.open(&self.path_of(run)).map_err(|error| self.failed(run, error))
     }
 
-    /// Removes the file of a run, if it has one.
+    /// Removes the file of an index run (a sorted set of index entries), if it has one.
     pub(crate) fn remove(&self, run: &Run) -> Result<(), StoreError> {
         match self.disk.remove(&self.path_of(run)) {
             Err(error) if error.kind() != ErrorKind::NotFound => Err(self.failed(run, error)),
@@ -95,7 +98,7 @@ impl RunDirectory {
         self.disk.sync_dir(&self.path).map_err(|error| self.failed(&self.path.display(), error))
     }
 
-    /// Creates the directory if necessary, and removes the run files that `manifest` does not list.
+    /// Creates the directory if necessary, and removes the index files that `manifest` does not list.
     pub(crate) fn keep_only(&self, manifest: &Manifest) -> Result<(), StoreError> {
         let listed: BTreeSet<_> = manifest.stored().map(file_name).collect();
         let remove_orphans = || {

@@ -61,7 +61,7 @@ const OPEN: &str = "open";
 const DAMAGED: &str = "damaged";
 /// The name of the file with the saved Merkle tree.
 const TREE: &str = "tree";
-/// The table of the state's pages.
+/// The name of the sled table with the state's pages, which are rows that each pack many state entries.
 const PAGES: &str = "pages";
 /// Maximum size of the description in the `damaged` file, in bytes.
 const DAMAGED_BYTES_MAX: usize = 1_000;
@@ -77,12 +77,13 @@ pub struct SledStore {
     /// The sled trees, by table name.
     tables: Tables,
     state_writer: Mutex<StateWriter>,
-    /// Held for reading while the state is read, so that no page changes during the read.
+    /// Held for reading while the state is read, so that no page (a row that packs many state entries)
+    /// changes during the read.
     pages: RwLock<()>,
     floor: Floor,
     /// The content of the checkpoint file.
     noted: Mutex<Note>,
-    /// The directory of the index runs. It also remembers the store's first resource shortage.
+    /// The directory of the index files. It also remembers the store's first resource shortage.
     runs: RunDirectory,
     watch: Arc<Watch>,
     waker: Waker,

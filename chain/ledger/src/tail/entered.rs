@@ -1,4 +1,4 @@
-//! A batch's entries for the indexes that are stored as runs. Each block's entries are sorted separately
+//! The entries that a batch of commits adds to the index files. Each block's entries are sorted separately
 //! while they are in the CPU cache, and the blocks are merged only when they are written.
 
 use crate::state_and_index_updates::{RunKey, RunValue};
@@ -12,7 +12,7 @@ pub(super) type Row = (RunKey, RunValue);
 #[derive(Default)]
 pub(super) struct Entered(Vec<Box<[Row]>>);
 
-/// The number of rows of each block that have already been written.
+/// The number of index rows of each block that have already been written to index files.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Taken(Vec<usize>);
 
@@ -21,7 +21,7 @@ impl Entered {
         self.0.is_empty()
     }
 
-    /// Adds the rows of the next block, which must be in ascending order of key.
+    /// Adds the index rows of the next block, which must be in ascending order of key.
     pub(super) fn add(&mut self, rows: Vec<Row>) {
         debug_assert!(rows.is_sorted_by(|one, next| one.0 <= next.0));
         if !rows.is_empty() {
@@ -45,7 +45,8 @@ impl Entered {
         })
     }
 
-    /// Merges the rows that are not taken yet in ascending order, and marks each returned row as taken.
+    /// Merges the index rows that are not written yet in ascending order, and counts each returned row in
+    /// `taken`.
     pub(super) fn rest<'a>(&'a self, Taken(taken): &'a mut Taken) -> impl Iterator<Item = &'a Row> {
         taken.resize(self.0.len(), 0);
         let head = |block: usize, at: usize| Some(Reverse((self.0[block].get(at)?, block)));
@@ -70,8 +71,8 @@ mod tests {
     use crate::store::Index;
     use std::collections::BTreeMap;
 
-    /// Builds blocks of 0 to 11 rows, and one map with the same rows. An account's keys share its id as a
-    /// prefix, and ascend by height.
+    /// Builds blocks of 0 to 11 index rows, and one map with the same rows. An account's keys share its id as
+    /// a prefix, and ascend by height.
     fn both() -> (Entered, BTreeMap<RunKey, RunValue>) {
         let (mut entered, mut all) = (Entered::default(), BTreeMap::new());
         for height in 0..30u8 {

@@ -1,4 +1,5 @@
-//! Values that are stored once, compressed segments, and the data format that both need.
+//! Tests of storing long values only once in the journal, of compressed segments, and the data format that
+//! both need.
 
 use super::stream::assert_changes_lead_to_each_state_root;
 use super::*;
@@ -59,7 +60,8 @@ fn on_disk(data: &Path) -> Opened {
     LedgerOptions { segments: SMALL, ..manual() }.open(data, &genesis()).unwrap()
 }
 
-/// Returns the numbers of references and of records with further changes in the tip's commit.
+/// Returns how many values the tip's commit record references in its block's body, and how many further
+/// journal records hold its state changes.
 fn parts(ledger: &Ledger) -> (usize, usize) {
     let place = ledger.shared.block_place(ledger.tip().height).unwrap().unwrap();
     let found = read_long_commit(&ledger.shared.journal, place.commit).unwrap();
@@ -175,7 +177,8 @@ fn r69_nothing_of_format_9_is_written_while_compaction_is_off() {
     assert_eq!((format(data.path()).as_str(), ledger.reader().journal_size().compressed_segments), ("9", 1));
 }
 
-/// Commits a long value while the format cannot be raised, and returns whether a record of format 9 was written anyway.
+/// Commits a long value while the data directory's format version cannot be raised, and returns whether a
+/// record of format 9 was written anyway.
 fn writes_references_in_an_old_format(has_bug: bool) -> bool {
     let data = tempfile::tempdir().unwrap();
     let mut ledger = compacting(on_disk(data.path()));

@@ -1,4 +1,4 @@
-//! The registry of consumers: positions, limits, crashes and damage.
+//! Tests of the registry of block stream consumers: positions, limits, crashes and damage.
 
 use super::*;
 use crate::tools::{VerifyOptions, create_backup, repair_index, restore_backup, stats, verify};
@@ -17,7 +17,7 @@ fn with_blocks(mut opened: Opened, count: u64) -> Opened {
     opened
 }
 
-/// Returns the consumers as `name=next`, separated by spaces.
+/// Returns the block stream consumers as `name=next_height`, separated by spaces.
 fn listed(opened: &Opened) -> String {
     let consumers = opened.reader.consumers().list();
     consumers.iter().map(|one| format!("{}={}", one.name, one.next)).collect::<Vec<_>>().join(" ")

@@ -1,5 +1,5 @@
-//! Tests of damage and its repair: the saved Merkle tree, damage found at run time, the scrub, the probe and
-//! bit rot.
+//! Tests of damage and its repair: the saved Merkle tree, damage found at run time, the background check
+//! (scrub), the trial opening of a store after a crash (probe), and bit rot.
 
 use super::storage::committed_to;
 use super::*;
@@ -39,7 +39,7 @@ fn opening_takes_the_kept_tree_and_reads_the_state_when_it_does_not_fit() {
     }
 }
 
-/// A saved tree of another state is rejected by its root, even with a valid checksum.
+/// A saved Merkle tree of another state is rejected by its root, even with a valid checksum.
 #[test]
 fn a_kept_tree_of_another_state_is_not_believed() {
     let (disk, store) = (MemDisk::new(57), MemoryStore::default());
@@ -173,7 +173,8 @@ fn a_note_on_damage_is_short() {
     assert_eq!(store.damaged(), None);
 }
 
-/// After a crash, the probe checks the store first. A store that it rejects is moved aside and rebuilt.
+/// After a crash, the probe (a trial opening) checks the state store first. A store that it rejects is moved
+/// aside and rebuilt.
 #[test]
 fn a_store_that_was_not_closed_is_probed() {
     let directory = tempfile::tempdir().unwrap();
@@ -358,7 +359,7 @@ fn an_older_value_is_not_taken_for_the_state() {
     assert!(memory(&disk, &store).unwrap().report.rebuilt.is_some());
 }
 
-/// No page of an index run is missing after a crash at any point, at any index level.
+/// No page of an index file is missing after a crash at any point, at any index level.
 #[test]
 fn runs_are_whole_after_every_crash_and_change_of_the_index() {
     use IndexLevel::{Full, None, Tx};

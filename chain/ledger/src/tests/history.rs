@@ -1,4 +1,5 @@
-//! Tests of the final state and the block history that a chain leaves to its successor.
+//! Tests of the final state and the block history that a chain leaves to its successor, the new chain that
+//! disaster recovery creates.
 
 use super::*;
 use crate::tools::{End, History, HistoryError, LastBlock, PastBlock, Stage, end, write_history};

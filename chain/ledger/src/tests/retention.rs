@@ -1,4 +1,4 @@
-//! Pruning and state transfer while consumers are registered.
+//! Tests of pruning and state sync while block stream consumers are registered.
 
 use super::*;
 use std::ops::ControlFlow;

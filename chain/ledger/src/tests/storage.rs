@@ -267,7 +267,7 @@ fn a_page_of_history_has_an_end() {
     }
 }
 
-/// A reader still finds every entry in its set of index runs after a merge has replaced them.
+/// A reader still finds every entry in its set of index files after a merge has replaced them.
 #[test]
 fn who_reads_while_runs_are_merged_finds_everything() {
     let (disk, store) = (MemDisk::new(67), MemoryStore::default());

@@ -3,7 +3,7 @@
 use super::*;
 use crate::workers::PARALLEL_FROM;
 
-/// Each account writes `each` new data entries, starting at this nonce.
+/// Returns transactions in which each test account writes `each` new data entries, starting at this nonce.
 fn many_writes(first: u64, each: u64) -> Vec<Transaction> {
     let write = |from: u8, nonce: u64| {
         let (name, value) = (Bytes::new(encode(&nonce)).unwrap(), Bytes::new(vec![from]).unwrap());
@@ -74,7 +74,7 @@ fn r62_the_state_after_a_block_does_not_change_with_later_commits() {
     assert!(ledger.state_after(first.hash()).is_none());
 }
 
-/// The node pauses for a full disk, but stops for a poisoned journal.
+/// The node pauses for a full disk, but stops for a journal that a failed sync has made unusable.
 #[test]
 fn the_writer_reports_the_error_of_a_sync_that_failed_on_another_thread() {
     let disk = MemDisk::new(1);

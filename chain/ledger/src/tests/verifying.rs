@@ -63,7 +63,8 @@ fn r54_a_false_certificate_below_the_tip_is_found_by_the_second_walk() {
     assert!(audit(&opened).is_ok() && walk(&opened).is_err());
 }
 
-/// The store is intact, and the next block overwrites the forged value, so only the root of the forged block reveals it.
+/// The audit finds a forged state change in the journal (R54). The store is intact, and the next block
+/// overwrites the forged value, so only the state root of the forged block reveals it.
 #[test]
 fn r54_forged_changes_in_the_journal_are_found() {
     let (disk, store) = (MemDisk::new(78), MemoryStore::default());

@@ -18,7 +18,7 @@ pub enum ToolError {
          before"
     )]
     NoLedger(PathBuf),
-    /// The [`Progress`](super::Progress) callback cancelled the tool.
+    /// The [`Progress`](super::Progress) callback cancelled the ledger operation.
     #[error("the command was interrupted before it finished. No data was damaged")]
     Interrupted,
     /// The archive could not be read or written.
@@ -27,7 +27,7 @@ pub enum ToolError {
     /// A block of the archive failed verification.
     #[error("archive record {record} at byte {offset}: block {height} is rejected: {why}")]
     Refused {
-        /// Number of the record, from 0.
+        /// Number of the archive's record, from 0.
         record: u64,
         /// The record's byte offset in the archive.
         offset: u64,
@@ -36,10 +36,11 @@ pub enum ToolError {
         /// The check that failed.
         why: LinkError,
     },
-    /// Executing a certified block gave a different result, or the ledger failed while importing it.
+    /// Executing a certified block from an archive gave a different result, or the ledger failed while
+    /// importing it.
     #[error("archive record {record} at byte {offset}: cannot import block {height}: {source}")]
     Import {
-        /// Number of the record, from 0.
+        /// The number of the archive's record, from 0.
         record: u64,
         /// The record's byte offset in the archive.
         offset: u64,

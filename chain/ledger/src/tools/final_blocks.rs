@@ -13,7 +13,8 @@ use quorate_types::Block;
 use quorate_types::state::{StateKey, StateValue};
 use std::collections::BTreeMap;
 
-/// The last blocks and the final state that a chain leaves to its successor.
+/// The last blocks and the final state that a chain leaves to its successor, the new chain that disaster
+/// recovery creates.
 #[derive(Debug)]
 pub struct End {
     /// The blocks above the ledger's tip, ascending.

@@ -49,7 +49,7 @@ use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-/// Memory that a tool gives to the store's own cache.
+/// Memory that an offline ledger tool gives to the store's own cache.
 const CACHE_BYTES: u64 = 64 * 1024 * 1024;
 
 /// Checks whether a running node or tool has the ledger in the directory `data` open.
@@ -59,7 +59,8 @@ pub fn is_in_use(data: &Path, chain: ChainId) -> bool {
     matches!(journal, Err(journal::Error::Locked { .. }))
 }
 
-/// The stage of a tool's work, which also determines the unit of its progress.
+/// The stage of the work of a ledger tool (such as verification or export), which also determines the unit of
+/// its progress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stage {
     /// Scanning the journal. Progress is in bytes.
@@ -76,7 +77,8 @@ pub enum Stage {
     Import,
 }
 
-/// A callback that receives a tool's progress, and may cancel the tool.
+/// A callback that receives the progress of a ledger tool (such as verification or export), and may cancel
+/// the tool.
 pub trait Progress {
     /// Reports that `done` of `total` units of a stage are complete. A `total` of 0 means unknown. Returning
     /// `Break` stops the tool at a point where nothing is partly written.

@@ -13,7 +13,7 @@ pub(super) struct Pages<'a> {
     table: Table,
     from: Option<Vec<u8>>,
     page: std::vec::IntoIter<Pair>,
-    /// The error for a damaged entry that follows the current page.
+    /// The error for a damaged entry that follows the current page of table entries.
     damaged: Option<StoreError>,
 }
 
@@ -26,7 +26,7 @@ impl<'a> Pages<'a> {
         guarded(|| self.store.range(self.table, first, last, PAGE))
     }
 
-    /// Loads the next page, which ends early at the end of the table or at a damaged entry.
+    /// Loads the next page of table entries, which ends early at the end of the table or at a damaged entry.
     fn turn(&mut self, from: &[u8]) -> Result<(), StoreError> {
         let page = match self.range(from, &ABOVE) {
             Err(StoreError::Damaged { table, key }) => {

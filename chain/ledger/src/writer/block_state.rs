@@ -22,7 +22,7 @@ use std::sync::Arc;
 pub struct BlockState {
     reader: Reader,
     shared: Arc<Shared>,
-    /// The changes of the blocks above `committed`.
+    /// The changes of the blocks above the committed height `committed`.
     version: Version,
     /// The height of the ledger's tip when this value was created.
     committed: Height,

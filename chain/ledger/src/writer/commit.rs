@@ -17,10 +17,10 @@ use quorate_types::mistakes::Mistake;
 use quorate_types::state::Version;
 use std::sync::Arc;
 
-/// Maximum number of fetched blocks that share one journal sync. Only synced blocks can be written to the
-/// store, or make the writer wait for it.
+/// Maximum number of blocks fetched from peers that share one journal sync. Only synced blocks can be written
+/// to the store, or make the writer wait for it.
 const FETCHED_A_SYNC: u64 = 32;
-/// Journal bytes of unsynced fetched blocks at which they are synced before another is added.
+/// Journal bytes of unsynced blocks fetched from peers at which they are synced before another is added.
 const FETCHED_BYTES_A_SYNC: u64 = 1024 * 1024;
 
 impl Ledger {
@@ -140,7 +140,7 @@ impl Ledger {
         Ok(committed)
     }
 
-    /// Syncs the commits so far if no further fetched block may share their sync.
+    /// Syncs the commits so far if no further block fetched from peers may share their sync.
     fn bound_unsynced_commits(&mut self) -> Result<(), LedgerError> {
         let (commits, bytes) = (self.shared.inner().unsynced, self.journal_bytes - self.synced_bytes);
         if commits == 0 || commits >= FETCHED_A_SYNC || bytes >= FETCHED_BYTES_A_SYNC {

@@ -25,14 +25,16 @@ const RETRY_PAUSE: Duration = Duration::from_mins(1);
 /// compression keeps up.
 const BACKLOG_REST_FACTOR: u32 = 9;
 
-/// The state of journal compaction. Dropping it stops the thread after its current frame.
+/// The state of journal compaction. Dropping it stops the thread after the part of a segment that it is
+/// compressing.
 #[derive(Default)]
 pub(super) struct Compaction {
     /// The compression worker, or `None` while compaction is off.
     worker: Option<Worker>,
     /// The thread stops when the sender is dropped.
     thread: Option<(Sender<()>, JoinHandle<()>)>,
-    /// An injected bug: the format is raised only after data that needs it has been written (R69).
+    /// An injected bug: the data directory's format version is raised only after data that needs it has been
+    /// written (R69).
     #[cfg(any(test, feature = "mistakes"))]
     raises_format_late: bool,
 }
@@ -63,8 +65,8 @@ impl Worker {
         Ok(())
     }
 
-    /// Compresses segments until the sender is dropped. The newest go first, because they are still in the page cache,
-    /// and pruning may soon delete the oldest.
+    /// Compresses journal segments until the sender of `stop` is dropped. The newest go first, because they
+    /// are still in the page cache, and pruning may soon delete the oldest.
     fn run(&self, first_new_segment: u64, stop: &Receiver<()>) {
         let mut wait = IDLE_PAUSE;
         while pause(stop, wait) {
@@ -100,7 +102,8 @@ fn log_failure(segment: u64, error: &LedgerError) {
     }
 }
 
-/// Returns whether a journal contains anything that needs format 9. It may read the whole journal.
+/// Returns whether a journal contains anything that needs data format 9, such as a compressed segment. It may
+/// read the whole journal.
 pub(super) fn is_compact(journal: &Journal) -> Result<bool, LedgerError> {
     if journal.reader().size().compressed_segments > 0 {
         return Ok(true);

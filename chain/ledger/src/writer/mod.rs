@@ -62,7 +62,8 @@ pub struct Ledger {
     /// The compression thread. It is declared before the journal, so that it ends before the journal's lock
     /// is released.
     compaction: compaction::Compaction,
-    /// Declared before the journal, so that the positions are saved while its lock is still held.
+    /// The guard that saves the block stream consumers' positions. It is declared before the journal, so that
+    /// they are saved while its lock is still held.
     _consumers: CloseOnDrop,
     pub(super) chain: ChainId,
     /// The parameters, protocol version and validators that apply to the tip's children.
@@ -75,7 +76,8 @@ pub struct Ledger {
     tip: Tip,
     pub(super) version: Version,
     pub(super) overlays: Overlays,
-    /// Number of calls to `execute`, which serves as the clock for evicting the least recently used overlay.
+    /// Number of calls to `execute`, which serves as the clock for evicting the least recently used state of
+    /// an executed but uncommitted block.
     executions: u64,
     /// Estimated bytes that the last commit writes to disk.
     written: u64,
@@ -88,7 +90,8 @@ pub struct Ledger {
     workers: Workers,
     #[cfg(feature = "mistakes")]
     skips_bucket: bool,
-    /// The journal positions of the bodies above the tip. An outage adds about 100 bytes here for each failed view.
+    /// The journal positions of the block bodies above the tip. An outage adds about 100 bytes here for each
+    /// failed view.
     pub(super) bodies: BTreeMap<BlockHash, (Height, Position)>,
 }
 

@@ -203,7 +203,8 @@ const fn owner(genesis: &GenesisState) -> Owner {
     Owner::Chain(genesis.chain)
 }
 
-/// Runs the configured probe on a store that was not closed cleanly, to check that opening it is safe.
+/// Runs the configured probe (a trial opening, for example in a child process) on a store that was not closed
+/// cleanly, to check that opening it is safe.
 fn probed(directory: &Path, options: &LedgerOptions) -> Result<(), Unopened> {
     match &options.probe {
         Some(probe) if SledStore::was_left_open(directory) => {

@@ -37,7 +37,8 @@ pub(crate) struct Context {
 }
 
 impl Context {
-    /// The context after a block with these changes.
+    /// Returns the parameters, protocol version and validator set that apply after a block with these
+    /// changes.
     pub(crate) fn after(&self, changes: &Changes) -> Self {
         let mut next = self.clone();
         if let Some(StateValue::Parameters(parameters)) = changes.value(&StateKey::Parameters) {
@@ -231,7 +232,7 @@ impl Ledger {
         Ok(executed)
     }
 
-    /// Returns the version after a block's changes.
+    /// Returns the version of the state after a block's changes.
     pub(super) fn child(&self, parent: &Version, changes: Changes) -> Result<Version, StateError> {
         let leaves = Leaves { shared: &self.shared, height: None };
         let workers = self.workers.for_items(changes.len());
@@ -287,16 +288,16 @@ impl Ledger {
         }
     }
 
-    /// All overlays, parents before children.
+    /// Removes and returns all executed but uncommitted blocks, parents before children.
     fn take_overlays(&mut self) -> Vec<(BlockHash, Overlay)> {
         let mut overlays: Vec<_> = std::mem::take(&mut self.overlays).into_iter().collect();
         overlays.sort_unstable_by_key(|(_, overlay)| overlay.height());
         overlays
     }
 
-    /// Rebases the executed descendants of the new tip onto its stored version, so that old versions and
-    /// leaves do not accumulate while blocks are in flight. Other executed blocks can never be committed, and
-    /// are dropped (R23).
+    /// Rebases the executed descendants of the new tip onto its stored state, so that old state versions and
+    /// Merkle tree leaves do not accumulate while blocks are in flight. Other executed blocks can never be
+    /// committed, and are dropped (R23).
     pub(super) fn rebase_overlays(&mut self, committed: &Version) {
         for (hash, mut overlay) in self.take_overlays() {
             let parent = if overlay.parent == self.tip.block {

@@ -10,10 +10,10 @@ use std::sync::Arc;
 use std::sync::mpsc::{Sender, channel};
 use std::thread::JoinHandle;
 
-/// The ledger's background threads. Dropping this value stops them after their current slice or step.
+/// The ledger's background threads. Dropping this value stops them after their current step of work.
 pub(super) struct Threads {
     write_behind: Arc<WriteBehind>,
-    /// Dropped to end the scrub.
+    /// A sender that is dropped to end the scrub, the background check of stored data.
     scrubs: Option<Sender<()>>,
     running: Vec<JoinHandle<()>>,
 }
@@ -82,8 +82,8 @@ impl Ledger {
         self.write_behind.checkpoint(Batch::new(self.applied(), tree, self.journal_bytes))
     }
 
-    /// Advances the scrub by one leaf or block, and returns `false` when the pass is complete. A ledger with
-    /// background threads does this by itself.
+    /// Advances the scrub (the check of all stored data) by one Merkle tree leaf or block, and returns
+    /// `false` when the pass is complete. A ledger with background threads does this by itself.
     ///
     /// # Errors
     /// Returns the damage that was found. The node must then stop.

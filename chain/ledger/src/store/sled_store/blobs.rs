@@ -17,21 +17,24 @@ use std::io;
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 
-/// The blobs that sled's pages consist of, as of one position in the log.
+/// The blobs (files of large log records) that sled's pages consist of, as of one position in the log.
 #[derive(Debug)]
 pub(super) struct Blobs {
     directory: PathBuf,
-    /// The first position of the log that has not been read.
+    /// The first position of sled's log that has not been read.
     position: u64,
-    /// The size of each live blob, by its page and its name.
+    /// The size of each blob (file of a large log record) that sled still needs, by sled page id and file
+    /// name.
     live: BTreeMap<(u64, u64), u64>,
     live_bytes: u64,
-    /// Blobs that no page needs at `position`.
+    /// The names of the blobs (files of large log records) that no sled page needs at the log position
+    /// `position`.
     dead: Vec<u64>,
 }
 
 impl Blobs {
-    /// Starts from the snapshot that sled has just written or loaded. `written` is the end of the log.
+    /// Starts to track sled's blob files from the snapshot that sled has just written or loaded. `written` is
+    /// the end of the log.
     pub(super) fn new(sled: &Path, written: u64) -> io::Result<Self> {
         let directory = sled.join("blobs");
         let snapshot = files::snapshot_name(sled)?.map(|name| fs::read(sled.join(name))).transpose()?;
@@ -57,7 +60,8 @@ impl Blobs {
         self.live_bytes
     }
 
-    /// Returns the path of a blob, whose name is the position of the record that created it.
+    /// Returns the path of a blob (sled's file for a large log record), whose name is the position of the
+    /// record that created it.
     fn path(&self, blob: u64) -> PathBuf {
         self.directory.join(blob.to_string())
     }
@@ -75,7 +79,7 @@ impl Blobs {
         self.live_bytes += bytes;
     }
 
-    /// Syncs a blob and returns its size, which is 0 if sled has removed it.
+    /// Syncs a blob (the file of a large log record) and returns its size, which is 0 if sled has removed it.
     fn sync(&self, blob: u64) -> io::Result<u64> {
         let Some(file) = found(File::open(self.path(blob)))? else { return Ok(0) };
         if !StoreBug::BlobNotSynced.is_injected() {
@@ -84,7 +88,8 @@ impl Blobs {
         Ok(file.metadata()?.len())
     }
 
-    /// Reads the log up to `written` and syncs the blobs that it has gained, without looking at any others.
+    /// Reads sled's log up to `written` and syncs the blobs (files of large records) that it has gained,
+    /// without looking at any others.
     pub(super) fn sync_new(&mut self, database: &sled::Db, log: &File, written: u64) -> io::Result<()> {
         if self.position >= written {
             return Ok(());
@@ -135,7 +140,8 @@ impl Blobs {
         }
     }
 
-    /// Removes the dead blobs. The log must already be durable up to the position to which it was read.
+    /// Removes the blobs (files of large log records) that no page needs any more. sled's log must already be
+    /// durable up to the position to which it was read.
     pub(super) fn remove_dead(&mut self) -> io::Result<()> {
         while let Some(blob) = self.dead.pop() {
             found(fs::remove_file(self.path(blob)))?;
@@ -144,7 +150,7 @@ impl Blobs {
     }
 }
 
-/// Reads the records between two positions of the segment that starts at `offset` in the file.
+/// Reads the records between two positions of the segment of sled's log that starts at `offset` in the file.
 fn read_records(log: &File, offset: u64, from: u64, to: u64) -> io::Result<Option<Vec<Record>>> {
     let start = from - from % SEGMENT_BYTES;
     let from = from.max(start + SEGMENT_HEADER_BYTES);

@@ -1,5 +1,5 @@
-//! Tests that sled's dead blobs are removed while the store is open, that live ones stay, and that the log is
-//! decoded correctly.
+//! Tests that sled's unneeded blobs (files of large log records) are removed while the store is open, that
+//! live ones stay, and that the log is decoded correctly.
 
 use super::log_format::{SEGMENT_HEADER_BYTES, decode_log, decode_snapshot};
 use super::*;
@@ -16,7 +16,7 @@ fn opened(directory: &Path) -> SledStore {
     SledStore::open(directory, 1 << 20).unwrap()
 }
 
-/// Sixteen of these values make a node that sled keeps in a blob.
+/// Returns a value so large that sixteen of them make a node that sled keeps in a separate file (a blob).
 fn value(round: u8, key: u8) -> Vec<u8> {
     vec![round ^ key; if key == 7 { 140_000 } else { 20_000 }]
 }
@@ -37,7 +37,8 @@ fn snapshot_bytes(directory: &Path) -> Vec<u8> {
     fs::read(sled.join(files::snapshot_name(&sled).unwrap().unwrap())).unwrap()
 }
 
-/// Opens a copy of an open store. Returns the blobs that sled's recovery needs, if all values are those of `round`.
+/// Opens a copy of an open store. Returns the blobs (files of large log records) that sled's recovery needs,
+/// if all values are those that the test wrote in `round`.
 fn needed_after_a_kill(directory: &Path, round: u8) -> Option<BTreeSet<u64>> {
     let image = TempDir::new().unwrap();
     copy_directory(directory, image.path());

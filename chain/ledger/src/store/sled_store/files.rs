@@ -13,8 +13,8 @@ use std::time::Duration;
 /// The name of the checkpoint file.
 pub(super) const APPLIED: &str = "applied";
 
-/// A marker in the checkpoint file of a store whose state has pages. Releases without page support cannot
-/// parse such a file, so they rebuild the store.
+/// A marker in the checkpoint file of a store whose state is packed into pages (rows of many entries).
+/// Releases without page support cannot parse such a file, so they rebuild the store.
 const PAGED: &[u8] = b"paged";
 
 /// The marker that ends the checkpoint file of a store whose index runs are files. Releases before 0.5 cannot
@@ -25,9 +25,10 @@ const RUN_FILES: &[u8] = b"files";
 #[derive(Clone, Debug, Default)]
 pub(super) struct Note {
     pub(super) checkpoint: Option<(Applied, Manifest)>,
-    /// Whether the state has pages.
+    /// Whether state entries are packed into pages, which are sled rows of many entries each.
     pub(super) is_paged: bool,
-    /// Whether the checkpoint's runs are files, not rows of a table.
+    /// Whether the checkpoint's index runs (sorted sets of index entries) are files, and not rows of a sled
+    /// table as before release 0.5.
     pub(super) has_run_files: bool,
 }
 

@@ -17,10 +17,12 @@ use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// The name of the file that records the floor. It fits into one sector and is overwritten in place.
+/// The name of the file that records the floor, the position up to which sled's log is durable. It fits into
+/// one sector and is overwritten in place.
 const FLOOR: &str = "floor";
-/// Bytes of written and replaced values after which sled's log is synced and the floor is raised, although no
-/// segment is full. Large values take almost no room in the log, so their dead blobs would otherwise pile up.
+/// Bytes of written and replaced values after which sled's log is synced and the floor (its durable position)
+/// is raised, although no segment is full. Large values take almost no room in the log, so their dead blobs
+/// would otherwise pile up.
 const RAISE_BYTES: u64 = 8 * 1024 * 1024;
 
 /// Maintains the floor of an open store, which is the durable position in sled's log. A position counts all
@@ -30,7 +32,8 @@ pub(super) struct Floor {
     directory: PathBuf,
     log: File,
     note: File,
-    /// The first log position that is not known to be durable, and the blobs that the log needs up to there.
+    /// The first log position that is not known to be durable, and the blobs (files of large records) that
+    /// the log needs up to there.
     at: Mutex<(u64, Blobs)>,
     /// Bytes of values that were written or replaced since the floor (the durable log position) was last
     /// raised.
@@ -40,7 +43,7 @@ pub(super) struct Floor {
 }
 
 impl Floor {
-    /// Syncs all of sled's files, and sets the floor to the end of the log.
+    /// Syncs all of sled's files, and sets the floor (the durable log position) to the end of the log.
     pub(super) fn new(directory: &Path, database: &sled::Db) -> io::Result<Self> {
         let sled = directory.join("sled");
         let blobs = Blobs::new(&sled, written(database))?;
@@ -62,12 +65,14 @@ impl Floor {
         self.disk_bytes.load(Ordering::Relaxed)
     }
 
-    /// Records that values of this size were written or replaced.
+    /// Records that values of this size were written or replaced, which counts towards the next sync of
+    /// sled's log.
     pub(super) fn count_change(&self, bytes: usize) {
         self.changed_bytes.fetch_add(bytes as u64, Ordering::Relaxed);
     }
 
-    /// Syncs the log and raises the floor if a segment has been filled or `RAISE_BYTES` have changed.
+    /// Syncs sled's log and raises the floor (its durable position) if a segment has been filled or
+    /// `RAISE_BYTES` have changed.
     pub(super) fn keep(&self, database: &sled::Db) -> sled::Result<()> {
         if self.changed_bytes.load(Ordering::Relaxed) >= RAISE_BYTES {
             database.flush()?;
@@ -77,8 +82,9 @@ impl Floor {
         Ok(self.raise(database)?)
     }
 
-    /// Makes everything that sled has written durable, and removes the blobs that are dead by then. Call it
-    /// after each change of the checkpoint file too, because the floor's checksum covers that file.
+    /// Makes everything that sled has written durable, and removes the blobs (files of large records) that
+    /// are not needed by then. Call it after each change of the checkpoint file too, because the checksum of
+    /// the recorded durable log position covers that file.
     pub(super) fn raise(&self, database: &sled::Db) -> io::Result<()> {
         let mut guard = self.at.lock();
         let (at, blobs) = &mut *guard;
@@ -99,9 +105,9 @@ fn written(database: &sled::Db) -> u64 {
     behind(database.context.pagecache.log.stable_offset())
 }
 
-/// Encodes the floor file, which holds a position and a checksum. The checksum also covers the checkpoint
-/// file and the name of sled's snapshot. The floor thus becomes invalid if an older release, which ignores
-/// it, has advanced either one.
+/// Encodes the floor file, which holds the durable position of sled's log and a checksum. The checksum also
+/// covers the checkpoint file and the name of sled's snapshot. The floor thus becomes invalid if an older
+/// release, which ignores it, has advanced either one.
 fn note_of(directory: &Path, place: u64) -> io::Result<Vec<u8>> {
     let snapshot = files::snapshot_name(&directory.join("sled"))?.unwrap_or_default().into_encoded_bytes();
     let checkpoint = found(fs::read(directory.join(APPLIED)))?.unwrap_or_default();
@@ -139,8 +145,8 @@ fn behind(last: i64) -> u64 {
     u64::try_from(last).map_or(0, |last| last + 1)
 }
 
-/// Zeroes the part of a closed store's log that lies above the floor. sled then removes the blobs of that
-/// part.
+/// Zeroes the part of a closed store's log that lies above the floor (the durable position). sled then
+/// removes the large-record files of that part.
 pub(super) fn cut_back(directory: &Path) -> io::Result<()> {
     let note = found(fs::read(directory.join(FLOOR)))?.unwrap_or_default();
     let Some(floor) = note.first_chunk().copied().map(u64::from_le_bytes) else { return Ok(()) };

@@ -16,7 +16,8 @@ fn applied(height: u64) -> Applied {
     Applied { height: Height(height), scan_from: Position::default(), index: IndexLevel::None }
 }
 
-/// Writes keys without updating the floor, as an older release would.
+/// Writes keys without updating the floor (the recorded durable position of sled's log), as an older release
+/// would.
 fn write(database: &sled::Db, keys: std::ops::Range<u16>) {
     let tree = database.open_tree(TABLE.name()).unwrap();
     for key in keys.map(u16::to_be_bytes) {

@@ -1,4 +1,5 @@
-//! Decoding of sled's log and of its snapshot, as far as they show which blobs each page consists of.
+//! Decoding of sled's log and of its snapshot, as far as they show which blobs (files of large records) each
+//! page consists of.
 //!
 //! The encodings are those of `serialization.rs` and `pagecache/logger.rs` in sled 0.34.7. sled's own log iterator is not
 //! used, because it reads every blob that it passes.
@@ -35,8 +36,8 @@ fn varint(bytes: &mut &[u8]) -> Option<u64> {
     })
 }
 
-/// Decodes `bytes`, which are the log from the position `from` up to at most the end of that segment. Returns `None` if a
-/// record is invalid or belongs to another segment.
+/// Decodes `bytes`, which are sled's log from the position `from` up to at most the end of that segment.
+/// Returns `None` if a record is invalid or belongs to another segment.
 pub(super) fn decode_log(mut bytes: &[u8], from: u64) -> Option<Vec<Record>> {
     let beyond = (SEGMENT_BYTES - from % SEGMENT_BYTES).checked_sub(bytes.len() as u64)?;
     let mut records = Vec::new();
@@ -82,7 +83,7 @@ pub(super) fn decode_log(mut bytes: &[u8], from: u64) -> Option<Vec<Record>> {
 pub(super) struct Snapshot {
     /// The first position of the log that the snapshot does not include.
     pub(super) end: u64,
-    /// Each live blob, as a pair of its page and its name.
+    /// Each blob (file of a large log record) that sled needs, as a pair of its page id and its file name.
     pub(super) blobs: Vec<(u64, u64)>,
 }
 
@@ -117,7 +118,8 @@ pub(super) fn decode_snapshot(file: &[u8]) -> Option<Snapshot> {
     Some(Snapshot { end, blobs })
 }
 
-/// Passes a fuzzer's bytes to both decoders, to the second with a valid checksum.
+/// Passes a fuzzer's bytes to the decoders of sled's log and of its snapshot, to the second with a valid
+/// checksum.
 #[cfg(feature = "mistakes")]
 pub(crate) fn decode_sled_files(bytes: &[u8]) {
     drop(decode_log(bytes, SEGMENT_HEADER_BYTES));

@@ -115,8 +115,9 @@ impl SledStore {
         Ok(store)
     }
 
-    /// Removes the run files that a killed process has left and that its last checkpoint does not list. An unfinished merge
-    /// may occupy the space that sled needs in order to open. The caller must hold the lock of the data directory.
+    /// Removes the index files that a killed process has left and that its last checkpoint does not list. An
+    /// unfinished merge may occupy the space that sled needs in order to open. The caller must hold the lock
+    /// of the data directory.
     pub(crate) fn remove_unlisted_runs(directory: &Path) -> Result<(), Unopened> {
         if !Self::was_left_open(directory) {
             return Ok(());
@@ -138,8 +139,8 @@ impl SledStore {
         self.refusal().map_or(Unopened::Damaged(error), Unopened::Refused)
     }
 
-    /// Removes state pages that the checkpoint does not declare. They remain when an older release without
-    /// page support has rebuilt the store.
+    /// Removes state pages (rows that pack many entries) that the checkpoint does not declare. They remain
+    /// when an older release without page support has rebuilt the store.
     fn settle_pages(&self) -> Result<(), StoreError> {
         let has_pages = self.call(|| self.scan(Layer::Pages, &[]).next().transpose())?.is_some();
         let mut noted = self.noted.lock();

@@ -1,4 +1,5 @@
-//! The last step of the migration to run files, which replaces sled's directory by a copy without the table of runs.
+//! The last step of moving the index runs (sorted sets of index entries) from sled to files. It replaces
+//! sled's directory by a copy without their table.
 //!
 //! sled does not shrink when rows are removed, so the remaining tables are copied to `sled.new`. R66: the old directory
 //! stays valid until that copy and the run files are durable. Replacing the file `applied` then commits the migration.
@@ -13,25 +14,31 @@ use std::fs::{self, File};
 use std::io;
 use std::path::Path;
 
-/// The temporary store that receives the copy.
+/// The directory name of the temporary store into which the migration of indexes to files copies the other
+/// tables.
 const SCRATCH: &str = "migration";
-/// The complete copy of sled's directory.
+/// The name of the complete copy of sled's directory, which replaces the original once the indexes have moved
+/// to files.
 const COPY: &str = "sled.new";
-/// Cache size of the temporary store. Keys arrive in order, so it needs few pages.
+/// Cache size of the temporary store into which a migration copies the database. Keys arrive in order, so it
+/// needs few pages.
 const SCRATCH_CACHE_BYTES: u64 = 8 * 1024 * 1024;
 /// Number of copied rows between two progress messages.
 const PROGRESS_ROWS: u64 = 250_000;
 /// Bytes that sled's files take for each byte of a copied row, at most. sled rewrites a node several times while it grows.
 const COPY_FACTOR: u64 = 4;
-/// Free bytes that the migration needs beyond its estimate, for sled's open segments, dead blobs and snapshot.
+/// Free bytes that the migration of indexes from sled to files needs beyond its estimate, for sled's open
+/// segments, dead blobs and snapshot.
 const MARGIN_BYTES: u64 = 64 * 1024 * 1024;
 
-/// Returns the names of the tables that are copied.
+/// Returns the names of the tables that are copied to the new database when the indexes move from sled to
+/// files.
 fn copied_tables() -> impl Iterator<Item = &'static str> {
     Table::ALL.into_iter().filter(|table| *table != Table::Runs).map(Table::name).chain([PAGES])
 }
 
-/// Finishes a migration that was committed, or removes the remains of one that was not.
+/// Finishes a migration of the indexes from sled to files that was committed, or removes the remains of one
+/// that was not.
 pub(super) fn settle(directory: &Path, note: &Note) -> io::Result<()> {
     found(fs::remove_dir_all(directory.join(SCRATCH)))?;
     let copy = directory.join(COPY);
@@ -57,7 +64,8 @@ impl SledStore {
         [SLED, COPY].iter().any(|name| directory.join(name).is_dir())
     }
 
-    /// Migrates the store if its last checkpoint has runs in sled. `copy_runs` must write their files durably.
+    /// Moves the index runs (sorted sets of index entries) to files if the last checkpoint still has them in
+    /// sled. `copy_runs` must write their files durably.
     pub(crate) fn migrated(
         self,
         cache_bytes: u64,
@@ -89,7 +97,8 @@ impl SledStore {
         Ok(store)
     }
 
-    /// Fails with a full-disk error if the run files and the copy of the database would not fit on the disk.
+    /// Fails with a full-disk error if the migrated index files and the copy of the database would not fit on
+    /// the disk.
     fn check_space(&self) -> Result<(), Unopened> {
         // If the free space is unknown, the migration runs until a write fails.
         let free = FsDisk.free_bytes(&self.directory).unwrap_or(u64::MAX);
@@ -107,7 +116,8 @@ impl SledStore {
         Err(Unopened::Refused(io::Error::new(io::ErrorKind::StorageFull, NoRoomToMigrate { needed, free })))
     }
 
-    /// Estimates the size of the copy, which is assumed to be no larger than the database.
+    /// Estimates the size of the database copy that the migration makes, which is assumed to be no larger
+    /// than the database.
     pub(super) fn copy_bytes(&self) -> Result<u64, StoreError> {
         let mut bytes = 0;
         for table in copied_tables() {
@@ -119,7 +129,7 @@ impl SledStore {
         Ok((bytes * COPY_FACTOR).min(self.database_bytes()))
     }
 
-    /// Writes a durable copy of all tables but that of the runs.
+    /// Writes a durable copy of all sled tables except the one whose index entries move to files.
     fn copy_database(&self) -> Result<(), Unopened> {
         let scratch = self.directory.join(SCRATCH);
         let target = Self::try_open(&scratch, SCRATCH_CACHE_BYTES)?;

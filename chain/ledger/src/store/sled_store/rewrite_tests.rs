@@ -1,4 +1,5 @@
-//! The disk space of the migration, and of files that a killed process has left.
+//! Tests of the disk space that moving the indexes from sled to files takes, and of files that a killed
+//! process has left.
 
 use super::*;
 use crate::options::IndexLevel;
@@ -10,7 +11,7 @@ use tempfile::TempDir;
 const CACHE_BYTES: u64 = 1 << 20;
 const RUN: Run = Run { index: Index::Hashes, first: Height(1), last: Height(1), level: 0, entries: 1 };
 
-/// Returns a store whose checkpoint lists one run.
+/// Returns a store whose checkpoint lists one index run (a sorted set of index entries).
 fn store_with(directory: &TempDir, run: Run, has_run_files: bool) -> SledStore {
     let store = SledStore::open(directory.path(), CACHE_BYTES).unwrap();
     let applied = Applied { height: Height(1), scan_from: Position::default(), index: IndexLevel::None };

@@ -21,13 +21,16 @@ use quorate_types::codec::{decode, encode};
 use sled::IVec;
 use std::cmp::Ordering;
 
-/// Target size of a page, in bytes. A page is split when it reaches twice this size.
+/// Target size of a page (a sled row that packs many state entries), in bytes. A page is split when it
+/// reaches twice this size.
 const PAGE_BYTES: usize = 1_536;
-/// Bytes of recent entries that are folded into pages at once, which is about 250 accounts.
+/// Bytes of recently written state entries that are folded (merged) into multi-entry pages at once, which is
+/// about 250 accounts.
 const STRETCH_BYTES: usize = 32 * 1024;
-/// Maximum bytes of pages that a fold may rewrite per byte of recent entries.
+/// Maximum bytes of multi-entry state pages that may be rewritten per byte of recently written entries that
+/// are merged into them.
 const REWRITTEN_PER_BYTE: usize = 8;
-/// The key of the last page, which is greater than every key hash.
+/// The key of the last page of state entries, which is greater than every key hash.
 const END: [u8; 33] = [0xff; 33];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -36,12 +39,14 @@ pub(super) enum Layer {
     Pages,
 }
 
-/// The storage of the two layers. Values are in their stored form, including checksums.
+/// The storage of the state table's two layers: single recent entries, and pages of many entries. Values are
+/// in their stored form, including checksums.
 pub(super) trait Layers {
-    /// Iterates over a layer's rows in ascending order, starting at the key `from`.
+    /// Iterates over the rows of one layer of the state table (recent entries or pages) in ascending order,
+    /// starting at the key `from`.
     fn scan(&self, layer: Layer, from: &[u8]) -> impl Iterator<Item = Result<(IVec, IVec), StoreError>>;
 
-    /// Returns the key of the last page whose key is less than `key`.
+    /// Returns the key of the last page (a row of many state entries) whose key is less than `key`.
     fn page_before(&self, key: &[u8]) -> Result<Option<IVec>, StoreError>;
 
     /// Sets or removes a value, and returns whether the key had one.
@@ -68,7 +73,8 @@ fn change((key, sealed): (IVec, IVec)) -> Result<Change, StoreError> {
     Ok((key.to_vec(), value))
 }
 
-/// Iterates over the entries from `first` to `last` that the pages hold, ignoring the recent layer.
+/// Iterates over the entries from `first` to `last` that the state's multi-entry pages hold, ignoring newer
+/// entries that are not merged into them yet.
 fn paged(layers: &impl Layers, first: &[u8], last: &[u8]) -> impl Iterator<Item = Result<Pair, StoreError>> {
     let (mut pages, mut from) = (layers.scan(Layer::Pages, first), first.to_vec());
     let pages = std::iter::from_fn(move || {
@@ -86,8 +92,8 @@ fn paged(layers: &impl Layers, first: &[u8], last: &[u8]) -> impl Iterator<Item 
     })
 }
 
-/// Decodes a page, and returns its entries from the key `from` on. After an interrupted fold, a page may
-/// still hold entries that belong to the previous page.
+/// Decodes a page (a row of many state entries), and returns its entries from the key `from` on. After an
+/// interrupted page split, a page may still hold entries that belong to the previous page.
 fn page(key: &[u8], sealed: &[u8], from: &[u8]) -> Result<Vec<Pair>, StoreError> {
     let damaged = |_| StoreError::Damaged { table: Table::State.name(), key: hex::encode(key) };
     let mut entries: Vec<Pair> = decode(&open(Table::State, key, sealed)?).map_err(damaged)?;
@@ -114,15 +120,19 @@ fn overlaid(
     std::iter::from_fn(next).filter_map(move |change| change.map(present).transpose())
 }
 
-/// The writer of the state table. It also cycles through the key space to fold recent entries into pages.
+/// The writer of the state table. It also cycles through the key space to fold (merge) recently written
+/// entries into pages, which are rows of many entries.
 #[derive(Debug)]
 pub(super) struct StateWriter {
-    /// The estimated size of the recent layer, in bytes, at which folding starts.
+    /// The estimated size of the recently written state entries, in bytes, at which merging them into
+    /// multi-entry pages starts.
     room: u64,
-    /// The key at which the next fold starts. It starts at a key that was just written, so that a node that
-    /// restarts often does not always fold the same keys.
+    /// The key at which the next fold (a merge of recent state entries into multi-entry pages) starts. It
+    /// starts at a key that was just written, so that a node that restarts often does not always fold the
+    /// same keys.
     at: Option<Vec<u8>>,
-    /// Bytes added to the recent layer since the last check for a due fold.
+    /// Bytes of state entries written since the last check whether recent entries should be merged into
+    /// multi-entry pages.
     added: usize,
 }
 
@@ -157,8 +167,8 @@ impl StateWriter {
         Ok(())
     }
 
-    /// Adds sorted entries whose keys are greater than all existing ones. They are written as pages, unless
-    /// the state appears to be small.
+    /// Adds sorted entries whose keys are greater than all existing ones. They are written as pages (rows of
+    /// many entries), unless the state appears to be small.
     pub(super) fn fill(&mut self, layers: &impl Layers, entries: Vec<Pair>) -> Result<(), StoreError> {
         let (Some((first, _)), Some((last, _))) = (entries.first(), entries.last()) else { return Ok(()) };
         let bytes = entries.iter().map(size).sum();
@@ -168,8 +178,8 @@ impl StateWriter {
         entries.iter().try_for_each(|(key, value)| self.set(layers, key, Some(value)))
     }
 
-    /// Folds the next `STRETCH_BYTES` of recent entries if a fold is due. Returns the key at which to
-    /// continue.
+    /// Merges the next `STRETCH_BYTES` of recently written state entries into multi-entry pages, if that is
+    /// due. Returns the key at which to continue.
     fn look(&self, layers: &impl Layers, from: Vec<u8>) -> Result<Vec<u8>, StoreError> {
         let (mut stretch, mut bytes, mut to) = (Vec::new(), 0, IVec::from(&END[..]));
         for row in layers.scan(Layer::Recent, &from) {
@@ -201,15 +211,16 @@ fn size((key, value): &Pair) -> usize {
     key.len() + value.len()
 }
 
-/// Estimates the total size of a layer from the `bytes` that lie between two keys. Keys are uniformly
-/// distributed hashes, so nothing has to be counted. An attacker who searches for similar hashes can only
-/// shift the time of a fold.
+/// Estimates the total size of a layer of the state table (recent entries or pages) from the `bytes` that lie
+/// between two keys. Keys are uniformly distributed hashes, so nothing has to be counted. An attacker who
+/// searches for similar hashes can only shift the time of a merge of the layers.
 fn everywhere(bytes: usize, first: &[u8], last: &[u8]) -> u64 {
     let place = |key: &[u8]| u32::from_be_bytes(std::array::from_fn(|at| key.get(at).copied().unwrap_or(0)));
     (bytes as u64).saturating_mul(1 << 32) / (u64::from(place(last).saturating_sub(place(first))) + 1)
 }
 
-/// Returns whether the pages that lie entirely between two keys are larger than `bytes` in total.
+/// Returns whether the pages (rows of many state entries) that lie entirely between two keys are larger than
+/// `bytes` in total.
 fn pages_exceed(layers: &impl Layers, first: &[u8], last: &[u8], bytes: usize) -> Result<bool, StoreError> {
     let mut found = 0;
     for row in layers.scan(Layer::Pages, first).skip(1) {
@@ -224,7 +235,7 @@ fn pages_exceed(layers: &impl Layers, first: &[u8], last: &[u8], bytes: usize) -
     Ok(false)
 }
 
-/// Applies sorted changes to the pages.
+/// Applies sorted changes to the state's pages, which are rows of many entries each.
 fn fold(layers: &impl Layers, changes: Vec<Change>) -> Result<(), StoreError> {
     let mut changes = changes.into_iter().peekable();
     while let Some((first, _)) = changes.peek() {
@@ -247,15 +258,16 @@ fn fold(layers: &impl Layers, changes: Vec<Change>) -> Result<(), StoreError> {
     Ok(())
 }
 
-/// Removes an entry that fills most of its page, and folds the removal at once. Tombstones are too small to make a fold due, so
-/// the value could otherwise stay on the disk indefinitely.
+/// Removes a state entry that fills most of its multi-entry page, and rewrites the page at once. Tombstones
+/// are too small to trigger such a rewrite, so the value could otherwise stay on the disk indefinitely.
 fn remove_large(layers: &impl Layers, key: &[u8]) -> Result<(), StoreError> {
     layers.put(Layer::Recent, key, Some(Vec::new()))?;
     fold(layers, vec![(key.to_vec(), None)])?;
     layers.put(Layer::Recent, key, None).map(drop)
 }
 
-/// Removes an empty page, which leaves its keys to the next page. Otherwise, pages would pile up when entries come and go.
+/// Removes an empty page (a row of many state entries), which leaves its keys to the next page. Otherwise,
+/// pages would pile up when entries come and go.
 fn remove_page(layers: &impl Layers, key: &[u8]) -> Result<(), StoreError> {
     let above = behind(key);
     if let Some((next, sealed)) = layers.scan(Layer::Pages, &above).next().transpose()? {
@@ -269,8 +281,8 @@ fn remove_page(layers: &impl Layers, key: &[u8]) -> Result<(), StoreError> {
     layers.put(Layer::Pages, key, None).map(drop)
 }
 
-/// Writes entries to the page at `key`. If they are too large for one page, the lower ones go into new pages
-/// before it.
+/// Writes state entries to the page (a multi-entry row) at `key`. If they are too large for one page, the
+/// lower ones go into new pages before it.
 fn write_page(layers: &impl Layers, key: &[u8], entries: &[Pair]) -> Result<(), StoreError> {
     let put = |key: &[u8], entries: &[Pair]| {
         layers.put(Layer::Pages, key, Some(seal(Table::State, key, &encode(&entries)))).map(drop)

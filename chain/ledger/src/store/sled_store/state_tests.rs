@@ -11,7 +11,7 @@ type Model = BTreeMap<Vec<u8>, Vec<u8>>;
 
 const ROOM: u64 = 2 * STRETCH_BYTES as u64;
 
-/// Layers in memory, which may refuse writes.
+/// The state table's two layers (recent entries and multi-entry pages) in memory, which may refuse writes.
 #[derive(Clone, Default)]
 struct Maps {
     layers: RefCell<[Model; 2]>,
@@ -90,8 +90,8 @@ fn apply(model: &mut Model, (key, value): Change) {
     };
 }
 
-/// Every third change is interrupted after a few writes. The state grows, so some interruptions hit a page
-/// split.
+/// Every third change is interrupted after a few writes. The state table must still read correctly. It grows,
+/// so some interruptions hit the split of a multi-entry page.
 #[test]
 fn it_reads_as_one_table_wherever_a_fold_has_stopped() {
     let (maps, mut model, mut state_writer, mut stops) =
@@ -238,7 +238,8 @@ fn who_reads_beside_folds_misses_nothing() {
     assert!(last.iter().map(|(key, _)| key).eq(all.iter().rev().take(2).map(|(key, _)| key)));
 }
 
-/// Removing pages makes sled merge its nodes, through which a fold searches backwards.
+/// No entry is lost when removing the state's multi-entry pages makes sled merge its nodes, through which the
+/// writer searches backwards.
 #[test]
 fn the_real_store_keeps_its_entries_while_pages_are_removed() {
     const LIVE: u32 = 300;
@@ -259,7 +260,8 @@ fn the_real_store_keeps_its_entries_while_pages_are_removed() {
     }
 }
 
-/// Returns whether a release without page support can parse the checkpoint file.
+/// Returns whether an older release, which does not pack state entries into pages, can parse the checkpoint
+/// file.
 fn older_program_reads(directory: &std::path::Path) -> bool {
     let note = std::fs::read(directory.join("applied")).unwrap();
     decode::<(Applied, Manifest)>(&note[..note.len() - blake3::OUT_LEN]).is_ok()

@@ -15,14 +15,15 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-/// CPU time after which a call counts as stuck. The longest normal calls take milliseconds.
+/// CPU time after which a call into sled counts as stuck. The longest normal calls take milliseconds.
 const PATIENCE: Duration = Duration::from_secs(10);
-/// Maximum CPU time charged between two samples, because the clock of a suspended machine may jump.
+/// Maximum CPU time charged to a call into sled between two samples, because the clock of a suspended machine
+/// may jump.
 const STEP: Duration = Duration::from_millis(500);
 
 type Stuck = Box<dyn Fn(StoreError) + Send + Sync>;
 
-/// See [`super::SledStore::when_stuck`].
+/// The handler for a call into sled that never returns. See [`super::SledStore::when_stuck`].
 pub(super) static WHEN_STUCK: OnceLock<Stuck> = OnceLock::new();
 
 thread_local! {
@@ -47,7 +48,7 @@ pub(super) struct Watch {
     calls: Mutex<Vec<Call>>,
 }
 
-/// A guard that unregisters a call when it ends, even if it panics.
+/// A guard that unregisters a call into sled when it ends, even if it panics.
 struct UnderWay<'a>(&'a Watch, Arc<Path>);
 
 impl Drop for UnderWay<'_> {
@@ -72,8 +73,8 @@ impl Watch {
         call()
     }
 
-    /// Samples the running calls, and returns the most CPU time that any of them has used since its first
-    /// sample.
+    /// Samples the running calls into sled, and returns the most CPU time that any of them has used since its
+    /// first sample.
     fn look(&self) -> Duration {
         let mut longest = Duration::ZERO;
         for call in &mut *self.calls.lock() {

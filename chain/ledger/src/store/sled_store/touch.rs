@@ -4,7 +4,7 @@
 //! memory without being counted. With values of 16 KiB, that is over 250 MiB beyond the cache's capacity. Reading a large value's
 //! key repeatedly fills the batch of its shard, and costs little compared with handling the value.
 
-/// Values below this size are left alone, in bytes.
+/// Minimum size in bytes of a value whose key is read repeatedly, to make sled's cache evict in time.
 const LARGE_BYTES: usize = 4 * 1024;
 /// The number of accesses after which a shard of sled's cache evicts.
 const BATCH_ACCESSES: usize = 64;
@@ -28,8 +28,8 @@ pub(super) fn scan<'a>(
     })
 }
 
-/// Returns the number of extra accesses for a value of this size. It is a whole batch for 16 KiB, and
-/// proportionally fewer below that.
+/// Returns the number of extra reads that make sled's cache account for a value of this size. It is a whole
+/// batch of accesses for 16 KiB, and proportionally fewer below that.
 fn accesses(bytes: usize) -> usize {
     if bytes < LARGE_BYTES { 0 } else { (bytes / 256).min(BATCH_ACCESSES) }
 }

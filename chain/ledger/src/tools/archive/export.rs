@@ -165,7 +165,7 @@ fn begun(reader: &Reader, file: &mut File, progress: &mut dyn Progress) -> Resul
     Ok(Some(Begun { first, blocks, bytes, key: *archive.key() }))
 }
 
-/// The blocks that are to be in the archive.
+/// The blocks that an export writes to a block archive.
 struct Blocks<'a> {
     reader: &'a Reader,
     first: Height,

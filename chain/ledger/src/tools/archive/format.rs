@@ -137,7 +137,7 @@ impl<W: Write> ArchiveWriter<W> {
         Ok(self.sink)
     }
 
-    /// Flushes the sink and passes it to `sync`.
+    /// Flushes the archive's output and passes it to `sync`.
     pub(super) fn settle(&mut self, sync: &mut dyn FnMut(&mut W) -> io::Result<()>) -> io::Result<()> {
         self.sink.flush()?;
         sync(&mut self.sink)

@@ -90,7 +90,8 @@ fn blocks<R: Read>(
     }
 }
 
-/// Checks that the ledger has the archive's block `known` at the same height.
+/// Checks that the ledger has the same block as the imported archive. `known` is that block's height and
+/// hash.
 fn same_chain(ledger: &Ledger, known: Option<(Height, BlockHash)>) -> Result<(), ToolError> {
     let Some((height, archived)) = known else { return Ok(()) };
     let Tip { height: tip, block, .. } = ledger.tip();

@@ -6,7 +6,7 @@
 //! ```
 //!
 //! Each part between the chain id and the archive is a 4-byte length, followed by the response that a peer
-//! would send in a state transfer.
+//! would send in a state sync.
 //!
 //! | file | content |
 //! | --- | --- |

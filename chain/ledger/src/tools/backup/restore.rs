@@ -1,5 +1,5 @@
-//! Restores a backup into an empty data directory. Its snapshot is verified as in a state transfer, and its
-//! blocks are executed as in an archive import.
+//! Restores a backup into an empty data directory. Its snapshot is verified as in state sync, and its blocks
+//! are executed as in an archive import.
 
 use super::{Backup, BackupError, MAGIC, refused};
 use crate::data_directory::{self, journal_directory};
@@ -19,7 +19,7 @@ use std::ops::ControlFlow;
 use std::path::Path;
 use std::sync::Arc;
 
-/// Maximum size of one part of a backup, in bytes. It exceeds every state transfer response.
+/// Maximum size of one part of a backup, in bytes. It exceeds every state sync response.
 const PART_BYTES_MAX: usize = 2 * 1024 * 1024;
 
 fn array<const N: usize>(source: &mut impl Read) -> std::io::Result<[u8; N]> {
@@ -39,8 +39,8 @@ fn part(source: &mut impl Read) -> Result<Vec<u8>, BackupError> {
     Ok(bytes)
 }
 
-/// Restores a backup into `data`, which must not contain a ledger. If a trusted checkpoint is given, the
-/// backup must contain a block of its epoch (R57).
+/// Restores a backup into `data`, which must not contain a ledger. If a trusted checkpoint (an epoch and its
+/// validator set hash) is given, the backup must contain a block of its epoch (R57).
 ///
 /// # Errors
 /// Reports the first check that fails. The content of `data` is then unusable.
@@ -113,7 +113,7 @@ pub fn restore_backup_with_executor(
     Ok(Backup { base, tip: tip.height, timestamp_ms: tip.timestamp_ms, epoch: tip.epoch })
 }
 
-/// Starts a new ledger in `data` from the state snapshot `id`. `answer` supplies its proofs and ranges, as a
+/// Starts a new ledger in `data` from the state snapshot `id`. `answer` supplies its proofs and chunks, as a
 /// peer would.
 pub(in crate::tools) fn plant(
     data: &Path,

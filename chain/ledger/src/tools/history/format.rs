@@ -1,4 +1,5 @@
-//! The file format of a predecessor chain's block history.
+//! The file format of the block history of a predecessor chain, which disaster recovery has replaced with a
+//! new one.
 
 use crate::tools::error::ToolError;
 use borsh::{BorshDeserialize, BorshSerialize};
@@ -9,10 +10,11 @@ use quorate_types::{Block, BlockResult, ChainId, Header, Height};
 pub(super) const HEAD_BYTES: u64 = 50;
 pub(super) const ROW_BYTES: u64 = 144;
 pub(super) const ENTRY_BYTES: u64 = 16;
-/// An index run ends with the block that brings it to this many entries, so the writer sorts 4 MiB at a time.
+/// An index run (a sorted section of the history file's index) ends with the block that brings it to this
+/// many entries, so the writer sorts 4 MiB at a time.
 pub(super) const RUN_ENTRIES: u64 = 1 << 18;
 
-/// Why a history cannot be written or read.
+/// Why the block history file of a chain that has ended cannot be written or read.
 #[derive(Debug, thiserror::Error)]
 pub enum HistoryError {
     /// Reading or writing the file failed.
@@ -29,7 +31,8 @@ pub enum HistoryError {
     Damaged(Height),
 }
 
-/// A block of a predecessor chain, with its execution result and receipts.
+/// A block of a predecessor chain (one that disaster recovery has replaced), with its execution result and
+/// receipts.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct PastBlock {
     /// The block.
@@ -48,14 +51,15 @@ pub(super) struct Row {
     pub(super) length: u64,
 }
 
-/// The first bytes of an id, and the height of its block.
+/// An index entry: the first bytes of a block hash or transaction id, and the height of its block.
 pub(super) type Entry = ([u8; 8], Height);
 
 pub(super) fn head(chain: ChainId, last: Height) -> Vec<u8> {
     encode(&(b"QUORPAST", 1u16, chain, last))
 }
 
-/// Returns the file offset of the row for a height, which must be at least 1.
+/// Returns the file offset of a block's header row in the history file, for a height, which must be at least
+/// 1.
 pub(super) const fn row_at(height: u64) -> u64 {
     HEAD_BYTES + (height - 1) * ROW_BYTES
 }
@@ -69,12 +73,13 @@ pub(super) fn ids(block: &Block) -> impl Iterator<Item = [u8; 32]> {
     [block.hash().0].into_iter().chain(block.transactions.iter().map(|transaction| transaction.id().0))
 }
 
-/// Collects the entries of the next index run.
+/// Collects the entries of the next index run, a sorted section of the history file's index.
 #[derive(Default)]
 pub(super) struct NextRun(Vec<Entry>);
 
 impl NextRun {
-    /// Adds a block's ids. If a run ends with this block, it returns the run's encoding.
+    /// Adds a block's hash and transaction ids. If a sorted section (run) of the index ends with this block,
+    /// it returns that section's encoding.
     pub(super) fn after(&mut self, block: &Block, last: Height) -> Option<Vec<u8>> {
         self.0.extend(ids(block).map(|id| (prefix(id), block.header.height)));
         (self.0.len() as u64 >= RUN_ENTRIES || block.header.height == last).then(|| {

@@ -12,8 +12,8 @@ use std::fs::File;
 use std::io::ErrorKind;
 use std::os::unix::fs::FileExt;
 
-/// Number of blocks in a stretch. One hash per stretch is kept in memory, so verifying a block reads this
-/// many headers.
+/// Number of blocks in a stretch (a group of consecutive blocks in the history file). One hash per stretch is
+/// kept in memory, so verifying a block reads this many headers.
 const STRETCH: u64 = 256;
 /// Maximum size of a record in bytes, which exceeds the journal's longest body and commit together.
 const RECORD_BYTES_MAX: u64 = 64 * 1024 * 1024;
@@ -34,7 +34,8 @@ pub struct LastBlock {
     pub result: ResultHash,
 }
 
-/// The location of an index run in the file, and the height of the block that it follows.
+/// The location of an index run (a sorted section of the index) in the history file, and the height of the
+/// block that it follows.
 #[derive(Debug)]
 struct Run {
     offset: u64,
@@ -98,7 +99,7 @@ impl History {
         }
     }
 
-    /// Reads the rows of one stretch of blocks, without verifying them.
+    /// Reads the header rows of one stretch (`STRETCH` consecutive blocks), without verifying them.
     fn rows(&self, stretch: u64) -> Result<Vec<Row>, HistoryError> {
         let first = Height(stretch * STRETCH + 1);
         let count = STRETCH.min(self.last.height.0 - stretch * STRETCH);
@@ -109,8 +110,8 @@ impl History {
             .collect()
     }
 
-    /// Reads the rows of a stretch, and verifies them downwards from its known last hash. Returns them in
-    /// ascending order, each with its result hash.
+    /// Reads the header rows of a stretch (`STRETCH` consecutive blocks), and verifies them downwards from
+    /// its known last hash. Returns them in ascending order, each with its result hash.
     fn proven(&self, stretch: u64) -> Result<Vec<(Row, ResultHash)>, HistoryError> {
         let (mut block, mut result) = self.marks[stretch as usize];
         let mut proven = Vec::new();
@@ -199,7 +200,7 @@ impl History {
         Ok(None)
     }
 
-    /// Verifies every block and every index run.
+    /// Verifies every block and the whole index of the history file.
     ///
     /// # Errors
     /// Returns the first damage that is found.

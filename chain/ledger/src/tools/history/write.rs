@@ -1,5 +1,5 @@
-//! Writes a ledger's blocks, and the uncommitted final ones, as a block history. Every member gets identical
-//! bytes.
+//! Writes a ledger's blocks, and the uncommitted final ones, as the block history file that disaster recovery
+//! hands to the new chain. Every member organisation gets identical bytes.
 
 use super::format::{HistoryError, NextRun, PastBlock, Row, head, row_at};
 use crate::reader::{CommittedBlock, Reader};
@@ -11,7 +11,8 @@ use std::fs::File;
 use std::os::unix::fs::FileExt;
 use std::sync::Arc;
 
-/// Fills an empty file with all blocks of a ledger and those of its [`End`](crate::tools::End).
+/// Fills an empty file with all blocks of a ledger and those of its [`End`](crate::tools::End), the last
+/// blocks that were never committed.
 ///
 /// # Errors
 /// Fails if the ledger cannot be read or the file cannot be written. The file is then unusable.

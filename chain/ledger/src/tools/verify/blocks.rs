@@ -172,8 +172,8 @@ impl Blocks {
         Ok(())
     }
 
-    /// Passes the changes that a long commit keeps in other records to the store check, and reports missing
-    /// ones.
+    /// Passes the state changes that a commit keeps in other journal records to the check of the state store,
+    /// and reports missing ones.
     fn others(&self, found: &LongCommit, place: &str, store: &mut StoreCheck, findings: &mut Findings) {
         let height = found.commit.height;
         for changes in found.others(&self.journal) {

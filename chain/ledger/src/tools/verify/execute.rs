@@ -1,4 +1,4 @@
-//! Executes every block again in a separate ledger, as a new member would.
+//! Executes every block again in a separate ledger, as a new node would.
 
 use super::ToolError;
 use crate::error::LedgerError;
@@ -26,8 +26,8 @@ pub(super) struct Execution {
 }
 
 impl Execution {
-    /// Prepares the temporary ledger. For a pruned ledger, execution starts at the oldest intact state
-    /// snapshot.
+    /// Prepares the temporary ledger in which blocks are executed again. For a pruned ledger, execution
+    /// starts at the oldest intact state snapshot.
     pub(super) fn new(
         directory: &Path,
         genesis: &GenesisState,

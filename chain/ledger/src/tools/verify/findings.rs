@@ -2,7 +2,7 @@
 
 use quorate_types::ids::Height;
 
-/// Maximum number of findings that are listed. Further ones are only counted.
+/// Maximum number of instances of damage that a ledger verification lists. Further ones are only counted.
 pub const DAMAGE_LISTED_MAX: usize = 100;
 
 /// The part of the ledger in which damage was found.
@@ -41,7 +41,7 @@ pub enum Remedy {
     Nothing,
     /// The journal is intact, so `repair-index` or the next start can rebuild the state store from it.
     RepairIndex,
-    /// The journal is damaged: blocks must come from another member.
+    /// The journal is damaged: blocks must come from another node.
     Import,
 }
 
@@ -59,19 +59,20 @@ impl Findings {
         }
     }
 
-    /// Returns the findings, up to the first [`DAMAGE_LISTED_MAX`].
+    /// Returns the instances of damage that ledger verification found, up to the first [`DAMAGE_LISTED_MAX`].
     #[must_use]
     pub fn listed(&self) -> &[Damage] {
         &self.listed
     }
 
-    /// Returns the total number of findings, including those that are not listed.
+    /// Returns the total number of instances of damage that ledger verification found, including those that
+    /// are not listed.
     #[must_use]
     pub const fn count(&self) -> u64 {
         self.journal + self.store
     }
 
-    /// Returns the number of findings in the journal.
+    /// Returns the number of instances of damage that ledger verification found in the journal.
     #[must_use]
     pub const fn in_journal(&self) -> u64 {
         self.journal
@@ -83,7 +84,7 @@ impl Findings {
         self.first
     }
 
-    /// Returns the action that the operator should take.
+    /// Returns the action that the operator should take to repair the damage that ledger verification found.
     #[must_use]
     pub const fn remedy(&self) -> Remedy {
         match (self.journal, self.store) {

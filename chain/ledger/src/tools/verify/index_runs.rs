@@ -1,4 +1,5 @@
-//! Verifies the index runs against the entries that the journal's blocks should have added to them.
+//! Verifies the index runs (files of sorted index entries) against the entries that the journal's blocks
+//! should have added to them.
 
 use super::findings::{Findings, Part};
 use crate::error::StoreError;
@@ -24,23 +25,23 @@ impl Sum {
     }
 }
 
-/// The entries that one run should hold, according to the journal's blocks.
+/// The entries that one index file should hold, according to the journal's blocks.
 #[derive(Clone, Copy, Debug, Default)]
 struct Entered {
     sum: Sum,
-    /// Number of blocks in the run's height range that were found in the journal.
+    /// Number of blocks in the index file's height range that were found in the journal.
     heights: u64,
 }
 
-/// Compares the runs of a store with the blocks that went into them.
+/// Compares the index files of a store with the blocks that went into them.
 pub(super) struct RunCheck {
     manifest: Manifest,
-    /// The expected entries of each run, by index and first height.
+    /// The expected entries of each index file, by index and first height.
     entered: BTreeMap<(Index, Height), Entered>,
 }
 
 impl RunCheck {
-    /// Starts a check of the runs that the store's last checkpoint lists.
+    /// Starts a check of the index files that the store's last checkpoint lists.
     pub(super) fn new(store: &dyn Store, applied: Applied, findings: &mut Findings) -> Self {
         let manifest = store.manifest();
         if let Err(error) = manifest.check(applied.index, applied.height) {
@@ -49,8 +50,8 @@ impl RunCheck {
         Self { manifest, entered: BTreeMap::new() }
     }
 
-    /// Records the index entries that a block should have added. The block must be at or below the
-    /// checkpoint.
+    /// Records the index entries that a block should have added. The block must be at or below the store's
+    /// last checkpoint.
     pub(super) fn block(&mut self, height: Height, entries: Vec<(RunKey, RunValue)>) {
         for index in Index::ALL {
             let run = self.manifest.of(index).find(|run| run.first <= height && height <= run.last);
@@ -62,7 +63,7 @@ impl RunCheck {
         }
     }
 
-    /// Reads all runs. `step` is called for each entry.
+    /// Reads all index files, and compares them with the expected entries. `step` is called for each entry.
     pub(super) fn finish<E>(
         self,
         store: &dyn Store,

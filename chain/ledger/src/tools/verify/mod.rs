@@ -64,7 +64,8 @@ pub struct Verified {
     pub transactions: u64,
     /// Number of validator set changes in the journal.
     pub epochs: u64,
-    /// Number of uncommitted block bodies above the tip, which are kept because of the votes on them.
+    /// Number of uncommitted block bodies above the tip, which are kept because consensus votes refer to
+    /// them.
     pub uncommitted: u64,
     /// The unsynced bytes that a crash left, which the next start discards. They do not count as damage.
     pub torn_tail: Option<TornTail>,

@@ -41,9 +41,10 @@ pub(super) struct StoreCheck {
     /// The store and its last checkpoint, or `None` if they cannot be read.
     store: Option<(Box<dyn Store>, Applied)>,
     runs: Option<RunCheck>,
-    /// The state changes of the blocks above the checkpoint. The store may hold any part of them.
+    /// The state changes of the blocks above the store's last checkpoint. The store may hold any part of
+    /// them.
     later: BTreeMap<KeyHash, Option<ValueHash>>,
-    /// The number of entries that each index table must have up to the checkpoint.
+    /// The number of entries that each index table must have up to the store's last checkpoint.
     expected: BTreeMap<Table, u64>,
     /// The lowest height that is kept. The block index may still have entries for earlier, pruned blocks.
     first: Height,
@@ -79,7 +80,7 @@ impl StoreCheck {
         self.changes(commit.height, &commit.changes);
     }
 
-    /// Records all or part of a block's state changes, if the block is above the checkpoint.
+    /// Records all or part of a block's state changes, if the block is above the store's last checkpoint.
     pub(super) fn changes(&mut self, height: Height, changes: &Changes) {
         let Some((_, applied)) = &self.store else { return };
         if height > applied.height {
@@ -167,13 +168,13 @@ impl StoreCheck {
     }
 }
 
-/// Goes through a store's tables.
+/// A scan that verifies all tables of a state store.
 struct Walk<'a> {
     store: &'a dyn Store,
     findings: &'a mut Findings,
     progress: &'a mut dyn Progress,
     done: u64,
-    /// Balances in the state.
+    /// Number of balances found in the state.
     holdings: u64,
 }
 
@@ -293,7 +294,7 @@ impl Walk<'_> {
         Ok(())
     }
 
-    /// Reads the index runs, and compares them with the entries that the blocks should have added.
+    /// Reads the index files, and compares them with the entries that the blocks should have added.
     fn runs(&mut self, runs: RunCheck) -> Result<(), ToolError> {
         let Self { store, findings, progress, done, .. } = self;
         runs.finish(*store, findings, || {
@@ -312,8 +313,8 @@ fn key_hash(key: &[u8]) -> Option<KeyHash> {
     key.try_into().ok().map(KeyHash)
 }
 
-/// Returns whether an index entry belongs to a kept block at or below the checkpoint. An entry that cannot be
-/// decoded counts as such.
+/// Returns whether an index entry belongs to a kept block at or below the store's last checkpoint. An entry
+/// that cannot be decoded counts as such.
 fn is_applied(table: Table, key: &[u8], value: &[u8], (first, applied): (Height, Height)) -> bool {
     let height = match table {
         Table::Blocks => key.try_into().ok().map(|key| Height(u64::from_be_bytes(key))),
