@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 const UPDATES: u64 = 4_000;
 const ROUNDS: u64 = 20;
 
-/// An in-memory leaf source that holds all pairs in ascending order.
+/// An in-memory source of Merkle tree leaves that holds all (key hash, value hash) pairs in ascending order.
 struct Sorted(Vec<Pair>);
 
 impl LeafSource for Sorted {

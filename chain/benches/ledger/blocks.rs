@@ -29,7 +29,7 @@ pub(crate) const ROWS: [&str; 12] = [
     "reopen without one",
 ];
 
-/// The number of entries that one write-behind step writes to the store.
+/// The number of entries that one step of the background writer moves from memory to the state store.
 const SLICE: usize = 128;
 /// The number of blocks that are written to the store together. A busy node collects more.
 const BATCH: usize = 8;

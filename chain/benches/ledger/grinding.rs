@@ -21,11 +21,11 @@ pub(crate) const ROWS: [&str; 7] = [
 
 const GROUND: usize = 10_000;
 const CHANGED: usize = 4_000;
-/// The number of single-key updates in one round.
+/// The number of single-key updates in one round of the benchmark.
 const LONE: usize = 400;
 
-/// A leaf source with all pairs in ascending order, indexed by their first two bytes. Lookups cost
-/// almost nothing, so only the tree is measured.
+/// A source of Merkle tree leaves that holds all (key hash, value hash) pairs in ascending order, indexed by
+/// their first two bytes. Lookups cost almost nothing, so only the tree is measured.
 struct Sorted {
     pairs: Vec<Pair>,
     starts: Vec<usize>,

@@ -30,13 +30,13 @@ const BYTES_A_MICROSECOND: f64 = 200.0;
 const TRANSACTIONS: usize = 32;
 /// The number of blocks that are measured for each kind of instruction.
 const ROUNDS: usize = 5;
-/// Maximum number of steps in a measured transaction.
+/// Maximum number of steps (instructions) in a measured transaction.
 const STEPS: usize = 24;
 const MANY: usize = TRANSACTIONS * ROUNDS * STEPS;
-/// The number of the first account that instructions act on. Each such account has the maximum
+/// The index of the first account that the measured instructions act on. Each such account has the maximum
 /// number of keys.
 const TARGETS: usize = 1_000;
-/// The first number of the accounts that do not exist in the initial state.
+/// The first index of the benchmark accounts that do not exist in the initial state.
 const NOBODY: usize = 100_000;
 
 /// The worst case of one kind of instruction: the number of steps per transaction, and a function
@@ -244,7 +244,8 @@ fn genesis() -> GenesisState {
     GenesisState::new(CHAIN, TimestampMs(1), validator_set(4), parameters, entries)
 }
 
-/// Returns the microseconds and the bytes written per step, as medians over the blocks.
+/// Returns the microseconds and the bytes written per instruction of one kind, as medians over the measured
+/// blocks.
 fn measure(ledger: &mut Ledger, nonces: &mut u64, kind: &Kind) -> (f64, f64) {
     let (mut times, mut bytes) = (Vec::new(), Vec::new());
     for round in 0..ROUNDS {

@@ -56,7 +56,8 @@ pub(crate) fn timed<T>(call: impl FnOnce() -> T) -> (T, Span) {
     (value, start.until(Moment::now()))
 }
 
-/// The time at which a file was synced since the last [`Marks::take`], if any was.
+/// The time at which a file was synced since the last [`Marks::take`], if any was. It separates disk time
+/// from the other stages of a block.
 #[derive(Clone, Default)]
 pub(crate) struct Marks(Arc<Mutex<Option<Moment>>>);
 

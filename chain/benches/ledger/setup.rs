@@ -81,7 +81,7 @@ fn unsigned(account: AccountId, nonce: u64, to: AccountId) -> Transaction {
     unsigned_body(&body(account, nonce, to))
 }
 
-/// Returns a transaction with these steps and an invalid signature.
+/// Returns a transaction with these steps (instructions) and an invalid signature.
 pub(crate) fn unsigned_steps(account: AccountId, nonce: u64, steps: Vec<Instruction>) -> Transaction {
     unsigned_body(&TransactionBody::new(CHAIN, account, Nonce(nonce), steps).unwrap())
 }

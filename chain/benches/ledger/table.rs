@@ -4,7 +4,7 @@ use crate::Options;
 use crate::meter::Span;
 use serde_json::json;
 
-/// The performance budget of a row, and the measurement to which it applies.
+/// The performance budget of a row of the results table, and the measurement to which it applies.
 #[derive(Clone, Copy)]
 pub(crate) enum Budget {
     None,
@@ -19,7 +19,7 @@ pub(crate) enum Budget {
 struct Row {
     name: String,
     unit: &'static str,
-    /// The measured CPU times, or the measured values if the row is not a time.
+    /// The measured CPU times, or the measured values if the result row is not a time.
     figures: Vec<f64>,
     wall: Vec<f64>,
     budget: Budget,

@@ -65,7 +65,7 @@ fn accounts(json: &Value) -> Accounts {
         .collect()
 }
 
-/// Returns the rule that excludes a case, if there is one.
+/// Returns the Quorate protocol rule that excludes an Ethereum state test case, if there is one.
 fn excuse(
     pre: &Accounts,
     post: &Accounts,
@@ -192,8 +192,8 @@ fn transaction_environment(raw: &[u8]) -> Option<TxEnv> {
     })
 }
 
-/// An engine that runs the test's transaction in place of the step. It reports every transaction that started as a
-/// success, because even a failed one pays its fee.
+/// An engine that runs an Ethereum state test's transaction in place of the block's contract call. It reports
+/// every transaction that started as a success, because even a failed one pays its fee.
 struct WithFees<'a> {
     executor: &'a EvmExecutor,
     block: BlockEnv,
@@ -235,7 +235,7 @@ fn logs_hash(logs: &[Log]) -> Word {
     Word::keccak(&list(logs.iter().flat_map(log).collect()))
 }
 
-/// Executes a block whose only step stands for the test's transaction.
+/// Executes a block whose only instruction stands for the Ethereum state test's transaction.
 fn execute(state: &mut Memory, engine: &WithFees<'_>, sender: Address) {
     let step =
         Instruction::CallContract { address: sender, value: Amount(0), gas: 0, input: Bytes::default() };
@@ -269,7 +269,8 @@ fn execute(state: &mut Memory, engine: &WithFees<'_>, sender: Address) {
     }
 }
 
-/// Returns `passed`, `FAILED` or the rule that excuses the case.
+/// Runs one Ethereum state test case, and returns `passed`, `FAILED` or the Quorate rule that excludes the
+/// case.
 fn verdict(executor: &EvmExecutor, test: &Value, case: &Value) -> &'static str {
     let (pre, post, raw) = (accounts(&test["pre"]), accounts(&case["state"]), bytes(&case["txbytes"]));
     let sender =

@@ -13,7 +13,8 @@ pub(crate) const fn word(number: U256) -> Word {
     Word(number.to_be_bytes())
 }
 
-/// Returns `None` for a log that exceeds the limits, which the gas limit rules out.
+/// Converts a revm log into the ledger's type. Returns `None` for a log that exceeds the size limits, which
+/// the gas limit rules out.
 pub(crate) fn log(log: evm::Log) -> Option<Log> {
     let topics = List::new(log.topics().iter().map(|topic| Word(topic.0)).collect()).ok()?;
     Some(Log::new(ours(log.address), topics, Bytes::new(log.data.data.to_vec()).ok()?))

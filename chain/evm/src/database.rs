@@ -14,7 +14,7 @@ use revm::state::AccountInfo;
 use std::cell::Cell;
 use std::fmt;
 
-/// A read that failed or was refused. [`Reads`] or [`Database`] keeps the cause.
+/// The error for a state read that failed or was refused. [`Reads`] or [`Database`] keeps the cause.
 #[derive(Debug)]
 pub(crate) struct ReadFailed;
 
@@ -27,7 +27,8 @@ impl fmt::Display for ReadFailed {
 impl std::error::Error for ReadFailed {}
 impl DBErrorMarker for ReadFailed {}
 
-/// The state of one call. It remembers a read that failed or panicked, whatever revm then does with the error.
+/// The ledger state that one EVM call reads. It remembers a read that failed or panicked, whatever revm then
+/// does with the error.
 pub(crate) struct Reads<'a> {
     state: &'a dyn StateReader,
     code: &'a CodeCache,
@@ -59,12 +60,13 @@ impl<'a> Reads<'a> {
     }
 }
 
-/// The database of one call.
+/// The revm database through which one EVM call reads the ledger's state.
 pub(crate) struct Database<'a> {
     reads: &'a Reads<'a>,
     /// The accounts that the call has loaded, as they were before it.
     pub(crate) accounts: AddressMap<EvmAccount>,
-    /// The code that the call has loaded. It counts once, so it must not be read again if the shared cache evicts it.
+    /// The code that the call has loaded. It counts once against the call's limit on loaded code, so it must
+    /// not be read again if the shared cache evicts it.
     loaded_code: B256Map<Bytecode>,
     /// The bytes of code that the call may still load, or `None` once it has loaded too much (C26).
     code_allowance: Option<u64>,

@@ -112,7 +112,8 @@ impl EvmExecutor {
         )
     }
 
-    /// Runs a request. A block cannot be withdrawn once it is prepared, so a panic fails only the call (C29).
+    /// Runs an EVM transaction and catches panics. A block cannot be withdrawn once PBFT has prepared it, so
+    /// a panic fails only the call (C29).
     fn guarded<T>(
         &self,
         state: &dyn StateReader,

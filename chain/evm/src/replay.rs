@@ -1,4 +1,4 @@
-//! Executes a call or a committed block again, and returns the frames that ran (C33).
+//! Executes a call or a committed block again, and returns the EVM call frames that ran (C33).
 
 use crate::trace::{Frame, Recorder, TRACE_BYTES_MAX};
 use crate::transact::Request;
@@ -12,29 +12,30 @@ use std::cell::RefCell;
 use std::collections::HashMap;
 use std::ops::Range;
 
-/// The reason why there is no trace.
+/// The reason why an EVM call or block could not be traced.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum TraceError {
     /// The state cannot be read.
     #[error(transparent)]
     State(#[from] StateError),
-    /// The frames exceed [`TRACE_BYTES_MAX`].
+    /// The recorded EVM call frames exceed [`TRACE_BYTES_MAX`].
     #[error("the trace is larger than {} MiB", TRACE_BYTES_MAX >> 20)]
     TooLarge,
 }
 
-/// A transaction that was executed again.
+/// A transaction that was executed again to record its EVM call frames.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Trace {
     /// The receipt from the new execution. Compare it with the committed one before you rely on the frames.
     pub receipt: Receipt,
-    /// The frames of each contract step that reached the EVM. A transaction can fail although all of them succeeded.
+    /// The call frames of each of the transaction's contract instructions that reached the EVM. A transaction
+    /// can fail although all of them succeeded.
     pub steps: Vec<Vec<Frame>>,
 }
 
-/// An engine that records the steps of some transactions.
+/// A contract engine that records the EVM call frames of selected transactions.
 struct Tracing<'a> {
     evm: &'a EvmExecutor,
     recorder: RefCell<Recorder>,
@@ -59,7 +60,7 @@ impl ContractEngine for Tracing<'_> {
 }
 
 impl EvmExecutor {
-    /// Runs a call without changing the state, and also returns its frames.
+    /// Runs a call without changing the state, and also returns its EVM call frames.
     ///
     /// # Errors
     /// Fails if the state cannot be read, or if the trace is too large.

@@ -52,7 +52,7 @@ impl FrameKind {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Frame {
-    /// The number of callers above the frame. It is 0 for the first frame of a step.
+    /// The number of callers above the frame. It is 0 for the outermost call frame.
     pub depth: usize,
     /// The operation that started the frame.
     pub kind: FrameKind,
@@ -63,7 +63,8 @@ pub struct Frame {
     pub to: Option<Address>,
     /// The value of `CALLVALUE`, or the balance that a self-destruction moved.
     pub value: Word,
-    /// The gas limit. For the first frame, it is that of the step.
+    /// The gas limit of the call frame. For the outermost frame, it is that of the transaction step
+    /// (instruction).
     pub gas: u64,
     /// The gas that the frame and its callees used. For the first frame, it is that of the receipt.
     pub gas_used: u64,
@@ -85,7 +86,8 @@ impl Frame {
     }
 }
 
-/// Collects the frames of one step after another, up to [`TRACE_BYTES_MAX`] in all.
+/// Collects the EVM call frames of one transaction step (instruction) after another, up to
+/// [`TRACE_BYTES_MAX`] in all.
 #[derive(Debug, Default)]
 pub(crate) struct Recorder {
     frames: Vec<Frame>,
@@ -122,7 +124,7 @@ impl Recorder {
         Some(frame)
     }
 
-    /// Returns the frames of the step that has just run.
+    /// Returns the EVM call frames of the transaction step (instruction) that has just run.
     pub(crate) fn finish(&mut self, call: &Call<'_>, run: &Run) -> Vec<Frame> {
         let refusal = match &run.result {
             RunResult::Success(_) | RunResult::Reverted(_) => None,

@@ -34,7 +34,7 @@ impl FileKind {
     pub const SECRET: Self = Self::ordinary("a token or password file", DESCRIPTOR_BYTES_MAX);
     /// A validator descriptor (`card.json`).
     pub const DESCRIPTOR: Self = Self::ordinary("a validator descriptor", DESCRIPTOR_BYTES_MAX);
-    /// The value of a data entry.
+    /// A file with the value of a data entry, which an account stores on the ledger.
     pub const DATA_VALUE: Self = Self::ordinary("the value of a data entry", DATA_VALUE_BYTES_MAX);
     /// A file with chain parameters.
     pub const PARAMETERS: Self = Self::ordinary("a parameters file", SETTINGS_BYTES_MAX);
@@ -44,13 +44,14 @@ impl FileKind {
     pub const TOKENS: Self = Self::ordinary("a list of API tokens", ORDINARY_BYTES_MAX);
     /// A validator's approval of a governance proposal.
     pub const APPROVAL: Self = Self::ordinary("an approval", ORDINARY_BYTES_MAX);
-    /// The steps of a transaction.
+    /// A file with the steps (instructions) of a transaction.
     pub const STEPS: Self = Self::ordinary("a steps file", ORDINARY_BYTES_MAX);
-    /// A transaction with the signatures that it has collected.
+    /// A file with a transaction with the signatures that it has collected.
     pub const TRANSACTION: Self = Self::ordinary("a transaction file", ORDINARY_BYTES_MAX);
-    /// The terms of a collection, with the signatures that they have collected.
+    /// A file with the terms (members and rules) of a private data collection, and the signatures collected
+    /// for them.
     pub const TERMS: Self = Self::ordinary("a terms file", ORDINARY_BYTES_MAX);
-    /// A signed vault descriptor.
+    /// A file with the signed descriptor of a vault, which is a member's store of private records.
     pub const VAULT_DESCRIPTOR: Self = Self::ordinary("a vault descriptor file", ORDINARY_BYTES_MAX);
     /// TLS certificates or a TLS key.
     pub const PEM: Self = Self::ordinary("a certificate or TLS key file", ORDINARY_BYTES_MAX);
@@ -58,9 +59,9 @@ impl FileKind {
     pub const DEVNET: Self = Self::ordinary("a devnet manifest", ORDINARY_BYTES_MAX);
     /// A genesis document.
     pub const GENESIS: Self = Self::large("a genesis document", GENESIS_BYTES_MAX);
-    /// A saved proof, or evidence of a file or a fork.
+    /// A saved proof, or evidence of a shared file's content or of a fork of the chain.
     pub const PROOF: Self = Self::large("a proof", PROOF_BYTES_MAX);
-    /// The validator sets that a light client has verified.
+    /// A file with the validator sets that a light client has verified.
     pub const TRUST: Self = Self::large("a trust file", PROOF_BYTES_MAX);
     /// Any other text that the program wrote itself.
     pub const OTHER: Self = Self::large("a text file", PROOF_BYTES_MAX);

@@ -33,7 +33,8 @@ impl Block {
         )
     }
 
-    /// Returns whether the block holds public parameters, which OpenSSL writes next to keys and TLS does not need.
+    /// Returns whether the PEM block holds public parameters, which OpenSSL writes next to keys and TLS does
+    /// not need.
     fn is_parameters(&self) -> bool {
         matches!(self.label.as_str(), "EC PARAMETERS" | "DH PARAMETERS")
     }
@@ -133,7 +134,7 @@ fn blocks(file: &[u8]) -> Result<Vec<Block>, Invalid> {
     }
 }
 
-/// Returns whether a line is a marker, or was one before an editor changed it.
+/// Returns whether a line is a PEM `BEGIN` or `END` marker, or was one before an editor changed it.
 fn resembles_marker(line: &str) -> bool {
     let line = line.to_ascii_uppercase();
     ["-BEGIN ", "-END ", "BEGIN CERTIFICATE", "END CERTIFICATE"].iter().any(|part| line.contains(part))

@@ -14,7 +14,7 @@ use super::layout::Position;
 /// Maximum number of older segment files that readers keep open.
 pub const SEGMENTS_OPEN_MAX: usize = 32;
 
-/// The state that the writer and the readers share.
+/// The state that a journal's writer and the readers share.
 #[derive(Debug)]
 pub(super) struct Shared {
     pub(super) disk: Arc<dyn Disk>,
@@ -164,7 +164,8 @@ impl Shared {
         Ok(found)
     }
 
-    /// Records the outcome of a compression, unless the segment has been pruned or already has one.
+    /// Records the outcome of a segment's compression, unless the segment has been pruned or already has an
+    /// outcome.
     pub(super) fn set_form(&self, number: u64, form: Form) {
         let mut catalog = self.catalog.write().unwrap_or_else(PoisonError::into_inner);
         if let Some(segment) = catalog.segments.get_mut(&number).filter(|segment| segment.form == Form::Plain)

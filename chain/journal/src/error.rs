@@ -20,8 +20,8 @@ pub enum Error {
         /// The operating system's error.
         source: io::Error,
     },
-    /// Synced data differs from what was written. Repair it from peers, or retire the key if this is its vote
-    /// log (R47).
+    /// Synced data differs from what was written. Repair it from peers, or retire the consensus key if this
+    /// journal is its vote log, which prevents double signing (R47).
     #[error("{} is corrupt at byte {offset}: {what}", path.display())]
     Corrupt {
         /// The segment's file.
@@ -54,7 +54,7 @@ pub enum Error {
         /// The owner of the journal that is being opened.
         expected: Owner,
     },
-    /// The options contradict each other.
+    /// The journal's options contradict each other.
     #[error("invalid journal options: {0}")]
     Options(&'static str),
     /// A payload is longer than `record_bytes_max`.
@@ -71,7 +71,7 @@ pub enum Error {
          restart the node"
     )]
     Poisoned,
-    /// The position was pruned.
+    /// The requested journal position is in a segment that pruning has deleted.
     #[error("the journal record at {position} was pruned. The first remaining record is at {first}")]
     Pruned {
         /// The requested position.

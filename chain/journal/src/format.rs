@@ -46,7 +46,7 @@ impl SegmentHeader {
         out
     }
 
-    /// Reads a header that isn't all zeros.
+    /// Decodes a segment's header from a sector that is not all zeros.
     pub(super) fn decode(path: &Path, sector: &[u8; SEGMENT_HEADER_BYTES as usize]) -> Result<Self, Error> {
         let damaged = || Error::corrupt(path, 0, Corruption::SegmentHeader);
         if &sector[0..8] != SEGMENT_MAGIC {
@@ -181,7 +181,7 @@ pub(super) fn u64_at(bytes: &[u8], at: usize) -> u64 {
     u64::from_le_bytes(out)
 }
 
-/// The name of a compressed copy until it replaces its segment.
+/// The name of a compressed copy until it replaces the original segment file.
 pub(super) const TEMPORARY_NAME: &str = "compressing.tmp";
 
 /// Returns the path of the segment with this number.

@@ -16,7 +16,7 @@ use super::reader::{Entry, Reader, SCAN_WINDOW_BYTES, Slot, Window, slot};
 use super::recovery::{Tail, TornTail};
 use super::segments::{is_unfinished, missing_successor, segment_header};
 
-/// One result of a [`Survey`]'s scan through a journal.
+/// One result of a [`Survey`], the read-only scan for damage through a journal.
 #[derive(Debug)]
 pub enum Found {
     /// An intact record.

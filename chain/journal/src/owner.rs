@@ -1,4 +1,4 @@
-//! The owner of a journal, which is either a chain or a vote log.
+//! The owner of a journal, which is either a chain or a validator's vote log (its double-sign protection).
 
 use std::fmt;
 
@@ -9,14 +9,16 @@ pub(super) const OWNER_BYTES: usize = 33;
 const CHAIN: u8 = 1;
 const VOTES: u8 = 2;
 
-/// The chain or vote log that a journal belongs to. Every segment's header names it and the record checksums
-/// depend on it, so the files of one owner never open as those of another.
+/// The chain or vote log (a validator's double-sign protection) that a journal belongs to. Every segment's
+/// header names it and the record checksums depend on it, so the files of one owner never open as those of
+/// another.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Owner {
     /// The journal holds this chain's blocks. Blocks are certified, so any node's journal of the chain is
     /// acceptable.
     Chain(ChainId),
-    /// The journal is the vote log with this id (R47). The id is all zeros on a node without a consensus key.
+    /// The journal is the vote log (a validator's double-sign protection) with this id (R47). The id is all
+    /// zeros on a node without a consensus key.
     Votes([u8; 16]),
 }
 

@@ -1,4 +1,4 @@
-//! Deleting old segments beside the writer.
+//! Deletes a journal's old segment files while the writer keeps appending.
 
 use std::io::ErrorKind;
 use std::sync::atomic::Ordering;

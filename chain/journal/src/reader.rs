@@ -45,14 +45,14 @@ impl Window {
     }
 }
 
-/// The result of reading a record at an offset of a segment.
+/// The result of reading a record at an offset of a journal segment.
 #[derive(Debug)]
 pub(super) enum Slot<'a> {
     /// An undamaged record: header, payload and padding.
     Record(RecordHeader, &'a [u8]),
     /// Zeros where a header would be, or too few bytes for one.
     Empty,
-    /// Neither a header nor zeros.
+    /// Bytes that are neither a valid record header nor zeros.
     BadHeader,
     /// A header whose record is damaged, or too long for the segment.
     BadRecord(RecordHeader),
@@ -92,7 +92,7 @@ pub struct Reader {
     pub(super) shared: Arc<Shared>,
 }
 
-/// A record of a [`Scan`].
+/// A journal record, as a [`Scan`] returns it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Entry {
     /// The record's position in the journal.

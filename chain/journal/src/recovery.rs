@@ -37,7 +37,7 @@ pub struct TornTail {
     pub bytes: u64,
 }
 
-/// The recovered state from which the writer continues.
+/// The recovered state from which the journal's writer continues.
 pub(super) struct Opened {
     pub(super) shared: Arc<Shared>,
     pub(super) identity: [u8; 16],

@@ -10,7 +10,7 @@ use super::layout::SEGMENT_HEADER_BYTES;
 use super::owner::Owner;
 use super::reader::SCAN_WINDOW_BYTES;
 
-/// The stage at which the creation of a segment failed.
+/// The stage at which the creation of a journal segment file failed.
 pub(super) enum MakeSegment {
     NotMade(Error),
     NotSynced(Error),

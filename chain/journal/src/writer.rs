@@ -76,7 +76,7 @@ pub struct Journal {
     /// The offset in the current segment at which the next record is written, if it fits.
     tail: u64,
     next_sequence: u64,
-    /// The last record that was durable at the latest append or sync by this writer.
+    /// The sequence number of the last record that was durable at the latest append or sync by this writer.
     synced_sequence: u64,
     durability: Arc<Durability>,
     buffer: Vec<u8>,
@@ -188,7 +188,7 @@ impl Journal {
         self.reader.scan(from)
     }
 
-    /// A reader for other threads.
+    /// Returns a reader of this journal for other threads.
     #[must_use]
     pub fn reader(&self) -> Reader {
         self.reader.clone()

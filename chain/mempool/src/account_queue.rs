@@ -30,7 +30,8 @@ pub(super) struct Queue {
     bytes: usize,
     /// Total size of the transactions that wait behind a missing nonce, in bytes.
     gapped_bytes: usize,
-    /// The account's position in the round robin, or `None` if no transaction has its next nonce.
+    /// The account's position in the round robin that selects transactions for blocks, or `None` if no
+    /// transaction has its next nonce.
     pub(super) place: Option<Place>,
 }
 
@@ -71,8 +72,8 @@ impl Queue {
         self.waiting.get(&self.next).map_or(0, Waiting::bytes)
     }
 
-    /// Returns how much the account holds of each eviction rank. Its next transaction is not counted, unless
-    /// the account is deferred.
+    /// Returns how much the account holds of each eviction rank (priority class). Its next transaction is not
+    /// counted, unless that cannot be included in a block at present.
     pub(super) fn share(&self) -> Share {
         // The ready transactions are all in memory, so their number fits into a `usize`.
         let ready = Amount {

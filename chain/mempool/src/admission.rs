@@ -117,7 +117,7 @@ impl Mempool {
         Ok(displaced)
     }
 
-    /// Returns the verdict that [`Self::take_in`] would give, without changing the mempool.
+    /// Returns whether [`Self::take_in`] would accept the transaction, without changing the mempool.
     ///
     /// # Errors
     /// Returns the reason why the transaction would be rejected.

@@ -5,8 +5,8 @@ use quorate_types::ids::TimestampMs;
 use quorate_types::transaction::Transaction;
 use std::collections::{BTreeMap, btree_map};
 
-/// Number of consecutive arrival numbers that form one span. Counts per span let an iterator skip whole
-/// spans.
+/// Number of consecutively arriving transactions that form one span (a group). Counts per span let an
+/// iterator skip whole spans.
 const SPAN: u64 = 1_024;
 
 #[derive(Debug)]
@@ -21,14 +21,15 @@ struct Arrival {
 #[derive(Debug, Default)]
 pub(super) struct Arrivals {
     all: BTreeMap<u64, Arrival>,
-    /// The numbers of unready and of ready transactions in each non-empty span. Its size is bounded by the
-    /// arrivals since the oldest pending transaction.
+    /// The numbers of transactions behind a nonce gap and of ready ones, for each non-empty group of `SPAN`
+    /// consecutive arrivals. Its size is bounded by the arrivals since the oldest pending transaction.
     counts: BTreeMap<u64, [usize; 2]>,
     next: u64,
 }
 
 impl Arrivals {
-    /// Records a new transaction as not ready, and returns its arrival number.
+    /// Records a new transaction as not ready (as if an earlier nonce were missing), and returns its arrival
+    /// number.
     pub(super) fn push(&mut self, at: TimestampMs, transaction: Transaction) -> u64 {
         let arrival = self.next;
         self.next += 1;
@@ -65,14 +66,14 @@ impl Arrivals {
         self.all.first_key_value().map(|(_, first)| (first.at, &first.transaction))
     }
 
-    /// Iterates over either the ready or the unready transactions, oldest first.
+    /// Iterates over either the ready transactions or those that wait behind a missing nonce, oldest first.
     pub(super) fn of(&self, ready: bool) -> Oldest<'_> {
         Oldest { ready, all: &self.all, spans: self.counts.iter(), span: self.all.range(0..0) }
     }
 }
 
-/// An iterator over either the ready or the unready transactions, oldest first. `skip` and `nth` jump over
-/// whole spans without visiting their transactions.
+/// An iterator over either the ready transactions or those behind a missing nonce, oldest first. `skip` and
+/// `nth` jump over whole groups of arrivals without visiting their transactions.
 pub(super) struct Oldest<'a> {
     ready: bool,
     all: &'a BTreeMap<u64, Arrival>,

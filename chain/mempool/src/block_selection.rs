@@ -5,7 +5,8 @@ use super::account_queue::Queue;
 use quorate_types::ids::{AccountId, Height, Nonce};
 use quorate_types::transaction::Transaction;
 
-/// Maximum number of deferred accounts that one call checks again.
+/// Maximum number of accounts that one call checks again after they were deferred because their next
+/// transaction could not be included in a block.
 pub(super) const AGAIN_MAX: usize = 64;
 /// Number of unsuitable transactions after which block selection stops looking at further accounts.
 pub(super) const PASSED_MAX: usize = 1_024;
@@ -29,7 +30,7 @@ pub struct Upcoming {
     /// Whether the next block could include any pending transaction.
     pub any: bool,
     /// The includable transaction that has been its account's next for the longest time. Censorship detection
-    /// watches it, so excused transactions are ignored (R38, R40).
+    /// watches it, so transactions that are exempt from that detection are ignored (R38, R40).
     pub oldest: Option<Transaction>,
 }
 
@@ -87,8 +88,8 @@ impl Mempool {
         })
     }
 
-    /// Finds the first transaction of [`Self::includable`] that is not excused, and reorders the accounts on
-    /// the way.
+    /// Finds the first transaction of [`Self::includable`] that is not excused (exempt from censorship
+    /// detection), and reorders the accounts on the way.
     ///
     /// An account whose next transaction cannot be included is deferred, so that it delays no other. Each
     /// call checks some deferred accounts again, and returns them to the round robin if their transaction has
@@ -139,7 +140,8 @@ impl Mempool {
         }
     }
 
-    /// Moves an account to the back of the round robin, or of the deferred accounts if `aside` is set.
+    /// Moves an account to the back of the round robin for block selection, or of the deferred accounts
+    /// (whose next transaction cannot be included at present) if `aside` is set.
     fn stand(&mut self, account: AccountId, aside: bool) {
         let Some(queue) = self.accounts.get_mut(&account) else { return };
         let Some(place) = queue.place else { return };

@@ -47,8 +47,8 @@ impl Mempool {
         left
     }
 
-    /// Returns by how many bytes a new transaction of this size would exceed the limits. The result is at
-    /// least 1 if it would exceed a limit on the number of transactions.
+    /// Returns by how many bytes a new transaction of this size would exceed the mempool's limits. The result
+    /// is at least 1 if it would exceed a limit on the number of transactions.
     fn excess(&self, bytes: usize, gapped: bool) -> usize {
         let over = |amount: Amount, transactions_max: usize, bytes_max: usize| {
             let too_many = amount.transactions >= transactions_max;
@@ -62,9 +62,9 @@ impl Mempool {
         of_all.max(over(self.shares.total().gapped, limits.gapped_max, limits.gapped_bytes_max()))
     }
 
-    /// Checks whether a new transaction may evict another account's next transaction. Only a short one may,
-    /// and only while long next transactions fill more than three quarters of the mempool. The newest of
-    /// those is evicted.
+    /// Checks whether a new transaction may evict from the mempool the transaction that has another account's
+    /// next nonce. Only a short one may, and only while long next transactions fill more than three quarters
+    /// of the mempool. The newest of those is evicted.
     fn may_displace_long(&self, bytes: usize) -> bool {
         bytes <= SHORT_BYTES_MAX && self.turns.long_bytes() > self.limits.bytes_max / 4 * 3
     }

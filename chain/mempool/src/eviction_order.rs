@@ -1,5 +1,6 @@
-//! Tracks how much each account holds besides its next transaction. A full mempool evicts the transactions
-//! that are furthest from inclusion, from the account that holds the most of them.
+//! Tracks how much each account holds in the mempool besides the transaction with its next nonce. A full
+//! mempool evicts the transactions that are furthest from inclusion, from the account that holds the most of
+//! them.
 
 use quorate_types::ids::AccountId;
 use std::collections::BTreeSet;
@@ -39,7 +40,8 @@ pub(super) enum Rank {
     Gapped,
 }
 
-/// The number and size of an account's transactions in each eviction rank.
+/// The number and size of an account's transactions in each eviction rank, which is a class by how far a
+/// transaction is from inclusion in a block.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Share {
     pub(super) behind: Amount,
@@ -60,7 +62,7 @@ impl Share {
         }
     }
 
-    /// Returns the sum over all eviction ranks.
+    /// Returns the number and size of an account's evictable transactions, summed over all eviction ranks.
     pub(super) fn all(&self) -> Amount {
         self.behind + self.aside + self.gapped
     }
@@ -78,7 +80,8 @@ impl Share {
 #[derive(Debug, Default)]
 pub(super) struct Shares {
     total: Share,
-    /// The accounts, ordered by rank and then by their bytes in that rank. Eviction starts at the last entry.
+    /// The accounts, ordered by eviction rank (distance from inclusion in a block) and then by their bytes in
+    /// that rank. Eviction starts at the last entry.
     accounts: BTreeSet<(Rank, usize, AccountId)>,
 }
 
@@ -107,8 +110,9 @@ impl Shares {
         self.accounts.last().map(|(.., account)| *account)
     }
 
-    /// Checks whether other transactions may be evicted for a new one of size `bytes` in `rank`. `excess` is
-    /// the number of bytes to free, and `own` is what the sender already holds in that rank.
+    /// Checks whether other transactions may be evicted for a new one of size `bytes` in the eviction class
+    /// `rank`. `excess` is the number of bytes to free, and `own` is what the sender already holds in that
+    /// rank.
     ///
     /// Transactions of a higher rank may always be evicted. Those of the same rank may be evicted only if
     /// their account would still hold more than the sender.

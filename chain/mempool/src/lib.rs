@@ -83,7 +83,8 @@ pub struct Mempool {
     dropped: Dropped,
 }
 
-/// `sent` is cleaned once its stale entries exceed the number of pending transactions by this much.
+/// The list of relayed transactions (`sent`) is cleaned once its stale entries exceed the number of pending
+/// transactions by this much.
 const LEFT_MAX: usize = 1_024;
 /// Maximum number of transactions that one call drops for their age. Later calls drop the rest.
 const GIVEN_UP_MAX: usize = 4_096;
@@ -140,8 +141,8 @@ impl Mempool {
         self.displaced
     }
 
-    /// Returns whether the includable transactions reach the given count or the given size in bytes. Gapped
-    /// and deferred transactions do not count.
+    /// Returns whether the includable transactions reach the given count or the given size in bytes.
+    /// Transactions behind a missing nonce, and those that cannot be included at present, do not count.
     #[must_use]
     pub fn fills(&self, transactions: usize, bytes: usize) -> bool {
         let kept = self.shares.total().gapped + self.shares.total().aside;
@@ -178,8 +179,8 @@ impl Mempool {
         self.dropped.get(id)
     }
 
-    /// Applies `change` to an account's queue, and updates the round robin, the eviction order and the ready
-    /// flags. A queue that becomes empty is removed.
+    /// Applies `change` to an account's queue, and updates the round robin, the eviction order and the flags
+    /// that mark transactions without a nonce gap. A queue that becomes empty is removed.
     fn change<T>(&mut self, account: AccountId, change: impl FnOnce(&mut Queue) -> T) -> Option<T> {
         let queue = self.accounts.get_mut(&account)?;
         let (ready, end, share) = (queue.ready(), queue.end(), queue.share());

@@ -4,7 +4,8 @@ use super::SHORT_BYTES_MAX;
 use quorate_types::ids::AccountId;
 use std::collections::BTreeMap;
 
-/// An account's position, either in the round robin or among the deferred accounts.
+/// An account's position, either in the round robin for block selection or among the deferred accounts, whose
+/// next transaction cannot be included at present.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Place {
     /// The account is in the round robin. As far as the mempool knows, its next transaction can be included.
@@ -13,11 +14,13 @@ pub(super) enum Place {
     Aside(u64),
 }
 
-/// The order in which accounts are served. A new account, or one that has just been served, goes to the back.
+/// The order in which accounts contribute transactions to blocks. A new account, or one that has just
+/// contributed, goes to the back.
 #[derive(Debug, Default)]
 pub(super) struct Turns {
     line: BTreeMap<u64, AccountId>,
-    /// The deferred accounts, starting with the one that was checked longest ago.
+    /// The accounts whose next transaction cannot be included in a block at present, starting with the one
+    /// that was checked longest ago.
     aside: BTreeMap<u64, AccountId>,
     /// The accounts in the round robin whose next transaction exceeds `SHORT_BYTES_MAX`, with its size in
     /// bytes.
@@ -32,7 +35,8 @@ impl Turns {
         self.next
     }
 
-    /// Appends an account to the round robin. `bytes` is the size of its next transaction.
+    /// Appends an account to the round robin for block selection. `bytes` is the size of its next
+    /// transaction.
     pub(super) fn queue_up(&mut self, account: AccountId, bytes: usize) -> Place {
         let place = self.next();
         self.line.insert(place, account);
@@ -69,7 +73,8 @@ impl Turns {
         self.aside.values().copied()
     }
 
-    /// Returns the total size of the long next transactions in the round robin, in bytes.
+    /// Returns the total size of the accounts' next transactions in the round robin that exceed
+    /// `SHORT_BYTES_MAX`, in bytes.
     pub(super) const fn long_bytes(&self) -> usize {
         self.long_bytes
     }

@@ -272,8 +272,8 @@ mod model {
     }
 }
 
-/// A transaction that `admit` rejects uses no space in the block, and its account moves behind the others
-/// once it is deferred.
+/// A transaction that the `admit` callback rejects uses no space in the block, and its account moves behind
+/// the others once it is deferred.
 #[test]
 fn what_is_not_admitted_keeps_nobody_out() {
     let mut pool = small();

@@ -8,23 +8,25 @@ use revm::bytecode::opcode::*;
 use revm::handler::EthPrecompiles;
 use revm::primitives::hardfork::SpecId;
 
-/// The kind of state entry that the loop counter selects. Each run starts at entries that no earlier run has
-/// read.
+/// The kind of state entry that the counter of a benchmark loop selects. Each run starts at entries that no
+/// earlier run has read.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Counter {
-    /// A storage slot of the contract, or nothing.
+    /// The loop counter selects a storage slot of the contract, or is not used.
     Slot,
-    /// The address of an account.
+    /// The loop counter selects the address of an account.
     Account,
-    /// The address of a contract with a short code.
+    /// The loop counter selects the address of a contract with a short code.
     Contract,
-    /// The address of a linked native account that does not hold the asset, which takes the most reads.
+    /// The loop counter selects the EVM address of a native account that does not hold the asset, which takes
+    /// the most reads.
     Linked,
-    /// An unused slot or address.
+    /// The loop counter selects an unused slot or address.
     Unused,
 }
 
-/// A loop body, which finds the counter on the stack and the input in memory, and leaves the stack as it is.
+/// The EVM bytecode of a benchmark loop's body, which finds the counter on the stack and the input in memory,
+/// and leaves the stack as it is.
 pub(crate) struct Loop {
     pub(crate) name: String,
     pub(crate) body: Vec<u8>,
@@ -47,7 +49,8 @@ fn push(value: u32) -> Vec<u8> {
 }
 
 impl Loop {
-    /// Returns the contract. Its call data is the counter's first value, the first large contract, and the input.
+    /// Returns the bytecode of the contract that runs this loop. Its call data is the loop counter's first
+    /// value, the first large contract, and the input.
     pub(crate) fn code(&self) -> Vec<u8> {
         let loads =
             [DUP1, EXTCODESIZE, POP, PUSH1, 1, ADD].repeat(if self.loads_code { LOADED as usize } else { 0 });
@@ -197,7 +200,8 @@ fn state_and_opcodes() -> Vec<Loop> {
     ]
 }
 
-/// Calls the linked asset. `arguments` stores the arguments from offset 32, and the others are 0.
+/// Returns a benchmark loop that calls a native asset at its ERC-20 address. `arguments` stores the arguments
+/// from offset 32, and the others are 0.
 fn asset(name: &str, signature: &str, arguments: &[u8]) -> Loop {
     let selector = [&[PUSH4][..], &Word::keccak(signature.as_bytes()).0[..4], &[PUSH0, MSTORE]].concat();
     let call =

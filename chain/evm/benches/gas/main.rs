@@ -34,17 +34,18 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 const CHAIN: ChainId = ChainId([7; 32]);
 const BUDGET_US: f64 = 4.0;
-/// The distance between the entries at which two runs start. It exceeds the number that one transaction can
-/// read.
+/// The distance between the state entries at which two benchmark runs start. It exceeds the number that one
+/// transaction can read.
 const STRIDE: u128 = 8_000;
 const ACCOUNTS_FROM: u128 = 1 << 40;
 const LARGE_FROM: u128 = 2 << 40;
 const UNUSED_FROM: u128 = 3 << 40;
 const LOOPS_FROM: u128 = 4 << 40;
-/// The contract that has all slots. It delegates to the loop that its call value selects.
+/// The address of the contract that owns all storage slots. It delegates to the benchmark loop that its call
+/// value selects.
 const OWNER: u128 = 5 << 40;
 const CONTRACTS_FROM: u128 = 6 << 40;
-/// The number of contracts, which is enough for the five runs of one loop.
+/// The number of contracts in the state, which is enough for the five runs of one benchmark loop.
 const CONTRACTS: u128 = 5 * STRIDE;
 
 fn address(number: u128) -> Address {
@@ -68,14 +69,15 @@ fn owner_code() -> Vec<u8> {
     .concat()
 }
 
-/// Returns an address in the range of native accounts.
+/// Returns an EVM address from the range that the benchmark links to native (non-Ethereum) accounts.
 fn linked(number: u128) -> Address {
     let mut address = address(number);
     address.0[..4].copy_from_slice(&[0xff, 0xff, 0xff, 0xfe]);
     address
 }
 
-/// Adds a linked asset, and enough linked accounts for the runs of both loops that call it.
+/// Adds a native asset with an ERC-20 address, and enough native accounts with EVM addresses for the runs of
+/// both benchmark loops that call it.
 fn add_asset(state: &mut BTreeMap<StateKey, StateValue>) {
     let (issuer, symbol) = (Some(key().public().into()), Text::new("EUR").unwrap());
     let asset = Asset {
@@ -123,7 +125,8 @@ fn genesis(entries: u128, loops: &[Loop]) -> GenesisState {
     GenesisState::new(CHAIN, TimestampMs(1), validator_set(4), parameters, state)
 }
 
-/// Runs a loop once, and returns the microseconds per work unit. `unread` is the first entry that no run has used.
+/// Runs a benchmark loop once, and returns the microseconds per work unit (the measure of transaction cost).
+/// `unread` is the first state entry that no run has used.
 fn run(ledger: &mut Ledger, number: u128, one: &Loop, unread: u128) -> f64 {
     let first = match one.counter {
         Counter::Slot => address(unread),

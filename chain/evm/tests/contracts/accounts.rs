@@ -1,4 +1,5 @@
-//! Wallets, contracts and linked accounts (C10 to C13, C19, C20, C22).
+//! Tests of Ethereum wallets, contracts, and native accounts that are linked to EVM addresses (C10 to C13,
+//! C19, C20, C22).
 
 use crate::bytecode::*;
 use crate::world::*;

@@ -1,4 +1,5 @@
-//! Protocol version 3 and the contract mode (C1 to C3, C9, C14).
+//! Tests of activating protocol version 3, which adds the EVM, and of the chain's setting that permits
+//! contracts (C1 to C3, C9, C14).
 
 use crate::bytecode::*;
 use crate::world::*;

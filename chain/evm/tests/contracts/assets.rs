@@ -1,4 +1,5 @@
-//! Native assets at their ERC-20 addresses (C11, C21 to C24).
+//! Tests that contracts and wallets can use the chain's native assets at their ERC-20 addresses (C11, C21 to
+//! C24).
 
 use crate::puppet::*;
 use crate::token::*;

@@ -21,7 +21,7 @@ use revm::state::AccountInfo;
 use revm::{Database, ExecuteCommitEvm, MainBuilder, MainContext};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The number of contracts that wallet 1 deploys first.
+/// The number of contracts that test wallet 1 deploys before the random transactions.
 const CONTRACTS: u64 = 3;
 
 fn created(by: Address, nonce: u64) -> Address {
@@ -48,7 +48,8 @@ fn ending() -> impl Strategy<Value = Vec<u8>> {
     ]
 }
 
-/// A statement that leaves the stack empty, and makes its result visible in storage or in a log.
+/// Generates a piece of EVM bytecode that leaves the stack empty, and makes its result visible in storage or
+/// in a log.
 fn statement() -> impl Strategy<Value = Vec<u8>> {
     let (slot, value) = (|| 0..4u128, || prop_oneof![Just(0), 0..4u128, Just(5_000)]);
     let calls = prop::sample::select(vec![CALL, CALL, CALLCODE, DELEGATECALL, STATICCALL]);

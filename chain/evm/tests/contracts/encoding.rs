@@ -1,4 +1,5 @@
-//! The bytes of everything that version 3 adds, written out as `docs/reference/formats.md` describes them (C28).
+//! Pins the encoding of everything that protocol version 3 adds, written out as `docs/reference/formats.md`
+//! describes them (C28).
 
 use crate::world::*;
 use quorate_types::codec::{Bytes, List, decode, encode};

@@ -1,4 +1,4 @@
-//! The EVM's environment, receipts and failures (C15 to C18, C24, C25, C29).
+//! Tests of the EVM's environment, receipts and failures (C15 to C18, C24, C25, C29).
 
 use crate::bytecode::*;
 use crate::world::*;
@@ -158,7 +158,7 @@ fn a_read_that_fails_or_panics_never_becomes_a_receipt() {
     }
 }
 
-/// An engine that gives the callee more than the sender has lost.
+/// A faulty contract engine that credits the callee with more value than the sender has lost.
 struct Inflating;
 
 impl ContractEngine for Inflating {

@@ -1,4 +1,5 @@
-//! Native instructions and hostile contracts move the same assets at random (C21, C22, C24, C34).
+//! A test in which native instructions and hostile contracts move the same assets at random (C21, C22, C24,
+//! C34).
 //!
 //! An operation is one native instruction or one action of a script. Set `QUORATE_EVM_OPERATIONS` for a longer run.
 //! [`World::commit`] checks that the balances of each asset add up to its supply.
@@ -71,7 +72,8 @@ impl Generator {
         [script, end.with(self.holder().0, 0, &[])].concat()
     }
 
-    /// Returns a call of a token or of a script.
+    /// Returns the target and input of a random call, either to an ERC-20 token or to a contract that runs a
+    /// script.
     fn call(&mut self) -> (Address, Vec<u8>) {
         if self.below(4) == 0 {
             self.operations += 1;
@@ -200,7 +202,8 @@ impl Books {
     }
 }
 
-/// Runs one chain, and returns the numbers of its operations and of the transfers that contracts made.
+/// Runs one test chain, and returns the numbers of its random operations and of the transfers that contracts
+/// made.
 fn run(seed: u64) -> (u64, u64) {
     let parameters = Parameters { open: seed.is_multiple_of(2), ..Parameters::default() };
     let (mut world, mut books) = (World::with(ContractMode::Open, parameters), Books::default());

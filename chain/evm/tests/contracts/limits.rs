@@ -1,4 +1,5 @@
-//! Work, gas, sizes and the state quota (C6, C23, C26, C27, C31).
+//! Tests of the limits on contract transactions: work units, gas, sizes and an account's quota of state bytes
+//! (C6, C23, C26, C27, C31).
 
 use crate::bytecode::*;
 use crate::world::*;
@@ -12,7 +13,8 @@ use quorate_types::state::*;
 use quorate_types::transaction::TRANSACTION_BYTES_MAX;
 use quorate_types::*;
 
-/// Returns the work that wallet 1 spent in the last block. Its quota refills between blocks.
+/// Returns the work units (the measure of transaction cost) that test wallet 1 spent in the last block. Its
+/// quota refills between blocks.
 fn spent(world: &World) -> u64 {
     world.account(wallet(1).account()).quota.spent / 1_000
 }

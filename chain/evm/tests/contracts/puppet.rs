@@ -3,7 +3,8 @@
 use crate::bytecode::*;
 use quorate_types::{Address, Word};
 
-/// One action of a script. Its number selects a handler in the contract's code.
+/// One action of a script that the puppet test contract executes. Its number selects a handler in that
+/// contract's code.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Action {
     Call = 1,
@@ -19,7 +20,7 @@ pub(crate) enum Action {
     SelfDestruct,
 }
 
-/// The distance between handlers, in bytes.
+/// The distance between the action handlers in the puppet test contract's bytecode, in bytes.
 const HANDLER: usize = 48;
 
 impl Action {
@@ -39,7 +40,8 @@ impl Action {
     }
 }
 
-/// Returns the contract. A handler finds the action's offset and the payload's length on the stack, and the payload in memory.
+/// Returns the bytecode of a contract that executes its call data as a script of actions. An action's handler
+/// finds the action's offset and the payload's length on the stack, and the payload in memory.
 pub(crate) fn puppet() -> Vec<u8> {
     let field = |dup: u8, offset: u8| [dup, PUSH1, offset, ADD, CALLDATALOAD];
     let copy = [DUP1, DUP3, PUSH1, 128, ADD, PUSH0, CALLDATACOPY];

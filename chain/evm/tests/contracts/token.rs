@@ -1,4 +1,4 @@
-//! Creates linked assets, and encodes calls of their ERC-20 code.
+//! Creates native assets that are linked to an ERC-20 address, and encodes calls of their ERC-20 code.
 
 use crate::world::*;
 use quorate_types::codec::{Bytes, Text};
@@ -35,7 +35,7 @@ pub(crate) struct Token {
 }
 
 impl Token {
-    /// Creates an asset whose issuer holds a million units.
+    /// Creates a native asset without an ERC-20 address, whose issuer holds a million units.
     pub(crate) fn unlinked(world: &mut World, symbol: &str) -> Self {
         let (symbol, rules) =
             (Text::new(symbol).unwrap(), AssetRules { mint: true, burn: true, freeze: true });
@@ -52,7 +52,7 @@ impl Token {
         Self { id: asset, address: asset_address(asset) }
     }
 
-    /// Creates a linked asset, of which the wallets 1 and 2 hold [`FUNDS`] each.
+    /// Creates a native asset with an ERC-20 address, of which the test wallets 1 and 2 hold [`FUNDS`] each.
     pub(crate) fn new(world: &mut World, symbol: &str) -> Self {
         let token = Self::unlinked(world, symbol);
         let steps =
@@ -73,7 +73,7 @@ impl Token {
         Instruction::FreezeHolder { asset: self.id, holder, frozen }
     }
 
-    /// Returns a balance as native queries see it.
+    /// Returns a holder's balance of this token from the ledger's state, without calling the EVM.
     pub(crate) fn held(self, world: &World, holder: AccountId) -> u128 {
         match world.entries.get(&StateKey::Balance(holder, self.id)) {
             Some(StateValue::Balance(holding)) => holding.amount.0,

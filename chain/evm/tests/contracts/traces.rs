@@ -1,4 +1,4 @@
-//! The frames of transactions that are executed again (C33).
+//! Tests of the EVM call traces of transactions that are executed again (C33).
 
 use crate::bytecode::*;
 use crate::puppet::*;

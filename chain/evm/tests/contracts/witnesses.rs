@@ -1,4 +1,5 @@
-//! Signatures of every kind, and the wrapper of Ethereum transactions (C4, C5, C7, C8).
+//! Tests of every kind of transaction signature, and of the native transaction that wraps an Ethereum one
+//! (C4, C5, C7, C8).
 
 use crate::world::*;
 use quorate_types::codec::{Bytes, List, encode};

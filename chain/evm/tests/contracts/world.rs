@@ -24,7 +24,8 @@ pub(crate) const EVM_CHAIN: u64 = 4_711;
 pub(crate) const GAS_LIMIT: u64 = 1_000_000;
 /// The balance of every initial account.
 pub(crate) const FUNDS: u128 = 1_000;
-/// The seed of the chain admin. The seeds 1 and 2 are members, both as native accounts and as wallets.
+/// The key seed of the chain's administrator. The seeds 1 and 2 have the `member` role, both as native
+/// accounts and as Ethereum wallets.
 pub(crate) const ADMIN: u8 = 9;
 
 pub(crate) fn key(seed: u8) -> SecretKey {
@@ -72,7 +73,7 @@ impl StateReader for World {
 }
 
 impl World {
-    /// Creates a chain with contracts off.
+    /// Creates a test chain at a protocol version, with smart contracts disabled.
     pub(crate) fn at_version(version: u16, parameters: Parameters) -> Self {
         let members = [id(1), id(2), wallet(1).account(), wallet(2).account()].map(|id| (id, Roles::MEMBER));
         let account = |(id, roles)| {
@@ -105,7 +106,8 @@ impl World {
         assert_eq!(self.step(1, Instruction::SetContracts { settings, approvals }), Ok(()));
     }
 
-    /// Returns approvals that are dated `ahead_ms` after the next block.
+    /// Returns three validators' signed approvals of a governance proposal, dated `ahead_ms` after the next
+    /// block.
     pub(crate) fn approvals(&self, decision: Decision<'_>, ahead_ms: u64) -> Approvals {
         let at = TimestampMs(self.next_time().0 + ahead_ms);
         List::new(

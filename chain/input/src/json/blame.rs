@@ -9,7 +9,8 @@ use crate::kind::ORDINARY_VALUES_MAX;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-/// The number of removals that are tried. After that, the error names the enclosing object.
+/// The number of fields that are removed on trial to find the cause of a JSON error. After that, the error
+/// names the enclosing object.
 const TRIALS: usize = 128;
 
 /// Describes the error of deserializing `text`, which has `values` values, as a `T`.

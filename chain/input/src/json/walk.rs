@@ -28,7 +28,7 @@ pub(super) fn path_name(path: &[Segment]) -> String {
     name
 }
 
-/// The outer form of a value.
+/// The outer form of a JSON value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Shape {
     Null,

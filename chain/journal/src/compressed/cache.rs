@@ -1,4 +1,4 @@
-//! The most recently used decompressed frames of a journal.
+//! The most recently used decompressed frames (separately compressed ranges) of a journal's segment files.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, PoisonError};

@@ -74,7 +74,7 @@ impl Header {
         self.frame_count as usize * ROW_BYTES
     }
 
-    /// Returns the length that the compressed file must have.
+    /// Returns the length that the compressed segment file must have.
     pub(super) const fn file_bytes(&self) -> u64 {
         self.table_offset + self.table_bytes() as u64
     }

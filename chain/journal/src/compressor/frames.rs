@@ -19,7 +19,8 @@ const HEADER_WINDOW_BYTES: usize = 8 * 1024;
 /// A frame is stored unchanged unless compression saves at least one part in this many.
 const SAVING_MIN: usize = 32;
 
-/// The search for distant repetitions is given up for a segment after it has found none in this many frames in a row.
+/// The zstd search for distant repetitions is given up for a segment after it has found none in this many
+/// frames in a row.
 const FRUITLESS_SEARCHES: u32 = 3;
 
 /// The zstd settings. Journals consist of hashes and signatures, of which some are repeated far apart. Entropy coding
@@ -31,7 +32,7 @@ const PARAMETERS: [CParameter; 4] = [
     CParameter::MinMatch(7),
 ];
 
-/// Chooses where frames end, from the record headers of an uncompressed segment.
+/// Chooses where compression frames end, from the record headers of an uncompressed segment.
 pub(super) struct Splitter<'a> {
     file: &'a dyn DiskFile,
     segment: Segment,

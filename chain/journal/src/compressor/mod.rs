@@ -1,4 +1,5 @@
-//! Replaces closed segments with compressed copies, beside the writer and the readers.
+//! Replaces a journal's closed segment files with compressed copies, concurrently with the writer and the
+//! readers.
 //!
 //! The copy is written to a temporary file, synced (R67) and read back (R68). One rename then gives it the segment's
 //! name, so every process sees either the whole original or the whole copy, also after a power loss.
@@ -22,7 +23,8 @@ use super::resource_shortage::Lack;
 use super::writer::Journal;
 use frames::{Encoder, Splitter};
 
-/// The copy is synced after each this many bytes, because one large sync would delay the writer's syncs.
+/// The compressed copy of a segment is synced after each this many bytes, because one large sync would delay
+/// the writer's syncs.
 const SYNC_BYTES: u64 = 4 * 1024 * 1024;
 /// Compression starts only with free space for this many segments: the copy, and the writer's next one.
 const FREE_SEGMENTS_MIN: u64 = 2;
@@ -35,9 +37,9 @@ type Pace<'a> = &'a mut dyn FnMut() -> ControlFlow<()>;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum CompressionBug {
-    /// The copy replaces the original before it is durable (R67).
+    /// The compressed copy replaces the original segment before it is durable (R67).
     NoSync,
-    /// The copy replaces the original without being read back (R68).
+    /// The compressed copy replaces the original segment without being read back (R68).
     NoReadBack,
 }
 
@@ -168,7 +170,7 @@ impl Job<'_> {
         self.replace(&path, bytes)
     }
 
-    /// Writes the copy, and returns its length unless `pace` cancels.
+    /// Writes the segment's compressed copy, and returns its length unless the `pace` callback cancels.
     fn write(&self, original: &dyn DiskFile, copy: &dyn DiskFile, pace: Pace<'_>) -> io::Result<Option<u64>> {
         let write = |offset, bytes: &[u8]| write_all_at(copy, offset, bytes).map_err(|(_, error)| error);
         let mut splitter = Splitter::new(original, self.segment, self.compressor.group_kind);
@@ -198,13 +200,14 @@ impl Job<'_> {
         Ok(Some(table.stored_end() + rows.len() as u64))
     }
 
-    /// R67: the copy is durable before it replaces the original.
+    /// Syncs the compressed copy, which must be durable before it replaces the original segment (R67).
     fn sync(&self, copy: &dyn DiskFile) -> Result<(), Error> {
         copy.sync_all().map_err(Error::io("sync", self.temporary))
     }
 
-    /// R68: the copy is opened as a reader would open it, and must yield every record with a valid checksum. This one
-    /// pass finds damage in the original, in the compression and in the written file.
+    /// Opens the segment's compressed copy as a reader would, and checks that it yields every record with a
+    /// valid checksum (R68). This one pass finds damage in the original, in the compression and in the
+    /// written file.
     fn read_back(&self, pace: Pace<'_>) -> Result<ControlFlow<()>, Error> {
         let path = self.temporary;
         let copy = SegmentFile::open(self.compressor.shared.disk.as_ref(), path, &Arc::default());
@@ -235,7 +238,7 @@ impl Job<'_> {
         Ok(ControlFlow::Continue(()))
     }
 
-    /// Gives the copy the segment's name, unless the segment has been pruned in the meantime.
+    /// Gives the compressed copy the segment's file name, unless the segment has been pruned in the meantime.
     fn replace(&self, path: &Path, bytes: u64) -> Result<bool, Error> {
         let shared = &self.compressor.shared;
         let names = shared.names.lock().unwrap_or_else(PoisonError::into_inner);

@@ -14,7 +14,7 @@ use crate::{
 };
 
 const GROUP: u8 = 1;
-/// Segments with room for several frames.
+/// Journal options whose segments have room for several compression frames.
 const MEDIUM: Options = Options { segment_bytes: 256 * 1024, record_bytes_max: 128 * 1024 };
 
 const fn go_on() -> ControlFlow<()> {

@@ -126,7 +126,8 @@ fn missing_foreign_and_shortened_segments_are_refused() {
     assert_eq!(refusal(&disk), (segment(3), Corruption::SegmentHeader));
 }
 
-/// Another node's vote log, or swapped files, are rejected before any payload is used.
+/// A journal that belongs to another chain or to another validator's vote log is rejected before any payload
+/// is used.
 #[test]
 fn a_journal_of_another_owner_is_refused_and_left_as_it_is() {
     let chain = |byte| Owner::Chain(ChainId([byte; 32]));

@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 use super::{Entry, Error, Journal, MemDisk, Options, Owner, Position, Recovered};
 
-/// Small segments, so that a test crosses several.
+/// Journal options with small segments, so that a test crosses several.
 const SMALL: Options = Options { segment_bytes: 4096, record_bytes_max: 2048 };
 const DIR: &str = "/journal";
 const OWNER: Owner = Owner::Votes(*b"whose votes this");

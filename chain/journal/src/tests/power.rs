@@ -31,7 +31,7 @@ struct Known {
     pruned: Position,
 }
 
-/// Runs the steps until they end or the power is cut.
+/// Runs the generated journal operations until they end or the power is cut.
 fn run(disk: &MemDisk, steps: &[Step], known: &mut Known) -> Result<(), Error> {
     let (mut journal, recovered) = open(disk)?;
     known.bytes.truncate(recovered.records as usize);

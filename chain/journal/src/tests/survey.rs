@@ -1,4 +1,5 @@
-//! Tests that a survey reports all intact records and all damage, and writes nothing.
+//! Tests that a survey (the read-only scan of a journal) reports all intact records and all damage, and
+//! writes nothing.
 
 use super::*;
 use crate::{Corruption, Found, Survey};
@@ -50,7 +51,8 @@ fn a_whole_journal_is_read_to_its_end() {
     assert_eq!(survey.done(), survey.bytes());
 }
 
-/// Whichever byte of a record is damaged, the survey reports that record and returns all others.
+/// Whichever byte of a record is damaged, the survey (the journal's read-only scan) reports that record and
+/// returns all others.
 #[test]
 fn one_damaged_record_costs_that_record_only() {
     let disk = MemDisk::new(2);

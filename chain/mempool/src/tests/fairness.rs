@@ -95,8 +95,8 @@ fn what_one_account_may_have_is_bounded_and_its_next_comes_in_all_the_same() {
     assert_eq!(ids(&put(&mut pool, 2, 0, 20_000).unwrap()), [sized(2, 3, 20_000).id()], "its own last");
 }
 
-/// An account's next transaction evicts others in order of rank, and never evicts another account's next
-/// transaction.
+/// In a full mempool, an account's next transaction evicts those furthest from inclusion first, and never
+/// evicts another account's next transaction.
 #[test]
 fn what_is_furthest_from_a_block_goes_first() {
     let mut pool = Mempool::new(Limits { transactions_max: 8, ..Limits::default() });
@@ -176,7 +176,8 @@ fn who_can_t_be_in_a_block_now_stands_aside_and_is_looked_at_again() {
     assert!(matches!(pool.accounts[&account(0)].place, Some(Place::Aside(_))));
 }
 
-/// A temporarily excused transaction delays no other account, and is not examined on every call.
+/// A transaction that is temporarily exempt from censorship detection delays no other account, and is not
+/// examined on every call.
 #[test]
 fn whose_next_one_is_excused_goes_to_the_end_of_the_line() {
     let mut pool = Mempool::new(Limits::default());
@@ -222,7 +223,7 @@ fn so_many_are_given_up_at_once() {
     assert_eq!([(); 3].map(|()| pool.expire(later).len()), [GIVEN_UP_MAX, 1, 0]);
 }
 
-/// Each page equals the corresponding part of the whole list, wherever it starts.
+/// Each page of the mempool's listing equals the corresponding part of the whole list, wherever it starts.
 #[test]
 fn pages_are_those_of_the_whole_list() {
     let mut pool = Mempool::new(Limits::default());

@@ -1,4 +1,5 @@
-//! A small chain that validates and executes one transaction per block, and the keys of its organisations.
+//! A small chain that validates and executes one transaction per block, and the keys of the organisations
+//! that share private data on it.
 
 use quorate_types::block::transactions_root;
 use quorate_types::codec::{DecodeError, List, Text, encode};
@@ -23,7 +24,8 @@ pub(crate) const CHAIN: ChainId = ChainId([7; 32]);
 /// The index of an organisation that is not registered. All lower ones are.
 pub(crate) const UNREGISTERED: usize = 33;
 
-/// The identity keys in ascending order, so that lists of organisations are in the order of their indexes.
+/// The test organisations' identity keys in ascending order, so that lists of organisations are in the order
+/// of their indexes.
 static IDENTITIES: LazyLock<Vec<SecretKey>> = LazyLock::new(|| {
     let mut keys: Vec<_> = (0..=UNREGISTERED as u8).map(|seed| SecretKey::from_seed(&[seed; 32])).collect();
     keys.sort_by_key(SecretKey::public);
@@ -42,7 +44,8 @@ pub(crate) fn vault_key(index: usize) -> SecretKey {
     SecretKey::from_seed(&[100 + index as u8; 32])
 }
 
-/// Returns one of the two accounts, which are plain members of no organisation. Account 0 sends all transactions.
+/// Returns one of the two test accounts, which have only the `member` role and belong to no organisation.
+/// Account 0 sends all transactions.
 pub(crate) fn account(index: usize) -> AccountId {
     SecretKey::from_seed(&[200 + index as u8; 32]).public().into()
 }
@@ -67,7 +70,8 @@ impl StateReader for Chain {
 }
 
 impl Chain {
-    /// Creates a chain with protocol version 3, organisations and accounts, but without vaults.
+    /// Creates a chain with protocol version 3, organisations and accounts, but without vaults (the
+    /// organisations' stores of private records).
     pub(crate) fn new() -> Self {
         let parameters = Parameters { account_work_max: 1_000_000, ..Parameters::default() };
         let mut chain = Self { id: CHAIN, entries: BTreeMap::new(), parameters, time_ms: 1_000 };
@@ -141,9 +145,11 @@ impl Chain {
         validate_block(self, &self.parameters, self.id, &parent, block, |_| true).map(drop)
     }
 
-    /// Executes a transaction, and returns its events, or the position and the error of the step that failed.
+    /// Executes a transaction, and returns its events, or the position and the error of the step
+    /// (instruction) that failed.
     ///
-    /// It also checks that a failed transaction changes only its sender, and that [`excess`] covers what is written.
+    /// It also checks that a failed transaction changes only its sender, and that the estimate of written
+    /// bytes ([`excess`]) covers what is written.
     pub(crate) fn run_all(&mut self, steps: Vec<Step>) -> Result<Vec<Event>, (u8, ExecutionError)> {
         let block = self.block(self.transaction(steps).unwrap());
         self.validate(&block).unwrap();
@@ -174,17 +180,19 @@ impl Chain {
         }
     }
 
-    /// Executes a transaction with one step.
+    /// Executes a transaction with one step (instruction).
     pub(crate) fn run(&mut self, step: impl Into<Step>) -> Result<Vec<Event>, ExecutionError> {
         self.run_all(vec![step.into()]).map_err(|(_, error)| error)
     }
 
-    /// Returns the error of a step, or `None` if it would succeed. The chain does not change.
+    /// Returns the error of a transaction step (instruction), or `None` if it would succeed. The chain does
+    /// not change.
     pub(crate) fn error_of(&self, step: impl Into<Step>) -> Option<ExecutionError> {
         self.clone().run(step).err()
     }
 
-    /// Returns the error of `require_private`, or `None` if the record is current.
+    /// Returns the error of the `require_private` instruction, or `None` if the private record with this
+    /// commitment is current.
     pub(crate) fn require(&self, collection: CollectionId, commitment: Commitment) -> Option<ExecutionError> {
         self.error_of(Instruction::RequirePrivate { collection, commitment })
     }

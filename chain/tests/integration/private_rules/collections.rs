@@ -1,4 +1,5 @@
-//! Tests of a collection's terms and their signatures (P2, P3, P14).
+//! Tests of a private data collection's terms (its members and rules), and of the members' signatures on them
+//! (P2, P3, P14).
 
 use crate::private_rules::chain::{Chain, UNREGISTERED, account, identity, vault_key};
 use crate::private_rules::steps::{
@@ -126,7 +127,8 @@ fn p3_signatures_cover_the_chain_the_collection_and_the_terms() {
     }
 }
 
-/// Checks the order of errors, by starting with every fault at once and removing one at a time.
+/// Checks the order in which the `set_collection` instruction reports errors, by starting with every fault at
+/// once and removing one at a time.
 #[test]
 fn p13_set_collection_reports_the_first_error_of_the_table() {
     let (mut chain, id) = chain_with_collection();
@@ -150,8 +152,9 @@ fn p13_set_collection_reports_the_first_error_of_the_table() {
     assert_eq!(chain.error_of(set_collection(id, &next, [0, 1])), None);
 }
 
-/// A successor chain needs new vault descriptors and signatures. `genesis/tests/integration/successor.rs`
-/// checks that a real successor's state is built like the one here.
+/// A successor chain (created by disaster recovery) needs new signatures, and new descriptors of the vaults
+/// that store private records. `genesis/tests/integration/successor.rs` checks that a real successor's state
+/// is built like the one here.
 #[test]
 fn p14_a_successor_chain_needs_new_descriptors_and_accepts_no_old_signature() {
     let (mut chain, id) = chain_with_collection();

@@ -1,4 +1,4 @@
-//! Tests of a private record's contents, their hashes and the opening of chosen fields (P4, P26).
+//! Tests of a private record's contents, their hashes and the disclosure of chosen fields (P4, P26).
 
 use crate::private_rules::steps::tagged_hash;
 use quorate_types::codec::{Bytes, List, decode, encode};

@@ -1,4 +1,5 @@
-//! Tests of the work, storage quotas, signature limit and activation of the steps for private data (P12).
+//! Tests of the cost in work units, storage quotas, signature limit and activation of the instructions for
+//! private data (P12).
 
 use crate::private_rules::chain::{Chain, account, organisation, vault_key};
 use crate::private_rules::steps::{
@@ -13,7 +14,8 @@ use quorate_types::receipt::ExecutionError::StateQuota;
 use quorate_types::state::{Account, AccountKey, StateError, StateKey, StateReader, StateValue};
 use quorate_types::{CollectionId, Instruction, PublicKey, Step};
 
-/// Returns one valid step of each kind, in an order in which they succeed.
+/// Returns a test chain and one valid private data instruction of each kind, in an order in which they
+/// succeed.
 fn all_steps() -> (Chain, [Step; 5]) {
     let (chain, id) = chain_with_collection();
     let put = Put::new(id, 1);
@@ -98,7 +100,8 @@ fn a_transaction_carries_at_most_128_signatures_in_its_steps() {
     assert_eq!(chain.run_all(steps).unwrap().len(), 8);
 }
 
-/// [`Chain::run_all`] compares the estimate with what is written. Here, small steps change the largest possible entries.
+/// The estimate of the bytes that a private data instruction writes must hold even if small instructions
+/// change the largest possible entries. [`Chain::run_all`] compares it with what is written.
 #[test]
 fn the_estimate_of_written_bytes_covers_large_payers_and_many_steps() {
     let first = Terms { copies: 1, erasers: 1, ..terms(1, [0]) };
@@ -133,8 +136,8 @@ fn protocol_version_2_rejects_all_five_steps() {
     }
 }
 
-/// Execution must abort without a chain id, because its receipt would differ from that of the other
-/// validators.
+/// Execution of an instruction that carries signatures must abort if the state has no chain id, because its
+/// receipt would differ from that of the other validators.
 #[test]
 fn a_state_without_a_chain_id_cannot_execute_a_signed_step() {
     struct Anonymous(Chain);

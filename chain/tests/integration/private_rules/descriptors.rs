@@ -1,4 +1,5 @@
-//! Tests of vault descriptors (P1).
+//! Tests of vault descriptors, in which an organisation publishes the keys and addresses of its private data
+//! stores (P1).
 
 use crate::private_rules::chain::{CHAIN, Chain, UNREGISTERED, identity, organisation, vault_key};
 use crate::private_rules::steps::{Put, chain_with_collection, descriptor, set_vaults, signed_descriptor};
@@ -86,7 +87,8 @@ fn p5_a_vault_signature_names_the_index_of_its_key() {
     }
 }
 
-/// Checks the order of errors, by starting with every fault at once and removing one at a time.
+/// Checks the order in which the `set_vaults` instruction reports errors, by starting with every fault at
+/// once and removing one at a time.
 #[test]
 fn p13_set_vaults_reports_the_first_error_of_the_table() {
     let (chain, _) = chain_with_collection();

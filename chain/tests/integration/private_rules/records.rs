@@ -221,7 +221,8 @@ fn p11_a_record_expires_after_the_lifetime_that_applied_when_it_was_committed() 
     assert_eq!(chain.error_of(Put { version: 2, ..brief }.erase(&[0, 1])), None);
 }
 
-/// Checks the order of errors, by starting with every fault at once and removing one at a time.
+/// Checks the order in which the `put_private` instruction reports errors, by starting with every fault at
+/// once and removing one at a time.
 #[test]
 fn p13_put_private_reports_the_first_error_of_the_table() {
     let (mut chain, id) = chain_with_collection();

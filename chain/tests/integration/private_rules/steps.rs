@@ -1,5 +1,5 @@
-//! Builds the steps for private data. Each signature is made over the bytes that the specification lists, without the
-//! signing functions of the crate.
+//! Builds the transaction steps (instructions) for private data. Each signature is made over the bytes that
+//! the specification lists, without the signing functions of the crate.
 
 use crate::private_rules::chain::{CHAIN, Chain, account, identity, organisation, vault_key};
 use borsh::BorshSerialize;
@@ -13,7 +13,8 @@ use quorate_types::{
     TimestampMs,
 };
 
-/// The deadline of terms and receipts, unless a test sets another one.
+/// The deadline of a private data collection's signed terms and of signed storage receipts, unless a test
+/// sets another one.
 pub(crate) const UNTIL_MS: u64 = 1_000_000;
 
 pub(crate) fn tagged_hash(tag: &str, value: &impl BorshSerialize) -> [u8; 32] {
@@ -24,7 +25,8 @@ pub(crate) fn sign(key: &SecretKey, tag: &str, chain: ChainId, value: &impl Bors
     key.sign_bytes(&[tag.as_bytes(), &[0], &chain.0, &encode(value)].concat())
 }
 
-/// Returns a descriptor with the keys in the given order.
+/// Returns an organisation's descriptor of its vaults (private data stores), with their keys in the given
+/// order.
 pub(crate) fn descriptor(owner: usize, serial: u64, keys: &[PublicKey]) -> VaultDescriptor {
     let vault = |key: &PublicKey| VaultAddress { key: *key, address: Text::new("vault:1").unwrap() };
     let vaults = List::new(keys.iter().map(vault).collect()).unwrap();
@@ -43,7 +45,8 @@ pub(crate) fn member(index: usize) -> Member {
     Member { organisation: organisation(index), writes: true, since_ms: TimestampMs(0) }
 }
 
-/// Returns terms that need two copies and two erasers.
+/// Returns the terms (rules) of a private data collection in which two members must store each record, and
+/// two must agree to erase it.
 pub(crate) fn terms(version: u32, members: impl IntoIterator<Item = usize>) -> Terms {
     Terms {
         name: Text::new("invoices").unwrap(),
@@ -82,7 +85,8 @@ pub(crate) fn set_collection(
     set_collection_on(CHAIN, collection, terms, signers)
 }
 
-/// Returns a chain on which the first `vaults` organisations have a vault, and on which `terms` are adopted.
+/// Returns a chain on which the first `vaults` organisations have a vault (a store of private records), and
+/// which has a private data collection with the members and rules in `terms`.
 pub(crate) fn chain_with(vaults: usize, terms: &Terms) -> (Chain, CollectionId) {
     let (mut chain, id) = (Chain::new(), id_of(terms));
     chain
@@ -92,7 +96,8 @@ pub(crate) fn chain_with(vaults: usize, terms: &Terms) -> (Chain, CollectionId) 
     (chain, id)
 }
 
-/// Returns a chain with four vaults, and a collection of the organisations 0, 1 and 2.
+/// Returns a chain with four vaults (stores of private records), and a private data collection of the
+/// organisations 0, 1 and 2.
 pub(crate) fn chain_with_collection() -> (Chain, CollectionId) {
     chain_with(4, &terms(1, 0..3))
 }
@@ -111,7 +116,8 @@ fn vault_signatures(
     List::new(signers.iter().map(signed).collect()).unwrap()
 }
 
-/// The fields of a `put_private` step that a storage receipt signs.
+/// The fields of a `put_private` instruction that a member's vault signs to confirm that it stores the
+/// private record.
 #[derive(Clone, Copy)]
 pub(crate) struct Put {
     pub(crate) chain: ChainId,
@@ -125,7 +131,8 @@ pub(crate) struct Put {
 }
 
 impl Put {
-    /// Describes a record of organisation 0 under the first terms. `digest` is repeated to make the digest.
+    /// Describes a private record that organisation 0 writes under version 1 of the collection's rules.
+    /// `digest` is repeated to make the digest.
     pub(crate) fn new(collection: CollectionId, digest: u8) -> Self {
         let digest = Digest([digest; 32]);
         Self {
@@ -169,7 +176,8 @@ impl Put {
         self.with(self.receipts(signers))
     }
 
-    /// Returns the step with the receipts of the organisations 0 and 1.
+    /// Returns the `put_private` instruction, with the signed receipts in which the organisations 0 and 1
+    /// confirm that they store the record.
     pub(crate) fn step(self) -> Step {
         self.signed_by(&[0, 1])
     }

@@ -1,4 +1,5 @@
-//! Tests edge-case Ed25519 signatures in transactions: alone, among several witnesses, and in a block (R6).
+//! Tests edge-case Ed25519 signatures in transactions: alone, among several signatures of one transaction,
+//! and in a block (R6).
 
 use crate::signatures::forged::{MixedKey, small_order, zero_signature};
 use quorate_chain::block::{Block, Header, PROTOCOL_VERSION, transactions_root};
@@ -16,8 +17,8 @@ use quorate_chain::{
 
 const CHAIN: ChainId = ChainId([1; 32]);
 
-/// A state in which every account exists. Apart from the shared account, each has its address as
-/// its only key.
+/// A state in which every account exists. Apart from one multisig account, each has its address as its only
+/// key.
 struct Everyone;
 
 impl StateReader for Everyone {
@@ -71,7 +72,7 @@ fn forged(key: [u8; 32], nonce: u64, r: [u8; 32]) -> Transaction {
     with_witnesses(&body(AccountId(key), nonce), vec![witness])
 }
 
-/// Returns a transaction that all three keys of the shared account have signed.
+/// Returns a transaction that all three keys of the multisig test account have signed.
 fn by_three(nonce: u64, spoil: impl Fn(&mut Signature)) -> Transaction {
     let body = body(shared(), nonce);
     let message = signed_bytes(Domain::Transaction, CHAIN, &body);
@@ -116,7 +117,7 @@ fn validate(transactions: Vec<Transaction>) -> Result<(), BlockError> {
     validate_block(&Everyone, &Parameters::default(), CHAIN, &parent(), &block, |_| false)
 }
 
-/// Returns all 196 forged transactions, mixed with ordinary ones and ones with several witnesses.
+/// Returns all 196 forged transactions, mixed with ordinary ones and ones with several signatures.
 fn all() -> Vec<Transaction> {
     let points = small_order();
     let mut transactions = Vec::new();

@@ -112,7 +112,7 @@ every! {
     since_version_3 Contracts DebitsByOthers Contract Code Slot Link RecentBlock Vaults Collection CollectionHead PrivateRecord
 }
 
-/// Returns the key of the test data entry whose value is stored separately.
+/// Returns the key of the test data entry whose long value is stored in a separate state entry.
 fn long_key() -> Bytes<128> {
     Bytes::new(b"long".to_vec()).unwrap()
 }

@@ -86,7 +86,7 @@ every! {
     RequirePrivate SetVaults SetCollection PutPrivate ErasePrivate
 }
 
-/// Returns the key rotation in which validator 2 takes the keys in `card`.
+/// Returns the key rotation in which validator 2 takes the keys in the validator descriptor `card`.
 fn renewal(card: &Card) -> SeatChange<'_> {
     SeatChange { leaves: Some(identity_key(2).public()), card: Some(card) }
 }
@@ -97,13 +97,13 @@ fn renewed() -> Approval {
 
 const TIME: TimestampMs = TimestampMs(1_700_000_000_000);
 
-/// Returns a validator's approval of the parameter change in [`instructions`].
+/// Returns a validator's signed governance approval of the parameter change in [`instructions`].
 fn approval(seat: u16) -> Approval {
     let parameters = Parameters { open: false, window: 4, ..Parameters::default() };
     Decision::Parameters(&parameters, 2).approve(CHAIN, ValidatorIndex(seat), TIME, &identity_key(seat))
 }
 
-/// Returns validator 1's approval of making account 5 a chain admin.
+/// Returns validator 1's signed governance approval of making account 5 a chain admin.
 fn admitted() -> Approval {
     Decision::Admin(account(5)).approve(CHAIN, ValidatorIndex(1), TIME, &identity_key(1))
 }
@@ -134,7 +134,8 @@ pub(crate) fn transfer(nonce: u64) -> Transaction {
     Transaction::sign(body(nonce, vec![pay(5).into()]), CHAIN, &[&key(1)]).unwrap()
 }
 
-/// Returns a sponsored transaction with every kind of instruction, signed with three keys.
+/// Returns a sponsored transaction (paid from another account's quota) with every kind of instruction, signed
+/// with three keys.
 pub(crate) fn everything() -> Transaction {
     let mut steps: Vec<Step> = instructions().into_iter().map(Step::from).collect();
     steps.push(pay(6).by(account(3)));
@@ -169,7 +170,8 @@ fn shown(name: &str, transaction: &Transaction) -> Value {
     })
 }
 
-/// Returns the signed payload, without its time, and the signing key of each approval in [`instructions`].
+/// Returns the signed payload, without its time, and the signing key of each governance approval in
+/// [`instructions`].
 fn approvals() -> Vec<Value> {
     let shown = |instruction: &Instruction| {
         let (decision, approvals) = instruction.decision()?;

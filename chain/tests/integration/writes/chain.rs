@@ -11,7 +11,7 @@ use quorate_chain::validator::fixture::validator_set;
 use quorate_chain::{AccountId, ChainId, Height, Nonce, TimestampMs};
 
 pub(crate) const CHAIN: ChainId = ChainId([7; 32]);
-/// The number of data entries that one transaction transfers.
+/// The number of data entries (an account's key-value pairs) that one transaction transfers.
 pub(crate) const GIVEN: u16 = 64;
 
 pub(crate) fn key() -> SecretKey {
@@ -36,8 +36,8 @@ pub(crate) fn genesis(entries: u16) -> GenesisState {
     GenesisState::new(CHAIN, TimestampMs(1), validator_set(4), Parameters::default(), all)
 }
 
-/// Returns transactions that transfer every entry to its current owner. Each has 5 KB and rewrites
-/// a megabyte of state.
+/// Returns transactions that transfer every data entry to its current owner. Each has 5 KB and rewrites a
+/// megabyte of state.
 pub(crate) fn give_all(entries: u16, mut nonce: u64) -> Vec<Transaction> {
     let numbers: Vec<u16> = (0..entries).collect();
     let give =

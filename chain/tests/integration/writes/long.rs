@@ -39,7 +39,8 @@ fn go_on(_: Stage, _: u64, _: u64) -> ControlFlow<()> {
     ControlFlow::Continue(())
 }
 
-/// Returns the ledger's height, its state root and the nonce of the entries' owner.
+/// Returns the ledger's height, its state root and the nonce of the account that owns the test's data
+/// entries.
 fn summary(opened: &Opened) -> (Height, StateRoot, u64) {
     let state: StateAt = opened.reader.latest().unwrap();
     let nonce = state.account(owner()).unwrap().unwrap().account.nonce.0;
