@@ -25,8 +25,8 @@ use std::net::SocketAddr;
 
 /// The first version of the genesis document format.
 pub const VERSION: u32 = 1;
-/// Each document version, with the protocol version at which its chain starts. There is no document version
-/// 2.
+/// Each version of the genesis document format, with the protocol version at which its chain starts. There is
+/// no document version 2.
 const VERSIONS: &[(u32, u16)] = &[
     (VERSION, 1),
     (DEFAULT, 2),
@@ -35,11 +35,11 @@ const VERSIONS: &[(u32, u16)] = &[
 ];
 /// The version of the documents that [`Genesis::merge`] creates.
 const DEFAULT: u32 = 3;
-/// The version of documents that have contract settings.
+/// The format version of genesis documents that have settings for smart contracts.
 #[cfg(feature = "v0_5")]
 const WITH_CONTRACTS: u32 = 5;
-/// The document version for a successor chain after disaster recovery, which keeps its predecessor's protocol
-/// version.
+/// The genesis document version for the new chain that disaster recovery creates, which keeps the old chain's
+/// protocol version.
 const SUCCESSOR: u32 = 4;
 /// Maximum number of accounts in a genesis document.
 pub const ACCOUNTS_MAX: usize = 50_000;
@@ -68,7 +68,7 @@ pub struct GenesisAccount {
     /// only key.
     #[serde(default, skip_serializing_if = "no_keys")]
     pub keys: List<AccountKey, 0, ACCOUNT_KEYS_MAX>,
-    /// The weight that a transaction's signatures must reach.
+    /// The total weight of keys that a transaction's signatures must reach.
     #[serde(default = "one", skip_serializing_if = "is_one")]
     pub threshold: u16,
 }
@@ -162,7 +162,8 @@ fn if_any<T: BorshSerialize, W: borsh::io::Write>(
 }
 
 impl Document {
-    /// Creates a document without accounts. Rejects names that have invisible characters or look alike.
+    /// Creates a genesis document without accounts. Rejects names that have invisible characters or look
+    /// alike.
     fn new(
         members: Vec<Card>,
         parameters: Parameters,
@@ -266,7 +267,8 @@ impl Genesis {
         Self::check(Document { accounts, ..Document::new(cards, parameters, name, timestamp_ms)? })
     }
 
-    /// Creates the document of a chain that continues from the last state of another (R49), with the given parameters.
+    /// Creates the genesis document of a chain that continues from the last state of another (R49), with the
+    /// given parameters.
     ///
     /// # Errors
     /// Fails like [`Self::merge`].
@@ -281,7 +283,7 @@ impl Genesis {
         Self::check(Document { version: SUCCESSOR, predecessor: Some(predecessor), ..document })
     }
 
-    /// The chain that this one succeeds, if any.
+    /// Returns the chain whose last state this one continues after disaster recovery, if any.
     #[must_use]
     pub const fn predecessor(&self) -> Option<&Predecessor> {
         self.document.predecessor.as_ref()
@@ -321,7 +323,7 @@ impl Genesis {
     }
 
     /// Returns the contract settings with which the chain starts. A document before version 5 has none, and a
-    /// successor chain inherits those of its predecessor.
+    /// chain that disaster recovery creates inherits those of the old chain.
     #[cfg(feature = "v0_5")]
     #[must_use]
     pub const fn contracts(&self) -> Option<ContractSettings> {
@@ -426,7 +428,8 @@ impl Genesis {
         &self.document.members
     }
 
-    /// Returns the initial accounts. A successor chain inherits its predecessor's accounts instead.
+    /// Returns the initial accounts. A chain that disaster recovery creates inherits the old chain's accounts
+    /// instead.
     #[must_use]
     pub fn accounts(&self) -> &[GenesisAccount] {
         &self.document.accounts

@@ -103,7 +103,7 @@ pub enum GenesisError {
     /// Two members have the same name.
     #[error("two members have the name {0:?}. Give each member a unique name")]
     DuplicateName(String),
-    /// A validator descriptor has `recovering` set, which is not allowed at genesis.
+    /// A validator descriptor has the reserved flag `recovering` set, which is not allowed at genesis.
     #[error("the validator descriptor of {0:?} has `recovering` set, but it must be false")]
     Recovering(String),
     /// A member's network address does not have the form `host:port`.
@@ -128,7 +128,7 @@ pub enum GenesisError {
         /// The reason why the text is invalid.
         source: DecodeError,
     },
-    /// A key file or a vote log is invalid, or could not be created.
+    /// A key file or a vote log (double-sign protection) is invalid, or could not be created.
     #[cfg(feature = "files")]
     #[error(transparent)]
     Key(#[from] crate::KeyFileError),

@@ -28,17 +28,19 @@ const KEY: &str = "json";
 /// The extension of a key file during its erasure, so that a partly overwritten file is never read as a key.
 const ERASED: &str = "erased";
 
-/// A consensus key, with the locations of its vote log and its network key.
+/// A consensus key, with the locations of its vote log (double-sign protection) and its network key.
 #[derive(Clone, Debug)]
 pub struct HotKeys {
     home: PathBuf,
-    /// The id in the names of the files, or `None` for the node's first keys, whose names have no id.
+    /// The vote log id in the names of the key files, or `None` for the node's first keys, whose names have
+    /// no id.
     id: Option<VoteRecordId>,
     consensus: KeyFile,
 }
 
 impl HotKeys {
-    /// Creates a new consensus key, vote log and network key in `home`, beside any existing ones.
+    /// Creates a new consensus key, vote log (double-sign protection) and network key in the node directory
+    /// `home`, beside any existing ones.
     ///
     /// # Errors
     /// Fails if a file cannot be written.
@@ -67,7 +69,8 @@ impl HotKeys {
         Ok(self)
     }
 
-    /// Loads all hot keys in a node directory, starting with the node's first keys.
+    /// Loads all hot keys (consensus and network keys) in a node directory, starting with the node's first
+    /// keys.
     ///
     /// # Errors
     /// Fails if a key file is invalid, or if a key has no vote log and so may have voted elsewhere.
@@ -77,8 +80,8 @@ impl HotKeys {
         Ok(all)
     }
 
-    /// Loads all hot keys in a node directory, including keys that have lost their vote log and must never
-    /// vote again (R47).
+    /// Loads all hot keys (consensus and network keys) in a node directory, including keys that have lost
+    /// their vote log and must never vote again (R47).
     ///
     /// # Errors
     /// Fails if a key file is invalid.
@@ -96,7 +99,7 @@ impl HotKeys {
         Ok(load(home, KeyKind::Network)?.into_iter().map(|(_, key)| key).collect())
     }
 
-    /// Checks that the consensus key's vote log exists.
+    /// Checks that the consensus key's vote log, which prevents double signing, exists.
     ///
     /// # Errors
     /// Fails if the vote log is missing, belongs to another key or cannot be read.
@@ -104,8 +107,8 @@ impl HotKeys {
         vote_record::check_in(&self.record(), &self.consensus)
     }
 
-    /// Returns whether the vote log is definitely missing or belongs to another key. A read error does not
-    /// count as a loss.
+    /// Returns whether the consensus key's vote log (double-sign protection) is definitely missing or belongs
+    /// to another key. A read error does not count as a loss.
     #[must_use]
     pub fn is_lost(&self) -> bool {
         use KeyFileError::{VoteRecordMissing, VoteRecordOther};
@@ -129,13 +132,14 @@ impl HotKeys {
         KeyFile::load(&self.path(KeyKind::Network), KeyKind::Network)
     }
 
-    /// Returns the directory of the consensus key's vote log.
+    /// Returns the directory of the consensus key's vote log, which prevents double signing.
     #[must_use]
     pub fn record(&self) -> PathBuf {
         vote_record::directory(&self.home, self.id)
     }
 
-    /// Returns the owner that the vote log's journal files must name in their headers.
+    /// Returns the owner id that the journal files of this key's vote log (double-sign protection) must name
+    /// in their headers.
     #[must_use]
     pub fn owner(&self) -> Owner {
         Owner::Votes(self.consensus.vote_record().map_or([0; 16], VoteRecordId::bytes))
@@ -147,8 +151,8 @@ impl HotKeys {
         path(&self.home, kind, self.id)
     }
 
-    /// Erases the keys and the vote log. The network key is kept if it is the node's only one, because the
-    /// node still needs it as an observer.
+    /// Erases the consensus key, its vote log and its network key. The network key is kept if it is the
+    /// node's only one, because the node still needs it as an observer (a non-voting node).
     ///
     /// # Errors
     /// Fails if a file cannot be overwritten or removed. The consensus key is erased first.
@@ -175,7 +179,7 @@ impl HotKeys {
         Ok(ids.map(|id| path(home, KeyKind::Consensus, id).with_extension(ERASED)).collect())
     }
 
-    /// Completes every [`Self::erase`] that a crash interrupted.
+    /// Completes every erasure of replaced validator keys ([`Self::erase`]) that a crash interrupted.
     ///
     /// # Errors
     /// Fails if a file cannot be overwritten or removed.
@@ -187,8 +191,10 @@ impl HotKeys {
     }
 }
 
-/// Erases the keys whose consensus key file has been renamed. That file is overwritten first and removed last, so its name
-/// marks the work as unfinished. Another process may be doing the same.
+/// Erases a replaced consensus key with its vote log, and its network key unless that is the node's only one,
+/// after `HotKeys::erase` has given the consensus key's file the extension `.erased`. That file is
+/// overwritten first and removed last, so its name marks the work as unfinished. Another process may be doing
+/// the same.
 fn finish_erasing(home: &Path, id: Option<VoteRecordId>) -> Result<(), GenesisError> {
     let consensus = path(home, KeyKind::Consensus, id).with_extension(ERASED);
     let overwritten = erasure::overwrite(&consensus);
@@ -248,7 +254,7 @@ fn ids(home: &Path, kind: KeyKind, ending: &str) -> Result<Vec<Option<VoteRecord
     Ok(ids)
 }
 
-/// All hot keys in a node directory, whether or not they are in the validator set.
+/// All consensus and network keys in a node directory, whether or not they are in the validator set.
 #[derive(Clone, Debug)]
 pub struct OwnKeys {
     hot: Vec<HotKeys>,
@@ -270,7 +276,8 @@ impl OwnKeys {
         Ok(Self { hot: HotKeys::all(home)?, network })
     }
 
-    /// Returns every consensus key with its vote log, whether or not it is in the validator set.
+    /// Returns every consensus key with its vote log (double-sign protection), whether or not it is in the
+    /// validator set.
     #[must_use]
     pub fn hot(&self) -> &[HotKeys] {
         &self.hot

@@ -1,4 +1,5 @@
-//! The file `genesis.state`, in which a successor chain keeps the last state of the chain that it replaces.
+//! The file `genesis.state`, in which a successor chain (created by disaster recovery) keeps the last state
+//! of the chain that it replaces.
 //!
 //! The file has the old chain's entries unchanged, so they hash to the state root that its validators
 //! certified or its members computed. The genesis document has that root and the number of entries, so the
@@ -15,10 +16,12 @@ use quorate_types::{ChainId, StateRoot};
 use std::collections::BTreeMap;
 use std::io::{self, ErrorKind, Read, Write};
 
-/// The magic bytes and the format version at the start of the file.
+/// The magic bytes and the format version at the start of `genesis.state`, the file with the old chain's last
+/// state after disaster recovery.
 const HEAD: [u8; 10] = *b"QUORSTAT\x01\x00";
 
-/// State entries that have been verified to be the last state of a predecessor chain.
+/// State entries that have been verified to be the last state of a predecessor chain, which disaster recovery
+/// replaces.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Inheritance {
     chain: ChainId,
@@ -27,7 +30,7 @@ pub struct Inheritance {
 }
 
 impl Inheritance {
-    /// Verifies that the entries are the last state of the predecessor `of`.
+    /// Verifies that the entries are the last state of the chain `of`, which disaster recovery replaces.
     ///
     /// # Errors
     /// Fails if the entries do not hash to the predecessor's state root.
@@ -43,7 +46,8 @@ impl Inheritance {
         }
     }
 
-    /// Reads and verifies an untrusted state file. It reads no more entries than the predecessor had.
+    /// Reads and verifies an untrusted file with the last state of the chain `of`, which disaster recovery
+    /// replaces. It reads no more entries than that chain had.
     ///
     /// # Errors
     /// Fails if the source cannot be read, or does not hold exactly the predecessor's last state.
@@ -55,7 +59,7 @@ impl Inheritance {
         Self::new(of, entries)
     }
 
-    /// Returns the parameters that the old chain had at its end.
+    /// Returns the last parameters of the old chain, which disaster recovery replaces.
     #[must_use]
     pub fn parameters(&self) -> Option<&Parameters> {
         match self.entries.get(&StateKey::Parameters)? {
@@ -64,7 +68,7 @@ impl Inheritance {
         }
     }
 
-    /// Writes the file's bytes.
+    /// Writes the old chain's last state in the format of the `genesis.state` file.
     ///
     /// # Errors
     /// Fails if writing to `sink` fails.

@@ -1,10 +1,10 @@
-//! The errors of key files and vote logs.
+//! The errors of key files and vote logs (double-sign protection).
 
 use crate::KeyKind;
 use quorate_types::PublicKey;
 use std::path::PathBuf;
 
-/// The reason why a key file or its vote log was rejected or could not be created.
+/// The reason why a key file or its vote log (double-sign protection) was rejected or could not be created.
 #[derive(Debug, thiserror::Error)]
 pub enum KeyFileError {
     /// Users other than the owner can read the key file.
@@ -40,7 +40,8 @@ pub enum KeyFileError {
         /// The public key that the file states.
         public: PublicKey,
     },
-    /// A consensus key file has no vote log id, or another kind of key file has one.
+    /// A consensus key file has no id of a vote log (its double-sign protection), or another kind of key file
+    /// has one.
     #[error(
         "the key file {} is invalid: a consensus key must have the field `vote_record`, and other keys must \
          not", path.display())]
@@ -57,10 +58,11 @@ pub enum KeyFileError {
         /// The path of the existing file.
         path: PathBuf,
     },
-    /// The journal of a new vote log could not be created.
+    /// The journal of a new vote log (double-sign protection) could not be created.
     #[error("cannot create the vote log: {0}")]
     VoteJournal(#[from] quorate_journal::Error),
-    /// The consensus key's vote log is missing or incomplete, so the key must not vote (R47).
+    /// The consensus key's vote log (double-sign protection) is missing or incomplete, so the key must not
+    /// vote (R47).
     #[error(
         "the vote log {} is missing. Without it, this consensus key must not vote, because it could \
          double-sign. If the directory was only moved or unmounted, put it back, but never use an old copy. \
@@ -70,13 +72,13 @@ pub enum KeyFileError {
         /// The path of the missing file.
         path: PathBuf,
     },
-    /// The vote log in this directory belongs to another key (R47).
+    /// The vote log (double-sign protection) in this directory belongs to another key (R47).
     #[error(
         "the vote log {} does not belong to this consensus key. The key must not vote without its own vote \
          log, because it could double-sign. Check that keys/ and data/ come from the same node", path.display()
     )]
     VoteRecordOther {
-        /// The path of the vote log.
+        /// The path of the vote log (double-sign protection) that belongs to another key.
         path: PathBuf,
     },
 }

@@ -47,7 +47,8 @@ impl Drop for SecretText {
 }
 
 impl KeyFile {
-    /// Generates a key from the operating system's randomness. A consensus key also gets a new vote log id.
+    /// Generates a key from the operating system's randomness. A consensus key also gets a new id for its
+    /// vote log (double-sign protection).
     #[must_use]
     pub fn generate(kind: KeyKind) -> Self {
         let vote_record = (kind == KeyKind::Consensus).then(VoteRecordId::generate);
@@ -78,7 +79,8 @@ impl KeyFile {
         self.secret
     }
 
-    /// Returns the id of the vote log that was created with this key. A consensus key always has one.
+    /// Returns the id of the vote log (double-sign protection) that was created with this key. A consensus
+    /// key always has one.
     #[must_use]
     pub const fn vote_record(&self) -> Option<VoteRecordId> {
         self.vote_record
@@ -112,7 +114,8 @@ impl KeyFile {
         Self::load_unless(OTHERS, path, kind)
     }
 
-    /// Reads a key from a file that its group may read, such as a supervisor's clean copy.
+    /// Reads a key from a file that its group may read, such as the known good copy that `quorate supervise`
+    /// keeps for restarting a node.
     ///
     /// # Errors
     /// Fails like [`Self::load`].

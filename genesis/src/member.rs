@@ -1,4 +1,5 @@
-//! Sets up a consortium member before genesis, with its keys, its vote log and its validator descriptor.
+//! Sets up a consortium member before genesis, with its keys, its vote log (double-sign protection) and its
+//! validator descriptor.
 
 use crate::document::{check_dialled, is_host_port};
 use crate::error::GenesisError;
@@ -22,8 +23,8 @@ pub fn card_path(home: &Path) -> PathBuf {
     home.join("card.json")
 }
 
-/// Creates a member's three keys, its vote log and its validator descriptor in `home`. The organisation id
-/// defaults to the public identity key.
+/// Creates a member's identity, consensus and network keys, its vote log (double-sign protection) and its
+/// validator descriptor in `home`. The organisation id defaults to the public identity key.
 ///
 /// # Errors
 /// Fails if the name or the address is invalid or misleading, or if a file cannot be written. If one of the

@@ -1,4 +1,5 @@
-//! The description of the previous chain in the genesis document of a successor chain (R49).
+//! The description of the previous chain in the genesis document of a successor chain, which disaster
+//! recovery creates (R49).
 
 use borsh::BorshSerialize;
 use quorate_types::codec::{List, Text};
@@ -7,7 +8,7 @@ use quorate_types::{BlockHash, BlockResult, ChainId, Height};
 use serde::{Deserialize, Serialize};
 
 /// A chain that has permanently lost its quorum, and the block at which it ends. The block hash commits to
-/// the chain's whole history, and the state root to the successor's initial state.
+/// the chain's whole history, and the state root to the initial state of the new chain that replaces it.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, Serialize, Deserialize)]
 pub struct Predecessor {
     /// The old chain's id.
@@ -22,20 +23,26 @@ pub struct Predecessor {
     pub result: BlockResult,
     /// The number of state entries after the last block.
     pub entries: u64,
-    /// The protocol version after the last block, with which the successor starts.
+    /// The protocol version after the old chain's last block, with which the new chain starts after disaster
+    /// recovery.
     pub rules: u16,
-    /// The validators that gave a final signed statement. If the last block changed the validator set, these
-    /// are from whichever of the two sets is worse covered by statements.
+    /// The names of the old chain's validators that signed a statement of their last block for disaster
+    /// recovery. If the last block changed the validator set, these are from whichever of the two sets is
+    /// worse covered by statements.
     pub sealed_by: List<Text<NAME_BYTES_MAX>, 0, VALIDATORS_MAX>,
-    /// The number of final signed statements that R49 requires from that validator set, plus `liars`.
+    /// The number of validators' signed statements of their last block that disaster recovery needs in order
+    /// to lose no committed block. It is the number that R49 requires from the old validator set, plus
+    /// `liars`.
     pub seals_needed: u16,
-    /// The number of final signed statements that may be false without harm.
+    /// The number of validators that may sign a false statement of their last block without harming the
+    /// disaster recovery.
     pub liars: u16,
 }
 
 impl Predecessor {
-    /// Returns whether there are enough final signed statements. If not, blocks above [`Self::height`] may
-    /// have been committed, and are lost.
+    /// Returns whether enough validators of the old chain signed a statement of their last block for disaster
+    /// recovery to find every committed block. If not, blocks above [`Self::height`] may have been committed,
+    /// and are lost.
     #[must_use]
     pub fn is_complete(&self) -> bool {
         self.sealed_by.len() >= usize::from(self.seals_needed)

@@ -1,9 +1,10 @@
-//! The id of a vote log.
+//! The id of a vote log, the record of a consensus key's votes that prevents double signing.
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
 
-/// The random id that a consensus key shares with its vote log. Its text form is 32 hex digits.
+/// The random id that a consensus key shares with its vote log (double-sign protection). Its text form is 32
+/// hex digits.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct VoteRecordId([u8; 16]);
 

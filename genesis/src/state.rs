@@ -18,8 +18,8 @@ fn entry(of: &GenesisAccount) -> Account {
 }
 
 impl Genesis {
-    /// Returns the state at height 0 of the chain whose genesis file is `document`. A successor chain's state
-    /// comes from the file beside it, which is `genesis.state` for `genesis.json`.
+    /// Returns the state at height 0 of the chain whose genesis file is `document`. After disaster recovery,
+    /// the new chain's state comes from the file beside it, which is `genesis.state` for `genesis.json`.
     ///
     /// # Errors
     /// Fails if that file is missing, or does not hold the state that the document names.
@@ -30,7 +30,8 @@ impl Genesis {
         }
     }
 
-    /// Reads the old chain's last state from the file beside `document`. Returns `None` if this chain succeeds no other.
+    /// Reads the old chain's last state from the file beside `document`. Returns `None` unless disaster
+    /// recovery created this chain.
     ///
     /// # Errors
     /// Fails like [`Self::load_state`].
@@ -49,8 +50,9 @@ impl Genesis {
         })
     }
 
-    /// Returns the state at height 0 of a successor chain. Accounts, nonces, balances, assets, data and quotas are kept. The
-    /// parameters are those of the genesis document, which may differ from the old chain's.
+    /// Returns the state at height 0 of a successor chain, which disaster recovery creates from an old
+    /// chain's last state. Accounts, nonces, balances, assets, data and quotas are kept. The parameters are
+    /// those of the genesis document, which may differ from the old chain's.
     ///
     /// # Errors
     /// Fails if the document names another state or protocol version, or a consensus key that was used on the old chain.
@@ -107,8 +109,8 @@ impl Genesis {
         }
     }
 
-    /// Adapts an inherited state entry to the successor chain. Heights and epochs restart, so those of the
-    /// old chain become 0. Timestamps are kept.
+    /// Adapts a state entry of the old chain to the new chain that disaster recovery creates. Heights and
+    /// epochs restart, so those of the old chain become 0. Timestamps are kept.
     fn carry_over(&self, value: &mut StateValue) {
         match value {
             StateValue::Validators(..) => {
@@ -161,8 +163,9 @@ impl Genesis {
         }
     }
 
-    /// Returns the state at height 0 of a chain without a predecessor. For a successor chain it returns an
-    /// empty state, from which no ledger can start. [`Self::load_state`] handles both cases.
+    /// Returns the state at height 0 of a chain that starts from scratch. For a chain that disaster recovery
+    /// creates, it returns an empty state, from which no ledger can start. [`Self::load_state`] handles both
+    /// cases.
     #[must_use]
     pub fn to_state(&self) -> GenesisState {
         let mut entries = BTreeMap::new();

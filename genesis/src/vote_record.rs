@@ -20,10 +20,12 @@ use std::io::{ErrorKind, Read};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-/// Maximum size of the `RECORD` marker file, in bytes. It holds 32 hex digits and a line ending.
+/// Maximum size of the `RECORD` marker file, which identifies a consensus key's vote log, in bytes. It holds
+/// 32 hex digits and a line ending.
 const RECORD_BYTES_MAX: usize = 64;
 
-/// Returns the directory of a vote log. The name of a node's first vote log has no id.
+/// Returns the directory of a vote log (a consensus key's double-sign protection). The name of a node's first
+/// vote log has no id.
 pub(crate) fn directory(home: &Path, id: Option<VoteRecordId>) -> PathBuf {
     let name = id.map_or_else(|| "votes".to_owned(), |id| format!("votes-{id}"));
     home.join("data").join("journal").join(name)
@@ -33,14 +35,15 @@ fn mark(directory: &Path) -> PathBuf {
     directory.join("RECORD")
 }
 
-/// Returns the path of the `RECORD` marker file of a node's first vote log.
+/// Returns the path of the `RECORD` marker file that identifies the vote log (double-sign protection) of a
+/// node's first consensus key.
 #[must_use]
 pub fn path(home: &Path) -> PathBuf {
     mark(&directory(home, None))
 }
 
-/// Durably creates the empty vote log of a new consensus key, and its marker file. Fails if the directory
-/// holds the votes of an earlier key.
+/// Durably creates the empty vote log (double-sign protection) of a new consensus key, and its marker file.
+/// Fails if the directory holds the votes of an earlier key.
 pub(crate) fn create(directory: &Path, id: VoteRecordId) -> Result<(), GenesisError> {
     files::create_directory(directory, 0o755)?;
     match Journal::open(Arc::new(FsDisk), directory, Owner::Votes(id.bytes()), Options::votes()) {
@@ -53,7 +56,8 @@ pub(crate) fn create(directory: &Path, id: VoteRecordId) -> Result<(), GenesisEr
     files::write_new(&mark(directory), 0o644, format!("{id}\n").as_bytes())
 }
 
-/// Checks that the first consensus key in `home` has its vote log, without which it must not vote.
+/// Checks that the first consensus key in `home` has its vote log (double-sign protection), without which it
+/// must not vote.
 ///
 /// # Errors
 /// Fails if the vote log is missing, belongs to another key or cannot be read.
@@ -61,7 +65,7 @@ pub fn check(home: &Path, key: &KeyFile) -> Result<(), GenesisError> {
     check_in(&directory(home, None), key)
 }
 
-/// Checks that `directory` holds the vote log of `key`.
+/// Checks that `directory` holds the vote log (double-sign protection) of `key`.
 pub(crate) fn check_in(directory: &Path, key: &KeyFile) -> Result<(), GenesisError> {
     let path = mark(directory);
     match read(directory)? {
@@ -78,8 +82,9 @@ pub(crate) fn check_in(directory: &Path, key: &KeyFile) -> Result<(), GenesisErr
     }
 }
 
-/// Returns the owner of the first vote log in `home`, as its marker file states it. This also works after the
-/// key is erased. If no vote log was ever created, the owner's id is all zeros.
+/// Returns the owner id in the journal headers of the first vote log (double-sign protection) in `home`, as
+/// its marker file states it. This also works after the key is erased. If no vote log was ever created, the
+/// owner's id is all zeros.
 ///
 /// # Errors
 /// Fails if the marker file cannot be read.
@@ -87,7 +92,7 @@ pub fn owner(home: &Path) -> Result<Owner, GenesisError> {
     Ok(Owner::Votes(read(&directory(home, None))?.map_or([0; 16], VoteRecordId::bytes)))
 }
 
-/// Reads the vote log id from the marker file, if that file exists.
+/// Reads the id of a vote log (double-sign protection) from its `RECORD` marker file, if that file exists.
 fn read(directory: &Path) -> Result<Option<VoteRecordId>, GenesisError> {
     let path = mark(directory);
     let file = match File::open(&path) {

@@ -1,4 +1,4 @@
-//! Tests of the genesis document and the initial state of a successor chain.
+//! Tests of the genesis document and the initial state of a successor chain, which disaster recovery creates.
 
 use quorate_genesis::{Genesis, GenesisAccount, Inheritance, Predecessor};
 use quorate_types::codec::{Bytes, List, Text, encode};
@@ -31,7 +31,7 @@ fn old(rules: u16) -> (Predecessor, BTreeMap<StateKey, StateValue>) {
     old_with(rules, [])
 }
 
-/// Returns the chain of [`old`] with more entries.
+/// Returns the test chain that disaster recovery replaces (see [`old`]), with more state entries.
 fn old_with(
     rules: u16,
     more: impl IntoIterator<Item = (StateKey, StateValue)>,
