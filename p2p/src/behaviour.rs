@@ -27,9 +27,9 @@ const GOSSIP_RPC_BYTES_MAX: usize = 2 * GOSSIP_BATCH_BYTES_MAX;
 const GOSSIP_QUEUE_MAX: usize = 64;
 /// The interval at which gossipsub advertises recent batches to peers that may lack them.
 pub(crate) const GOSSIP_HEARTBEAT: Duration = Duration::from_millis(500);
-/// Maximum number of batch ids that one gossip message advertises or requests. By default,
-/// gossipsub would send up to 5,000 but accept only 480, and it permanently gives up on a peer
-/// after a few rejected messages.
+/// Maximum number of ids of transaction batches that one gossip message advertises or requests. By default,
+/// gossipsub would send up to 5,000 but accept only 480, and it permanently gives up on a peer after a few
+/// rejected messages.
 const GOSSIP_IDS_MAX: usize = 1_024;
 /// Maximum size of a gossip message that advertises or requests batches, in bytes. It holds 34
 /// bytes per id, plus the topic.
@@ -71,8 +71,8 @@ pub(crate) struct Behaviour {
     pub(crate) streams: libp2p_stream::Behaviour,
 }
 
-/// The libp2p protocol and topic names of one chain. They include the chain's name, so that
-/// different chains never exchange messages.
+/// The libp2p protocol and topic names of one chain. They include the chain's identifier, so that different
+/// chains never exchange messages.
 #[derive(Clone, Debug)]
 pub(crate) struct Names {
     pub(crate) topic: IdentTopic,

@@ -18,7 +18,8 @@ use std::time::{Duration, Instant};
 use tokio::net::ToSocketAddrs;
 use tokio::time::timeout;
 
-/// The end of the reason in [`Network::unreached`](crate::Network::unreached) when a node with another key has answered.
+/// The closing words of the dial failure's description in [`Network::unreached`](crate::Network::unreached)
+/// when a node with another key has answered.
 pub const OTHER_KEY: &str = "another node answers there, with another network key";
 /// The interval at which the dialler checks for peers that are due to be dialled.
 pub(crate) const LOOK_EVERY: Duration = Duration::from_millis(50);
@@ -105,8 +106,8 @@ impl Dialer {
         self.targets = targets;
     }
 
-    /// Resets a peer's backoff because it has admitted this node. A connection alone does not prove
-    /// that, because a peer that rejects this node closes it immediately.
+    /// Resets a peer's backoff because it has accepted this node as being on its allowlist. A connection
+    /// alone does not prove that, because a peer that rejects this node closes it immediately.
     pub(crate) fn succeeded(&mut self, now: Instant, key: NetworkKey) {
         if let Some(target) = self.targets.get_mut(&key) {
             (target.pause, target.quick) = (PAUSE_MIN, 0);
@@ -123,7 +124,7 @@ impl Dialer {
         }
     }
 
-    /// Records that `occupant` has answered a dial that was meant for `key`.
+    /// Records that the node with the network key `occupant` has answered a dial that was meant for `key`.
     pub(crate) fn answered_by(&mut self, now: Instant, key: NetworkKey, occupant: NetworkKey) {
         if let Some(target) = self.targets.get_mut(&key) {
             target.occupant = Some((occupant, now));

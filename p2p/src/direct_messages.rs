@@ -29,7 +29,7 @@ use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
-/// The byte with which the receiver accepts a direct stream.
+/// The byte with which the receiver accepts a direct stream, the ordered stream of messages from one peer.
 pub(crate) const ACCEPTED: u8 = 0x51;
 /// The initial time to wait for a peer to accept a stream. It grows after each failure, because the
 /// link may be slow.
@@ -52,11 +52,11 @@ fn reopen_pauses() -> impl Iterator<Item = Duration> {
     std::iter::successors(Some(REOPEN_PAUSE_MIN), |pause| Some((*pause * 2).min(REOPEN_PAUSE_MAX)))
 }
 
-/// The task that sends frames to one peer during one session.
+/// The task that sends frames to one peer during one session (a period of being connected).
 pub(crate) struct Sender {
     pub(crate) peer: PeerId,
     pub(crate) key: NetworkKey,
-    /// The id of the session, which `Command::Ready` reports.
+    /// The id of the session (a period of being connected to the peer), which `Command::Ready` reports.
     pub(crate) session: u64,
     pub(crate) control: Control,
     pub(crate) protocol: StreamProtocol,
@@ -182,7 +182,8 @@ impl Sender {
     }
 }
 
-/// The task that accepts direct streams and reads their frames. A peer's new stream replaces its old one.
+/// The task that accepts direct streams (each peer's ordered stream of messages) and reads their frames. A
+/// peer's new stream replaces its old one.
 pub(crate) struct Acceptor {
     pub(crate) peers: Peers,
     pub(crate) events: mpsc::Sender<Event>,

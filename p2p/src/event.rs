@@ -19,8 +19,8 @@ use tokio::sync::mpsc;
 /// its requests are not answered.
 #[derive(Debug)]
 pub enum Event {
-    /// A peer has accepted a direct stream, so frames can now be sent to it. The peer's own frames
-    /// may arrive before this event. An unnoticed restart of a peer is reported as
+    /// A peer has accepted this node's ordered message stream, so frames (messages) can now be sent to it.
+    /// The peer's own frames may arrive before this event. An unnoticed restart of a peer is reported as
     /// [`Event::Disconnected`] followed by this event.
     Connected(NetworkKey),
     /// A peer has disconnected, and the frames that were queued for it are dropped. If events are

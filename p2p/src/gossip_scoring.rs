@@ -20,19 +20,21 @@ const SILENCE: Duration = Duration::from_secs(60);
 struct Record {
     rejects: u32,
     silenced: bool,
-    /// The time at which this record expires.
+    /// The time at which this record of a peer's rejected gossip batches expires.
     until: Instant,
 }
 
 /// The peers whose gossip batches were recently rejected, and whether each is silenced.
 #[derive(Debug, Default)]
 pub(crate) struct Standing {
-    /// The record of each peer. Only admitted peers can send batches, which bounds the map's size.
+    /// The record of each peer's rejected gossip batches. Only admitted peers can send batches, which bounds
+    /// the map's size.
     records: HashMap<PeerId, Record>,
 }
 
 impl Standing {
-    /// Counts a rejected batch from a peer. Returns `true` if the peer must now be silenced.
+    /// Counts a rejected gossip batch from a peer. Returns `true` if the peer's gossip must now be ignored
+    /// for a while.
     pub(crate) fn reject(&mut self, now: Instant, peer: PeerId) -> bool {
         let first = Record { rejects: 0, silenced: false, until: now + REJECTS_WINDOW };
         let record = self.records.entry(peer).or_insert(first);
@@ -45,8 +47,8 @@ impl Standing {
         true
     }
 
-    /// Lifts the silence of a peer that has disconnected, and returns whether it was silenced.
-    /// Otherwise, gossipsub would ignore its next connection permanently. One more rejected batch
+    /// Stops ignoring the gossip of a peer that has disconnected, and returns whether it was being ignored
+    /// (silenced). Otherwise, gossipsub would ignore its next connection permanently. One more rejected batch
     /// silences it again.
     pub(crate) fn disconnected(&mut self, peer: PeerId) -> bool {
         let Some(record) = self.records.get_mut(&peer) else { return false };
@@ -58,7 +60,7 @@ impl Standing {
         self.records.get(peer).is_some_and(|record| record.silenced)
     }
 
-    /// Removes expired records, and returns the peers whose silence has ended.
+    /// Removes expired records of rejected batches, and returns the peers whose gossip is no longer ignored.
     pub(crate) fn expire(&mut self, now: Instant) -> Vec<PeerId> {
         let old = self.records.extract_if(|_, record| record.until <= now);
         old.filter(|(_, record)| record.silenced).map(|(peer, _)| peer).collect()
@@ -71,7 +73,7 @@ mod tests {
 
     const STEP: Duration = Duration::from_millis(1);
 
-    /// Rejects batches from a peer until it is silenced, and returns how many that took.
+    /// Rejects gossip batches from a peer until its gossip is ignored, and returns how many that took.
     fn silence(standing: &mut Standing, now: Instant, peer: PeerId) -> usize {
         (1..).find(|_| standing.reject(now, peer)).unwrap()
     }

@@ -28,7 +28,7 @@ struct Table {
     refused: HashMap<PeerId, (NetworkKey, &'static str)>,
     /// The send queue of each connected peer.
     queues: BTreeMap<NetworkKey, Queue>,
-    /// The connections on which peers acknowledge data.
+    /// The byte counters and send window of each connection on which a peer acknowledges data.
     meters: BTreeMap<NetworkKey, Weak<Meter>>,
 }
 
@@ -135,7 +135,7 @@ impl Peers {
         self.read().meters.iter().filter_map(|(key, meter)| Some((*key, meter.upgrade()?.link()?))).collect()
     }
 
-    /// Counts a gossip batch against every connection's window.
+    /// Counts a gossip batch against every connection's send window.
     pub(crate) fn promise(&self, bytes: usize) {
         self.read().meters.values().filter_map(Weak::upgrade).for_each(|meter| meter.promise(bytes));
     }

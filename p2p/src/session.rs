@@ -26,22 +26,24 @@ impl Connection {
 /// The period from a peer's first connection until it has none, or a new connection replaces them.
 #[derive(Debug)]
 pub(crate) struct Session {
-    /// A number that distinguishes this session from the peer's earlier ones.
+    /// A number that distinguishes this session (a period of being connected) from the peer's earlier ones.
     pub(crate) id: u64,
     /// The session's open connections, up to the limit per peer.
     connections: Vec<Connection>,
     /// The peer's send queue. Dropping it ends the sending task.
     pub(crate) queue: Queue,
-    /// Whether the peer has accepted our direct stream, and the application has been notified.
+    /// Whether the peer has accepted our direct stream (the ordered stream of our messages), and the
+    /// application has been notified.
     pub(crate) announced: bool,
 }
 
-/// The effect of a new connection on a peer's session.
+/// The effect of a new connection on a peer's session, which is its current period of being connected.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Arrival {
-    /// The connection starts a new session. The listed older connections, if any, must be closed.
+    /// The connection starts a new session (period of being connected) with the peer. The listed older
+    /// connections, if any, must be closed.
     Session(Vec<ConnectionId>),
-    /// The connection joins the existing session.
+    /// The connection joins the peer's existing session (its current period of being connected).
     Another,
 }
 
@@ -72,7 +74,7 @@ impl Sessions {
         Arrival::Another
     }
 
-    /// Returns the id that the next session will have.
+    /// Returns the id that the next session (period of being connected to a peer) will have.
     pub(crate) const fn next_id(&self) -> u64 {
         self.started + 1
     }
@@ -109,7 +111,7 @@ impl Sessions {
         self.by_key.remove(&key)
     }
 
-    /// Returns all peers that have a session.
+    /// Returns all peers that have a session, which means at least one open connection.
     pub(crate) fn peers(&self) -> Vec<NetworkKey> {
         self.by_key.keys().copied().collect()
     }

@@ -5,11 +5,11 @@ use std::sync::atomic::{AtomicU64, Ordering};
 /// A snapshot of the network's traffic counters.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Stats {
-    /// The number of frames written to direct streams.
+    /// The number of frames (messages) written to the ordered direct streams to peers.
     pub frames_sent: u64,
     /// The total size of the frames written to direct streams, in bytes.
     pub frame_bytes_sent: u64,
-    /// The number of frames read from direct streams.
+    /// The number of frames (messages) read from the peers' ordered direct streams.
     pub frames_received: u64,
     /// The total size of the frames read from direct streams, in bytes.
     pub frame_bytes_received: u64,

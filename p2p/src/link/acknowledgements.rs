@@ -19,27 +19,29 @@ use tokio::time::{sleep, timeout};
 
 /// The longest time between two acknowledgements. They keep the measurements of an idle connection current.
 const ACK_EVERY: Duration = Duration::from_millis(500);
-/// The time that a peer may take to accept the stream.
+/// The time that a peer may take to accept the stream on which it acknowledges received bytes.
 const ACCEPT_TIMEOUT: Duration = Duration::from_secs(5);
-/// The first and the longest pause before the stream is opened again. An older release never accepts it.
+/// The first and the longest pause before the stream for a peer's acknowledgements of received bytes is
+/// opened again. An older release never accepts it.
 const PAUSES: (Duration, Duration) = (Duration::from_millis(50), Duration::from_secs(60));
 
-/// The byte with which a peer accepts the stream.
+/// The byte with which a peer accepts the stream on which it acknowledges received bytes.
 const ACCEPTED: u8 = 0x51;
 
 type Measured = Box<dyn Fn(&Arc<Meter>) + Send>;
 
-/// Receives one peer's acknowledgements during one session.
+/// Receives one peer's acknowledgements of delivered bytes for as long as it stays connected.
 pub(crate) struct Receiver {
     pub(crate) peer: PeerId,
     pub(crate) key: NetworkKey,
     pub(crate) control: Control,
     pub(crate) protocol: StreamProtocol,
-    /// The callback that receives a connection's meter when the peer begins to acknowledge its data.
+    /// The callback that receives a connection's meter (its byte counters and send window) when the peer
+    /// begins to acknowledge its data.
     pub(crate) measured: Measured,
 }
 
-/// Ends the pacing of a connection when its acknowledgements are no longer read.
+/// A guard that stops limiting a connection's send rate when the peer's acknowledgements are no longer read.
 struct Paced(Arc<Meter>);
 
 impl Drop for Paced {
@@ -83,8 +85,8 @@ impl Receiver {
     }
 }
 
-/// Sends acknowledgements to every peer that opens a stream for them, until the swarm is dropped. A
-/// new stream replaces the peer's old one.
+/// Sends acknowledgements of received bytes to every peer that opens a stream for them, until the swarm is
+/// dropped. A new stream replaces the peer's old one.
 pub(crate) async fn serve(mut incoming: IncomingStreams) {
     let mut senders: HashMap<PeerId, JoinHandle<io::Result<()>>> = HashMap::new();
     while let Some((peer, stream)) = incoming.next().await {

@@ -22,15 +22,17 @@ use window::{Ack, Window};
 
 /// The number of received bytes after which a receiver acknowledges without waiting for its timer.
 const ACK_BYTES: u64 = 8 * 1024;
-/// The number of received bytes after which a local connection is acknowledged. It is below the
-/// smallest window, because the sender may not regard the connection as local.
+/// The number of received bytes after which a local connection (one with a very short round trip) is
+/// acknowledged. It is below the smallest send window, because the sender may not regard the connection as
+/// local.
 const LOCAL_ACK_BYTES: u64 = 28 * 1024;
-/// The minimum number of bytes that a writer may write once the window has any room, which avoids
-/// tiny frames.
+/// The minimum number of bytes that a writer may write once the connection's send window has any room, which
+/// avoids tiny frames.
 const GRANT_BYTES: u64 = 4 * 1024;
 /// The time after which published gossip that has not been written is assumed to be dropped.
 const PROMISE_LASTS: Duration = Duration::from_millis(100);
-/// A connection counts as saturated for this long after a writer has waited. Gossip advertises a batch for as long.
+/// A connection counts as saturated for this long after a writer has waited for room in the send window.
+/// Gossip advertises a batch for as long.
 const SATURATED_FOR: Duration = Duration::from_millis(1_500);
 /// A connection is stalled if no acknowledgement has arrived for this long, plus its round trip.
 const STALLED_AFTER: Duration = Duration::from_millis(1_500);
@@ -55,15 +57,15 @@ pub struct Link {
     pub sent_per_second: u64,
     /// The bytes received per second, over about a second.
     pub received_per_second: u64,
-    /// Whether bulk data has recently had to wait for the window.
+    /// Whether bulk data has recently had to wait for room in the send window.
     pub is_saturated: bool,
     /// The time since the peer's last acknowledgement. A peer sends at least two per second.
     pub silent_for: Duration,
-    /// Whether the peer has stopped acknowledging.
+    /// Whether the peer has stopped acknowledging the bytes that it receives.
     pub is_stalled: bool,
 }
 
-/// The state of one connection, which its socket, its streams and its tasks share.
+/// The byte counters and send window of one connection, which its socket, its streams and its tasks share.
 #[derive(Debug)]
 pub(crate) struct Meter {
     state: Mutex<State>,
@@ -81,7 +83,7 @@ struct State {
     granted: u64,
     /// The connection's byte offset after all published gossip has been written, and the time of publication.
     promised: (u64, Instant),
-    /// The tasks that wait for the window. There is at most one per stream.
+    /// The tasks that wait for room in the connection's send window. There is at most one per stream.
     waiting: Vec<Waker>,
     waited_at: Option<Instant>,
     /// The number of bytes received on the connection, and the time at which the last one arrived.
@@ -128,7 +130,7 @@ impl Meter {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Returns the measurements, unless the peer sends no acknowledgements.
+    /// Returns the connection's measurements, unless the peer sends no acknowledgements.
     pub(crate) fn link(&self) -> Option<Link> {
         let (state, now) = (self.state(), Instant::now());
         let (window, acknowledged_at) = (&state.window, state.acknowledged_at?);
@@ -149,7 +151,7 @@ impl Meter {
         })
     }
 
-    /// Counts gossip that has been published and will be written soon.
+    /// Counts gossip that has been published and will be written soon against the connection's send window.
     pub(crate) fn promise(&self, bytes: usize) {
         let (mut state, now) = (self.state(), Instant::now());
         state.promised = (state.window.acknowledged + state.outstanding(now) + bytes as u64, now);
@@ -172,7 +174,7 @@ impl Meter {
         }
     }
 
-    /// Counts bulk data that a stream has passed to Yamux.
+    /// Counts against the send window the bulk data that a stream has passed to Yamux.
     fn granted(&self, bytes: usize) {
         let mut state = self.state();
         state.granted = state.granted.max(state.window.written) + bytes as u64;
@@ -191,7 +193,7 @@ impl Meter {
         }
     }
 
-    /// Returns the next acknowledgement for the peer.
+    /// Returns the next acknowledgement of received bytes for the peer.
     fn report(&self) -> Ack {
         let mut state = self.state();
         let (position, at) = state.read;
@@ -221,7 +223,7 @@ impl Meter {
         true
     }
 
-    /// Stops pacing, because no more acknowledgements will arrive.
+    /// Stops making writers wait for the send window, because the peer will acknowledge no more data.
     fn release(&self) {
         let mut state = self.state();
         state.acknowledged_at = None;

@@ -1,4 +1,5 @@
-//! Yamux with a [`Meter`]: the socket below it counts bytes, and the streams above it wait for the window.
+//! Yamux with a [`Meter`]: the socket below it counts bytes, and the streams above it wait for room in the
+//! connection's send window.
 
 use super::Meter;
 use futures::future::{MapOk, TryFutureExt};
@@ -12,26 +13,28 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll, ready};
 
-/// The number of bytes at the start of a stream that are not paced. They cover its negotiation and
-/// a short request or response.
+/// The number of bytes at the start of a stream that do not wait for the connection's send window. They cover
+/// its negotiation and a short request or response.
 const FREE_BYTES: usize = 4 * 1024;
 /// The size of a ping in bytes. Writes of this size are not paced, so that a saturated connection
 /// does not fail its pings.
 const PING_BYTES: usize = 32;
 
 tokio::task_local! {
-    /// Set while a future runs in [`urgently`]. It receives the meter of the stream that the future has used last.
+    /// Set while a future runs in [`urgently`]. It receives the connection meter (byte counters and send
+    /// window) of the stream that the future has used last.
     static URGENT: RefCell<Option<Arc<Meter>>>;
 }
 
-/// Runs a future whose writes do not wait for the window.
+/// Runs a future whose writes do not wait for room in the connection's send window.
 ///
 /// libp2p hides a stream's type and connection from its user, so the task is the only place that both sides share.
 pub(crate) fn urgently<F: Future>(future: F) -> impl Future<Output = F::Output> {
     URGENT.scope(RefCell::new(None), future)
 }
 
-/// Within [`urgently`], returns the meter of the connection on which the future has last read or written.
+/// Within [`urgently`], returns the meter (byte counters and send window) of the connection on which the
+/// future has last read or written.
 pub(super) fn last_meter() -> Option<Arc<Meter>> {
     URGENT.try_with(|meter| meter.borrow().clone()).ok().flatten()
 }
@@ -114,7 +117,7 @@ impl<C: AsyncWrite + Unpin> AsyncWrite for Socket<C> {
     }
 }
 
-/// A multiplexer whose streams are paced.
+/// A multiplexer whose streams wait for room in the connection's send window.
 pub(crate) struct Muxer<M> {
     inner: M,
     meter: Arc<Meter>,
@@ -159,7 +162,7 @@ impl<M: StreamMuxer<Substream: Unpin> + Unpin> StreamMuxer for Muxer<M> {
     }
 }
 
-/// A stream whose writes wait for the connection's window, unless they are urgent or short.
+/// A stream whose writes wait for the connection's send window, unless they are urgent or short.
 pub(crate) struct Substream<S> {
     inner: S,
     meter: Arc<Meter>,
@@ -167,7 +170,8 @@ pub(crate) struct Substream<S> {
 }
 
 impl<S> Substream<S> {
-    /// Tells an urgent future which connection it uses. Returns whether the current future is urgent.
+    /// Records this stream's connection for the current future, if that runs in `urgently` and so bypasses
+    /// the send window. Returns whether it does.
     fn introduce(&self) -> bool {
         URGENT.try_with(|meter| meter.replace(Some(Arc::clone(&self.meter)))).is_ok()
     }

@@ -12,7 +12,8 @@ use std::time::{Duration, Instant};
 const QUEUED_BYTES: u64 = 32 * 1024;
 /// The send window of a new connection, in bytes.
 const INITIAL_BYTES: u64 = 64 * 1024;
-/// The smallest window of a local connection, whose delays come from busy processors and not from queues.
+/// The smallest send window of a local connection (one with a very short round trip), whose delays come from
+/// busy processors and not from queues.
 const LOCAL_BYTES: u64 = 512 * 1024;
 /// Maximum send window, in bytes. It fills 1 Gbit/s over a round trip of 250 ms.
 const WINDOW_BYTES_MAX: u64 = 32 * 1024 * 1024;
@@ -73,9 +74,9 @@ pub(super) struct Window {
     bytes: u64,
     /// The base delays of the network path, as measured without queueing.
     base: Option<Minimum>,
-    /// When the current period ends, and the smallest delays in it.
+    /// When the current period of measuring minimum delays ends, and the smallest delays in it.
     period: (Instant, Option<Minimum>),
-    /// The time since which the window is halved to drain the queue, so that the base delays can be
+    /// The time since which the send window is halved to drain the queue, so that the base delays can be
     /// measured again.
     draining: Option<Instant>,
     last_arrival_us: u64,
@@ -190,7 +191,8 @@ impl Window {
         base
     }
 
-    /// Moves the window towards what the capacity needs. It grows only while it is used, by a factor of eight per round trip.
+    /// Moves the send window towards the size that the link's capacity needs. It grows only while it is used,
+    /// by a factor of eight per round trip.
     fn resize(&mut self, bytes: u64, busy: Duration, was_used: bool) {
         let kept = 1.0 - (bytes as f64 / (self.bytes + INITIAL_BYTES) as f64).min(1.0);
         self.served = (self.served.0 * kept + bytes as f64, self.served.1 * kept + busy.as_secs_f64());

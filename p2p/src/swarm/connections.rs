@@ -1,4 +1,4 @@
-//! Turns connections into sessions with peers, and ends those sessions.
+//! Turns connections into sessions (periods of being connected to a peer), and ends those sessions.
 
 use super::{ELSEWHERE_FOR, Task};
 use crate::behaviour::Names;
@@ -64,7 +64,8 @@ impl Task {
         });
     }
 
-    /// Reports a peer as connected once it has accepted our direct stream.
+    /// Reports a peer as connected once it has accepted our direct stream, the ordered stream of our
+    /// messages.
     pub(super) fn on_ready(&mut self, key: NetworkKey, id: u64) {
         let Some(session) = self.sessions.get_mut(key) else { return };
         if session.id != id || session.announced {
@@ -77,7 +78,7 @@ impl Task {
         self.announce(Event::Connected(key), key);
     }
 
-    /// Ends a peer's session, and drops the frames that are queued for it.
+    /// Ends a peer's session (its period of being connected), and drops the frames that are queued for it.
     pub(crate) fn end_session(&mut self, key: NetworkKey) {
         if let Ok(peer) = key.peer_id()
             && self.standing.disconnected(peer) | self.full.remove(&peer)

@@ -1,4 +1,5 @@
-//! Handles transaction gossip: incoming batches, their verdicts, and the peers whose gossip is ignored for a while.
+//! Handles transaction gossip: incoming batches, the application's decisions whether to forward them, and the
+//! peers whose gossip is ignored for a while.
 
 use super::Task;
 use crate::behaviour::NO_LAZY_GOSSIP_SCORE;
@@ -89,7 +90,8 @@ impl Task {
         }
     }
 
-    /// Accepts gossip again from the peers whose silence has expired, or whose memory budget has room again.
+    /// Accepts gossip again from the peers whose penalty for invalid batches has expired, or whose memory
+    /// budget has room again.
     pub(super) fn hear_again(&mut self) {
         let mut heard = self.standing.expire(Instant::now());
         let has_room = |peer: &PeerId| {

@@ -45,8 +45,8 @@ async fn a_peer_with_too_much_waiting_is_not_read_and_others_are() {
     }
 }
 
-/// When a peer's gossip exhausts its share of the budget, its frames still arrive, and so does an
-/// honest peer's copy of the ignored batches.
+/// When a peer's gossip exhausts its share of the peer's memory budget, its frames still arrive, and so does
+/// an honest peer's copy of the ignored batches.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_peer_with_too_much_gossip_waiting_is_not_heard_and_sends_frames_all_the_same() {
     let mut nodes = mesh(2).await;

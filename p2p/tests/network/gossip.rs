@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// The first byte of every warm-up batch.
+/// The first byte of every gossip batch that a test sends only to wait for subscriptions.
 const WARM: u8 = 0xff;
 /// The time after which lazy gossip has advertised every batch that a peer may lack. It spans
 /// several heartbeats.
