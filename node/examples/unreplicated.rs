@@ -1,5 +1,6 @@
-//! Runs the relay of `quorate files mount` without a chain, and syncs each change to one local file.
-//! `tests/files/measure.py` uses it as the baseline for the real relay. Its state is lost when it exits.
+//! Runs the file relay of `quorate files mount`, which presents a folder on the ledger as local files,
+//! without a chain, and syncs each change to one local file. `tests/files/measure.py` uses it as the baseline
+//! for the real relay. Its state is lost when it exits.
 //!
 //! Usage: `unreplicated DIRECTORY LOG`. It exits when its standard input is closed.
 

@@ -35,7 +35,7 @@ pub(crate) enum CliError {
     /// A request to a node failed or got no response.
     #[error(transparent)]
     Client(#[from] ClientError),
-    /// An operation on a shared folder failed.
+    /// An operation on a shared folder (a directory tree stored on the ledger) failed.
     #[error(transparent)]
     Folder(#[from] quorate_files::FileError),
     /// A node returned an error instead of the requested proof.

@@ -13,13 +13,14 @@ use std::path::{Path, PathBuf};
 
 /// The maximum number of API tokens of a node.
 const TOKENS_MAX: usize = 1_024;
-/// Maximum number of collections that one token names.
+/// Maximum number of private data collections to which one API token can have rights.
 const TOKEN_COLLECTIONS_MAX: usize = 256;
 
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct TokenFile {
-    /// Whether public calls need no token. It is set if the file was created for a token with only private rights.
+    /// Whether the public API calls (all but those for private data) need no token. It is set if the file was
+    /// created for a token that has rights only to private data.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) open: bool,
     #[serde(default)]
@@ -27,7 +28,8 @@ pub(crate) struct TokenFile {
 }
 
 impl TokenFile {
-    /// Returns whether public calls need no token. Any token with a public permission overrides `open`.
+    /// Returns whether the public API calls (all but those for private data) need no token. Any token with a
+    /// public permission overrides `open`.
     pub(crate) fn is_open(&self) -> bool {
         self.open && self.token.iter().all(|entry| !entry.token.read && !entry.token.submit)
     }
@@ -46,7 +48,7 @@ impl TokenFile {
 #[serde(try_from = "toml::Table")]
 #[non_exhaustive]
 pub struct TokenEntry {
-    /// The token's name, hash and permissions for public calls.
+    /// The token's name, hash and permissions for the public API calls (all but those for private data).
     #[serde(flatten)]
     pub token: Token,
     /// The token's rights to private data.
@@ -85,7 +87,7 @@ pub fn load(home: &Path) -> Result<Tokens, ConfigError> {
     Ok(file.tokens())
 }
 
-/// Returns whether the node's public calls need no token.
+/// Returns whether the node's public API calls (all but those for private data) need no token.
 ///
 /// # Errors
 /// As [`load`].
@@ -111,7 +113,7 @@ fn secret() -> Result<String, ConfigError> {
     Ok(hex::encode(bytes))
 }
 
-/// Creates a token and returns its secret, which is not stored.
+/// Creates an API token and returns its secret, which is not stored.
 ///
 /// # Errors
 /// Fails if the name is in use or the file cannot be written.
@@ -165,7 +167,7 @@ fn insert(
     Ok(secret)
 }
 
-/// Removes a token.
+/// Removes an API token from `tokens.toml`.
 ///
 /// # Errors
 /// Fails if no token has that name or the file cannot be written.

@@ -23,26 +23,28 @@ pub struct MemoryBudget {
     pub store_cache_bytes: u64,
     /// The largest size of the caches of state values and Merkle tree leaves together.
     pub state_caches_bytes: u64,
-    /// The limit of the commits that are not in the state store yet.
+    /// The memory limit for committed blocks whose changes are not written to the state store yet.
     pub tail_bytes: u64,
-    /// The limit of the data that keeps recent heights readable.
+    /// The memory limit for the data that keeps the state at recent heights readable.
     pub recent_states_bytes: u64,
-    /// The limit of this node's committed proposals, which it keeps for slow validators.
+    /// The memory limit for this node's own block proposals that are already committed, which it keeps for
+    /// slow validators.
     pub proposals_bytes: u64,
     /// The memory in which changes are sorted for a state snapshot.
     pub snapshot_sort_bytes: u64,
     /// The capacity of the mempool, counted in encoded bytes of transactions.
     pub mempool_bytes: u64,
-    /// The limit of all peers' transactions that wait for verification.
+    /// The memory limit for all peers' transactions that wait for verification.
     pub peer_queues_bytes: u64,
-    /// The limit of the index for lists and history.
+    /// The memory limit for the index that serves the API's lists and queries of past state.
     pub history_index_bytes: u64,
     /// Whether the process may use transparent huge pages, which are faster but take about half as much memory again.
     pub huge_pages: bool,
 }
 
 impl MemoryBudget {
-    /// Divides a budget of at least [`BUDGET_BYTES_MIN`]. `docs/operating/memory.md` shows the results for some budgets.
+    /// Divides a memory budget of at least [`BUDGET_BYTES_MIN`] among the node's caches and queues.
+    /// `docs/operating/memory.md` shows the results for some budgets.
     fn divide(total: u64, history: bool) -> Self {
         Self {
             total_bytes: total,
@@ -59,7 +61,7 @@ impl MemoryBudget {
         }
     }
 
-    /// Returns the smallest budget whose store cache is half of `cache_bytes`.
+    /// Returns the smallest memory budget that gives the state store's page cache half of `cache_bytes`.
     const fn needed_for(cache_bytes: u64) -> u64 {
         (cache_bytes / 2 + 32 * MIB).div_ceil(3).saturating_mul(16)
     }

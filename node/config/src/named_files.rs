@@ -1,4 +1,5 @@
-//! The files that settings name, and the clean copies that a supervised node reads in their place.
+//! The files that settings name, such as TLS certificates. A node under `quorate supervise` reads the
+//! supervisor's clean copies in their place, because an intruder cannot have changed those.
 
 use crate::config_file::ConfigFile;
 use crate::error::ConfigError;
@@ -6,19 +7,22 @@ use crate::peers::configured;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-/// Returns the name that the copy of a file has among the clean copies. `named` is the path as the setting gives it.
+/// Returns the name that the copy of a file has among the clean (tamper-proof) copies that the node's
+/// supervisor process keeps. `named` is the path as the setting gives it.
 pub fn clean_copy_name(named: &Path) -> String {
     format!("file-{:.32}", blake3::hash(named.as_os_str().as_encoded_bytes()).to_hex().as_str())
 }
 
-/// Returns the supervisor's copy of a file, if it has one. It has none of a file that the node cannot write.
+/// Returns the tamper-proof copy of a file that the node's supervisor process keeps in `clean`, if there is
+/// one. The supervisor does not copy a file that the node cannot write.
 pub(crate) fn clean_copy(clean: Option<&Path>, named: &Path) -> Option<PathBuf> {
     clean.map(|clean| clean.join(clean_copy_name(named))).filter(|copy| copy.symlink_metadata().is_ok())
 }
 
 impl ConfigFile {
-    /// Returns the paths that the settings name, by setting. The files for a remote signer are left out, because a
-    /// supervised node cannot have one. So is the vault key, which must never be copied.
+    /// Returns the paths that the settings name, by setting. The files for a remote signer are left out,
+    /// because a node under `quorate supervise` cannot have one. So is the key of the private data vault,
+    /// which must never be copied.
     pub fn named_files(&self) -> BTreeMap<String, Vec<PathBuf>> {
         let one = |path: &Option<PathBuf>| path.clone().map(|path| vec![path]);
         let settings = [

@@ -15,7 +15,8 @@ use quorate_webhooks::Target;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
-/// The inode, length, and time of the last change of a file. It is `None` for a missing file.
+/// The inode, length, and time of the last change (seconds and nanoseconds) of a file. It is `None` for a
+/// missing file.
 type Version = Option<(u64, u64, i64, i64)>;
 
 fn version(path: &Path) -> Version {
@@ -29,7 +30,7 @@ struct WatchedFile {
     seen: Version,
     /// The version of the file that is currently applied.
     applied: Version,
-    /// The last problem that was logged.
+    /// The last error in loading the file that has been logged.
     problem: Option<String>,
 }
 
@@ -78,7 +79,8 @@ impl WatchedFile {
 pub struct TokenWatcher {
     folder: PathBuf,
     file: WatchedFile,
-    /// Whether public calls have needed no token since the start.
+    /// Whether the API's calls, apart from those for private data, have needed no token since the node
+    /// started.
     is_open: bool,
 }
 
@@ -105,7 +107,8 @@ impl TokenWatcher {
     }
 }
 
-/// A watcher of the `[vault]` table in `config.toml`, which cannot be reloaded.
+/// A watcher of the `[vault]` table (the settings for private data) in `config.toml`, which cannot be
+/// reloaded.
 #[derive(Clone, Debug)]
 pub struct VaultWatcher {
     folder: PathBuf,
@@ -146,12 +149,12 @@ pub struct WebhookWatcher {
 }
 
 impl WebhookWatcher {
-    /// Starts watching. Call it before the targets are first loaded, so that no change is missed.
+    /// Starts watching. Call it before the webhook targets are first loaded, so that no change is missed.
     pub(crate) fn new(folder: &Path) -> Self {
         Self { folder: folder.to_owned(), file: WatchedFile::new(folder.join(webhooks::FILE)) }
     }
 
-    /// Polls the file, and returns the targets if they are to replace the current ones.
+    /// Polls the file, and returns the webhook targets if they are to replace the current ones.
     pub fn poll(&mut self) -> Option<Vec<Target>> {
         self.file.poll("To remove all webhooks, write `webhook = []`", || webhooks::load(&self.folder))
     }

@@ -32,7 +32,8 @@ const P2P_LISTEN: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(std::net::Ip
 pub struct NodeConfig {
     /// The node's home directory.
     pub home: PathBuf,
-    /// The directory with the supervisor's clean copies and its [`Notice`], if the node is supervised.
+    /// The directory in which the supervisor process (`quorate supervise`) keeps tamper-proof copies of the
+    /// node's configuration and its [`Notice`], if the node is supervised.
     pub clean: Option<PathBuf>,
     /// The node's display name.
     pub name: String,
@@ -42,7 +43,7 @@ pub struct NodeConfig {
     pub genesis_json: Arc<str>,
     /// The address of the remote signer, if the keys are not in the home directory.
     pub signer: Option<SignerAddress>,
-    /// The trusted checkpoint that the chain must match.
+    /// The trusted checkpoint (an epoch and the hash of its validator set) that the chain must match.
     pub trust: Option<Pin>,
     /// The configuration of the client API.
     pub rpc: ServerConfig,
@@ -80,7 +81,7 @@ pub struct NodeConfig {
     pub webhook_watcher: WebhookWatcher,
     /// The vault for private data, if the node has one.
     pub vault: Option<VaultConfig>,
-    /// Reports changes of the `[vault]` table while the node runs.
+    /// Watches the `[vault]` table (the settings for private data), and logs that a change needs a restart.
     pub vault_watcher: VaultWatcher,
 }
 
@@ -184,8 +185,8 @@ impl ConfigFile {
     }
 }
 
-/// Checks the node's keys against the genesis document. Returns their validator descriptor from that
-/// document, or else the node's own descriptor.
+/// Checks the node's keys against the genesis document. Returns their validator descriptor (the signed name,
+/// address and public keys) from that document, or else the node's own descriptor.
 fn check_keys(
     home: &Path,
     genesis: &Genesis,

@@ -23,8 +23,8 @@ pub struct Retention {
     pub upkeep: UpkeepOptions,
     /// Whether the node may continue from a peer's state snapshot without the blocks before it.
     pub state_transfer: bool,
-    /// Whether the operator has set `state_transfer = true`. That permits the deletion of retained blocks if the node cannot
-    /// catch up in any other way.
+    /// Whether the operator has set `state_transfer = true`. That permits the deletion of blocks that the
+    /// retention settings would keep, if the node cannot catch up in any other way.
     pub may_discard_retained: bool,
     /// Whether the signatures of transactions in fetched blocks are verified.
     pub verify_all: bool,

@@ -1,4 +1,5 @@
-//! The file through which a supervisor instructs its node. The node can read it but cannot write it.
+//! The file through which the supervisor process (`quorate supervise`) instructs its node during proactive
+//! recovery. The node can read it but cannot write it.
 
 use crate::error::ConfigError;
 use quorate_platform::ErrorContext;
@@ -15,39 +16,47 @@ use std::path::Path;
 
 const FILE: &str = "notice.json";
 
-/// The status and instructions that a supervisor writes for its node.
+/// The status and instructions that the supervisor process (`quorate supervise`) writes for its node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Notice {
     /// The identity key of the supervised validator.
     pub identity: PublicKey,
-    /// The public recovery status. A node that starts during a recovery audits its ledger.
+    /// The status of proactive recovery that the node publishes. A node that starts during a recovery audits
+    /// its ledger.
     pub supervised: Supervised,
-    /// The condition that the recovery is waiting for. It is shown only to the node's own operator.
+    /// The condition that the running proactive recovery is waiting for. It is shown only to the node's own
+    /// operator.
     pub waits: Option<String>,
-    /// The window of vulnerability in milliseconds, if all validators keep this schedule.
+    /// The window of vulnerability in milliseconds, within which at most f validators may be compromised. It
+    /// holds if all validators keep this schedule of proactive recoveries.
     pub bound_ms: u64,
-    /// The trusted checkpoint as of the last recovery.
+    /// The trusted checkpoint (an epoch and the hash of its validator set) as of the last proactive recovery.
     pub trust: Option<Pin>,
-    /// Peers to admit during a recovery, as `KEY@HOST:PORT`, because an old or empty ledger lacks their current keys.
+    /// Peers to admit during a proactive recovery, as `KEY@HOST:PORT`, because an old or empty ledger lacks
+    /// their current keys.
     pub peers: Vec<String>,
-    /// The new network key, set when the rotation is reported as committed and the node makes no progress with the old key.
+    /// The network key to which the node should switch. It is set when the validator's key rotation is
+    /// reported as committed and the node makes no progress with the old key.
     pub network: Option<PublicKey>,
 }
 
 impl Notice {
-    /// Creates a notice that only reports the status, without any instruction for a recovery.
+    /// Creates a notice that only reports the status of proactive recovery to the supervised node, without
+    /// any instruction.
     pub const fn new(identity: PublicKey, supervised: Supervised, bound_ms: u64) -> Self {
         Self { identity, supervised, waits: None, bound_ms, trust: None, peers: Vec::new(), network: None }
     }
 
-    /// Reads the notice in the directory of the supervisor's clean copies.
+    /// Reads the notice from `folder`, in which the supervisor process keeps the files that its node may only
+    /// read.
     pub fn read(folder: &Path) -> Result<Self, ConfigError> {
         let path = folder.join(FILE);
         serde_json::from_str(&read_text(&path)?).map_err(|error| ConfigError::in_file(&path, error))
     }
 
-    /// Atomically replaces the notice in the directory of the supervisor's clean copies.
+    /// Atomically replaces the notice in `folder`, in which the supervisor process keeps the files that its
+    /// node may only read.
     pub fn write(&self, folder: &Path) -> Result<(), ConfigError> {
         let path = folder.join(FILE);
         let write = || {

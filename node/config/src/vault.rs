@@ -9,76 +9,82 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Component, Path, PathBuf};
 use std::time::Duration;
 
-/// The kind of a vault's key file. Like a node's network key, the key authenticates connections.
+/// The kind of the key file of a private data vault. Like a node's network key, the key authenticates
+/// connections.
 pub const KEY_KIND: KeyKind = KeyKind::Network;
-/// The default name of the vault's key file in the node directory.
+/// The default name of the private data vault's key file in the node directory.
 pub const KEY_FILE: &str = "vault.key";
-/// The default name of the vault's directory in the node directory.
+/// The default name of the private data vault's directory in the node directory.
 pub const DIRECTORY: &str = "vault";
-/// The default port on which a vault accepts other vaults.
+/// The default port on which a private data vault accepts connections from other vaults.
 pub const PORT: u16 = 26700;
 
-/// The entries of the node directory that backups copy, or that repairs and the supervisor delete from.
+/// The entries of the node directory that backups copy, or that repairs and the supervisor delete from. The
+/// private data vault's files must be outside them.
 const NODE_DIRECTORIES: [&str; 3] = ["data", "keys", "peers"];
 
-/// The settings of the `[vault]` table. Relative paths start at the node directory.
+/// The settings of the `[vault]` table, which configures the node's store of private records. Relative paths
+/// start at the node directory.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct VaultTable {
-    /// The organisation whose records the vault stores.
+    /// The organisation whose private records the vault stores.
     pub organisation: OrganisationId,
-    /// The address on which the vault accepts other vaults.
+    /// The address on which the private data vault accepts connections from other vaults.
     pub listen: Option<SocketAddr>,
-    /// The file with the vault key.
+    /// The file with the key that authenticates the private data vault to other vaults.
     pub key_file: Option<PathBuf>,
-    /// The directory of the vault's records.
+    /// The directory of the vault's private records.
     pub directory: Option<PathBuf>,
-    /// How far ahead the deadline of a pending record may be, in milliseconds.
+    /// How far in the future the deadline of a pending (stored but uncommitted) private record may be, in
+    /// milliseconds.
     pub deadline_max_ms: Option<u64>,
-    /// Maximum bytes stored for each writing organisation.
+    /// Maximum bytes of private records that the vault stores for each organisation that writes them.
     pub writer_bytes_max: Option<u64>,
-    /// Maximum bytes of pending records for each writing organisation.
+    /// Maximum bytes of pending (stored but uncommitted) private records for each organisation that writes
+    /// them.
     pub pending_bytes_max: Option<u64>,
-    /// The pause between two integrity checks of all records, in milliseconds.
+    /// The pause between two integrity checks of all stored private records, in milliseconds.
     pub scrub_pause_ms: Option<u64>,
 }
 
-/// The validated settings of a vault, with the defaults filled in.
+/// The validated settings of a vault (the node's store of private records), with the defaults filled in.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct VaultConfig {
-    /// The organisation whose records the vault stores.
+    /// The organisation whose private records the vault stores.
     pub organisation: OrganisationId,
-    /// The address on which the vault accepts other vaults.
+    /// The address on which the private data vault accepts connections from other vaults.
     pub listen: SocketAddr,
-    /// The file with the vault key.
+    /// The file with the key that authenticates the private data vault to other vaults.
     pub key_file: PathBuf,
-    /// The directory of the vault's records.
+    /// The directory of the vault's private records.
     pub directory: PathBuf,
-    /// How far ahead the deadline of a pending record may be.
+    /// How far in the future the deadline of a pending (stored but uncommitted) private record may be.
     pub deadline_max: Duration,
-    /// Maximum bytes stored for each writing organisation.
+    /// Maximum bytes of private records that the vault stores for each organisation that writes them.
     pub writer_bytes_max: u64,
-    /// Maximum bytes of pending records for each writing organisation.
+    /// Maximum bytes of pending (stored but uncommitted) private records for each organisation that writes
+    /// them.
     pub pending_bytes_max: u64,
-    /// The pause between two integrity checks of all records.
+    /// The pause between two integrity checks of all stored private records.
     pub scrub_pause: Duration,
     home: PathBuf,
 }
 
 impl VaultTable {
-    /// Returns the address on which the vault listens, or its default.
+    /// Returns the address on which the private data vault listens, or its default.
     pub fn listen(&self) -> SocketAddr {
         self.listen.unwrap_or((Ipv4Addr::UNSPECIFIED, PORT).into())
     }
 
-    /// Returns the path of the key file for the node directory `home`.
+    /// Returns the path of the private data vault's key file for the node directory `home`.
     pub fn key_path(&self, home: &Path) -> PathBuf {
         home.join(self.key_file.as_deref().unwrap_or(KEY_FILE.as_ref()))
     }
 
-    /// Returns the path of the vault's directory for the node directory `home`.
+    /// Returns the path of the private data vault's directory for the node directory `home`.
     pub fn directory_path(&self, home: &Path) -> PathBuf {
         home.join(self.directory.as_deref().unwrap_or(DIRECTORY.as_ref()))
     }
@@ -121,7 +127,7 @@ impl VaultTable {
 }
 
 impl VaultConfig {
-    /// Checks where the vault's files are, and reads the vault key.
+    /// Checks where the private data vault's files are, and reads the vault key.
     ///
     /// # Errors
     /// Fails if a path overlaps with the node's own files, or if the key file is missing, readable by other users,
@@ -166,7 +172,8 @@ fn clash(one: SocketAddr, other: SocketAddr) -> bool {
     overlap && one.port() == other.port() && one.port() != 0
 }
 
-/// Rejects a path that overlaps with the node's own files (P21).
+/// Rejects a path for the private data vault's files that overlaps with the node's own files, which backups
+/// copy and repairs delete (P21).
 fn check_place(setting: &str, path: &Path, home: &Path) -> Result<(), ConfigError> {
     let path = resolved(path);
     for name in NODE_DIRECTORIES {

@@ -11,7 +11,8 @@ use std::io::{self, Write};
 use std::os::unix::fs::{MetadataExt, fchown};
 use std::path::Path;
 
-/// The name of the file, in the node's directory and among a supervisor's clean copies.
+/// The name of the file with the webhook targets, both in the node's directory and among the copies that a
+/// supervisor process keeps.
 pub const FILE: &str = "webhooks.toml";
 
 #[derive(Serialize, Deserialize)]
@@ -21,7 +22,7 @@ struct WebhookFile {
     webhook: Vec<TargetSettings>,
 }
 
-/// Loads the targets in a directory. Without the file there are none.
+/// Loads the webhook targets in a directory. Without the file there are none.
 ///
 /// # Errors
 /// Fails if the file cannot be read or a target is invalid.
@@ -30,7 +31,8 @@ pub fn load(directory: &Path) -> Result<Vec<Target>, ConfigError> {
     Target::list(read(&path)?).map_err(|error| ConfigError::in_file(&path, error))
 }
 
-/// Changes the targets in a node's directory durably. Nothing is written if `change` fails or leaves an invalid target.
+/// Changes the webhook targets in a node's directory durably. Nothing is written if `change` fails or leaves
+/// an invalid target.
 ///
 /// The new file belongs to the owner of the directory, and only that user can read it. Comments are not preserved.
 ///

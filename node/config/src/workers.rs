@@ -1,11 +1,12 @@
-//! The setting `workers`.
+//! The setting `workers`, which is the number of threads that verify signatures.
 
 use crate::error::ConfigError;
 use std::num::NonZero;
 
-/// The highest accepted value.
+/// The highest accepted number of worker threads.
 const WORKERS_MAX: u16 = 256;
-/// The default on a machine with more cores than this. The serial stages cannot keep more workers busy with transfers.
+/// The default number of worker threads on a machine with more cores than this. The serial stages cannot keep
+/// more workers busy under a load of payments.
 const DEFAULT_LIMIT: usize = 16;
 
 /// Returns the number of threads that verify signatures.

@@ -81,7 +81,8 @@ impl fmt::Debug for BlockStream {
     }
 }
 
-/// The block stream of a registered consumer. [`Node::subscribe`](crate::Node::subscribe) creates one.
+/// The block stream of a registered consumer, which is a named reader such as an indexer.
+/// [`Node::subscribe`](crate::Node::subscribe) creates one.
 ///
 /// The node stores the consumer's position and does not prune unacknowledged blocks, up to the limits
 /// [`CONSUMER_LAG_BLOCKS_MAX`](quorate_ledger::CONSUMER_LAG_BLOCKS_MAX) and

@@ -23,7 +23,8 @@ pub enum EngineError {
     /// The signer failed.
     #[error(transparent)]
     Signer(SignerError),
-    /// The chain contradicts the trusted checkpoint, or an epoch is missing from the ledger.
+    /// The chain contradicts the trusted checkpoint (the configured validator set hash of an epoch), or an
+    /// epoch is missing from the ledger.
     #[error(transparent)]
     Governance(GovernanceError),
     /// The API server could not start.
@@ -41,7 +42,7 @@ pub enum EngineError {
     /// The node did not accept a submitted transaction.
     #[error(transparent)]
     Rejected(#[from] Rejection),
-    /// A block stream could not be read, or its consumer could not be changed.
+    /// A block stream could not be read, or the registration of its reader (consumer) could not be changed.
     #[error(transparent)]
     Stream(#[from] StreamError),
     /// The node stopped because one of its tasks failed.

@@ -15,11 +15,12 @@ pub(crate) enum Mistake {
     VotesNotDurable,
     /// `vote_log_writer.rs`: a disk failure is ignored.
     FailedDiskIgnored,
-    /// `service/jobs.rs`: the intake thread's slot in the mempool's queue is never released.
+    /// `service/jobs.rs`: the slot that a batch of validated transactions takes in the mempool's queue is
+    /// never released.
     PlaceNotGivenBack,
     /// `service/jobs.rs`: the mempool drops some transactions after telling the client that it accepted them.
     PoolForgets,
-    /// `request_server.rs`: the slot of a response is never released.
+    /// `request_server.rs`: the concurrency slot of a response to a peer is never released.
     AnswerKeepsPlace,
     /// `peer_status.rs`: the highest height that any single peer reports is trusted.
     HighestWordCounts,
@@ -33,7 +34,8 @@ pub(crate) enum Mistake {
     VotesForgotten,
     /// `block_selection.rs`: a primary selects transactions as of a second ago and does not validate its own block.
     StaleSelection,
-    /// `startup.rs`: the bodies of failed views fill the consensus core's table.
+    /// `startup.rs`: the block bodies of failed views are never evicted, and fill the consensus core's table
+    /// of stored bodies.
     BodiesNeverEvicted,
     /// `participation.rs`: every validator that responds counts as voting.
     ConnectedCountsAsVoting,
@@ -56,7 +58,8 @@ pub(crate) fn makes(mistake: Mistake) -> bool {
     made.as_ref().is_some_and(|made| *made == format!("{mistake:?}"))
 }
 
-/// Runs each rule's test in a process that has the rule's bug.
+/// Runs the test of each threading rule in a process into which a violation of that rule is injected, and
+/// expects it to fail.
 #[test]
 fn the_bugs_of_the_threads_are_found() {
     use Mistake::{MempoolLags, ResultsOutOfOrder, StoredBeforeSync};

@@ -61,13 +61,13 @@ pub(crate) enum MempoolJob {
     SentBefore(Duration, usize, oneshot::Sender<Vec<Vec<Transaction>>>),
     /// Respond to a question of the API. The permit limits how many of these jobs are queued.
     Query(MempoolQuery, tokio::sync::OwnedSemaphorePermit),
-    /// Stop suspecting primaries for omitting this transaction (R40).
+    /// Stop suspecting primaries for omitting this transaction from their blocks (R40).
     Excuse(TransactionId),
     /// End the thread, after saving the mempool in this file.
     Stop(Option<PathBuf>),
 }
 
-/// The block on which a proposal builds.
+/// The block on which a new block proposal builds, as the mempool needs it to select transactions.
 pub(crate) struct BatchParent {
     pub(crate) state: BlockState,
     /// Whether the parent block holds a governance proposal.
@@ -97,7 +97,8 @@ pub(crate) struct BatchRequest {
     pub(crate) proposer: ValidatorIndex,
     /// The clock reading by which the block will be dated. Validity depends on a block's time, so it is fixed first.
     pub(crate) clock: TimestampMs,
-    /// The size that the primary's links allow. The chain's parameters limit it further.
+    /// The block size in bytes that the primary's network links can carry. The chain's parameters limit it
+    /// further.
     pub(crate) bytes: usize,
 }
 
@@ -105,10 +106,11 @@ pub(crate) struct BatchRequest {
 /// primary's speed (R60).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Probe {
-    /// The transaction has just arrived, and the next block could hold it after these earlier transactions of
-    /// its account.
+    /// The probe transaction, which times the primary, has just arrived, and the next block could hold it
+    /// after these earlier transactions of its account.
     Ready(TransactionId, Vec<TransactionId>),
-    /// The next block could no longer hold the transaction.
+    /// The next block could no longer hold the probe transaction, so it no longer measures the primary's
+    /// speed.
     Blocked(TransactionId),
 }
 
@@ -146,7 +148,8 @@ pub(crate) struct CoreStatus {
     pub(crate) primary: ValidatorIndex,
     pub(crate) voting: bool,
     pub(crate) halted: Option<String>,
-    /// Why the consensus key is not used any more, if it is not (R47).
+    /// The reason why the consensus key must not vote any more, if its vote log (double-sign protection) is
+    /// lost or outdated (R47).
     pub(crate) record_lost: Option<String>,
 }
 
@@ -157,11 +160,11 @@ pub(crate) enum Look {
     Summary(oneshot::Sender<String>),
     /// Return the replica's committed tip and the blocks above it that are still being voted on.
     InFlight(oneshot::Sender<(CommittedTip, Vec<InFlight>)>),
-    /// Return whether this node is needed for a view handover. On a primary, this also starts the handover
-    /// (R58).
+    /// Return whether this node is needed for handing the view to the next primary before a planned stop. On
+    /// a primary, this also starts the handover (R58).
     HandOver(oneshot::Sender<bool>),
-    /// Make a stopping primary return its lease, and respond once that record is queued for the vote log
-    /// (R10).
+    /// Make a stopping primary give up its lease (the vote log entry that lets it propose up to some height),
+    /// and respond once that record is queued for the vote log (R10).
     GiveLeaseBack(oneshot::Sender<()>),
 }
 
@@ -172,7 +175,7 @@ pub(crate) enum PeerNews {
     /// A Prepare or Commit from this peer that is not verified yet, because it may have arrived too late to
     /// count.
     Vote(NetworkKey, Box<Message>),
-    /// This peer has sent something of another epoch (R46).
+    /// This peer has sent a consensus message of another epoch than this node's (R46).
     OtherEpoch(NetworkKey, Epoch),
     /// A connection to this peer was established.
     Connected(NetworkKey),
@@ -189,7 +192,7 @@ pub(crate) enum SyncJob {
     Body(BlockHash),
 }
 
-/// Input for the intake thread that does not come from a local client.
+/// Input for the transaction intake thread that does not come from a local client.
 pub(crate) enum Incoming {
     /// Transactions that this node saved before a restart. They are treated like relayed ones.
     Relayed(Vec<Transaction>),

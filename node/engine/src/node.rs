@@ -95,7 +95,8 @@ impl Node {
         BlockStream::new(self.ledger(), from)
     }
 
-    /// Registers a consumer, and streams the blocks that it has not acknowledged.
+    /// Registers a consumer (a named reader whose position the node stores), and streams the blocks that it
+    /// has not acknowledged.
     ///
     /// A new consumer starts at `from`. A consumer that is already registered resumes after its last acknowledged block, and
     /// `from` is ignored. A name has 1 to 64 ASCII letters, digits, hyphens, underscores and dots.
@@ -108,7 +109,8 @@ impl Node {
         Ok(Subscription::new(name.to_owned(), self.blocks(from)))
     }
 
-    /// Removes a consumer, so that pruning no longer waits for it. Returns whether it was registered.
+    /// Removes a registered consumer of the block stream, so that pruning no longer waits for it. Returns
+    /// whether it was registered.
     ///
     /// # Errors
     /// Fails if the node has stopped or the change cannot be written.
@@ -117,7 +119,7 @@ impl Node {
         self.ledger().blocking(move |reader| reader.consumers().unregister(&name)).await
     }
 
-    /// Returns the registered consumers and their positions.
+    /// Returns the registered consumers of the block stream and their positions in the chain.
     ///
     /// # Errors
     /// Fails if the node has stopped.

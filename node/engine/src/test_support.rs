@@ -109,7 +109,7 @@ impl Chain {
         Self { ledger: opened.ledger, reader: opened.reader, _folder: folder }
     }
 
-    /// Commits a change of the fixture's validators; see [`change_seat`].
+    /// Commits a block that changes the test chain's validator set; see [`change_seat`].
     pub(crate) fn change_seat(&mut self, leaves: Option<u16>, joins: Option<(u16, u16)>) {
         let tip = self.ledger.tip();
         let change = change_seat(CHAIN, &tip.validators, leaves, joins, tip.timestamp_ms.next());
@@ -124,7 +124,7 @@ impl Chain {
     }
 }
 
-/// A proposal of the first primary.
+/// Builds a block proposal with these transactions, signed by the test chain's first primary.
 pub(crate) fn proposal(transactions: Vec<Transaction>) -> (Message, Block) {
     proposal_at(Height(1), transactions)
 }
@@ -147,7 +147,7 @@ pub(crate) fn proposal_at(height: Height, transactions: Vec<Transaction>) -> (Me
     (unsigned.sign(CHAIN, ValidatorIndex(0), &consensus_key(0)), block)
 }
 
-/// Returns a `Readers` for which no peer has reported its version.
+/// Returns a tracker of which transactions peers can decode, to which no peer has reported its version.
 pub(crate) fn readers() -> Readers {
     Readers::new(watch::channel(PeerStatuses::new()).1)
 }
@@ -230,7 +230,7 @@ pub(crate) async fn hello((_network, mut events): Wire, height: Height) {
     }
 }
 
-/// The next request that comes in.
+/// Waits for the next request that a peer sends to this test network handle.
 pub(crate) async fn request(
     events: &mut mpsc::Receiver<Event>,
 ) -> (quorate_p2p::NetworkKey, bytes::Bytes, quorate_p2p::Responder) {

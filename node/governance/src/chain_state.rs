@@ -41,7 +41,7 @@ pub struct ChainState {
     pub rules: RulesView,
     /// The validator set.
     pub set: ValidatorSet,
-    /// The epoch and hash of the validator set.
+    /// The epoch and hash of the validator set, in the form of a trusted checkpoint.
     pub pin: Pin,
 }
 
@@ -85,7 +85,8 @@ impl ChainState {
         })
     }
 
-    /// Requests the contract mode and the EVM chain id. A chain before protocol version 3 has the default settings.
+    /// Requests the contract mode, which says whether and by whom contracts may be deployed, and the EVM
+    /// chain id. A chain before protocol version 3 has the default settings.
     pub fn contracts(&self) -> Result<ContractSettings, GovernanceError> {
         if self.rules.version < 3 {
             return Ok(ContractSettings::default());
@@ -152,7 +153,8 @@ impl ChainState {
             .map_err(|error| GovernanceError::Invalid(format!("invalid validator set change: {error}")))
     }
 
-    /// Returns the time after which the approvals of a governance proposal must be dated (R53).
+    /// Returns the time after which the validators' approvals (signatures) of a governance proposal must be
+    /// dated (R53).
     pub fn approved_after(&self, decision: Decision<'_>) -> Result<TimestampMs, GovernanceError> {
         let Decision::Seat(change) = decision else { return Ok(self.rules.decided_ms) };
         let leaver = change.leaves.filter(|identity| self.set.seat_of(*identity).is_some());
@@ -181,7 +183,7 @@ impl ChainState {
         Ok(options)
     }
 
-    /// Describes the changes that an instruction would make, one per row.
+    /// Describes the changes that a governance proposal's instruction would make, one per row.
     pub fn changes(&self, instruction: &Instruction) -> Result<Rows, GovernanceError> {
         Ok(match instruction.decision().map(|(decision, _)| decision) {
             Some(Decision::Parameters(parameters, rules)) => self.parameter_changes(parameters, rules),

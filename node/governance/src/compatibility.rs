@@ -1,7 +1,7 @@
 //! Which program versions can decode which transactions (R51).
 
-/// Returns whether a program of the given version can decode transactions of the generation `since`, as returned by
-/// [`quorate_types::Instruction::readable_since`].
+/// Returns whether a program of the given version can decode transactions of the release generation `since`,
+/// as returned by [`quorate_types::Instruction::readable_since`].
 pub fn can_decode(program: &str, since: u16) -> bool {
     // Generations 2 and 3 were first released in 0.4.0. Development builds before it had the lower numbers.
     let first: [u64; 3] = match since {

@@ -40,7 +40,8 @@ pub enum GovernanceError {
     /// The requested change or its inputs are invalid.
     #[error("{0}")]
     Invalid(String),
-    /// The chain contradicts the trusted checkpoint (R50).
+    /// The chain contradicts the trusted checkpoint, which is an epoch and its validator set hash from
+    /// outside the chain (R50).
     #[error(
         "the chain does not match the trusted checkpoint: --trust is {trusted}, but the chain that this \
          node fetched has {found}. Ask other members for the checkpoint that `quorate validator status` \
@@ -49,9 +50,9 @@ pub enum GovernanceError {
          --peer"
     )]
     Untrusted {
-        /// The trusted checkpoint.
+        /// The trusted checkpoint: the epoch and validator set hash that the operator has configured.
         trusted: Pin,
-        /// The ledger's checkpoint for the same epoch.
+        /// The validator set hash that the ledger has for the same epoch.
         found: Pin,
     },
 }

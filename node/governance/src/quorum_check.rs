@@ -54,8 +54,8 @@ impl Reachability {
         self.programs.get(&seat.identity).map(String::as_str)
     }
 
-    /// Returns whether a current validator counts towards the quorum. An older program stops before the change (R51), so it
-    /// does not count.
+    /// Returns whether a current validator counts towards the quorum. An older program stops before the block
+    /// with the validator set change (R51), so it does not count.
     pub fn reply(&self, seat: &Validator) -> Reply {
         let reads = self.program(seat).is_some_and(|program| can_decode(program, READABLE_SINCE));
         if reads && self.votes(seat) { Reply::Up } else { Reply::Down }

@@ -7,7 +7,8 @@ use crate::error::GovernanceError;
 use quorate_ledger::Reader;
 use quorate_types::proof::Pin;
 
-/// Fails if the ledger has reached the trusted epoch and has another validator set in it.
+/// Fails if the ledger has reached the epoch of the trusted checkpoint `trust`, and has another validator set
+/// in it than the checkpoint names.
 pub fn check_trust(trust: Option<Pin>, reader: &Reader) -> Result<(), GovernanceError> {
     let Some(trusted) = trust else { return Ok(()) };
     match reader.validators_of(trusted.epoch)?.map(|set| Pin { set: set.hash(), ..trusted }) {

@@ -1,6 +1,6 @@
 //! Translates the log targets of release 994d5b9, so that existing log filters keep selecting the same code.
 
-/// Old targets below `quorate::` and their current names.
+/// Old log targets below `quorate::` and their current names.
 const MOVED: [(&str, &str); 27] = [
     ("cli::log", "quorate_logging"),
     ("cli::otel", "quorate_logging::otel"),

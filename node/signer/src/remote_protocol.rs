@@ -35,7 +35,8 @@ pub(crate) struct Hello {
 pub(crate) enum Request {
     /// Requests the signer's keys. The response is [`Keys`].
     Keys = 1,
-    /// Selects a consensus key for voting. The response is the state in that key's vote log.
+    /// Selects a consensus key for voting. The response is the state in that key's vote log (double-sign
+    /// protection).
     TakeUp(PublicKey, bool) = 2,
     Write(Vec<Record>) = 3,
     /// Requests a signature by the selected consensus key.

@@ -63,6 +63,6 @@ pub struct Voter {
     pub key: PublicKey,
     /// The secret key, if it is in this process. Signing then need not queue behind writes to the vote log.
     pub secret: Option<SecretKey>,
-    /// The content of the key's vote log.
+    /// The content of the key's vote log, which records its votes to prevent double signing.
     pub record: DurableState,
 }

@@ -127,7 +127,7 @@ impl VoteJournal {
         keys.check_record().is_ok() && matches!(open(), Err(quorate_journal::Error::Locked { .. }))
     }
 
-    /// Returns the state that the records add up to.
+    /// Returns the validator's voting state, which results from applying all records of the vote log.
     pub fn state(&self) -> DurableState {
         self.state.clone()
     }

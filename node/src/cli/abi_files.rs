@@ -46,7 +46,8 @@ impl AbiFiles {
         })
     }
 
-    /// Returns the artifacts among the files. A file without init code is skipped.
+    /// Returns the compiled contract artifacts among the ABI files that the user gave. A file without init
+    /// code is skipped.
     pub(super) fn artifacts(&self) -> Vec<Artifact> {
         // A pipe can be read only once.
         let files = self.abis.iter().filter(|path| path.is_file());
@@ -102,7 +103,8 @@ fn abi(path: &Path) -> Result<Abi, CliError> {
     Abi::parse(&text).map_err(|error| CliError::in_file(path, error))
 }
 
-/// Reads an artifact, or init code in hex whose ABI is in `abis`. The artifact's ABI gets their items too.
+/// Reads a compiled contract artifact, or init code in hex whose ABI is in `abis`. The artifact's ABI gets
+/// their items too.
 pub(super) fn artifact(path: &Path, contract: Option<&str>, abis: &AbiFiles) -> Result<Artifact, CliError> {
     let text = text(path)?;
     if is_json(&text) {

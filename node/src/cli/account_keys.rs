@@ -42,7 +42,7 @@ impl Unlocking {
         Ok(OpenKey::load(path, &source(self.passphrase_file.as_ref()), &source(self.pin_file.as_ref()))?)
     }
 
-    /// Opens a key for a command that cannot sign through a token or an external command.
+    /// Opens a key for a command that cannot sign through a hardware token or an external command.
     fn account_secret(&self, path: &Path) -> Result<AccountSecret, CliError> {
         let outside = "this command needs a key file that contains its secret key, which may be encrypted";
         self.open(path)?.account_secret().cloned().ok_or_else(|| CliError::in_file(path, outside))

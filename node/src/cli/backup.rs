@@ -132,7 +132,8 @@ pub(crate) fn run(command: &BackupCommand, output: Output) -> Result<(), CliErro
     Ok(output.answer(&text, &json)?)
 }
 
-/// Returns what the command means for the node's vault, if the node has one.
+/// Returns a note that the backup or restore does not cover the node's private data vault, if the node has
+/// one.
 fn vault_note(command: &BackupCommand) -> Option<&'static str> {
     let (home, note) = match command {
         BackupCommand::Create { home, .. } => {

@@ -13,7 +13,7 @@ use quorate_types::receipt::Event;
 use quorate_types::text::shown;
 use serde_json::{Value, json};
 
-/// Returns the built-in ABI for an asset's address, and otherwise the user's.
+/// Returns the built-in ERC-20 ABI if the address belongs to a ledger asset, and otherwise the user's ABI.
 pub(super) fn abi_at(address: Address, given: &Abi) -> &Abi {
     if address.is_asset() { Abi::asset() } else { given }
 }

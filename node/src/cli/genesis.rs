@@ -177,7 +177,8 @@ fn parameters(output: Output) -> Result<(), CliError> {
     Ok(output.answer(&table(&rows), &json!({ "parameters": list }))?)
 }
 
-/// Returns the released wording of a label in the permissions table. Programs identify the rows of `--json` by it.
+/// Returns the wording that earlier releases used for a label in the table of who may send which instruction.
+/// Programs identify the rows of `--json` by it.
 fn released(label: &str) -> &str {
     let mut pairs =
         include_str!("genesis/released_labels.tsv").lines().filter_map(|line| line.split_once('\t'));
@@ -198,7 +199,8 @@ fn load_cards(paths: &[PathBuf]) -> Result<Vec<Card>, CliError> {
     Ok(paths.iter().map(|path| member::load_card(path)).collect::<Result<_, _>>()?)
 }
 
-/// Fails unless the genesis document contains exactly these validator descriptors.
+/// Fails unless the genesis document contains exactly these validator descriptors (signed names, addresses
+/// and public keys).
 fn made_of(genesis: &Genesis, cards: &[Card]) -> Result<(), CliError> {
     let only_in = |one: &[Card], other: &[Card], what| {
         let seats = one.iter().filter(|card| !other.contains(card)).map(|card| &card.validator);
@@ -219,7 +221,8 @@ fn made_of(genesis: &Genesis, cards: &[Card]) -> Result<(), CliError> {
 
 /// Returns the protocol version and the contract settings of a new chain.
 ///
-/// Without the options of version 3 the result is version 2, so that members with different releases get the same chain id.
+/// Without any option that needs protocol version 3, the result is version 2, so that members with different
+/// releases get the same chain id.
 fn protocol(args: &MergeArgs) -> Result<(u16, ContractSettings), CliError> {
     let rules = args.rules.unwrap_or(if args.contracts.is_some() { 3 } else { 2 });
     let settings = ContractSettings::new(args.contracts.unwrap_or_default(), args.evm_chain_id.unwrap_or(0));

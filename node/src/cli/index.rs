@@ -105,7 +105,7 @@ fn position(progress: Progress) -> String {
     }
 }
 
-/// Prints an indexer's reports at a readable rate.
+/// Prints the progress and failure reports of the SQL indexer at a readable rate.
 struct Printer {
     output: Output,
     printed_at: Instant,

@@ -1,6 +1,7 @@
-//! Resolves the reserved Ethereum addresses of accounts and assets, and explains those that are not linked.
+//! Resolves the Ethereum addresses that are reserved for native accounts and assets, and explains those that
+//! are not linked (activated for contracts) yet.
 //!
-//! For a note, a lookup that fails counts as no finding.
+//! A lookup for such an explanation that fails is ignored.
 
 use crate::error::CliError;
 use quorate_abi::Abi;
@@ -21,7 +22,7 @@ pub(super) fn name(account: AccountId) -> String {
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum AccountArg {
     Id(AccountId),
-    /// The reserved Ethereum address of a native account.
+    /// The Ethereum address that is derived from the id of a native (non-Ethereum) account.
     Reserved(Address),
 }
 
@@ -57,7 +58,8 @@ impl AccountArg {
     }
 }
 
-/// Explains why an address in the range of assets has no code.
+/// Explains why an ERC-20 address that is reserved for ledger assets has no code: no asset has been linked to
+/// it.
 pub(super) fn unlinked_asset(address: Address) -> String {
     format!(
         "there is no linked asset at {}. If this is an asset's address, its issuer must first link it with \
@@ -66,7 +68,8 @@ pub(super) fn unlinked_asset(address: Address) -> String {
     )
 }
 
-/// Returns a note if the address is reserved for a native account and is not linked at this height.
+/// Returns a note if the address is reserved for a native (non-Ethereum) account, but is not linked to that
+/// account at this height.
 pub(super) fn unlinked_account(node: &Client, address: Address, height: At) -> Option<String> {
     if !address.is_reserved() || address.is_asset() {
         return None;
@@ -82,7 +85,8 @@ pub(super) fn unlinked_account(node: &Client, address: Address, height: At) -> O
     })
 }
 
-/// Returns a note if revert data rejects a receiver that is not linked.
+/// Returns a note if revert data rejects a receiver whose Ethereum address is not linked to its native
+/// account yet.
 pub(super) fn unlinked_receiver(node: &Client, revert_data: &[u8], height: At) -> Option<String> {
     let error =
         Abi::asset().decode_revert(revert_data).filter(|error| error.name == "ERC20InvalidReceiver")?;

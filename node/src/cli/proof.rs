@@ -245,7 +245,8 @@ fn print_verified(
     Ok(output.answer(&text, &json)?)
 }
 
-/// Describes a verified proof of a file in a shared folder. Returns `None` for any other value.
+/// Describes a verified proof of a file in a shared folder (a directory tree stored on the ledger). Returns
+/// `None` for any other value.
 pub(super) fn file_in_words(value: &Value) -> Option<String> {
     let (file, signers) = (FileView::deserialize(value).ok()?, value["signers"].as_array()?);
     let time = TimestampMs(value["written_ms"].as_u64()?).utc();

@@ -179,7 +179,8 @@ const LEDGER_FILES_MAX: usize = 96;
 /// The number of connections that are reserved per peer, because a peer may reconnect before its old
 /// connection is closed.
 const CONNECTIONS_PER_PEER: usize = 2;
-/// The number of other vaults for whose connections a node with a vault keeps files free.
+/// The number of other organisations' private data vaults for whose connections a node with a vault keeps
+/// file descriptors free.
 const VAULT_PEERS: usize = 32;
 /// The minimum number of client connections, however low the limit on open files is.
 const CLIENTS_MIN: usize = 16;

@@ -81,7 +81,7 @@ fn unverified(saved: &SavedProof) -> Result<Statement, CliError> {
     Statement::deserialize(&json!(saved)["result"]).map_err(bad_response)
 }
 
-/// Writes the statement one page at a time, so that its length does not affect the memory use.
+/// Writes the account statement one page at a time, so that its length does not affect the memory use.
 fn stream(
     args: &StatementArgs,
     client: &Client,

@@ -1,4 +1,4 @@
-//! Writes a statement as text, CSV or JSON, one page at a time.
+//! Writes an account statement as text, CSV or JSON, one page at a time.
 //!
 //! The end of a statement is written only after all movements have led to the closing balance. A file gets its name only
 //! after that.
@@ -42,16 +42,16 @@ pub(crate) struct Export {
     out: Option<PathBuf>,
 }
 
-/// The grounds for trusting a statement.
+/// The grounds for trusting an account statement.
 #[derive(Debug)]
 pub(crate) enum Assurance {
-    /// The statement is what a node reported.
+    /// The account statement is what a node reported, without a proof.
     Node,
-    /// The statement is verified, apart from the claims in these sentences.
+    /// The account statement is verified, apart from the claims in these sentences.
     Verified(Vec<String>),
 }
 
-/// Converts the value of a verified proof into its statement and the limits of that proof.
+/// Converts the value of a verified proof into its account statement and the limits of that proof.
 pub(crate) fn verified_statement(value: &Value) -> Result<(Statement, Assurance), CliError> {
     let statement = Statement::deserialize(value).map_err(bad_response)?;
     let unproven = Vec::deserialize(&value["unproven"]).map_err(bad_response)?;
@@ -85,7 +85,7 @@ impl Assurance {
 }
 
 impl Export {
-    /// Returns whether any of the options was given.
+    /// Returns whether any of the account statement's output options was given.
     pub(crate) const fn is_requested(&self) -> bool {
         self.format.is_some() || self.decimal_comma || self.out.is_some()
     }
@@ -132,7 +132,8 @@ impl Export {
         }
     }
 
-    /// Writes a statement whose first page is `first`. `next_page` returns `None` after the last page.
+    /// Writes an account statement whose first page is `first`. `next_page` returns `None` after the last
+    /// page.
     pub(crate) fn write(
         &self,
         first: Statement,
@@ -186,7 +187,8 @@ struct Writer<'a> {
 }
 
 impl Writer<'_> {
-    /// Passes the statement's text to `emit` until that returns `false`, and returns the number of movements.
+    /// Passes the account statement's text to `emit` until that returns `false`, and returns the number of
+    /// movements.
     fn write_all(
         &self,
         mut statement: Statement,
@@ -238,7 +240,7 @@ impl Writer<'_> {
         }
     }
 
-    /// Formats a page. `earlier` is the number of movements on earlier pages.
+    /// Formats a page of an account statement. `earlier` is the number of movements on earlier pages.
     fn movements(&self, page: &Statement, earlier: usize) -> String {
         let lines = page.movements.iter().zip(earlier..);
         match self.format {
@@ -296,7 +298,8 @@ impl Writer<'_> {
     }
 }
 
-/// Returns the balance after a movement, or `None` if the movement states another one.
+/// Returns the balance after a movement (a credit or debit in an account statement), or `None` if the
+/// movement states another balance.
 fn apply(balance: Amount, line: &Line) -> Option<Amount> {
     let after =
         if line.credit { balance.0.checked_add(line.amount.0) } else { balance.0.checked_sub(line.amount.0) };

@@ -25,9 +25,9 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// The timeout for requests to the node, so that a hung node cannot delay its own recovery.
+/// The timeout for requests to the node, so that a hung node cannot delay its own proactive recovery.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
-/// The interval at which `--now` polls the progress of the recovery.
+/// The interval at which `--now` polls the progress of the proactive recovery that it has requested.
 const LOOK_EVERY: Duration = Duration::from_millis(50);
 
 /// Run a validator with scheduled proactive recovery.
@@ -131,11 +131,12 @@ pub(crate) fn launch(args: &LaunchArgs) -> Result<(), CliError> {
     Err(run_launcher(&args.command, args.user).into())
 }
 
-/// The value of `--every`.
+/// The value of `--every`, which is the period between two proactive recoveries.
 #[derive(Clone, Debug)]
 struct Period {
     every: Duration,
-    /// A warning about the way it was written, which is logged once the log has started.
+    /// A warning about the way the period was written on the command line, which is logged once the log has
+    /// started.
     warning: Option<String>,
 }
 

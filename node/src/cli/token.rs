@@ -62,7 +62,8 @@ pub(crate) struct Home {
     home: PathBuf,
 }
 
-/// Returns a note on what a new token means for public calls, on a node that has tokens with private rights.
+/// Returns a note on what a new API token means for the calls that involve no private data, on a node that
+/// has tokens with rights to private data.
 const fn public_effect(was_open: bool, has_public_permission: bool) -> Option<&'static str> {
     match (was_open, has_public_permission) {
         (true, true) => Some(

@@ -22,8 +22,8 @@ pub(crate) struct Trust {
 }
 
 impl Trust {
-    /// Returns a client that verifies every response, or `None` if the node is trusted. With a trust file, it
-    /// first catches up on validator set changes.
+    /// Returns a client that verifies every response, or `None` if the node is trusted. With a trust file
+    /// (the light client's saved epochs), it first catches up on validator set changes.
     pub(crate) fn client(&self, node: &NodeAddress) -> Result<Option<VerifyingClient>, CliError> {
         if self.genesis.is_none() { Ok(None) } else { self.verifying(node.client()?) }
     }
@@ -87,8 +87,8 @@ impl Anchors {
         Ok((trusted, file))
     }
 
-    /// Fails if the trust file does not exist. For an offline command, a missing file would protect against
-    /// nothing, and its name may be mistyped.
+    /// Fails if the trust file, in which the light client saves verified epochs, does not exist. For an
+    /// offline command, a missing file would protect against nothing, and its name may be mistyped.
     pub(crate) fn check_kept(&self) -> Result<(), CliError> {
         let (None, Some(path)) = self.sorted()? else { return Ok(()) };
         path.metadata().map(drop).map_err(CliError::file("read", path))
@@ -154,8 +154,8 @@ impl Anchors {
     }
 }
 
-/// Checks whether a text looks like a mistyped trusted checkpoint, such as a bare epoch, a bare hash, or both
-/// with a typo.
+/// Checks whether a text looks like a mistyped trusted checkpoint (`EPOCH:HASH`), such as a bare epoch, a
+/// bare hash, or both with a typo.
 fn resembles_pin(text: &str) -> bool {
     let is_path = text.contains('/') || text.ends_with(".json");
     let digits = text.chars().filter(char::is_ascii_hexdigit).count();

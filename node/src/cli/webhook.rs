@@ -255,7 +255,8 @@ fn add(args: &AddArgs, output: Output) -> Result<(), CliError> {
     Ok(output.answer(&table(&rows), &json)?)
 }
 
-/// Explains why delivery cannot start at `since` now. Returns `None` if it can, or if no node of the chain responds.
+/// Explains why webhook delivery cannot start at the chain position `since` now. Returns `None` if it can, or
+/// if no node of the chain responds.
 ///
 /// This is no error, because a restored node can be behind a valid cursor, and `--rpc` can name another node than `--home`.
 fn start_warning(node: &NodeAddress, chain: ChainId, since: Cursor) -> Option<String> {
@@ -323,7 +324,7 @@ fn resume(named: &Named, since: Option<Cursor>, output: Output) -> Result<(), Cl
     Ok(output.answer(&table(&rows), &json!({ "name": named.name, "since": since }))?)
 }
 
-/// Returns the cursor of a target that can continue without skipping anything.
+/// Returns the chain position (cursor) from which a webhook target can continue without skipping anything.
 fn current_cursor(named: &Named, chain: ChainId) -> Result<Cursor, CliError> {
     let target = named.load()?;
     let saved = SavedProgress::load(&named.home, chain)?;

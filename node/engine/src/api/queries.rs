@@ -1,4 +1,5 @@
-//! Responds to API calls that the ledger cannot serve, such as mempool contents, attestations and evidence.
+//! Responds to API calls that the ledger cannot serve, such as mempool contents, attestations (signed
+//! statements of this validator's position) and evidence of double signing.
 
 use super::mempool_pages;
 use super::mempool_pages::{Page, READERS_MAX};
@@ -27,7 +28,8 @@ const WAITING_MAX: usize = 64;
 /// task.
 pub(crate) struct QueryServer {
     pub(crate) reader: Reader,
-    /// The handle to the signer, which signs attestations.
+    /// The handle to the signer, which signs attestations (this validator's statements of its current
+    /// position, for light clients).
     pub(crate) votes: Votes,
     pub(crate) status: watch::Receiver<CoreStatus>,
     pub(crate) mempool: Mailbox<MempoolJob>,
@@ -105,8 +107,8 @@ impl QueryServer {
         (tip.height > self.reader.tip().height).then_some(in_flight)
     }
 
-    /// Signs an attestation for `challenge`. Returns `None` unless this node is a validator with an intact
-    /// vote log (R47).
+    /// Signs an attestation, which states this validator's current position in response to a client's
+    /// `challenge`. Returns `None` unless this node is a validator with an intact vote log (R47).
     async fn attest(&self, challenge: Digest) -> Option<SignedAttestation> {
         let tip = self.reader.tip();
         let validator = {

@@ -28,12 +28,13 @@ pub(crate) struct Servers {
 }
 
 impl Servers {
-    /// Returns a handle to the index for lists and history.
+    /// Returns a handle to the index that serves the API's lists and queries of past state.
     pub(crate) fn history(&self) -> History {
         self.index.history()
     }
 
-    /// Stops the servers, waits for their open requests, and then stops the vault. Returns the task that saves the index.
+    /// Stops the servers, waits for their open requests, and then stops the private data vault. Returns the
+    /// task that saves the history index.
     pub(crate) async fn stop(self) -> tokio::task::JoinHandle<()> {
         drop(self.stop);
         for task in self.tasks {
@@ -46,7 +47,7 @@ impl Servers {
     }
 }
 
-/// Starts the index for lists and history.
+/// Starts the index that serves the API's lists and queries of past state.
 fn start_index(config: &Arc<NodeConfig>, reader: Reader) -> Result<Follower, EngineError> {
     let shared = Arc::clone(config);
     let genesis = move || shared.genesis_state().map_err(|error| error.to_string());

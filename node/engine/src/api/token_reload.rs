@@ -1,4 +1,5 @@
-//! Applies changes of `tokens.toml` to the running API server, and reports changes of `[vault]`, which need a restart.
+//! Applies changes of `tokens.toml` to the running API server, and reports changes of the private data
+//! settings (`[vault]`), which need a restart.
 
 use quorate_config::{TokenWatcher, VaultWatcher};
 use quorate_rpc::LiveTokens;

@@ -13,15 +13,15 @@ use std::time::Duration;
 /// The interval at which `webhooks.toml` is polled. A change takes effect at the second poll that sees it.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 
-/// The running thread. It also ends when this is dropped.
+/// The running webhook delivery thread. It also ends when this is dropped.
 pub(crate) struct WebhookThread {
     stop: Sender<()>,
     thread: JoinHandle<()>,
 }
 
 impl WebhookThread {
-    /// Starts delivery. When it returns, the targets' undelivered blocks are protected, so call it before the snapshot
-    /// thread can prune or skip them.
+    /// Starts webhook delivery. When it returns, the targets' undelivered blocks are protected, so call it
+    /// before the snapshot thread can prune or skip them.
     pub(crate) fn start(
         config: &NodeConfig,
         reader: Reader,
@@ -44,7 +44,8 @@ impl WebhookThread {
         Ok(Self { stop, thread })
     }
 
-    /// Waits until the cursors are saved and the ledger is released, but not for any receiver.
+    /// Stops webhook delivery. Waits until each target's position in the chain is saved and the ledger is
+    /// released, but not for any webhook receiver.
     pub(crate) async fn stop(self) {
         drop(self.stop);
         let _ = tokio::task::spawn_blocking(move || self.thread.join()).await;

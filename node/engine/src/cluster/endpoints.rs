@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, Weak};
 pub(super) struct Doors(Arc<Mutex<Vec<Option<Arc<NodeView>>>>>);
 
 impl Doors {
-    /// Creates `count` endpoints, all closed.
+    /// Creates `count` client endpoints, one per test node and all closed.
     pub(super) fn new(count: usize) -> Self {
         Self(Arc::new(Mutex::new(vec![None; count])))
     }

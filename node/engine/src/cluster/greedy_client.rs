@@ -37,11 +37,12 @@ impl Greed {
         [Self::Gap, Self::Fill, Self::Flood, Self::Rivals, Self::Rewrite, Self::Theft, Self::Curious];
 }
 
-/// The account number of the first abusive client.
+/// The number of the first abusive client's test account, from which its key is derived.
 const ACCOUNTS_FROM: u8 = 100;
-/// The number of data entries whose ownership is transferred repeatedly.
+/// The number of key-value entries on the ledger whose ownership an abusive test client transfers repeatedly.
 const ENTRIES: u16 = 24 * MUCH as u16;
-/// The number of data entries that one transaction transfers.
+/// The number of key-value entries on the ledger whose ownership one transaction of an abusive test client
+/// transfers.
 const GIVEN_AT_ONCE: usize = 64;
 
 /// A test client that tries to use more than its fair share of a node.

@@ -30,7 +30,7 @@ pub(super) struct Paid {
 pub(super) struct Payer {
     pub(super) doors: Doors,
     pub(super) chain: ChainId,
-    /// The number of the client's account.
+    /// The number of the client's test account, from which its key is derived.
     pub(super) number: u8,
     pub(super) seed: u64,
 }

@@ -1,4 +1,4 @@
-//! The invariants that must hold at the end of a run.
+//! The invariants that must hold at the end of a run of the cluster test.
 
 use super::endpoints::Doors;
 use super::honest_client::Paid;

@@ -1,4 +1,5 @@
-//! The in-memory network between the machines, whose links can be cut, delayed or slowed.
+//! The in-memory network between the cluster test's simulated machines, whose links can be cut, delayed or
+//! slowed.
 
 #[path = "../../../../p2p/tests/network/memory.rs"]
 pub(super) mod memory;

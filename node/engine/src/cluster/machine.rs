@@ -55,7 +55,7 @@ pub(super) struct Machine {
     pub(super) segment_bytes: Option<u64>,
 }
 
-/// A node that runs.
+/// The handles of a test node while it is running.
 struct Running {
     runtime: Runtime,
     started: Started,

@@ -18,7 +18,7 @@ pub(super) fn parameters() -> Parameters {
     Parameters { timeout_base_ms: 250, timeout_max_ms: 30_000, status_ms: 50, ..Parameters::default() }
 }
 
-/// The key of a client's account.
+/// Returns the key of the test client's account with this number.
 pub(super) fn client(number: u8) -> SecretKey {
     SecretKey::from_seed(&[number; 32])
 }

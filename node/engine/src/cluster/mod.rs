@@ -52,12 +52,14 @@ fn memory_mib() -> u64 {
     peak.trim().trim_end_matches(" kB").parse::<u64>().unwrap_or(0) / 1024
 }
 
-/// Checks whether a seed has already exposed the injected bug, in which case no more seeds need to run.
+/// Checks whether a seeded run has already exposed the bug that was injected on purpose, in which case no
+/// more seeds need to run.
 fn found_mistake(failed: &Mutex<Vec<u64>>) -> bool {
     std::env::var_os("QUORATE_MISTAKE").is_some() && !failed.lock().unwrap().is_empty()
 }
 
-/// Plays the `default` seeds, or those that the environment selects. `play` returns the height that the chain has reached.
+/// Runs the cluster test once for each of the `default` random seeds, or for those that the environment
+/// selects. `play` returns the height that the chain has reached.
 fn campaign<P: Debug + RefUnwindSafe>(default: Range<u64>, plan_of: fn(u64) -> P, play: fn(&P) -> u64) {
     let (first, count) = match number("QUORATE_SEED") {
         Some(seed) => (seed, 1),

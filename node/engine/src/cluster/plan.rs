@@ -1,4 +1,4 @@
-//! The faults of a run. The seed determines them, but not the timing of the threads.
+//! The faults of one run of the cluster test. The seed determines them, but not the timing of the threads.
 
 use super::byzantine::{Attack, ResponseMode};
 use super::greedy_client::Greed;
@@ -51,7 +51,7 @@ pub(super) struct Plan {
     pub(super) seed: u64,
     /// The Byzantine validator's index, its way of responding to requests, and its attacks.
     pub(super) traitor: Option<(usize, ResponseMode, Vec<Attack>)>,
-    /// Clients that want more than their share.
+    /// The abusive clients of this run, which try to use more than their fair share of a node.
     pub(super) greedy: Vec<Greed>,
     pub(super) mishaps: Vec<ScheduledFault>,
     /// Whether the nodes store their data on the real disk, as in production, instead of on simulated disks
@@ -65,7 +65,7 @@ pub(super) struct Plan {
 }
 
 impl Plan {
-    /// The plan of a seed.
+    /// Generates the faults, attacks and client load that a random seed determines.
     pub(super) fn of(seed: u64) -> Self {
         let mut random = StdRng::seed_from_u64(seed);
         let traitor = random.random_bool(0.7).then(|| {

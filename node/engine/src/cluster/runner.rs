@@ -1,4 +1,4 @@
-//! Runs a plan against a cluster.
+//! Runs a plan (the faults, attacks and client load of one seed) against a test cluster.
 
 use super::byzantine::ByzantineValidator;
 use super::endpoints::Doors;
@@ -23,13 +23,13 @@ use tokio::time::{sleep, timeout};
 #[derive(Clone)]
 pub(super) struct World {
     wires: Wires,
-    /// The links while no fault affects them.
+    /// The delay and bandwidth of the simulated network links while no fault affects them.
     usual: Link,
     pub(super) doors: Doors,
     machines: Arc<Vec<Mutex<Machine>>>,
 }
 
-/// Runs the plan to its end and returns the final chain height.
+/// Runs the cluster test with the planned faults and client load, and returns the final chain height.
 pub(super) async fn play(plan: &Plan) -> u64 {
     let wires = Wires::default();
     let accounts = (1..=plan.payers).chain(greedy_client::accounts());
@@ -143,7 +143,7 @@ pub(super) async fn left(view: Weak<NodeView>) {
     assert!(ended, "a client does not notice that its node has ended");
 }
 
-/// Plays a plan on this thread.
+/// Runs the cluster test with this plan of faults on the calling thread, and returns the final chain height.
 pub(super) fn play_alone(plan: &Plan) -> u64 {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
     let played = runtime.block_on(async { timeout(4 * patience(), Box::pin(play(plan))).await });

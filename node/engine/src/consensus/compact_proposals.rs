@@ -42,16 +42,20 @@ const UNTOLD_BYTES_MAX: usize = 256 * 1024;
 /// The maximum number of one peer's proposals that are being reconstructed in the background. An honest peer
 /// has no more in flight, so further ones are dropped.
 const ASKED_MAX: usize = 16;
-/// Heights above the tip for which the core keeps a proposal, whatever the window is.
+/// The number of heights above the tip for which the consensus core keeps a proposal, however many blocks the
+/// chain allows in flight.
 const REACH: u64 = WINDOW_MAX as u64 + AHEAD_MAX;
 /// The maximum number of a proposal's transactions whose signatures the verifier thread checks itself. It is
 /// small because other messages wait for that thread.
 const VERIFIED_HERE_MAX: usize = 256;
-/// How long a proposal that cannot be reconstructed keeps occupying one of its sender's slots.
+/// How long a compact proposal that cannot be reconstructed keeps occupying one of its sender's slots for
+/// concurrent reconstructions.
 const GIVEN_UP_FOR: Duration = Duration::from_secs(1);
-/// The time that an earlier sender of a proposal gets to complete it, before a validator that has relayed it is asked.
+/// The time that an earlier sender of a compact proposal gets to supply its missing transactions, before a
+/// validator that has relayed it is asked.
 const RELAY_PATIENCE: Duration = Duration::from_secs(1);
-/// The interval at which missing transactions are looked up again while they are probably on their way.
+/// The interval at which a compact proposal's missing transactions are looked up again while they are
+/// probably on their way.
 const LOOK_EVERY: Duration = Duration::from_millis(2);
 /// The reason for banning a peer that proposes transactions with invalid signatures, which no honest primary
 /// does.
@@ -68,7 +72,8 @@ pub(crate) fn first(message: Message, known: &VerifiedTransactions, tempo: &Comm
     Frame::Consensus(message)
 }
 
-/// Returns the compact form of a proposal that is sent again, unless it is better sent whole.
+/// Returns the compact form (transaction ids only) of a block proposal that is sent again, unless it is
+/// better sent whole.
 pub(crate) fn again(proposal: &Proposal, known: &VerifiedTransactions) -> Option<Frame> {
     let compact = compact_of(proposal, false)?;
     known.proposed(proposal.block.hash(), proposal.block.block());
@@ -90,7 +95,8 @@ pub(crate) struct ProposalAssembler {
     core: mpsc::Sender<PeerNews>,
     /// The resource limits of each peer. The map is small because only allowlisted peers can connect.
     shares: HashMap<NetworkKey, Share>,
-    /// The blocks that are being reconstructed, tracked by hash and by sender and hash.
+    /// The blocks that are being reconstructed from compact proposals, tracked by hash and by sender and
+    /// hash.
     claims: (Claims<BlockHash>, Claims<(NetworkKey, BlockHash)>),
 }
 
@@ -111,14 +117,15 @@ impl Default for Share {
 /// The reason why a list of transactions does not complete a compact proposal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Lacking {
-    /// The proposal's header commits to different transactions.
+    /// The proposal's header commits to different transactions than those that were found.
     Others,
     /// A transaction has an invalid signature, which no honest primary proposes.
     Signatures,
 }
 
 impl ProposalAssembler {
-    /// Creates a filler. Call it on the async runtime that will request missing transactions from peers.
+    /// Creates the assembler that reconstructs full proposals from compact ones. Call it on the async runtime
+    /// that will request missing transactions from peers.
     pub(crate) fn new(
         sources: Sources,
         tempo: CommitLatency,
@@ -199,7 +206,8 @@ impl ProposalAssembler {
     }
 }
 
-/// Where a proposal's transactions come from.
+/// The handles with which a compact proposal's transactions are found in the local cache or fetched from
+/// peers.
 #[derive(Clone)]
 pub(crate) struct Sources {
     pub(crate) chain: ChainId,

@@ -111,7 +111,7 @@ impl Clock {
 pub(crate) struct Core {
     pub(crate) replica: Replica,
     pub(crate) clock: Clock,
-    /// The trusted checkpoint, which the chain must match in the checkpoint's epoch.
+    /// The trusted checkpoint: an epoch, and the hash that the chain's validator set must have in that epoch.
     pub(crate) trust: Option<Pin>,
     pub(crate) fatal: Fatal,
     pub(crate) seats: ValidatorKeys,
@@ -135,12 +135,12 @@ pub(crate) struct Core {
     /// Queries and requests from other tasks to the replica.
     pub(crate) looks: mpsc::Receiver<Look>,
     pub(crate) probes: mpsc::Receiver<Probe>,
-    /// When the links were last measured.
+    /// When the consensus core was last given measurements of the network links to other validators.
     pub(crate) measured_at: Option<Instant>,
     /// This node's own signed messages, queued to be fed back into the core.
     pub(crate) own: VecDeque<Input>,
     pub(crate) fetched: fetched_blocks::Fetched,
-    /// The requests for batches that the mempool has not answered yet, the oldest first.
+    /// The requests for a proposal's transactions that the mempool has not answered yet, the oldest first.
     pub(crate) batches: VecDeque<BatchRequest>,
     pub(crate) gate: StartGate,
     pub(crate) tracker: VoteTracker,

@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 /// The maximum number of evidence files. There is at most one per epoch, validator and kind of message.
 const FILES_MAX: usize = 1_024;
 
-/// Writes evidence to its directory next to the ledger, on a blocking thread.
+/// Writes evidence of double signing to its directory next to the ledger, on a blocking thread.
 pub(crate) fn keep(folder: PathBuf, evidence: Evidence) {
     tokio::task::spawn_blocking(move || match write(&folder, &evidence) {
         Ok(Some(path)) => {
@@ -31,7 +31,7 @@ fn kind(evidence: &Evidence) -> String {
     format!("{:?}", evidence.kind()).to_lowercase()
 }
 
-/// Summarises verified evidence for the API, including the accused validator.
+/// Summarises verified evidence of double signing for the API, including the accused validator.
 pub(crate) fn view(evidence: &Evidence) -> EvidenceView {
     EvidenceView { validator: evidence.accused(), epoch: evidence.epoch(), kind: kind(evidence) }
 }
@@ -64,8 +64,8 @@ pub(crate) fn kept(folder: &Path) -> Vec<EvidenceView> {
     kept
 }
 
-/// Writes evidence durably, unless it is already stored or the directory is full. Files without valid
-/// evidence are removed to make room.
+/// Writes evidence of double signing durably, unless it is already stored or the directory is full. Files
+/// without valid evidence are removed to make room.
 fn write(folder: &Path, evidence: &Evidence) -> Result<Option<PathBuf>, EngineError> {
     let failed = |action| EngineError::file(action, folder);
     std::fs::create_dir_all(folder).map_err(failed("create"))?;

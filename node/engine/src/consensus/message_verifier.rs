@@ -56,7 +56,7 @@ impl Dismissal {
 /// Verifies peers' messages before they reach the consensus core.
 #[derive(Clone)]
 pub(crate) struct Judge {
-    /// The core's epoch.
+    /// The consensus core's current epoch, against whose validator set messages are verified.
     pub(crate) context: watch::Receiver<Arc<EpochContext>>,
     pub(crate) metrics: Metrics,
 }
@@ -114,7 +114,7 @@ impl Judge {
 /// The frames that wait for the verifier thread, in one queue per peer.
 pub(crate) struct Frames {
     lanes: Arc<Mutex<Lanes<Bytes>>>,
-    /// Wakes the thread.
+    /// Wakes the verifier thread when a frame has been queued.
     come: mpsc::Sender<()>,
 }
 
@@ -128,7 +128,7 @@ impl Frames {
     }
 }
 
-/// The verifying thread.
+/// The thread that verifies peers' longer frames, such as proposals, before they reach the consensus core.
 pub(crate) struct Verifier {
     pub(crate) judge: Judge,
     pub(crate) core: mpsc::Sender<PeerNews>,

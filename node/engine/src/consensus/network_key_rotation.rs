@@ -46,7 +46,8 @@ pub(crate) struct KeyChanger {
     pub(crate) reader: Reader,
     pub(crate) votes: Votes,
     pub(crate) held: HeldKeys,
-    /// The directory that holds the supervisor's notice file, if the node is supervised.
+    /// The directory that holds the file with instructions from the supervisor process (`quorate supervise`),
+    /// if the node is supervised.
     pub(crate) clean: Option<PathBuf>,
 }
 
@@ -89,8 +90,9 @@ impl KeyChanger {
         }
     }
 
-    /// Returns the network key that the supervisor names, unless it is in use or was already tried. It is
-    /// tried only once, because the supervisor may have been misled by a Byzantine validator.
+    /// Returns the network key that the supervisor process tells this node to switch to after a key rotation,
+    /// unless it is in use or was already tried. It is tried only once, because the supervisor may have been
+    /// misled by a Byzantine validator.
     async fn named(&mut self, tried: &mut Option<PublicKey>) -> Option<SecretKey> {
         let named = Notice::read(self.clean.as_deref()?).ok()?.network.filter(|key| Some(*key) != *tried)?;
         (self.held, *tried) = (self.votes.keys().await?, Some(named));

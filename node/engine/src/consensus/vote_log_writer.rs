@@ -85,7 +85,7 @@ impl Votes {
     }
 
     /// Activates whichever of this node's consensus keys is in `set`, or none. Returns its validator index
-    /// and the contents of its vote log.
+    /// and the contents of its vote log (double-sign protection).
     pub(crate) async fn take_seat(&self, set: Arc<ValidatorSet>) -> Option<(ValidatorIndex, DurableState)> {
         self.key.send_replace(None);
         let seats = Arc::clone(&set);

@@ -14,7 +14,8 @@ use std::time::{Duration, Instant};
 const MISSED_PROPOSALS: u32 = 3;
 /// The time that a validator gets to send a vote or a message that is due.
 const PATIENCE: Duration = Duration::from_secs(2);
-/// An idle validator sends a Status every four `status_ms`. It counts as silent after this many.
+/// An idle validator sends a Status message every four periods of `status_ms`. It counts as silent after this
+/// many periods.
 const SILENT_AFTER_STATUS_PERIODS: u32 = 12;
 /// A validator whose tip is more than this many blocks behind is catching up, and cannot vote on current proposals.
 const LAG_BLOCKS: u64 = 8;
@@ -22,7 +23,8 @@ const LAG_BLOCKS: u64 = 8;
 /// The maximum time by which a message can arrive before the event that announces its connection.
 const OVERTAKES_WITHIN: Duration = Duration::from_millis(200);
 
-/// A handle to the tracker, which the consensus driver writes and the status task reads.
+/// A handle to the tracker of which validators vote, which the consensus driver writes and the status task
+/// reads.
 #[derive(Clone)]
 pub(crate) struct VoteTracker(Arc<Mutex<Tracked>>);
 
@@ -33,7 +35,7 @@ struct Tracked {
     tip: Height,
     /// The time of the core's last step. Others' silence is measured up to it, because a paused core receives nothing.
     active_at: Instant,
-    /// The position of this validator's latest Prepare.
+    /// The view and height of this validator's latest Prepare.
     prepared: Option<(View, Height)>,
     /// The first view that this validator has requested in the current view change, and when.
     changing: Option<(View, Instant)>,
@@ -48,13 +50,15 @@ struct Seat {
     /// Whether the validator was behind or silent, which excuses the proposals that it missed until it has
     /// caught up.
     was_away: bool,
-    /// The reason to doubt that the validator can vote, until a new vote or a current Status removes it.
+    /// The reason to doubt that the validator can vote, until a new vote or a current Status message removes
+    /// it.
     doubt: Option<NotVoting>,
     /// The time of the validator's last new vote or Status message.
     signed_at: Option<Instant>,
 }
 
-/// The proposals that this validator has voted for since another one last did.
+/// The proposals that another validator has missed: those that this node has voted for since that validator's
+/// last vote.
 #[derive(Clone, Copy)]
 struct Missed {
     count: u32,
@@ -192,7 +196,7 @@ impl VoteTracker {
         *tracked = Tracked::new(context, tracked.status_ms, Instant::now());
     }
 
-    /// Records what an input of the core shows about other validators.
+    /// Records what an input of the consensus core shows about whether other validators vote.
     pub(super) fn note_input(&self, input: &Input) {
         match input {
             Input::Message(message) => self.note_message(message.get()),
@@ -220,7 +224,7 @@ impl VoteTracker {
         self.lock().own(message, Instant::now());
     }
 
-    /// Records the core's state after a step.
+    /// Records the consensus core's committed height and phase after it has processed an input.
     pub(super) fn note_step(&self, tip: Height, phase: Phase) {
         let mut tracked = self.lock();
         (tracked.tip, tracked.active_at) = (tip, Instant::now());

@@ -35,8 +35,8 @@ impl Job {
 
 /// A commit is synced with the next block's body, or when no job has arrived for this long.
 const SYNC_AFTER: Duration = Duration::from_millis(10);
-/// The idle time after the last commit at which the executor writes a checkpoint, because it then delays
-/// nothing.
+/// The idle time after the last commit at which the executor makes the state store durable (a checkpoint),
+/// because it then delays nothing.
 const IDLE: Duration = Duration::from_secs(2);
 
 /// The executor's channels to other tasks, and the handles that it shares with them.
@@ -44,7 +44,7 @@ pub(crate) struct Links {
     pub(crate) core: mpsc::UnboundedSender<Input>,
     pub(crate) committed: watch::Sender<Height>,
     pub(crate) mempool: Mailbox<MempoolJob>,
-    /// The mempool's queue of commits.
+    /// The channel that reports each committed block to the mempool's thread.
     pub(crate) commits: SyncSender<Committed>,
     /// Runs journal syncs on the executor's own thread.
     pub(crate) syncer: JournalSyncer,
@@ -62,7 +62,7 @@ pub(crate) struct Executor {
     links: Links,
     /// The last executed block that holds a governance proposal.
     decision_block: Option<BlockHash>,
-    /// When the last block was committed, unless a checkpoint has followed.
+    /// When the last block was committed, unless the state store has been made durable (checkpointed) since.
     last_commit: Option<Instant>,
 }
 
@@ -72,7 +72,8 @@ impl Executor {
         Self { ledger, links, decision_block: None, last_commit: None }
     }
 
-    /// Starts the thread. When it ends, it also ends the mempool's and the journal's threads, and waits for them.
+    /// Starts the block executor's thread. When it ends, it also ends the mempool's and the journal's
+    /// threads, and waits for them.
     pub(crate) fn start(
         self,
         others: [JoinHandle<()>; 2],
@@ -184,7 +185,8 @@ impl Executor {
     }
 }
 
-/// Returns the core's input with the parameters for the children of a block.
+/// Returns the input that tells the consensus core which chain parameters and protocol version apply to the
+/// children of a block.
 pub(crate) fn parameters_after(ledger: &Ledger, block: BlockHash) -> Input {
     let parameters = ledger.parameters_at(block).unwrap_or_else(|| ledger.parameters()).clone();
     Input::Parameters { block, parameters: Box::new(parameters), rules: ledger.version_at(block) }

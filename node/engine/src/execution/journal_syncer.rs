@@ -13,13 +13,13 @@ use std::thread::JoinHandle;
 use std::time::Instant;
 use tokio::sync::{mpsc, watch};
 
-/// The number of requests that can wait for the thread. The executor then waits too.
+/// The number of sync requests that can wait for the journal's sync thread. The executor then waits too.
 const SYNCS_WAITING_MAX: usize = 64;
 
-/// A sync, and the block whose body the consensus core is waiting for, if any.
+/// A request to sync the journal to disk, and the block whose body the consensus core is waiting for, if any.
 pub(crate) type SyncRequest = (JournalSync, Option<BlockHash>);
 
-/// Runs syncs and announces their results.
+/// Syncs the journal to disk, and tells the consensus core and block streams which blocks are durable.
 #[derive(Clone)]
 pub(crate) struct JournalSyncer {
     pub(crate) core: mpsc::UnboundedSender<Input>,
@@ -48,7 +48,8 @@ impl JournalSyncer {
         Ok(())
     }
 
-    /// Serves requests, which are in the order of their creation, with one sync. The last one covers the others.
+    /// Serves several journal sync requests, which are in the order of their creation, with one disk sync.
+    /// The last one covers the others.
     pub(crate) fn sync(&self, requests: &[SyncRequest]) -> Result<(), LedgerError> {
         let Some((last, _)) = requests.last() else { return Ok(()) };
         let announce_bodies = || {

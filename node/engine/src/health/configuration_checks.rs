@@ -15,15 +15,17 @@ const CHECK_EVERY: Duration = Duration::from_secs(2);
 const WARN_EVERY: Duration = Duration::from_hours(24);
 /// The number of past epochs whose network keys are recognised.
 const PAST_EPOCHS: u64 = 256;
-/// A former key is admitted for ten minutes without any setting (R50). It counts as configured after this time, in milliseconds.
+/// A validator's former network key is admitted as a peer for ten minutes without any setting (R50). If it is
+/// still admitted after this time, in milliseconds, a stale setting must name it.
 const STALE_AFTER_MS: u64 = 660_000;
 
-/// The results of the checks.
+/// The results of the configuration checks: certificates' expiry times, peers whose keys have changed, and
+/// memory warnings.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Findings {
     pub(crate) certificates: BTreeMap<String, TimestampMs>,
     pub(crate) stale_peers: BTreeMap<PublicKey, String>,
-    /// The warnings about the memory budget, which the memory keeper writes.
+    /// The warnings about the memory budget, which the task that enforces the budget writes.
     pub(crate) memory: Vec<String>,
 }
 
@@ -36,7 +38,7 @@ pub(crate) struct ConfigurationChecks {
     fixed: BTreeMap<String, TimestampMs>,
     /// The network keys of past epochs, each with its validator's name and the time at which its last epoch ended.
     former: BTreeMap<NetworkKey, (String, TimestampMs)>,
-    /// The first epoch that is not in `former` yet.
+    /// The first epoch whose network keys have not been added to the keys of past epochs (`former`) yet.
     next_epoch: Epoch,
 }
 
@@ -67,7 +69,8 @@ impl ConfigurationChecks {
         Self { network, reader, reloaded, fixed, former: BTreeMap::new(), next_epoch: Epoch::ZERO }
     }
 
-    /// Repeats the checks until nobody reads `findings`.
+    /// Repeats the checks for expiring certificates and outdated peer keys until nobody reads their results
+    /// from `findings`.
     pub(crate) async fn run(mut self, findings: watch::Sender<Findings>) {
         let mut warn_at = Instant::now();
         while let Ok((this, found)) = tokio::task::spawn_blocking(move || self.check()).await {

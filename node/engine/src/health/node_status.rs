@@ -20,17 +20,18 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 use tokio::sync::watch;
 
-/// The interval between two updates.
+/// The interval between two updates of the node's published status and health diagnosis.
 const STATUS_EVERY: Duration = Duration::from_millis(250);
 /// The time after a start within which running peers connect.
 const STARTING_FOR: Duration = Duration::from_secs(5);
-/// After transactions have waited this long without a commit, every missing vote counts, in milliseconds.
+/// After transactions have waited this long without a commit, a single missing vote marks a validator as not
+/// voting. The time is in milliseconds.
 const STALLED_AFTER_MS: u64 = 5_000;
 
 /// A node that stays behind its peers for this long without a new block cannot vote.
 const STUCK_AFTER: Duration = Duration::from_secs(2);
 
-/// The inputs of the status task.
+/// The inputs of the task that collects the node's status and health diagnosis.
 pub(crate) struct StatusTask {
     pub(crate) network: Network,
     pub(crate) core_status: watch::Receiver<CoreStatus>,
@@ -41,7 +42,7 @@ pub(crate) struct StatusTask {
     pub(crate) tracker: VoteTracker,
     pub(crate) dial_failures: watch::Receiver<DialFailures>,
     pub(crate) findings: watch::Receiver<Findings>,
-    /// The epoch of the trusted checkpoint.
+    /// The epoch of the trusted checkpoint (`--trust`), which the node must reach to count as caught up.
     pub(crate) trusted: Option<Epoch>,
     pub(crate) started: Instant,
     /// The identifier of this run of the node. See [`Report::instance`].
@@ -78,7 +79,8 @@ impl Lag {
     }
 }
 
-/// A consistent copy of the inputs. Each is copied out, because two borrows at once can deadlock with a writer.
+/// A consistent copy of the inputs from which the node's status is computed. Each is copied out, because two
+/// borrows at once can deadlock with a writer.
 struct Snapshot {
     core: CoreStatus,
     progress: Progress,
@@ -88,7 +90,7 @@ struct Snapshot {
     /// The status of each peer that is connected and has responded recently.
     responding: BTreeMap<NetworkKey, PeerSaid>,
     reports: Reports,
-    /// This node's index. Unlike `core.me`, it is also set if the node cannot vote.
+    /// This node's validator index. Unlike `core.me`, it is also set if the node cannot vote.
     own: Option<ValidatorIndex>,
     /// A height that an honest validator has reached.
     highest: Height,
@@ -105,7 +107,7 @@ impl Snapshot {
         }
     }
 
-    /// Returns the report of a peer that is responding.
+    /// Returns the health report of a peer that is responding.
     fn report(&self, peer: NetworkKey) -> Option<&Report> {
         self.reports.get(&peer).filter(|_| self.responding.contains_key(&peer))?.latest.as_ref()
     }
@@ -116,7 +118,7 @@ impl Snapshot {
 }
 
 impl StatusTask {
-    /// Starts the task, which runs until the consensus core is gone.
+    /// Starts the task that collects the node's status. It runs until the consensus core is gone.
     pub(crate) fn start(
         self,
         report: watch::Sender<Option<OwnReport>>,
@@ -335,7 +337,7 @@ fn link_view(key: NetworkKey, validator: Option<ValidatorIndex>, link: Link) -> 
     view
 }
 
-/// Logs each finding when it first appears.
+/// Logs each problem in the node's health diagnosis when it first appears.
 fn log_changes(before: &Diagnosis, after: &Diagnosis) {
     for validator in after.duplicated.difference(&before.duplicated) {
         tracing::error!(
@@ -376,7 +378,7 @@ mod tests {
     use crate::test_support::{context, hello, lone, primary, star, until};
     use quorate_types::View;
 
-    /// A task whose inputs never change.
+    /// Returns a status task whose inputs never change.
     fn task(network: Network, core_status: watch::Receiver<CoreStatus>) -> StatusTask {
         fn constant<T: Default>() -> watch::Receiver<T> {
             watch::channel(T::default()).1

@@ -17,16 +17,17 @@ const CLOCKS_APART_MS: u64 = 2 * 3_600_000;
 /// A clock that differs by more than this can explain missed proposals, in milliseconds.
 const CLOCK_SKEW_MS: u64 = 1_000;
 
-/// The evidence about one validator.
+/// The evidence from which this node judges whether one validator votes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Evidence {
     /// How far the validator's clock is ahead of this node's. It is `None` if the validator is unreachable.
     pub(super) clock_ahead_ms: Option<i64>,
-    /// The role that the validator reports for itself. It is `None` for an older release.
+    /// The voting role (such as observer or halted) that the validator reports for itself. It is `None` for
+    /// an older release.
     pub(super) role: Option<Role>,
     /// The validator's health report, if it is another node, reachable, and in the same epoch.
     pub(super) report: Option<Report>,
-    /// The verdict of this node's vote tracker.
+    /// The reason why the validator does not vote, if the votes that this node has received show one.
     pub(super) tracked: Option<NotVoting>,
 }
 
@@ -39,8 +40,8 @@ pub(super) enum Participation {
     Unreachable,
 }
 
-/// Judges each validator. `own` is this node's index, if it is one of them. `is_stalled` says that transactions have waited
-/// for seconds without a commit.
+/// Decides for each validator whether it votes. `own` is this node's index, if it is one of them.
+/// `is_stalled` says that transactions have waited for seconds without a commit.
 pub(super) fn judge(all: &[Evidence], own: Option<ValidatorIndex>, is_stalled: bool) -> Vec<Participation> {
     let mut verdicts = judge_each(all, own);
     let is_willing = |one: &Evidence, verdict: &Participation| {

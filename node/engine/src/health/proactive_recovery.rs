@@ -23,22 +23,24 @@ use std::time::Duration;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
-/// How often the supervisor's notice is read.
+/// How often the node reads the file in which its supervisor process reports the status of proactive
+/// recovery.
 const READ_EVERY: Duration = Duration::from_millis(250);
-/// The interval at which other validators are polled for their recovery status, and the timeout of each
-/// request.
+/// The interval at which other validators are polled for their proactive recovery status, and the timeout of
+/// each request.
 const ASK_EVERY: Duration = Duration::from_secs(3);
-/// The maximum number of validators that are polled concurrently.
+/// The maximum number of validators that are polled for their proactive recovery status concurrently.
 const ASKED_AT_ONCE: usize = 4;
-/// The maximum size of a validator's recovery status, in bytes.
+/// The maximum size of a validator's proactive recovery status, in bytes.
 const SAID_BYTES_MAX: usize = 4 * 1024;
 /// The pause before retrying a ledger audit that failed for lack of a system resource.
 const LACKING_PAUSE: Duration = Duration::from_secs(10);
 
-/// The recovery status of all validators, and the thread that audits the ledger while an audit runs.
+/// The proactive recovery status of all validators, and the thread that audits the ledger while an audit
+/// runs.
 pub(crate) struct Recovery {
     pub(crate) heard: watch::Receiver<Recoveries>,
-    /// The thread ends when the sender is dropped.
+    /// The thread that audits the ledger during a proactive recovery. It ends when the sender is dropped.
     check: Option<(Sender<()>, JoinHandle<()>)>,
 }
 
@@ -83,8 +85,9 @@ impl Recovery {
     }
 }
 
-/// Audits the ledger. The recovery waits only for the first pass, over blocks and state. The passes over
-/// state changes and older certificates run slowly afterwards, and withdraw the verdict if they find damage.
+/// Audits the ledger. A proactive recovery waits only for the first pass, over blocks and state. The passes
+/// over state changes and older certificates run slowly afterwards, and withdraw the verdict if they find
+/// damage.
 fn check(
     reader: &Reader,
     genesis: GenesisState,
@@ -116,7 +119,8 @@ fn check(
     Some(())
 }
 
-/// Runs one audit pass and returns whether the data is intact. Returns `None` if the node stops first.
+/// Runs one pass of the ledger audit and returns whether the data is intact. Returns `None` if the node stops
+/// first.
 fn verdict(of: &str, rest: &mut Rest, walk: impl Fn(&mut Rest) -> Result<(), LedgerError>) -> Option<bool> {
     loop {
         match walk(rest) {
@@ -160,7 +164,8 @@ async fn follow_notice(clean: PathBuf, shown: watch::Sender<Recoveries>) {
     }
 }
 
-/// The answer to [`Request::Recovery`].
+/// Returns this node's proactive recovery status as JSON, which is the response to a peer's
+/// [`Request::Recovery`].
 pub(crate) fn said(heard: &Recoveries) -> Bytes {
     json!(heard.own.and_then(|own| heard.seats.get(&own))).to_string().into()
 }

@@ -32,7 +32,8 @@ use std::time::Instant;
 use tokio::sync::mpsc;
 use tokio::sync::mpsc::error::TrySendError;
 
-/// Whether this node has a use for gossip now.
+/// A function that returns whether this node accepts gossiped transactions now, which it does not while it
+/// catches up.
 pub(crate) type WantsGossip = Box<dyn Fn() -> bool + Send>;
 
 pub(crate) struct Dispatcher {

@@ -110,7 +110,7 @@ impl Between {
         }
     }
 
-    /// Waits until the dispatcher has queued all frames that were sent before.
+    /// Waits until the dispatcher of network events has queued all frames that were sent before.
     async fn sorted(&self) {
         for _ in 0..2 {
             // This message is of the current epoch but not from its signer, so it is dropped.
@@ -196,8 +196,8 @@ async fn nobody_but_its_primary_sends_a_proposal_for_the_first_time() {
     assert_eq!(between.heard().await, (primary, 5));
 }
 
-/// Relayed transactions wait in their peer's queue, and the intake thread is notified. A full queue drops
-/// further ones.
+/// Relayed transactions wait in their peer's queue, and the thread that validates incoming transactions is
+/// notified. A full queue drops further ones.
 #[tokio::test]
 async fn what_a_peer_relays_waits_until_its_lane_is_full() {
     let mut between = Between::start().await;

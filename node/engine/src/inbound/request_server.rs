@@ -53,14 +53,14 @@ const PAST: Share = Share {
     rests: 3,
 };
 
-/// The limits for serving state snapshots. Each range is verified before it is sent, and a peer gets at most
-/// a third of a core for that.
+/// The limits for serving state snapshots. Each range (part of a snapshot) is verified before it is sent, and
+/// a peer gets at most a third of a core for that.
 const SNAPSHOTS: Share =
     Share { at_once: 2, of_peer: 1, waiting_of_peer: 8, bytes_a_second: TRANSFER_BYTES_PER_SECOND, rests: 3 };
 /// The minimum interval between two log messages about the same peer requesting pruned blocks.
 const NAMED_EVERY: Duration = Duration::from_secs(600);
 
-/// Serves what the ledger holds.
+/// The server that responds to peers' requests for blocks, transactions, state snapshots and status.
 #[derive(Clone)]
 pub(crate) struct Server {
     reader: Reader,
@@ -71,7 +71,7 @@ pub(crate) struct Server {
     past: RequestScheduler,
     snapshots: RequestScheduler,
     recoveries: watch::Receiver<Recoveries>,
-    /// This node's report. It is `None` until the status task has gathered one.
+    /// This node's health report for its peers. It is `None` until the status task has gathered one.
     report: watch::Receiver<Option<OwnReport>>,
     /// The peers that were recently logged for requesting pruned blocks, with the time of each message.
     named: Arc<Mutex<BTreeMap<NetworkKey, Instant>>>,
@@ -110,7 +110,7 @@ impl Server {
         Self { recoveries, ..self }
     }
 
-    /// Sets the source of this node's report.
+    /// Sets the source of this node's health report, which peers can request.
     pub(crate) fn reporting(self, report: watch::Receiver<Option<OwnReport>>) -> Self {
         Self { report, ..self }
     }

@@ -57,7 +57,8 @@ impl Host {
         if self.dedicated { systemd::keep_told(view, diagnosis).await } else { std::future::pending().await }
     }
 
-    /// Adds the store probe to the ledger's options. The probe runs this program again, so an embedded node has none.
+    /// Adds the store probe, which test-opens the state store in a child process after a crash, to the
+    /// ledger's options. The probe runs this program again, so an embedded node has none.
     pub(super) fn ledger_options(&self, options: &LedgerOptions) -> LedgerOptions {
         if self.dedicated {
             LedgerOptions { probe: Some(Arc::new(probe)), ..options.clone() }

@@ -23,7 +23,8 @@ use std::time::{Duration, Instant};
 use tokio::runtime::Handle;
 use tokio::sync::{mpsc, watch};
 
-/// A store that is damaged again within this time after a rebuild stops the node, because the disk is probably failing.
+/// A state store that is damaged again within this time after a rebuild stops the node, because the disk is
+/// probably failing.
 const REBUILD_GRACE: Duration = Duration::from_hours(1);
 
 /// The parts of a running node that its handle uses.
@@ -38,7 +39,7 @@ pub(crate) struct Running {
     pub(crate) p2p_address: SocketAddr,
 }
 
-/// Everything that one run needs.
+/// The configuration and handles that one run of a node needs, from its start until it stops.
 pub(super) struct Run {
     pub(super) config: Arc<NodeConfig>,
     pub(super) options: Options,

@@ -8,7 +8,8 @@ use crate::messages::Job;
 use quorate_config::NodeConfig;
 use quorate_platform::signals::STOP_TIMEOUT;
 
-/// Stops the servers and then the tasks. In a `planned` stop, a primary first hands its view over.
+/// Stops the servers and then the tasks. In a `planned` stop, a primary first triggers a view change, so that
+/// the network need not wait for a timeout.
 pub(super) async fn stop(
     tasks: Tasks,
     servers: Servers,

@@ -85,8 +85,8 @@ pub(crate) fn rescue(config: &NodeConfig, host: &Host) -> Result<(), EngineError
     }
 }
 
-/// Returns the peers to contact for the repair. The addresses of validators that joined after genesis are in
-/// the unreadable state, so those validators must dial this node.
+/// Returns the peers to contact for repairing this node's damaged state snapshots. The addresses of
+/// validators that joined after genesis are in the unreadable state, so those validators must dial this node.
 fn peers(config: &NodeConfig, validators: &ValidatorSet) -> Vec<PeerAddress> {
     let mut peers = config.configured.clone();
     for seat in validators.validators() {

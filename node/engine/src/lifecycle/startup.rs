@@ -30,7 +30,7 @@ use tokio::runtime::Handle;
 use tokio::sync::mpsc;
 
 /// The number of committed blocks below the tip that the consensus core is given at startup, so that it can
-/// check anchors at those heights (R17).
+/// check a new view's anchor (the block on which it starts) at those heights (R17).
 const ANCESTORS: u64 = 64;
 
 /// How far the clock may be before the genesis time when the node starts, in milliseconds. It is less than
@@ -85,7 +85,8 @@ pub(crate) struct Stored {
     pub(crate) signer: Box<dyn Signer>,
     /// The keys that the signer holds.
     pub(crate) held: HeldKeys,
-    /// This node's consensus key in the ledger's current validator set, with its vote log.
+    /// This node's consensus key in the ledger's current validator set, with its vote log (double-sign
+    /// protection).
     pub(crate) voter: Option<Voter>,
     /// The transactions that were in the mempool when the node last stopped.
     pub(crate) kept: Vec<Transaction>,

@@ -14,21 +14,25 @@ use std::path::Path;
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::time::{Duration, Instant};
 
-/// The subcommand with which a node in a dedicated process runs its own program to probe a store.
+/// The subcommand with which a node in a dedicated process runs its own program to test whether its state
+/// store can be opened after a crash.
 pub const COMMAND: &str = "probe-store";
-/// The size of the store's page cache during the probe, in bytes.
+/// The size of the state store's page cache while a child process test-opens the store, in bytes.
 const CACHE_BYTES: u64 = 64 * 1024 * 1024;
-/// The minimum time limit for the probe.
+/// The minimum time limit for the child process that test-opens the state store after a crash.
 const PATIENCE: Duration = Duration::from_secs(600);
-/// The read rate, in bytes per second, from which the probe's time limit is derived. Most of a store is not
-/// read at all.
+/// The read rate, in bytes per second, from which the time limit for test-opening the state store is derived.
+/// Most of a store is not read at all.
 const BYTES_PER_SECOND: u64 = 4 * 1024 * 1024;
-/// The interval at which the node checks whether the probe process has exited.
+/// The interval at which the node checks whether the child process that test-opens the state store has
+/// exited.
 const POLL: Duration = Duration::from_millis(10);
-/// The interval between two log messages while the node waits for the probe.
+/// The interval between two log messages while the node waits for the child process that test-opens the state
+/// store.
 const TELL_EVERY: Duration = Duration::from_secs(5);
 
-/// Opens the store in `folder` in this process, whose exit status is the result of the probe.
+/// Opens the state store in `folder` in this child process, whose exit status tells the node whether the
+/// store is intact.
 ///
 /// # Errors
 /// Returns the reason why the store must be rebuilt.
@@ -41,7 +45,7 @@ pub fn look(folder: &Path) -> Result<(), String> {
     SledStore::probe(folder, CACHE_BYTES).map_err(|error| error.to_string())
 }
 
-/// Probes the store in a child process.
+/// Test-opens the state store in a child process, so that damaged files cannot crash the node.
 ///
 /// # Errors
 /// Returns the reason why the store must be rebuilt.
@@ -75,14 +79,14 @@ pub(crate) fn probe(folder: &Path) -> Result<(), String> {
     }
 }
 
-/// The time and memory limits of the probe process.
+/// The time and memory limits of the child process that test-opens the state store.
 #[derive(Clone, Copy, Debug)]
 struct Limits {
     patience: Duration,
     memory_bytes: u64,
 }
 
-/// The way in which the probe process ended.
+/// The way in which the child process that test-opens the state store ended.
 #[derive(Debug)]
 enum Ended {
     /// The process exited, or something other than this node killed it.
@@ -95,9 +99,9 @@ enum Ended {
     Unknown,
 }
 
-/// Checks whether the probe's exit status is evidence of a damaged store. It is not if something else killed
-/// the process, such as the out-of-memory killer. If the system limits allocations (`rationed`), running out
-/// of memory also looks the same as reading corrupt data.
+/// Checks whether the exit status of the process that test-opened the state store is evidence of a damaged
+/// store. It is not if something else killed the process, such as the out-of-memory killer. If the system
+/// limits allocations (`rationed`), running out of memory also looks the same as reading corrupt data.
 fn is_telling(status: ExitStatus, rationed: bool) -> bool {
     /// The exit code of a Rust program that has panicked.
     const PANICKED: i32 = 101;
@@ -114,8 +118,8 @@ fn memory_is_rationed() -> bool {
 }
 
 impl Limits {
-    /// Derives the limits from the size of the store and from three quarters of the machine's available
-    /// memory.
+    /// Derives the child process's time and memory limits from the size of the store and from three quarters
+    /// of the machine's available memory.
     fn of(folder: &Path) -> Self {
         let bytes = fs::metadata(folder.join("sled/db")).map_or(0, |file| file.len());
         let patience = PATIENCE + Duration::from_secs(bytes / BYTES_PER_SECOND);

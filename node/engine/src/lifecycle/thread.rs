@@ -22,7 +22,7 @@ use tokio::sync::{mpsc, oneshot, watch};
 /// The number of threads for clients on a machine with fewer cores. State is read on these threads, so a slow disk must not be
 /// able to occupy all of them.
 const API_THREADS_MIN: usize = 4;
-/// The stack of the node's thread, which is the usual size for the main thread of a process.
+/// The stack size of the node's thread, in bytes. It is the usual size for the main thread of a process.
 const STACK_BYTES: usize = 8 * 1024 * 1024;
 /// The interval at which a stopped node checks whether its threads have ended.
 const POLL_EVERY: Duration = Duration::from_millis(2);

@@ -71,7 +71,8 @@ pub(crate) struct Tasks {
     pub(super) durable: watch::Receiver<Height>,
     status: watch::Receiver<NodeStatus>,
     pub(crate) diagnosis: watch::Receiver<Diagnosis>,
-    /// Where the checks of addresses and of the configuration publish their results.
+    /// Where the periodic checks of the validators' addresses and of this node's configuration publish their
+    /// results.
     checks: (watch::Sender<DialFailures>, watch::Sender<Findings>),
     submit: mpsc::Sender<Submission>,
     pub(super) mempool: MempoolQueries,
@@ -268,7 +269,8 @@ impl Tasks {
         tokio::spawn(checks.run(findings));
     }
 
-    /// Returns the parts that the memory keeper measures and limits.
+    /// Returns handles to the caches and queues that are measured and limited to keep the node within its
+    /// memory budget.
     pub(super) fn memory_sources(&self, history: History) -> memory::Sources {
         memory::Sources {
             reader: self.reader.clone(),

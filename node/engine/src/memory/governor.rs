@@ -3,14 +3,16 @@
 #[cfg(test)]
 use crate::injected_bugs::{Mistake, makes};
 
-/// The caches shrink by the excess divided by this in each step. The allocator returns freed memory only after about four steps.
+/// In each step, the state caches shrink by the memory above the budget divided by this number. The allocator
+/// returns freed memory only after about four steps.
 const SHRINK_DIVISOR: u64 = 4;
-/// The caches grow by the free room divided by this in each step.
+/// In each step, the state caches grow by the unused part of the memory budget divided by this number.
 const GROW_DIVISOR: u64 = 16;
-/// The budget counts as exceeded after this many consecutive steps above it with the smallest caches.
+/// The memory budget counts as exceeded after this many consecutive steps above it with the smallest caches.
 const PATIENCE_STEPS: u32 = if cfg!(test) { 8 } else { 80 };
 
-/// The state of the loop. All sizes are in bytes.
+/// The state of the feedback loop that sizes the state caches to keep the node within its memory budget. All
+/// sizes are in bytes.
 #[derive(Debug)]
 pub(super) struct Governor {
     budget: u64,
@@ -21,7 +23,8 @@ pub(super) struct Governor {
 }
 
 impl Governor {
-    /// Creates a loop for caches that may grow to `largest`.
+    /// Creates a feedback loop that keeps the node within `budget` bytes, with caches that may grow to
+    /// `largest` bytes.
     pub(super) fn new(budget: u64, largest: u64) -> Self {
         Self { budget, smallest: (budget / 64).min(largest), largest, limit: largest, steps_above: 0 }
     }
@@ -59,7 +62,8 @@ mod tests {
     const BUDGET: u64 = 512 * MIB;
     const LARGEST: u64 = 128 * MIB;
 
-    /// A busy process. Its caches take a third more memory than they count, and freed memory stays resident for four steps.
+    /// A simulated busy node process. Its caches take a third more memory than they count, and freed memory
+    /// stays resident for four steps.
     struct Process {
         governor: Governor,
         cached: u64,
@@ -71,7 +75,8 @@ mod tests {
             Self { governor: Governor::new(BUDGET, LARGEST), cached: 0, recent: VecDeque::from([0; 4]) }
         }
 
-        /// Runs while the other parts take `others` bytes, and returns the highest resident memory.
+        /// Simulates `steps` steps of the feedback loop while everything but the caches takes `others` bytes,
+        /// and returns the highest resident memory.
         fn run(&mut self, steps: u32, others: u64) -> u64 {
             let mut peak = 0;
             for _ in 0..steps {

@@ -18,7 +18,8 @@ use tokio::sync::watch;
 const STEP_EVERY: Duration = Duration::from_millis(250);
 const MIB: u64 = 1024 * 1024;
 
-/// The parts of the node that the keeper measures and limits, and the places where it reports.
+/// The parts of the node that are measured and limited to enforce the memory budget, and the places where the
+/// results are reported.
 pub(crate) struct Sources {
     pub(crate) reader: Reader,
     pub(crate) history: History,
@@ -63,7 +64,7 @@ impl MemoryKeeper {
         Self { sources, budget, governor, dedicated, oversized }
     }
 
-    /// Keeps the budget until the future is dropped.
+    /// Keeps the node within its memory budget until the future is dropped.
     pub(crate) async fn run(mut self) -> Infallible {
         // A step waits for the ledger's locks and may evict many entries, so it must not run on the runtime's thread.
         while let Ok(this) = tokio::task::spawn_blocking(move || self.step()).await {

@@ -21,11 +21,13 @@ use std::time::Duration;
 use tokio::runtime::Handle;
 use tokio::sync::{Semaphore, oneshot};
 
-/// The number of one peer's announcements that are processed at once. More are dropped, and the peer repeats them.
+/// The number of one peer's announcements of transaction ids that are processed at once. More are dropped,
+/// and the peer repeats them.
 const ANNOUNCEMENTS_MAX: usize = 16;
-/// The number of requests to one peer that are under way at once.
+/// The number of requests for one peer's announced transactions that are under way at once.
 const PULLS_MAX: usize = 2;
-/// The time that an earlier source gets to deliver a transaction, in addition to this source's round trip.
+/// The time that a peer that announced a transaction earlier gets to deliver it before the next announcing
+/// peer is asked. The round trip to that next peer is added.
 const PATIENCE: Duration = Duration::from_millis(100);
 
 /// The handles for fetching announced transactions and for passing them to the mempool.
@@ -43,8 +45,8 @@ pub(crate) enum Urgency {
     /// The transactions have been pending for a while, so one more round trip matters less than downloading a
     /// second copy.
     Repetition,
-    /// The peer is measuring how fast this primary proposes (R60). Waiting for another source would let that
-    /// source make this node look slow.
+    /// The peer is measuring how fast this node, as the primary, proposes the announced transactions (R60).
+    /// Waiting for another peer to deliver them would let that peer make this node look slow.
     Probe,
 }
 
@@ -62,7 +64,7 @@ impl Puller {
         Self { runtime: Handle::current(), sources, claims: Claims::default(), places: HashMap::new() }
     }
 
-    /// Starts to fetch what this node lacks of a peer's announcement.
+    /// Starts to fetch the transactions that a peer has announced by id and that this node lacks.
     pub(crate) fn announced(&mut self, from: NetworkKey, ids: Ids, urgency: Urgency) {
         let new = || [ANNOUNCEMENTS_MAX, PULLS_MAX].map(|count| Arc::new(Semaphore::new(count)));
         let [announcements, pulls] = self.places.entry(from).or_insert_with(new).clone();
@@ -99,8 +101,8 @@ impl Sources {
         Some(())
     }
 
-    /// Returns the ids that must be requested, if there are any. A transaction that has arrived before, but for which the
-    /// mempool had no room, is offered to the mempool again.
+    /// Returns the announced transaction ids that must be requested, if there are any. A transaction that has
+    /// arrived before, but for which the mempool had no room, is offered to the mempool again.
     async fn lacking(&self, from: NetworkKey, mut ids: Vec<TransactionId>) -> Option<Ids> {
         // The cache is read first, because a transaction moves from there to the mempool and then to the ledger.
         let (verified, unverified) = self.inlet.known.lookup(&ids);
@@ -131,7 +133,8 @@ mod tests {
     use crate::telemetry::metrics::Metrics;
     use crate::test_support::{CHAIN, Chain, Wire, request, star, transactions, until};
 
-    /// Returns a puller whose mempool holds `pooled`, with its own network and two peers.
+    /// Returns a fetcher of announced transactions whose mempool holds `pooled`, with its own network and two
+    /// peers.
     async fn puller(chain: &Chain, pooled: Vec<Transaction>) -> (Puller, Wire, Vec<Wire>) {
         let ((own, peers), (mempool, jobs)) = (star(2).await, Mailbox::channel());
         std::thread::spawn(move || {

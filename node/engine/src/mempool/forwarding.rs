@@ -27,11 +27,12 @@ use std::time::Duration;
 use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep_until};
 
-/// The maximum number of pending batches that were sent only to the primary and not gossiped.
+/// The maximum number of uncommitted transaction batches that were sent only to the primary and not gossiped.
 const ALONE_MAX: usize = 512;
-/// The rate limiter's charge for a batch, which is charged again for every [`SHARE_BYTES`]. The resulting
-/// rate is less than half of what the primary allows a peer (`inbound/peer_rate_limit.rs`). Above about 500
-/// transfers per second, batches are large enough for gossip to be faster.
+/// The charge for one batch in the rate limit on sending transactions directly to the primary. It is charged
+/// again for every [`SHARE_BYTES`]. The resulting rate is less than half of what the primary allows a peer
+/// (`inbound/peer_rate_limit.rs`). Above about 500 transfers per second, batches are large enough for gossip
+/// to be faster.
 const SHARE: Duration = Duration::from_micros(1_250);
 const SHARE_BYTES: usize = 256;
 /// The burst allowance of the rate limit on sending directly to the primary.
@@ -74,7 +75,8 @@ pub(crate) struct Forwarder {
     reserved: Arc<AtomicUsize>,
 }
 
-/// Room on the links for transactions that are on their way to the mempool. It is released when this is dropped.
+/// Send capacity on the links to other validators, reserved for clients' transactions that are on their way
+/// to the mempool. It is released when this is dropped.
 pub(crate) struct Reservation {
     courier: Arc<Forwarder>,
     bytes: usize,
@@ -220,7 +222,8 @@ mod tests {
         until("at once", || gossiped(&own.0) == 2).await;
     }
 
-    /// Returns a courier for the primary itself, without the task that gossips uncommitted batches later.
+    /// Returns a transaction forwarder for the primary itself, without the task that gossips uncommitted
+    /// batches later.
     fn unwatched(own: &Wire) -> (Forwarder, mpsc::Receiver<Alone>) {
         let (core, (alone, sent)) = (watch::channel(primary(own.0.local_key())).1, mpsc::channel(ALONE_MAX));
         let (known, tempo, load, reserved) = Default::default();

@@ -6,12 +6,15 @@ use quorate_rpc::{Rejection, Submission};
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-/// The number of submissions that are held. More are rejected.
+/// The number of client submissions that are held back while the links to the validators are saturated. More
+/// are rejected.
 pub(super) const HELD_MAX: usize = 1_024;
-/// The time after which a held submission is rejected. It is shorter than the time for which the API waits for a verdict.
+/// The time after which a client's submission that is held back by saturated network links is rejected. It is
+/// shorter than the time for which the API waits for a verdict.
 pub(super) const HELD_FOR: Duration = Duration::from_secs(3);
 
-/// Submissions in the order of their arrival.
+/// The client submissions that are held back while the links to the validators are saturated, in the order of
+/// their arrival.
 #[derive(Default)]
 pub(super) struct Held(VecDeque<(Instant, Submission)>);
 
@@ -20,7 +23,8 @@ impl Held {
         self.0.len()
     }
 
-    /// Adds submissions, and rejects those that have waited too long or find no place. Returns the number of rejections.
+    /// Holds clients' submissions back, and rejects those that have waited too long or find no place. Returns
+    /// the number of rejections.
     pub(super) fn add(&mut self, submissions: impl Iterator<Item = Submission>, now: Instant) -> usize {
         let expired = self.0.partition_point(|(since, _)| now >= *since + HELD_FOR);
         let mut rejected: Vec<_> = self.0.drain(..expired).collect();

@@ -33,10 +33,11 @@ use std::time::{Duration, Instant};
 use tokio::runtime::Handle;
 use tokio::sync::{mpsc, watch};
 
-/// The number of signatures at which a group is closed. A larger batch is cheaper per signature, but delays the next group.
+/// The number of signatures at which a group of incoming transactions is closed and verified as one batch. A
+/// larger batch is cheaper per signature, but delays the next group.
 const TOGETHER_MAX: usize = 1_024;
-/// The capacity of the intake thread's queue for batches restored after a restart and for notifications of
-/// peers' deliveries.
+/// The capacity of the queue that gives the transaction intake thread the batches restored after a restart,
+/// and notifies it of transactions from peers.
 pub(crate) const WAITING_MAX: usize = 4;
 /// The maximum number of client submissions that wait for validation. Further ones are rejected. At the
 /// maximum transaction size they take 59 MiB.
@@ -49,10 +50,12 @@ const CLIENTS_SHARE: usize = TOGETHER_MAX / 8;
 /// Fewer signatures than this are verified on the intake thread, if the workers are idle. That saves waking one.
 const ON_WORKERS_FROM: usize = if cfg!(test) { 2 } else { 16 };
 
-/// The interval at which the links are checked for room while submissions are held, and the queues while the workers are busy.
+/// The interval at which the intake thread rechecks the network links for room while clients' submissions are
+/// held back, and its queues while the signature workers are busy.
 const LOOK_EVERY: Duration = Duration::from_millis(2);
 
-/// The handle through which peers' transactions enter the intake.
+/// The handle through which peers' transactions reach the intake thread, which validates them for the
+/// mempool.
 #[derive(Clone)]
 pub(crate) struct IntakeHandle {
     pub(crate) known: VerifiedTransactions,
@@ -106,15 +109,17 @@ pub(crate) struct Intake {
     pub(crate) metrics: Metrics,
 }
 
-/// The input channels of the intake thread, apart from the queues of the peers.
+/// The input channels of the thread that validates incoming transactions, apart from the queues of the peers.
 struct Doors {
     incoming: mpsc::Receiver<Incoming>,
     clients: mpsc::Receiver<Submission>,
     /// Transactions from before a restart that have been received but not validated yet.
     kept: Vec<Transaction>,
-    /// Client submissions that have been received and are held until the links have room.
+    /// Client submissions that have been received and are held back until the network links to the validators
+    /// have room.
     held: Held,
-    /// The bytes of submissions that the links can still take. The last submission may exceed it.
+    /// The bytes of client submissions that the network links to the validators can still take. The last
+    /// submission may exceed it.
     room: usize,
 }
 
@@ -161,7 +166,8 @@ impl Doors {
         Some(submission)
     }
 
-    /// If the links have no room left, holds all submissions that wait. Returns how many were rejected instead.
+    /// If the network links to the validators have no room left, holds back all client submissions that wait.
+    /// Returns how many were rejected instead.
     fn hold(&mut self) -> usize {
         let count = if self.room == 0 { self.clients.len() } else { 0 };
         self.held.add(std::iter::from_fn(|| self.clients.try_recv().ok()).take(count), Instant::now())
@@ -181,7 +187,7 @@ impl Intake {
         Ok(incoming)
     }
 
-    /// Works until every sender is gone.
+    /// Validates incoming transactions until every sender is gone.
     fn run(
         self,
         mut workers: WorkerPool,
@@ -233,8 +239,8 @@ impl Intake {
         }
     }
 
-    /// Verifies a group's signatures and passes the valid transactions to the mempool. Blocks while all
-    /// workers are busy.
+    /// Verifies the signatures of a group of transactions, and passes the valid ones to the mempool. Blocks
+    /// while all workers are busy.
     fn verify(
         &self,
         together: VerificationGroup,
@@ -261,7 +267,7 @@ impl Intake {
         self.known.unchecked().0 + doors.submissions() > 1 && !self.has_full_batch(doors)
     }
 
-    /// Collects the next group to validate, from the peers in turn and from clients.
+    /// Collects the next group of transactions to validate, from the peers in turn and from clients.
     fn gather(&self, doors: &mut Doors) -> VerificationGroup {
         let mut together = VerificationGroup::default();
         for transaction in doors.kept() {

@@ -1,4 +1,5 @@
-//! The capacity of the node's mempool, and the way in which it applies limits on work.
+//! The capacity of the node's mempool, and the way in which it applies the limits on work, which is the cost
+//! measure of transactions, similar to gas.
 
 use crate::runtime::clock::now;
 use quorate_config::MemoryBudget;
@@ -9,7 +10,8 @@ use quorate_types::parameters::Parameters;
 use quorate_types::state::StateReader;
 use quorate_types::{Nonce, TimestampMs, Transaction};
 
-/// The mempool judges quotas as of this many milliseconds ago, to allow for a primary whose clock is behind.
+/// The mempool judges accounts' usage quotas as of this many milliseconds ago, to allow for a primary whose
+/// clock is behind.
 pub(crate) const QUOTA_MARGIN_MS: u64 = 1_000;
 
 /// The approximate memory of a waiting transaction in addition to twice its encoded size, in bytes.
@@ -37,7 +39,7 @@ pub(crate) const fn estimated_memory(transactions: u64, bytes: u64) -> u64 {
     transactions * TRANSACTION_OVERHEAD_BYTES + 2 * bytes
 }
 
-/// The cost of verifying an Ed25519 signature, in work units.
+/// The cost of verifying an Ed25519 signature, in work units (the cost measure for quotas and block limits).
 const ED25519_WORK: u64 = 15;
 
 /// Returns the cost of verifying a transaction's signatures, as a number of Ed25519 signatures (C31).
@@ -77,8 +79,8 @@ pub(crate) fn check_for_mempool<R: StateReader>(
     }
 }
 
-/// Corrects the retry time of a quota error that was found for the time `judged_at`, so that it counts from now until
-/// the mempool accepts the transaction.
+/// Corrects the retry time of an error about an account's exhausted usage quota that was found for the time
+/// `judged_at`, so that it counts from now until the mempool accepts the transaction.
 pub(crate) fn with_true_retry_time(error: InvalidTransaction, judged_at: TimestampMs) -> InvalidTransaction {
     let InvalidTransaction::Quota { payer, retry_ms: Some(ms) } = error else { return error };
     let accepted_at = judged_at.0.saturating_add(ms).saturating_add(QUOTA_MARGIN_MS);

@@ -1,9 +1,11 @@
-//! The transactions that the mempool has offered to the consensus core as probes (R60).
+//! The transactions that the mempool has offered to the consensus core as probes, which time how fast the
+//! primary proposes (R60).
 
 use quorate_types::TransactionId;
 use std::time::Instant;
 
-/// The number of probes in the mempool above which no more are offered.
+/// The number of pending probe transactions, which time how fast the primary proposes, above which no more
+/// are offered to the consensus core.
 pub(super) const PROBES_MAX: usize = 128;
 
 #[derive(Default)]

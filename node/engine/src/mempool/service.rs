@@ -50,11 +50,13 @@ pub(crate) struct MempoolService {
     commits: Receiver<Committed>,
     /// The governance proposals in the mempool.
     decisions: GovernanceQueue,
-    /// When the mempool was last examined, if a transaction in it was about to become due.
+    /// When the mempool was last examined, if a transaction in it was then about to become valid for a block
+    /// through the passing of time.
     early_since: Option<Instant>,
     pace: WriteThrottle,
     gas_excuse: block_space::GasExcuse,
-    /// Whether gas limits filled much of the last committed block, and the core has not been told of waiting transactions since.
+    /// Whether gas limits filled much of the last committed block, and the consensus core has not been told
+    /// of waiting transactions since.
     was_limited_by_gas: bool,
     probes: Probes,
     links: Links,
@@ -96,7 +98,7 @@ impl MempoolService {
         Self { pool: Mempool::new(limits), ..self }
     }
 
-    /// Starts the thread, which runs until it receives [`MempoolJob::Stop`].
+    /// Starts the mempool's thread, which runs until it receives [`MempoolJob::Stop`].
     pub(crate) fn start(self, fatal: &Fatal) -> Result<(Mailbox<MempoolJob>, JoinHandle<()>), EngineError> {
         let ((mut mailbox, jobs), this) = (Mailbox::channel(), Arc::new(Mutex::new(self)));
         let finished = mailbox.attach(&this);
@@ -122,7 +124,7 @@ impl MempoolService {
         }
     }
 
-    /// Returns whether a waiting transaction may become due through the passing of time alone.
+    /// Returns whether a waiting transaction may become ready for a block through the passing of time alone.
     const fn needs_timer(&self) -> bool {
         self.pace.is_short() || self.early_since.is_some()
     }
@@ -194,7 +196,7 @@ impl MempoolService {
         since <= 1 || self.links.readers.make_quorum(self.tip.validators(), since)
     }
 
-    /// Returns the checks for a transaction of the next block.
+    /// Returns the validity checks that a transaction must pass to be in the next block.
     fn admission(&self) -> Admission<'_, BlockState> {
         Admission::new(&self.tip, self.tip.chain_parameters(), quota_time(&self.tip)).on(self.tip.chain())
     }

@@ -25,8 +25,8 @@ use unverified::Arrived;
 use verified::By;
 use verified::Verified;
 
-/// The number of this node's recent proposals that are kept for peers' requests. It covers the consensus
-/// window and peers that lag behind.
+/// The number of this node's recent proposals that are kept for peers' requests. It covers the blocks in
+/// flight and peers that lag behind.
 const PROPOSED_MAX: usize = 16;
 
 /// The fewest transactions of a block that one worker verifies. Smaller batches cost more per signature.
@@ -181,7 +181,7 @@ impl VerifiedTransactions {
         self.waiting().resize(bytes)
     }
 
-    /// Whether there is room for what this peer sends.
+    /// Checks whether this peer's queue of unverified transactions has room for more.
     pub(crate) fn has_room(&self, from: NetworkKey) -> bool {
         self.waiting().has_room(from)
     }
@@ -192,13 +192,14 @@ impl VerifiedTransactions {
         self.waiting().add(delivery)
     }
 
-    /// How many deliveries wait to be checked, and how many signatures they have.
+    /// Returns the number of peers' transaction batches that wait for verification, and the number of their
+    /// signatures.
     pub(crate) fn unchecked(&self) -> (usize, u64) {
         self.waiting().waiting()
     }
 
-    /// Takes the next delivery to verify, from the peers in turn. Lookups still find its transactions until
-    /// [`Self::checked`] is called.
+    /// Takes the next batch of a peer's transactions to verify, from the peers in turn. Lookups still find
+    /// its transactions until [`Self::checked`] is called.
     pub(crate) fn next(&self) -> Option<Delivery> {
         self.waiting().next()
     }

@@ -17,7 +17,7 @@ use tokio::sync::oneshot;
 pub(super) struct Candidate {
     pub(super) transaction: Transaction,
     pub(super) client: Option<oneshot::Sender<Result<(), Rejection>>>,
-    /// The index of the peer delivery that contained the transaction.
+    /// The index of the peer's batch in which the transaction arrived, if it came from a peer.
     delivery: Option<usize>,
 }
 
@@ -35,18 +35,18 @@ pub(super) struct VerificationGroup {
     pub(super) candidates: Vec<Candidate>,
     /// The cost of verifying the group, as a number of Ed25519 signatures.
     pub(super) signatures: usize,
-    /// The peers' deliveries that contained some of the candidates.
+    /// The batches from peers in which some of this group's transactions arrived.
     pub(super) deliveries: Vec<Checked>,
 }
 
-/// A delivery whose transactions are being checked.
+/// A batch of transactions from one peer, with the results of its validation so far.
 pub(super) struct Checked {
     delivery: Delivery,
-    /// Whether an honest peer could have sent the delivery. Checks against the state do not count, because
-    /// the peer may be ahead or behind.
+    /// Whether an honest peer could have sent this batch of transactions. Checks against the state do not
+    /// count, because the peer may be ahead or behind.
     pub(super) sound: bool,
-    /// Whether the delivery has a transaction that older peers cannot decode yet, so that they would blame
-    /// this node for passing it on (C1).
+    /// Whether the batch has a transaction that older peers cannot decode yet, so that they would blame this
+    /// node for passing it on (C1).
     pub(super) is_premature: bool,
 }
 
@@ -69,7 +69,8 @@ impl VerificationGroup {
         self.deliveries.push(Checked { delivery, sound: true, is_premature: false });
     }
 
-    /// Marks the deliveries that must not be passed on before protocol version 3 is active.
+    /// Marks the peers' batches that must not be gossiped on before protocol version 3 is active, because
+    /// older peers cannot decode them.
     pub(super) fn mark_premature(&mut self) {
         let premature =
             self.candidates.iter().filter(|candidate| candidate.transaction.readable_since() >= 4);
@@ -78,7 +79,8 @@ impl VerificationGroup {
         }
     }
 
-    /// Notes what is wrong with a transaction, and with the peer that brought it.
+    /// Marks the peer's batch that contained an invalid transaction as unsound, if the error is the peer's
+    /// fault.
     pub(super) fn blame(deliveries: &mut [Checked], candidate: &Candidate, error: &InvalidTransaction) {
         if error.is_peer_fault()
             && let Some(checked) = candidate.delivery.and_then(|place| deliveries.get_mut(place))
@@ -88,7 +90,7 @@ impl VerificationGroup {
     }
 }
 
-/// The handles that a thread needs to verify a group and to deliver it.
+/// The handles that a thread needs to verify a group of transactions and to pass it to the mempool.
 pub(super) struct Verification {
     pub(super) chain: ChainId,
     pub(super) courier: Arc<Forwarder>,
@@ -101,7 +103,7 @@ pub(super) struct Verification {
 }
 
 impl Verification {
-    /// Verifies the signatures of a group. Several threads can do so at once.
+    /// Verifies the signatures of a group of transactions. Several threads can do so at once.
     pub(super) fn verify(&self, together: &VerificationGroup) -> Vec<Verdict> {
         let by = |candidate: &Candidate| Some(together.deliveries.get(candidate.delivery?)?.delivery.from);
         let brought: Vec<_> =
@@ -133,8 +135,8 @@ impl Verification {
         deliveries.into_iter().for_each(|checked| self.settle(checked));
     }
 
-    /// Propagates a validated delivery or penalises its sender, since honest nodes verify transactions before
-    /// relaying them.
+    /// Propagates a peer's validated batch of transactions or penalises its sender, since honest nodes verify
+    /// transactions before relaying them.
     fn settle(&self, Checked { delivery, sound, is_premature }: Checked) {
         match (delivery.verdict, sound) {
             (Some(verdict), true) if !is_premature => verdict.accept(),

@@ -10,13 +10,13 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 use tokio::sync::watch;
 
-/// The interval between two searches for addresses that are due.
+/// The interval between two searches for validator addresses that are due for a test dial.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
-/// The interval between two probes of an address that works.
+/// The interval between two test dials of a validator's address that works.
 const AFTER_SUCCESS: Duration = Duration::from_secs(60);
-/// The interval between two probes of an address that is reported as failing.
+/// The interval between two test dials of a validator's address that is reported as failing.
 const AFTER_FAILURE: Duration = Duration::from_secs(10);
-/// The number of probes that run at once.
+/// The number of test dials of validators' addresses that run at once.
 const AT_ONCE: usize = 8;
 
 /// The address and the error for each connected validator that cannot be dialled.
@@ -24,12 +24,13 @@ pub(crate) type DialFailures = BTreeMap<NetworkKey, String>;
 
 struct Target {
     due: Instant,
-    /// The consecutive failures. One alone may be a restart, and is not reported.
+    /// The number of consecutive failures to dial the validator's address. One alone may be a restart, and is
+    /// not reported.
     failures: u32,
     reason: String,
 }
 
-/// Probes until nobody reads `failures`.
+/// Test-dials the connected validators' addresses periodically until nobody reads `failures`.
 pub(crate) async fn run(
     network: Network,
     core: watch::Receiver<CoreStatus>,

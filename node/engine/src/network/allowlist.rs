@@ -32,7 +32,8 @@ const LOOK_EVERY: Duration = Duration::from_secs(1);
 pub(crate) struct Admission {
     configured: Vec<PeerConfig>,
     watcher: Option<PeerWatcher>,
-    /// The directory that holds the supervisor's notice file, if the node is supervised.
+    /// The directory that holds the file with instructions from the supervisor process (`quorate supervise`),
+    /// if the node is supervised.
     clean: Option<PathBuf>,
     /// The validators' addresses in the genesis document, by identity key.
     genesis: BTreeMap<PublicKey, String>,
@@ -40,7 +41,7 @@ pub(crate) struct Admission {
     /// The epoch whose validators are in `present`.
     epoch: Option<Epoch>,
     present: Vec<PeerConfig>,
-    /// Network keys of earlier epochs, and when their last one ended.
+    /// The validators' network keys of earlier epochs, each with the time at which its last epoch ended.
     former: BTreeMap<PublicKey, TimestampMs>,
     newcomers: Newcomers,
 }
@@ -180,7 +181,7 @@ impl PeerFile {
     }
 }
 
-/// The peers in a directory, read again when its files change.
+/// The peers that the files in `HOME/peers/` admit. The files are read again when they change.
 #[derive(Default)]
 struct Newcomers {
     folder: PathBuf,

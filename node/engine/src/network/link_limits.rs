@@ -7,7 +7,7 @@ use std::time::Duration;
 
 /// The round-trip time from which a peer counts as distant.
 pub(crate) const DISTANT: Duration = Duration::from_millis(4);
-/// The block size that is allowed however little the links have carried.
+/// The block size that is allowed however little the network links to other validators have carried recently.
 pub(crate) const SMALL_BLOCK_BYTES: usize = 256 * 1024;
 /// The longest wait for transactions that are probably on their way.
 const GRACE_AT_MOST: Duration = Duration::from_millis(400);
@@ -15,9 +15,10 @@ const GRACE_AT_MOST: Duration = Duration::from_millis(400);
 /// This node's links to the other validators. A link that is stalled or not measured is left out.
 pub(crate) struct ValidatorLinks {
     links: Vec<Link>,
-    /// The number of validators that must have a transaction or a proposal, apart from this node.
+    /// The number of validators that must have a transaction or a proposal, apart from this node. It
+    /// completes a quorum if this node is a validator, and is 1 on an observer.
     needed: usize,
-    /// The number of connected validators of older releases.
+    /// The number of connected validators whose links cannot be measured, because they run older releases.
     unmeasured: usize,
 }
 

@@ -9,23 +9,25 @@ use std::time::{Duration, Instant};
 /// How long two copies of a node stay reported after they were last seen.
 const COPIES_REPORTED_FOR: Duration = Duration::from_secs(30);
 
-/// The latest report of each peer that has ever sent one.
+/// The latest health report of each peer that has ever sent one.
 pub(crate) type Reports = BTreeMap<NetworkKey, PeerReport>;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct PeerReport {
-    /// The report in the peer's latest response. It is `None` if the peer runs an older release.
+    /// The health report in the peer's latest response. It is `None` if the peer runs an older release.
     pub(crate) latest: Option<Report>,
-    /// The last three different instance numbers, the newest first.
+    /// The last three different instance numbers that the peer has reported (a node draws a random one at
+    /// each start), the newest first.
     instances: [Option<u64>; 3],
-    /// When an earlier instance number was last seen again, which shows that two copies of the peer are
-    /// running.
+    /// When an earlier instance number (a random id of one run of the peer) was last seen again, which shows
+    /// that two copies of the peer are running.
     returned_at: Option<Instant>,
     updated_at: Option<Instant>,
 }
 
 impl PeerReport {
-    /// Records a response. A restarted node has a new instance number, so one that comes back belongs to a second copy.
+    /// Records a peer's health report. A restarted node has a new instance number, so one that comes back
+    /// belongs to a second copy.
     pub(crate) fn update(&mut self, report: Option<Report>, now: Instant) {
         let instance = report.as_ref().map(|report| report.instance);
         if instance.is_some() && instance != self.instances[0] {
@@ -51,7 +53,7 @@ impl PeerReport {
     }
 }
 
-/// This node's report, with the parts that differ between requesters.
+/// This node's health report, with the parts that differ between requesters.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct OwnReport {
     pub(crate) common: Report,
@@ -60,7 +62,7 @@ pub(crate) struct OwnReport {
 }
 
 impl OwnReport {
-    /// Returns the report for one peer.
+    /// Returns this node's health report as it is sent to one peer.
     pub(crate) fn to(&self, peer: NetworkKey) -> Report {
         let dial_failure = self.dial_failures.get(&peer).and_then(|failure| Text::new(failure.as_str()).ok());
         Report { sees_copies: self.copied.contains(&peer), dial_failure, ..self.common.clone() }

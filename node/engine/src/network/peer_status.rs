@@ -123,7 +123,8 @@ async fn run(network: Network, said: watch::Sender<PeerStatuses>, reported: watc
     }
 }
 
-/// Requests a peer's status and report. An older program refuses that, and is asked for its status alone.
+/// Requests a peer's status and health report. An older program refuses that, and is asked for its status
+/// alone.
 async fn poll(network: Network, peer: NetworkKey) -> (NetworkKey, Option<(PeerSaid, Option<Report>)>) {
     let (began, sent) = (Instant::now(), crate::runtime::clock::now());
     let Ok(answer) = timeout(PATIENCE, network.request(peer, encode(&Request::Report).into())).await else {

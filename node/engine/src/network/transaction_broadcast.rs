@@ -108,7 +108,8 @@ impl TransactionSender {
         }
     }
 
-    /// Announces transactions to peers whose links are measured.
+    /// Sends transaction ids to peers, which then request the transactions that they lack. The peers must run
+    /// a release that can decode announcements.
     fn announce(
         &self,
         peers: impl IntoIterator<Item = NetworkKey>,

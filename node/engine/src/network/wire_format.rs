@@ -40,10 +40,12 @@ pub(crate) enum Frame {
     Transactions(Batch) = 2,
     /// A compact proposal, which goes to the consensus core once its transactions have been found.
     Proposal(CompactProposal) = 3,
-    /// Transactions in the sender's mempool, which the receiver requests if it lacks them. It is sent only on a measured link,
-    /// because the releases that do not acknowledge data cannot decode it either.
+    /// Transactions in the sender's mempool, which the receiver requests if it lacks them. It is sent only to
+    /// peers that acknowledge the data they receive, because older releases can do neither that nor decode
+    /// this frame.
     Announcement(Ids) = 4,
-    /// An announcement to the primary, whose sender measures the time until the last of the transactions is proposed (R60).
+    /// An announcement of transaction ids to the primary, whose sender measures the time until the last of
+    /// the transactions is proposed (R60).
     Probe(Ids) = 5,
 }
 
@@ -96,12 +98,14 @@ pub(crate) enum Request {
     } = 5,
     /// Requests information about a state snapshot, or a part of one. Releases before 0.4.0 reject this.
     Base(Ask) = 6,
-    /// Requests the peer's proactive recovery status as JSON, which is `null` without a supervisor. Older
-    /// releases reject this.
+    /// Requests the peer's proactive recovery status as JSON, which is `null` if no supervisor process
+    /// (`quorate supervise`) runs the peer. Older releases reject this.
     Recovery = 7,
-    /// The response to [`Request::Hello`], followed by a [`Report`]. Programs up to 0.4.0 refuse this.
+    /// Requests the peer's status, as [`Request::Hello`] does, followed by its health [`Report`]. Programs up
+    /// to 0.4.0 refuse this.
     Report = 8,
-    /// Transactions that the other node has announced. The response is an optional [`Batch`] of those that it still has.
+    /// Requests pending transactions whose ids the peer has announced. The response is an optional [`Batch`]
+    /// of those that it still has.
     Pending(Ids) = 9,
 }
 

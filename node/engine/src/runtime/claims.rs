@@ -7,8 +7,8 @@ use std::time::Duration;
 use tokio::sync::Notify;
 use tokio::time::{Instant, timeout_at};
 
-/// The maximum number of earlier claims for which a task waits, so that the delays of many faulty sources
-/// cannot add up.
+/// The maximum number of other tasks' earlier attempts to fetch the same data for which a task waits, so that
+/// the delays of many faulty sources cannot add up.
 const TURNS: u32 = 3;
 
 /// A cloneable registry of which tasks are fetching which data, by keys of type `K`. Callers bound the number
@@ -16,11 +16,12 @@ const TURNS: u32 = 3;
 #[derive(Clone)]
 pub(crate) struct Claims<K>(Arc<Shared<K>>);
 
-/// The numbers of claims in ascending order, with their start times.
+/// The claims to fetch one piece of data, as ticket numbers in ascending order with their start times.
 type Tickets = Vec<(u64, Instant)>;
 
 struct Shared<K> {
-    /// The last ticket, and the tickets for each key.
+    /// The last ticket number that was issued, and the queue of tickets of the tasks that want to fetch each
+    /// key's data.
     table: Mutex<(u64, HashMap<K, Tickets>)>,
     released: Notify,
 }
@@ -52,7 +53,7 @@ impl<K: Copy + Eq + Hash> Claims<K> {
         Claim { shared: Arc::clone(&self.0), ticket: *ticket, keys }
     }
 
-    /// Returns the age of the oldest claim on a key.
+    /// Returns how long the first task in the queue has been claiming to fetch the data of `key`.
     pub(crate) fn age(&self, key: K) -> Option<Duration> {
         Some(self.0.table().1.get(&key)?.first()?.1.elapsed())
     }
@@ -69,7 +70,8 @@ impl<K: Eq + Hash> Claim<K> {
         queues.map(|tickets| tickets.partition_point(|(ticket, _)| *ticket < self.ticket)).max().unwrap_or(0)
     }
 
-    /// Waits until the earlier claims are gone, but no longer than `patience` for each.
+    /// Waits until the tasks that claimed the same data earlier have finished fetching it, but no longer than
+    /// `patience` for each.
     pub(crate) async fn turn(&self, patience: Duration) {
         let deadline = Instant::now() + patience * u32::try_from(self.ahead()).unwrap_or(TURNS).min(TURNS);
         loop {

@@ -14,7 +14,8 @@ const SLICE: Duration = Duration::from_millis(1);
 /// The part of a core that a thread may use.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum CoreShare {
-    /// The usual share. It is small because all validators create a snapshot at the same time.
+    /// The usual share for background work, 1/32 of a core. It is small because all validators create a
+    /// snapshot at the same time.
     ThirtySecond,
     Eighth,
     Quarter,

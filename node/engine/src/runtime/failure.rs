@@ -126,7 +126,7 @@ impl Fatal {
         self.0.stopping.store(true, Ordering::SeqCst);
     }
 
-    /// Starts a thread that lives as long as the node.
+    /// Starts a thread that must live as long as the node. If it ends earlier, the node stops.
     pub(crate) fn thread(
         &self,
         name: &'static str,

@@ -19,7 +19,8 @@ pub(crate) struct Load<T> {
 struct Lane<T> {
     waiting: VecDeque<Load<T>>,
     bytes: usize,
-    /// The total work that this peer has been served. A peer gets no credit for time in which it was idle.
+    /// The total processing cost of this peer's items that have been served. A peer gets no credit for time
+    /// in which it was idle.
     served: u64,
 }
 
@@ -100,7 +101,7 @@ impl<T> Lanes<T> {
         Some((*peer, what))
     }
 
-    /// Empties a peer's lane.
+    /// Empties a peer's lane (its own queue), and returns the removed items.
     pub(crate) fn clear(&mut self, peer: NetworkKey) -> impl Iterator<Item = T> + use<T> {
         let lane = self.lanes.get_mut(&peer).map(|lane| {
             lane.bytes = 0;

@@ -16,7 +16,7 @@ pub(crate) trait Recipient<J>: Send {
     fn work_for_sender(&mut self, job: J) -> Option<J>;
 }
 
-/// The sending end. The senders must bound the number of their jobs.
+/// The sending end of a thread's job queue. The senders must bound the number of their jobs.
 pub(crate) struct Mailbox<J> {
     jobs: Sender<J>,
     /// The jobs that were sent and are not finished.

@@ -45,7 +45,7 @@ const FOLLOW_EVERY: Duration = Duration::from_millis(250);
 /// The block sync task, which fetches missing blocks and bodies from peers.
 #[derive(Clone)]
 pub(crate) struct Fetcher {
-    /// The core's epoch.
+    /// The consensus core's current epoch, against whose validator set fetched blocks are verified.
     pub(crate) context: watch::Receiver<Arc<EpochContext>>,
     pub(crate) network: Network,
     pub(crate) core: mpsc::UnboundedSender<Input>,
@@ -58,31 +58,35 @@ pub(crate) struct Fetcher {
     pub(crate) neighbours: watch::Receiver<PeerStatuses>,
     /// The executor, which reads bodies from the local journal.
     pub(crate) executor: std::sync::mpsc::Sender<Job>,
-    /// The epoch of the trusted checkpoint. Before that epoch, the node counts as behind whatever its peers
-    /// report (R50).
+    /// The epoch of the trusted checkpoint (`--trust`). Before that epoch, the node counts as behind whatever
+    /// its peers report (R50).
     pub(crate) trusted: Option<Epoch>,
     /// Whether a state snapshot is being downloaded, in which case the blocks below it are not needed.
     pub(crate) is_transferring: watch::Sender<bool>,
     /// Whether transaction signatures in fetched blocks are verified, although a quorum has already verified
     /// them.
     pub(crate) verify_all: bool,
-    /// Whether the node has a supervisor. It may then be recovering from an attacker who has its network key
-    /// and receives the validators' messages in its place.
+    /// Whether the node runs under `quorate supervise`, which performs proactive recovery. It may then be
+    /// recovering from an attacker who has its network key and receives the validators' messages in its
+    /// place.
     pub(crate) is_supervised: bool,
-    /// The blocks whose compact proposals are being completed.
+    /// The blocks whose compact proposals (transaction ids only) are being reconstructed into full blocks.
     pub(crate) completing: Claims<BlockHash>,
-    /// The round trip from which a peer's ranges are split into stripes.
+    /// The round trip from which a block range is requested from a peer in several concurrent parts
+    /// (stripes).
     stripes_from: Duration,
 }
 
-/// A compact proposal that is incomplete after this time has probably lost its sender, so the body is not left to it.
+/// A compact proposal that is incomplete after this time has probably lost its sender, so block sync no
+/// longer waits for it and fetches the block body itself.
 const COMPLETED_WITHIN: Duration = Duration::from_millis(800);
 
 /// The block bodies that are currently being fetched.
 #[derive(Default)]
 struct Bodies {
     wanted: BTreeSet<BlockHash>,
-    /// The last bodies that were left to a compact proposal. They are fetched if the core requests them again.
+    /// The last block bodies that were not fetched because a compact proposal was about to supply them. They
+    /// are fetched if the consensus core requests them again.
     deferred: std::collections::VecDeque<BlockHash>,
     asking: JoinSet<(BlockHash, Option<SealedBlock>)>,
 }
@@ -195,7 +199,7 @@ impl Fetcher {
         move || !*catching_up.borrow()
     }
 
-    /// Passes the heights that peers report to the plan.
+    /// Passes the heights that peers report to the block sync scheduler.
     ///
     /// Validators tell each other their heights through the consensus core. While no block is committed they also follow
     /// observers, which have the latest blocks after all validators were restored from disk images.

@@ -8,14 +8,14 @@ use crate::injected_bugs::{Mistake, makes};
 use quorate_config::Retention;
 use quorate_types::{Height, TimestampMs};
 
-/// A block's place in the chain.
+/// A block's height and time.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Point {
     pub(crate) height: Height,
     pub(crate) time: TimestampMs,
 }
 
-/// The facts on which the decision rests.
+/// The facts that decide whether state sync may delete this node's blocks.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Situation {
     /// The node's last block, or genesis.

@@ -27,7 +27,7 @@ use tokio::sync::watch;
 
 /// The interval at which the snapshot thread checks for work.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
-/// The interval between two requests for the peers' snapshot offers.
+/// The interval between two requests for the lists of state snapshots that peers offer.
 pub(crate) const ASK_EVERY: Duration = Duration::from_secs(1);
 /// The pause before a failed snapshot operation is retried.
 const AGAIN_AFTER: Duration = Duration::from_secs(10);
@@ -73,7 +73,7 @@ struct Thread {
     scrub_at: Option<Instant>,
     /// The tip and the time at the last progress message in the log.
     told: (Height, Instant),
-    /// Why the node does not catch up.
+    /// The reason why the node cannot catch up with its peers, if any.
     stuck: Option<String>,
     /// The reason why no state snapshot can be created, if any.
     failed: Option<String>,

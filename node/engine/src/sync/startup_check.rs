@@ -16,9 +16,10 @@ use tokio::sync::{oneshot, watch};
 
 /// The time that observers get to connect or to deliver their next block. It exceeds their longest pause between two dials.
 const PATIENCE: Duration = Duration::from_secs(6);
-/// The check ends after this time even if blocks keep arriving.
+/// The startup check, which fetches blocks from observers before the validator votes, ends after this time
+/// even if blocks keep arriving.
 const GIVE_UP_AFTER: Duration = Duration::from_secs(600);
-/// A validator that has run this much longer than this one did not start together with it.
+/// A validator that has run this many seconds longer than this one did not start together with it.
 const ESTABLISHED_AFTER_S: u64 = 10;
 const LOOK_EVERY: Duration = Duration::from_millis(20);
 
@@ -32,7 +33,8 @@ pub(crate) struct StartupCheck {
 }
 
 impl StartupCheck {
-    /// Starts the check. The result completes when the validator may vote, and is `None` if there is nothing to check.
+    /// Starts the check for blocks that only observers have. The result completes when the validator may
+    /// vote, and is `None` if there is nothing to check.
     pub(crate) fn start(self) -> Option<oneshot::Receiver<()>> {
         if self.observers.is_empty() {
             return None;
@@ -85,8 +87,8 @@ impl StartupCheck {
     }
 }
 
-/// Checks whether an honest validator has been running for longer than this one, with a quorum that does not need it. Waiting
-/// protects nothing then.
+/// Checks whether an honest validator has been running for longer than this one, with a quorum that does not
+/// need it. Waiting for observers' blocks before voting protects nothing then.
 fn is_network_established(
     seats: &ValidatorKeys,
     own: NetworkKey,

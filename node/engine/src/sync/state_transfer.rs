@@ -21,14 +21,14 @@ use tokio::runtime::Handle;
 const PATIENCE: Duration = Duration::from_secs(5);
 /// The remaining wait for snapshot offers once enough have arrived that one must be from an honest peer.
 const GRACE: Duration = Duration::from_millis(300);
-/// The interval at which a download checks for overdue requests.
+/// The interval at which a state snapshot download checks for overdue requests.
 const LOOK_EVERY: Duration = Duration::from_millis(50);
-/// The interval at which a running download is checked for whether it is still needed.
+/// The interval at which a running state snapshot download is checked for whether it is still needed.
 const REVIEW_EVERY: Duration = Duration::from_secs(10);
 /// The minimum rate of a download from all its sources together, in bytes per second. Without it, one source could occupy the
 /// snapshot thread for months.
 const RATE_MIN: u64 = 64 * 1024;
-/// The time over which the rate is measured.
+/// The time over which the rate of a state snapshot download is measured.
 const RATE_WINDOW: Duration = Duration::from_secs(30);
 /// How long the sources of a download that was too slow are ignored, unless enough validators offer the same snapshot.
 const IGNORED_FOR: Duration = Duration::from_secs(300);
@@ -38,12 +38,13 @@ pub(crate) type Offers = BTreeMap<NetworkKey, Offer>;
 /// The channel for responses to snapshot requests. It is bounded by the number of open requests.
 type Answers = Sender<((NetworkKey, Ask), Option<Bytes>)>;
 
-/// The peers whose offers count as evidence.
+/// The peers whose offers of state snapshots count as evidence that a snapshot is genuine or that blocks are
+/// pruned.
 pub(crate) struct Witnesses {
     peers: BTreeSet<NetworkKey>,
-    /// The number of witnesses that must include at least one honest peer.
+    /// The smallest number of these peers among which at least one must be honest.
     enough: usize,
-    /// Whether this node is a validator. An observer may be connected to fewer than `enough` by design.
+    /// Whether this node is a validator. An observer may be connected to fewer than `enough` peers by design.
     is_validator: bool,
 }
 
@@ -52,7 +53,7 @@ impl Witnesses {
         peers.filter(|peer| self.peers.contains(peer)).count()
     }
 
-    /// Returns the offered snapshots that meet a need, the best first.
+    /// Returns the offered state snapshots that suit the reason why this node needs one, the best first.
     pub(crate) fn choices(&self, shelf: &Shelf, need: Need, offers: &Offers) -> Vec<Choice> {
         choose_among(shelf, need, offers, self.enough, |peer| self.peers.contains(peer))
     }
@@ -81,7 +82,7 @@ pub(crate) struct Sources {
     reserve_bytes: u64,
     /// The peers that are configured with an address.
     named: Vec<NetworkKey>,
-    /// The admitted peers that were too slow, and until when they are ignored.
+    /// The admitted peers that were too slow as sources of a state snapshot, and until when they are ignored.
     slow: RefCell<BTreeMap<NetworkKey, Instant>>,
 }
 
@@ -106,7 +107,8 @@ impl Sources {
         });
     }
 
-    /// Returns the peers whose offers count as evidence: the validators, of which at most f are Byzantine.
+    /// Returns the peers whose offers of state snapshots count as evidence: the validators, of which at most
+    /// f are Byzantine.
     ///
     /// The peers that the operator has named with an address also count if this node is an observer, or has not reached the
     /// trusted epoch. It may then know none of the current validators.
@@ -120,7 +122,7 @@ impl Sources {
         Witnesses { peers, enough: validators.quorum().one_honest(), is_validator }
     }
 
-    /// Requests the offers of all connected peers, and returns those that arrive in time.
+    /// Requests the state snapshot offers of all connected peers, and returns those that arrive in time.
     pub(crate) fn offers(&self, witnesses: &Witnesses, rest: &Rest) -> Offers {
         let (answers, answered) = channel();
         self.network.connected().into_iter().for_each(|peer| self.ask((peer, Ask::Offer), &answers));
@@ -141,7 +143,8 @@ impl Sources {
         offers
     }
 
-    /// Downloads the first of `choices` that can be proven. Otherwise returns the reason why the best one failed, if any.
+    /// Downloads the first state snapshot in `choices` that can be proven. Otherwise returns the reason why
+    /// the best one failed, if any.
     ///
     /// `is_wanted` receives the choice and, once it is proven, the header of its block. It is called before the download, after
     /// the proof, every [`REVIEW_EVERY`], and a last time before the snapshot takes effect. If it returns false, the download is
@@ -243,7 +246,7 @@ impl Sources {
     }
 }
 
-/// The end of one download.
+/// The way in which one download of a state snapshot ended.
 enum Outcome {
     Done,
     Unwanted,
@@ -255,12 +258,13 @@ enum Outcome {
 #[derive(Default)]
 struct RateMeter {
     waited: Duration,
-    /// The bytes that had arrived when the current window began.
+    /// The bytes that had arrived when the current window for measuring the download rate began.
     bytes_before: u64,
 }
 
 impl RateMeter {
-    /// Adds a wait, and checks whether a window has ended with too few bytes.
+    /// Adds time spent waiting for the download's sources, and checks whether a measuring window has ended
+    /// with too few bytes.
     fn is_too_slow(&mut self, waited: Duration, total_bytes: u64) -> bool {
         self.waited += waited;
         if self.waited < RATE_WINDOW {

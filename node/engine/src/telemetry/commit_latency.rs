@@ -9,10 +9,10 @@ use std::time::Duration;
 
 /// The maximum wait for more transactions to verify in one batch. A longer wait would save little.
 const GATHER_MAX: Duration = Duration::from_millis(10);
-/// The minimum time for which a transaction is left to the primary before it is gossiped. It allows for one
-/// slow commit among fast ones.
+/// The minimum time for which a transaction is sent only to the primary before it is gossiped. It allows for
+/// one slow commit among fast ones.
 const ALONE_FOR_MIN: Duration = Duration::from_millis(50);
-/// The maximum time for which a transaction is left to the primary before it is gossiped. A failed or
+/// The maximum time for which a transaction is sent only to the primary before it is gossiped. A failed or
 /// censoring primary gains this time before the backups' timers start.
 const ALONE_FOR_MAX: Duration = Duration::from_millis(400);
 const UNKNOWN: u64 = u64::MAX;
@@ -74,17 +74,17 @@ impl CommitLatency {
             .map_or(GATHER_MAX, |commit| (commit.saturating_sub(self.distance() * 3 / 2) / 4).min(GATHER_MAX))
     }
 
-    /// Returns how long a transaction is left to the primary before it is gossiped, which covers the block in
-    /// flight and the next one. Returns `None` if it should be gossiped at once, because the wait would delay
-    /// the backups' timers too much, or because the validators are distant and the primary's link would carry
-    /// everything.
+    /// Returns how long a transaction is sent only to the primary before it is gossiped, which covers the
+    /// block in flight and the next one. Returns `None` if it should be gossiped at once, because the wait
+    /// would delay the backups' timers too much, or because the validators are distant and the primary's link
+    /// would carry everything.
     pub(crate) fn alone_for(&self) -> Option<Duration> {
         let commit = self.commit().filter(|commit| *commit <= ALONE_FOR_MAX / 2 && !self.is_distant())?;
         Some((4 * commit).clamp(ALONE_FOR_MIN, ALONE_FOR_MAX))
     }
 
-    /// How long another node may have left a transaction to the primary alone. That node need not agree with this one on
-    /// whether to do so.
+    /// Returns how long another node may have withheld a transaction from gossip after sending it only to the
+    /// primary. That node need not agree with this one on whether to do so.
     pub(crate) fn untold_for(&self) -> Duration {
         self.alone_for().unwrap_or(ALONE_FOR_MAX)
     }

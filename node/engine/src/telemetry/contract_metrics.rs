@@ -22,7 +22,7 @@ struct Steps {
     outcome: Outcome,
 }
 
-/// Counters of the contract steps in committed blocks. A clone shares them.
+/// Counters of the contract calls and deployments in committed blocks. A clone shares them.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ContractMetrics {
     gas_used: Counter,
@@ -41,7 +41,7 @@ impl ContractMetrics {
         registry.register_collector(Box::new(EngineFaults));
     }
 
-    /// Counts the contract steps of a committed block.
+    /// Counts the contract calls and deployments of a committed block.
     pub(crate) fn committed(&self, receipts: &[Receipt]) {
         for receipt in receipts {
             for event in receipt.events.iter() {
@@ -64,7 +64,7 @@ const fn outcome(status: &ReceiptStatus) -> Outcome {
     }
 }
 
-/// Reports the counter that the EVM keeps for the whole process.
+/// Reports the counter of internal faults that the EVM keeps for the whole process.
 #[derive(Debug)]
 struct EngineFaults;
 

@@ -11,7 +11,7 @@ use quorate_mempool::Limits;
 pub(crate) enum Part {
     Program,
     StateCaches,
-    /// sled does not report its use, so this part has only a limit.
+    /// The state store's page cache. sled does not report its use, so this part has only a limit.
     StoreCache,
     MerkleTree,
     Tail,
@@ -74,7 +74,7 @@ impl MemoryMetrics {
         set(&self.mempool_transactions, mempool.transactions_max as u64);
     }
 
-    /// Records the current limit of a part.
+    /// Records the current memory limit of a part of the node, in bytes.
     pub(crate) fn set_limit(&self, part: Part, bytes: u64) {
         set(&self.limits.get_or_create(&OfPart { part }), bytes);
     }

@@ -102,11 +102,11 @@ pub(crate) struct Metrics {
     proposals: Family<Proposals, Counter>,
     /// The number of transactions in compact proposals that this node did not have.
     pub(crate) missing: Counter,
-    /// Transactions that this node requested after their announcement.
+    /// Transactions that this node requested after a peer had announced their ids.
     pub(crate) pulled: Counter,
-    /// Submissions that wait for room on the links.
+    /// Client submissions that wait for room on the network links to the validators.
     pub(crate) held: Gauge,
-    /// Submissions that were rejected because the links had no room.
+    /// Client submissions that were rejected because the network links to the validators had no room.
     pub(crate) busy: Counter,
     verify_batch: Histogram,
     block: Histogram,
@@ -286,7 +286,7 @@ impl Metrics {
         self.committed_bytes.inc_by(transactions.iter().map(|one| one.bytes().len() as u64).sum());
     }
 
-    /// Records how far each registered consumer is behind the tip.
+    /// Records how far each registered reader of the block stream (consumer) is behind the tip.
     pub(crate) fn consumers(&self, consumers: &[Consumer], tip: Height) {
         self.consumer_lag.clear();
         for consumer in consumers.iter().filter(|consumer| !quorate_webhooks::is_webhook(consumer)) {

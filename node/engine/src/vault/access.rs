@@ -1,4 +1,4 @@
-//! Gives the API access to the vault, and converts the vault's errors.
+//! Gives the API access to the vault (the node's store of private records), and converts the vault's errors.
 
 use super::notes::notes;
 use quorate_rpc::{ApiError, Collections, ErrorKind, Rejection, VaultAccess, VaultAnswer};
@@ -12,7 +12,7 @@ use quorate_types::{CollectionId, OrganisationId};
 use quorate_vault::{Figures, Vault, VaultError};
 use serde_json::json;
 
-/// The node's vault, or the reason why it did not start.
+/// The node's vault (its store of private records), or the reason why it did not start.
 #[derive(Clone, Debug)]
 pub(crate) struct NodeVault {
     pub(super) organisation: OrganisationId,

@@ -1,4 +1,5 @@
-//! Decides whether the node has caught up with the chain, so that its vault may serve records (P16, P22).
+//! Decides whether the node has caught up with the chain, so that its private data vault may serve records
+//! (P16, P22).
 //!
 //! A node that starts from an old backup must not serve a record that has been erased since. It therefore trusts its own
 //! height only after it has compared it with those of its peers.
@@ -16,14 +17,15 @@ const TRAILING_TIME: Duration = Duration::from_secs(10);
 /// The time for further peers to respond after the first one, which may itself be behind.
 const MORE_PEERS_TIME: Duration = Duration::from_secs(3);
 
-/// A summary of the peers' recent reports.
+/// A summary of the peers' recently reported heights, from which the node decides whether it has caught up.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Seen {
     /// The height to reach, or `None` if no peer responds. One peer cannot raise it while another one responds.
     target: Option<Height>,
     /// Whether a quorum of the validators has responded, counting this node.
     has_quorum: bool,
-    /// Whether the node is fetching blocks, or has not reached its trusted checkpoint.
+    /// Whether the node is fetching blocks, or has not reached its trusted checkpoint (the epoch given with
+    /// `--trust`).
     is_fetching: bool,
 }
 
@@ -47,7 +49,7 @@ impl Seen {
     }
 }
 
-/// The state of the decision.
+/// The state of the decision whether the node has caught up enough to serve private records.
 #[derive(Debug, Default)]
 pub(super) struct CatchUp {
     is_current: bool,
@@ -83,7 +85,8 @@ mod tests {
     use quorate_rpc::{PeerInfo, PeerSaid, Presence};
     use quorate_types::{PublicKey, TimestampMs, ValidatorIndex};
 
-    /// Returns the verdicts for steps of (seconds, what is seen, tip).
+    /// Returns whether the node counts as caught up after each step, which is a time in seconds, the peers'
+    /// reports and the node's own height.
     fn verdicts<const N: usize>(steps: [(u64, Seen, u64); N]) -> [bool; N] {
         let (mut catch_up, start) = (CatchUp::default(), Instant::now());
         steps.map(|(at, seen, tip)| catch_up.is_current(seen, Height(tip), start + Duration::from_secs(at)))

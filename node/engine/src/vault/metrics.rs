@@ -1,4 +1,5 @@
-//! The Prometheus metrics of the vault. They have no labels, so they name no collection or member.
+//! The Prometheus metrics of the private data vault. They have no labels, so they name no collection of
+//! records and no member organisation.
 
 use prometheus_client::encoding::text::encode_registry;
 use prometheus_client::metrics::counter::ConstCounter;
@@ -6,7 +7,8 @@ use prometheus_client::metrics::gauge::ConstGauge;
 use prometheus_client::registry::Registry;
 use quorate_vault::Figures;
 
-/// Rounds a size down, because the difference between two exact totals would reveal the size of a record.
+/// Rounds a size in bytes down to whole MiB, because the difference between two exact totals would reveal the
+/// size of a private record.
 const fn whole_mib(bytes: u64) -> u64 {
     bytes >> 20 << 20
 }

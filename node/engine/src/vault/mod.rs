@@ -19,11 +19,12 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 use tokio::runtime::Handle;
 
-/// The time for which a supervised node waits for its vault to start. A planted database could block it for ever.
+/// The time for which a node under `quorate supervise` waits for its private data vault to start. A database
+/// that an intruder has planted could block it for ever.
 const START_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// Starts the vault on the runtime `clients` if the node has one, and makes `/metrics` include it. Returns the vault's owner
-/// and the handle for the API.
+/// Starts the private data vault on the runtime `clients` if the node has one, and makes `/metrics` include
+/// it. Returns the vault's owner and the handle for the API.
 ///
 /// A supervised node continues if its vault cannot start. An intruder could otherwise defeat every recovery by damaging one
 /// of the vault's files.

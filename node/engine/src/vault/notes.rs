@@ -1,11 +1,12 @@
-//! The notes about the vault in the node's health report. They do not change its status, because consensus is unaffected.
+//! The notes about the private data vault in the node's health report. They do not change its status, because
+//! consensus is unaffected.
 
 use quorate_vault::Figures;
 
-/// A deletion is overdue after this time, in milliseconds (P22).
+/// The vault's deletion of an erased private record is overdue after this time, in milliseconds (P22).
 const OVERDUE_MS: u64 = 60_000;
 
-/// Returns a note for each problem of a running vault.
+/// Returns a note for the health report about each problem of a running private data vault.
 pub(super) fn notes(figures: &Figures) -> Vec<String> {
     if !figures.ready {
         let note = "This node's vault serves no private records, because it is catching up with the chain or its storage \

@@ -1,5 +1,5 @@
-//! Determines the last block and final state of the old chain, and whether enough validators have signed a final
-//! statement to make that certain (R49).
+//! Determines the last block and final state of a chain that has lost its quorum, and whether enough
+//! validators have signed a statement of their last blocks to make that certain (R49).
 
 use super::inputs::{Inputs, OldChain};
 use crate::epoch;
@@ -14,24 +14,29 @@ use quorate_types::parameters::Parameters;
 use quorate_types::state::StateReader;
 use quorate_types::{Height, TimestampMs, ValidatorSet};
 
-/// The assumptions about the final signed statements that the members accept.
+/// The assumptions that the members accept in a disaster recovery about the final signed statements, in which
+/// the surviving validators report their last blocks.
 #[derive(Clone, Copy, Debug)]
 pub struct SealPolicy {
-    /// The number of final signed statements that may omit blocks.
+    /// The number of surviving validators that may omit blocks from their final signed statements (their
+    /// reports of their last blocks).
     liars: u16,
-    /// Whether to accept fewer final signed statements than a safe recovery requires (R49).
+    /// Whether to continue although fewer validators have signed a statement of their last blocks than a safe
+    /// disaster recovery requires (R49).
     too_few: bool,
 }
 
-/// The last block and final state of the old chain.
+/// The last block and final state of a chain that has lost its quorum, from which disaster recovery starts a
+/// new chain.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct ChainEnd {
-    /// The description of the old chain for the successor's genesis document.
+    /// The description of the old chain for the genesis document of the new chain that succeeds it.
     pub predecessor: Predecessor,
-    /// The state that the successor starts with.
+    /// The state that the new chain after the disaster recovery starts with.
     pub inheritance: Inheritance,
-    /// The blocks above the ledger's tip, which only final signed statements contain.
+    /// The blocks above the ledger's tip, which only the surviving validators' signed statements of their
+    /// last blocks contain.
     pub above: Vec<PastBlock>,
     /// The parameters after the last block.
     pub parameters: Parameters,
@@ -45,7 +50,8 @@ pub struct ChainEnd {
 }
 
 impl ChainEnd {
-    /// Verifies the final signed statements and executes their blocks above the ledger's tip, without committing them.
+    /// Verifies the surviving validators' signed statements of their last blocks, and executes their blocks
+    /// above the ledger's tip, without committing them.
     ///
     /// # Errors
     /// Fails if a statement is invalid, if statements or blocks are missing, or if execution contradicts a certified
@@ -132,7 +138,8 @@ fn execute(old: &mut OldChain, ending: &Ending, progress: &mut dyn Progress) -> 
     if own == certified { Ok(end) } else { Err(LedgerError::Diverged { height, own, certified }.into()) }
 }
 
-/// Describes an error in the final signed statements, together with the next step for the members.
+/// Describes an error in the validators' signed statements of their last blocks, from which disaster recovery
+/// starts, together with the next step for the members.
 fn explain(error: &SealError, tip: &Tip) -> String {
     match error {
         SealError::Ahead { .. } | SealError::Missing { .. } => format!(
@@ -152,7 +159,8 @@ fn explain(error: &SealError, tip: &Tip) -> String {
 }
 
 impl SealPolicy {
-    /// Tolerates `liars` statements that omit blocks. With `too_few`, it accepts fewer statements than R49 requires.
+    /// Tolerates `liars` validators whose final signed statements omit blocks. With `too_few`, it accepts
+    /// fewer statements than a safe disaster recovery requires (R49).
     pub const fn new(liars: u16, too_few: bool) -> Self {
         Self { liars, too_few }
     }
@@ -182,7 +190,8 @@ impl SealPolicy {
     }
 }
 
-/// Returns the last block of a predecessor chain, against which its history is verified.
+/// Returns the last block of the chain that a disaster recovery has replaced, against which its history is
+/// verified.
 pub fn last_block(old: &Predecessor) -> LastBlock {
     LastBlock { chain: old.chain, height: old.height, block: old.block, result: old.result.hash() }
 }

@@ -1,4 +1,5 @@
 //! Replaces a consensus key with its final signed statement (the *seal*), by one `rename` over the key file.
+//! The statement reports the validator's last blocks for a disaster recovery.
 //!
 //! The directory therefore holds the key or its seal, and never both. No program version can vote after the seal exists,
 //! and no crash loses the seal. It is returned to the caller only after the rename.
@@ -26,8 +27,8 @@ use std::io::{self, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
-/// Replaces every consensus key that has an intact vote log with its final signed statement. Returns the reason for each
-/// key that it skipped.
+/// Replaces every consensus key that has an intact vote log with its final signed statement, which reports
+/// its last blocks for a disaster recovery. Returns the reason for each key that it skipped.
 ///
 /// # Errors
 /// Fails without changing anything if a vote log is in use or ahead of the ledger. Also fails if a file cannot be written.
@@ -78,7 +79,8 @@ pub fn seal_keys(old: &OldChain, keys: &Path) -> Result<Vec<String>, GovernanceE
     Ok(left)
 }
 
-/// Selects the uncommitted bodies for a statement: those that lead to the highest prepared block, and then the newest.
+/// Selects the uncommitted block bodies for a validator's final signed statement in a disaster recovery:
+/// those that lead to the highest prepared block, and then the newest.
 fn bodies(old: &OldChain, prepared: Option<BlockHash>) -> Result<Vec<SealedBlock>, GovernanceError> {
     let path = prepared.map(|hash| old.opened.ledger.uncommitted_path(hash)).transpose()?.flatten();
     let mut bodies = BTreeMap::new();
@@ -108,7 +110,8 @@ fn rename(from: &Path, to: &Path) -> io::Result<()> {
     to.parent().map_or(Ok(()), |folder| File::open(folder)?.sync_all())
 }
 
-/// Returns the final signed statements of all keys that the directory had on this chain, merged into one.
+/// Returns the final signed statements (reports of the last blocks, for disaster recovery) of all consensus
+/// keys that the directory had on this chain, merged into one.
 ///
 /// # Errors
 /// Fails if a statement cannot be read.

@@ -21,18 +21,20 @@ use std::io::{BufReader, Read, Seek};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-/// The file kind of a final signed statement. Its size limit allows for a statement with the largest possible
-/// blocks.
+/// The file kind of a validator's final signed statement, which reports its last blocks for a disaster
+/// recovery. Its size limit allows for a statement with the largest possible blocks.
 const SEAL_FILE: FileKind =
     FileKind::binary("a final signed statement", SEAL_BLOCKS_MAX * (BLOCK_BYTES_MAX + 128 * 1024));
 
-/// The files that members provide, classified by their content.
+/// The files that the chain's members provide for a disaster recovery, classified by their content.
 #[derive(Debug, Default)]
 #[non_exhaustive]
 pub struct Inputs {
-    /// The validator descriptors, in the order in which they were given.
+    /// The validator descriptors (signed names, addresses and public keys), in the order in which they were
+    /// given.
     pub cards: Vec<Card>,
-    /// The final signed statements with their paths. They are not verified yet.
+    /// The surviving validators' signed statements of their last blocks, with their paths. They are not
+    /// verified yet.
     pub(super) seals: Vec<(PathBuf, Seal)>,
     /// The block archives, ordered by their first height.
     archives: Vec<(Height, PathBuf)>,
@@ -65,7 +67,8 @@ impl Inputs {
         Ok(remains)
     }
 
-    /// Returns whether all inputs are validator descriptors.
+    /// Returns whether all files given for the disaster recovery are validator descriptors (signed names,
+    /// addresses and public keys).
     pub const fn are_only_cards(&self) -> bool {
         self.seals.is_empty() && self.archives.is_empty() && self.folders.is_empty()
     }
@@ -101,7 +104,7 @@ pub(super) fn read_seal(path: &Path) -> Result<Seal, GovernanceError> {
     })
 }
 
-/// The ledger of a stopped node of the old chain.
+/// The ledger of a stopped node of the chain that a disaster recovery replaces.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct OldChain {
@@ -113,8 +116,9 @@ pub struct OldChain {
 }
 
 impl OldChain {
-    /// Opens or creates the ledger in a node's directory. Then it verifies, executes and commits all certified blocks of
-    /// `remains` that the ledger lacks.
+    /// Opens or creates the ledger in a node's directory. Then it verifies, executes and commits the
+    /// certified blocks that the ledger lacks, from the files that members have brought to the disaster
+    /// recovery (`remains`).
     ///
     /// # Errors
     /// Fails if the node is running, or if blocks belong to another chain.

@@ -18,11 +18,13 @@ use std::str::FromStr;
 pub(crate) enum AssetArg {
     Id(AssetId),
     Symbol(String),
-    /// The ERC-20 address of a linked asset.
+    /// The ERC-20 address of a ledger asset that its issuer has linked to the EVM, so that contracts can use
+    /// it as a token.
     Token(Address),
 }
 
-/// Returns the asset in a node's response about an address. It needs no proof, because the address is derived from the id.
+/// Returns the asset in a node's response about an ERC-20 address. It needs no proof, because the address is
+/// derived from the asset's id.
 fn linked_asset(address: Address, found: Option<EthereumAddressView>) -> Result<AssetId, CliError> {
     let asset = found.and_then(|found| found.asset).filter(|asset| asset_address(*asset) == address);
     asset.ok_or_else(|| CliError::Usage(format!("{}. Until then, give its id", unlinked_asset(address))))
@@ -80,8 +82,8 @@ impl AssetArg {
         }
     }
 
-    /// Returns the id of an asset for a step that only its issuer can send, such as `link`. A symbol selects one of the
-    /// sender's own assets.
+    /// Returns the id of an asset for a transaction instruction that only the asset's issuer can send, such
+    /// as linking it to an ERC-20 address. A symbol selects one of the sender's own assets.
     pub(crate) fn of_issuer(
         &self,
         sender: AccountId,

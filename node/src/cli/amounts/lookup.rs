@@ -89,12 +89,13 @@ impl Units {
         Ok(label)
     }
 
-    /// Returns the labels of the existing issued assets that a transaction names.
+    /// Returns the issuer, symbol and decimals of each existing non-native asset that a transaction names.
     pub(crate) fn labels(&self, body: &TransactionBody) -> Result<Vec<AssetLabel>, CliError> {
         assets_of(body).into_iter().filter_map(|asset| self.label(asset).transpose()).collect()
     }
 
-    /// Returns the words that follow a symbol, because different issuers can use the same one.
+    /// Returns the words that name an asset's issuer after its symbol, because different issuers can use the
+    /// same symbol.
     fn issued_by(&self, asset: AssetId) -> String {
         self.label(asset)
             .ok()

@@ -93,7 +93,8 @@ fn storage(address: Address, slots: Vec<Word>, height: At) -> Result<ContractSto
     Ok(call)
 }
 
-/// Requests slots until one proof covers all that the variable needs.
+/// Requests proofs of contract storage until one covers all the slots that the Solidity variable at `path`
+/// needs.
 fn variable(
     args: &ProveArgs,
     layout: &Layout,

@@ -1,4 +1,5 @@
-//! Reads a contract's code and its publications from a node, with proofs if the user gave a genesis document.
+//! Reads a contract's code and its publications (the ABIs and sources that accounts have stored on the ledger
+//! for it) from a node, with proofs if the user gave a genesis document.
 
 use crate::cli::node_address::NodeAddress;
 use crate::cli::trust::Trust;
@@ -10,7 +11,8 @@ use quorate_rpc_client::{Client, VerifyingClient};
 use quorate_types::codec::List;
 use quorate_types::{AccountId, Address, Word};
 
-/// A node, and the light client that verifies its responses if there is one.
+/// The node from which contracts' published ABIs and sources are read, and the light client that verifies its
+/// responses if there is one.
 pub(super) struct Publications<'a> {
     pub(super) node: Client,
     verifying: Option<VerifyingClient>,
@@ -42,7 +44,8 @@ impl<'a> Publications<'a> {
         })
     }
 
-    /// Returns the value of each of a publisher's data entries, or `None` for one that does not exist.
+    /// Returns the value of each of the given key-value entries of the account that published a contract's
+    /// ABI or sources, or `None` for one that does not exist.
     pub(super) fn values(
         &mut self,
         publisher: AccountId,
@@ -59,13 +62,15 @@ impl<'a> Publications<'a> {
         Ok(values)
     }
 
-    /// Returns the head of an account's publication, unless it is absent or malformed.
+    /// Returns the ledger entry that announces an account's publication of a contract's ABI or sources,
+    /// unless it is absent or malformed.
     pub(super) fn head(&mut self, publisher: AccountId, code_hash: Word) -> Result<Option<Head>, CliError> {
         let value = self.values(publisher, &[head_key(code_hash)])?.pop().flatten();
         Ok(value.and_then(|value| Head::parse(&value).ok()))
     }
 
-    /// Returns one text of a publication, unless its entries are missing or have changed.
+    /// Returns one text (such as an ABI or a source file) that an account has published for a contract,
+    /// unless its ledger entries are missing or have changed.
     pub(super) fn text(
         &mut self,
         publisher: AccountId,

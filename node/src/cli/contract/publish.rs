@@ -1,4 +1,5 @@
-//! `quorate contract publish` and `unpublish`, which keep a contract's ABI and sources in the sender's data entries.
+//! `quorate contract publish` and `unpublish`, which keep a contract's ABI and sources in the sender's
+//! key-value entries on the ledger.
 
 use super::build_output;
 use super::publications::Publications;
@@ -52,7 +53,7 @@ pub(crate) struct PublishArgs {
     allow_mismatch: bool,
 }
 
-/// An account's publication for one contract's code.
+/// The account that publishes an ABI or sources on the ledger for one contract's code.
 struct Publisher<'a> {
     chain: Publications<'a>,
     keys: Vec<OpenKey>,
@@ -79,7 +80,7 @@ impl<'a> Publisher<'a> {
         commit_as(&self.chain.node, self.account, &self.keys, instruction, self.output).map(drop)
     }
 
-    /// Deletes those of the entries that exist.
+    /// Deletes those of the publishing account's key-value entries that exist.
     fn delete(&mut self, keys: Vec<Key>) -> Result<(), CliError> {
         let values = self.chain.values(self.account, &keys)?;
         for (key, _) in keys.into_iter().zip(values).filter(|(_, value)| value.is_some()) {
@@ -131,7 +132,7 @@ pub(super) fn publish(args: &PublishArgs, output: Output) -> Result<(), CliError
     Ok(output.answer(&text, &answer)?)
 }
 
-/// Fails if the contract at `address` is a linked asset.
+/// Fails if the contract at `address` is the built-in ERC-20 interface of a ledger asset.
 pub(super) fn reject_asset(address: Address) -> Result<(), CliError> {
     if address.is_asset() {
         return Err(CliError::Usage(format!(
@@ -143,7 +144,8 @@ pub(super) fn reject_asset(address: Address) -> Result<(), CliError> {
     Ok(())
 }
 
-/// Returns the result of the explorer's check, as a JSON value and in words.
+/// Compares the metadata to be published with the hash in the contract's code, as the explorer does. Returns
+/// the result as a JSON value and in words.
 fn check(
     publication: &Publication,
     code: &[u8],

@@ -60,7 +60,8 @@ pub(super) fn run(args: &TraceArgs, output: Output) -> Result<(), CliError> {
     Ok(output.text(&lines.join("\n"))?)
 }
 
-/// Returns the indexes of the steps that only make a transaction unique, which `tx sign` does not count either.
+/// Returns the indexes of a transaction's steps (instructions) whose only purpose is to make it unique, which
+/// `tx sign` does not count either.
 fn unnumbered_steps(node: &Client, id: TransactionId) -> Option<Vec<usize>> {
     let sent = node.ask(&Tx { id, prove: false }).ok()?.split().0.transaction;
     let body = TransactionBody {
@@ -106,7 +107,7 @@ fn trace_json(trace: &TraceView, abi: &Abi) -> Value {
     json
 }
 
-/// A frame whose callees are being printed.
+/// A call frame of an EVM trace whose callees are being printed.
 struct Open<'a> {
     frame: &'a Frame,
     calls: u32,

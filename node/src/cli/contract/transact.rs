@@ -73,7 +73,7 @@ pub(super) fn call(args: &CallArgs, output: Output) -> Result<(), CliError> {
     send_with_abi(&args.signing, instruction, &abi, output)
 }
 
-/// Rejects value for a function that would revert without a reason.
+/// Rejects sending value to a function that is not payable, because it would revert without a reason.
 fn check_payable(function: &Item, value: Amount) -> Result<(), CliError> {
     if value == Amount(0) || !function.refuses_value() {
         return Ok(());

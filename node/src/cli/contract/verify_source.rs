@@ -35,7 +35,7 @@ pub(crate) struct VerifySourceArgs {
     node: NodeAddress,
 }
 
-/// A publication that has all of its source files.
+/// A contract's metadata as an account has published it on the ledger, with all of its source files.
 struct Complete {
     publisher: AccountId,
     metadata: Metadata,
@@ -103,7 +103,8 @@ const fn verdict(comparison: &Comparison) -> &'static str {
     }
 }
 
-/// Returns the oldest complete publication that matches the hash in the code, or else the oldest complete one.
+/// Returns the oldest complete publication of the contract's sources that matches the metadata hash in its
+/// code, or else the oldest complete one.
 fn choose(chain: &mut Publications<'_>, args: &VerifySourceArgs, code: &[u8]) -> Result<Complete, CliError> {
     let publishers = match args.publisher {
         Some(publisher) => vec![publisher],
@@ -132,7 +133,8 @@ fn choose(chain: &mut Publications<'_>, args: &VerifySourceArgs, code: &[u8]) ->
     })
 }
 
-/// Reads a publication. Returns `None` if it is malformed or lacks a source file, because anybody can publish anything.
+/// Reads the sources that an account has published for a contract. Returns `None` if the publication is
+/// malformed or lacks a source file, because anybody can publish anything.
 fn load(
     chain: &mut Publications<'_>,
     publisher: AccountId,

@@ -1,4 +1,5 @@
-//! The options that select a shared folder and the nodes that serve it.
+//! The options that select a shared folder (a directory tree stored on the ledger) and the nodes that serve
+//! it.
 
 use crate::cli::node_address::Credentials;
 use crate::cli::trust::Trust;

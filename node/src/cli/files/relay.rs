@@ -1,5 +1,5 @@
-//! `quorate files mount` and `serve`, which run a relay between local clients and a shared folder until they
-//! are stopped.
+//! `quorate files mount` and `serve`, which run a file relay until they are stopped. The relay presents a
+//! shared folder on the ledger as ordinary files.
 
 use super::arguments::FolderArgs;
 use crate::error::CliError;
@@ -77,7 +77,8 @@ pub(crate) struct ServeArgs {
 }
 
 impl RelayArgs {
-    /// Starts logging and the relay, and then runs `work` with the relay.
+    /// Starts logging and the file relay, which presents a shared folder on the ledger as ordinary files, and
+    /// then runs `work` with the relay.
     fn run(
         &self,
         work: impl FnOnce(&Runtime, Relay, String) -> Result<(), CliError>,

@@ -1,4 +1,5 @@
-//! `quorate genesis succeed`, and what `quorate genesis check` does with a successor.
+//! `quorate genesis succeed`, which creates a successor chain in a disaster recovery, and the checks that
+//! `quorate genesis check` runs on such a chain.
 
 use crate::cli::ledger::Meter;
 use crate::cli::parameter_checks::check_new_chain;
@@ -62,14 +63,17 @@ pub(crate) struct SucceedArgs {
     pub(super) out: PathBuf,
 }
 
-/// The findings about a successor chain that its genesis document does not contain.
+/// The results of creating or checking a successor chain (the new chain after a disaster recovery) that its
+/// genesis document does not contain.
 pub(super) struct Found {
     pub(super) accounts: usize,
     pub(super) supply: Amount,
-    /// Whether the document was verified to follow from the final signed statements and the old ledger.
+    /// Whether the new chain's genesis document was verified to follow from the old ledger and the old
+    /// validators' signed statements of their last blocks.
     pub(super) is_derived: bool,
     pub(super) has_history: bool,
-    /// Whether this command has created the document, so that the members have yet to check it.
+    /// Whether this command has created the new chain's genesis document, so that the members have yet to
+    /// check it.
     is_new: bool,
     /// The parameters that differ from the old chain's, each with its old and its new value.
     pub(super) changed_parameters: BTreeMap<String, [Value; 2]>,
@@ -103,7 +107,8 @@ impl Found {
         Ok(found)
     }
 
-    /// Returns the table rows about the predecessor chain, for the report on the genesis document in `path`.
+    /// Returns the table rows about the chain that a disaster recovery has replaced, for the report on the
+    /// genesis document in `path`.
     pub(super) fn rows(&self, old: &Predecessor, path: &Path) -> Vec<(&'static str, String)> {
         let names: Vec<&str> = old.sealed_by.iter().map(|name| &**name).collect();
         let names = if names.is_empty() { "nobody".to_owned() } else { names.join(", ") };
@@ -161,8 +166,8 @@ fn missing(last: Height) -> String {
     )
 }
 
-/// Writes the successor's state, history and genesis document. The document comes last, because the other
-/// files mean nothing without it.
+/// Writes the state, history and genesis document of the new chain that a disaster recovery creates. The
+/// document comes last, because the other files mean nothing without it.
 pub(super) fn make(args: &SucceedArgs, output: Output) -> Result<(Genesis, Found), CliError> {
     let (state_path, history_path) = (args.out.with_extension("state"), args.out.with_extension("history"));
     if [&state_path, &history_path].contains(&&args.out) {
@@ -221,7 +226,8 @@ pub(super) fn make(args: &SucceedArgs, output: Output) -> Result<(Genesis, Found
     Ok((genesis, found))
 }
 
-/// Gives the finished files their names and writes the document. After a failure, none of them remains.
+/// Gives the new chain's finished state and history files their final names, and writes its genesis document.
+/// After a failure, none of them remains.
 fn publish(files: Vec<(NamedTempFile, PathBuf)>, genesis: &Genesis, out: &Path) -> Result<(), CliError> {
     let paths: Vec<PathBuf> = files.iter().map(|(_, path)| path.clone()).collect();
     let write = || -> Result<(), CliError> {
@@ -276,8 +282,9 @@ fn of_history(path: &Path, error: HistoryError, next: &str) -> CliError {
     }
 }
 
-/// Verifies the files next to a successor's genesis document. With an `old` ledger, also verifies that the
-/// document follows from the final signed statements.
+/// Verifies the files next to the genesis document of a chain that a disaster recovery has created. With an
+/// `old` ledger, also verifies that the document follows from the old validators' signed statements of their
+/// last blocks.
 pub(super) fn check(
     genesis: &Genesis,
     path: &Path,

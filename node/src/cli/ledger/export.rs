@@ -95,7 +95,7 @@ fn is_of_closed_pipe(error: &ToolError) -> bool {
     error.kind() == ErrorKind::BrokenPipe
 }
 
-/// Opens an archive for appending in place, and creates it if necessary.
+/// Opens a block archive file for appending in place, and creates it if necessary.
 fn open_to_resume(path: &Path) -> Result<File, CliError> {
     let file = OpenOptions::new().read(true).write(true).create(true).truncate(false).open(path);
     file.map_err(CliError::file("open", path))

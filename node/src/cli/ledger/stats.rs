@@ -67,7 +67,8 @@ fn text(stats: &Stats, journal: &JournalStats, first: Height, bases: &[BaseId]) 
     table(&rows.into_iter().chain(bases).chain(kinds).collect::<Vec<_>>())
 }
 
-/// Describes the compressed segments, and their size in relation to the transactions in them.
+/// Describes the compressed segments of the block journal, and their size in relation to the transactions in
+/// them.
 fn compression(journal: &JournalStats) -> String {
     let size = &journal.size;
     let segments = format!("{} in {} segments", bytes(size.compressed_bytes), size.compressed_segments);

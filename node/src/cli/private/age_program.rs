@@ -1,4 +1,5 @@
-//! Streams an export through the program `age`, so that the plaintext exists only in a pipe.
+//! Streams an export of private records through the encryption program `age`, so that the plaintext exists
+//! only in a pipe.
 //!
 //! The program also provides SSH keys, hardware tokens and the prompt for a passphrase.
 

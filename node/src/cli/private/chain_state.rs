@@ -1,4 +1,5 @@
-//! Reads the public state of organisations, vaults and collections, with proofs if the command has `--genesis`.
+//! Reads the public state of organisations, their private data vaults and their collections of private
+//! records, with proofs if the command has `--genesis`.
 //!
 //! A proof shows only what the validators have agreed on. Whatever an identity key may sign again must therefore be checked
 //! against the identity signatures that it already has.
@@ -31,7 +32,8 @@ impl ChainState {
         self.node.client()
     }
 
-    /// Returns the node's chain id, after comparing it with `--genesis` and with the id that `source` names.
+    /// Returns the node's chain id, after comparing it with `--genesis` and with `expected`. `source` names
+    /// the origin of `expected` in the error message.
     pub(super) fn chain_id(&self, expected: Option<ChainId>, source: &str) -> Result<ChainId, CliError> {
         let genesis = self.trust.genesis().map(Genesis::load).transpose()?;
         let expected = [expected, genesis.map(|genesis| genesis.chain_id())];
@@ -47,7 +49,8 @@ impl ChainState {
         }
     }
 
-    /// Returns the ids of the chains whose signatures on terms count, which are this one and any predecessor.
+    /// Returns the ids of the chains for which a private data collection's terms (its members and rules) may
+    /// have been signed: this chain, and any that it replaced in a disaster recovery.
     pub(super) fn lineage(&self, chain: ChainId, offline: bool) -> Result<Vec<ChainId>, CliError> {
         let genesis = match self.trust.genesis() {
             Some(path) => Some(Genesis::load(path)?),
@@ -60,7 +63,8 @@ impl ChainState {
         Ok(std::iter::once(chain).chain(predecessor).collect())
     }
 
-    /// Returns an organisation's descriptor after verifying its signature. The node may still return an outdated one.
+    /// Returns an organisation's vault descriptor (the keys and addresses of its private data vaults) after
+    /// verifying its signature. The node may still return an outdated one.
     pub(super) fn vaults(
         &self,
         chain: ChainId,
@@ -71,7 +75,7 @@ impl ChainState {
         Ok(Some(view.descriptor))
     }
 
-    /// Returns a collection with the time of the latest block, or `None` if it does not exist.
+    /// Returns a private data collection with the time of the latest block, or `None` if it does not exist.
     pub(super) fn collection(
         &self,
         id: CollectionId,
@@ -95,7 +99,8 @@ impl ChainState {
     }
 }
 
-/// Fails unless the organisation has signed the descriptor for this chain.
+/// Fails unless the organisation has signed this list of its private data vaults (its vault descriptor) for
+/// this chain.
 pub(super) fn check_descriptor(
     view: &VaultsView,
     chain: ChainId,

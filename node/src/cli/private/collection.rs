@@ -1,4 +1,5 @@
-//! `quorate private collection`: signs and submits terms, and shows collections.
+//! `quorate private collection`: signs and submits the terms (members and rules) of a private data
+//! collection, and shows collections.
 
 use super::chain_state::ChainState;
 use super::propose::{self, ProposeArgs};
@@ -185,7 +186,8 @@ fn submit(
     Ok(output.answer(&table(&terms_text::rows(file.collection, &file.terms, &label)), &result)?)
 }
 
-/// Fails unless the proposal is for the node's chain, follows the collection's current terms, and has not expired.
+/// Fails unless the proposed terms (members and rules) of a private data collection are for the node's chain,
+/// follow its current terms, and have not expired.
 fn check_against_chain(file: &TermsFile, path: &Path, chain: &ChainState) -> Result<(), CliError> {
     chain.chain_id(Some(file.chain_id), "the file")?;
     let current = chain.collection(file.collection)?.map(|(view, _)| view.terms);

@@ -1,4 +1,5 @@
-//! `quorate private disclose`, which writes a file that proves chosen fields to an outsider.
+//! `quorate private disclose`, which writes a file that proves chosen fields of private records to an
+//! outsider.
 
 use super::vault_access::{CollectionArgs, ask};
 use crate::cli::query::bad_response;
@@ -107,7 +108,8 @@ pub(super) fn run(args: &DiscloseArgs, output: Output) -> Result<(), CliError> {
     Ok(output.answer(&text, &result)?)
 }
 
-/// Writes the disclosure of a collection, adds its figures to `result`, and returns them in words.
+/// Writes a file that proves chosen fields of all records in a private data collection to an outsider, adds
+/// the file's counts to `result`, and returns them in words.
 fn whole_collection(
     args: &DiscloseArgs,
     client: &Client,
@@ -152,16 +154,17 @@ fn whole_collection(
     ))
 }
 
-/// The disclosure of a collection while it is being fetched.
+/// A proof of chosen fields of a private data collection's records for an outsider (a disclosure), while it
+/// is being fetched.
 struct Draft<'a> {
     client: &'a Client,
-    /// The client for the calls that need no access to the vault.
+    /// The client for the API calls that need no access to the node's private data vault.
     public: &'a Client,
     collection: CollectionId,
-    /// The height at which the collection's head is proven.
+    /// The height at which the first page of the private data collection's list of records is proven.
     height: Height,
     disclosure: Disclosure,
-    /// The size of the parts so far, in JSON.
+    /// The size in bytes of the disclosure file's parts that were fetched so far, as JSON.
     bytes: usize,
 }
 
@@ -171,7 +174,8 @@ impl Draft<'_> {
         if self.bytes > DISCLOSURE_BYTES_MAX { Err(too_large()) } else { Ok(()) }
     }
 
-    /// Fetches the pages that follow the head's page, and returns all commitments, newest first.
+    /// Fetches the remaining pages of the collection's proven list of private records, and returns all their
+    /// commitments (salted hashes), newest first.
     fn list(&mut self, head: &Proof) -> Result<Vec<Commitment>, CliError> {
         let collection = self.collection;
         let first = CollectionRecords::new(collection, None, None).replay(head).map_err(ClientError::from)?;
@@ -203,7 +207,8 @@ impl Draft<'_> {
         }
     }
 
-    /// Opens the chosen fields of these records. Returns the number of records that stay withheld for each reason.
+    /// Asks the vault to reveal the chosen fields of these private records. Returns the number of records
+    /// that stay withheld for each reason.
     fn open(
         &mut self,
         args: &DiscloseArgs,
@@ -243,7 +248,8 @@ impl Draft<'_> {
     }
 }
 
-/// Adds the validator set changes that happened while the pages were being fetched.
+/// Adds to a saved proof the validator set changes that happened while the pages of the collection's records
+/// were being fetched.
 fn complete_ends(client: &Client, saved: &mut SavedProof) -> Result<(), CliError> {
     let Some(from) = saved.lacks_end_of() else { return Ok(()) };
     saved.add_ends(ask(client, &Light { from })?.ends);

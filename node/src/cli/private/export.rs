@@ -1,4 +1,5 @@
-//! `quorate private export`, and the lines of an export file.
+//! `quorate private export`, which writes an encrypted backup of private records, and the lines of such a
+//! file.
 
 use super::age_program::{Age, option};
 use super::field_input::open;
@@ -21,7 +22,8 @@ use std::path::{Path, PathBuf};
 /// The version of the export format.
 pub(super) const FORMAT_VERSION: u32 = 1;
 
-/// One line of JSON in a decrypted export. The header comes first, then the records, and then the end.
+/// One line of JSON in a decrypted export of private records. The header comes first, then the records, and
+/// then the end.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum Line {
@@ -30,7 +32,8 @@ pub(super) enum Line {
         collection: CollectionId,
     },
     Record(ExportedRecord),
-    /// The numbers of records in the file, and of those that the vault lacked.
+    /// The last line, with the numbers of private records in the file and of those that the exporting vault
+    /// lacked.
     End {
         records: u64,
         missing: u64,
@@ -116,7 +119,8 @@ fn age_options(args: &ExportArgs) -> Result<Vec<OsString>, CliError> {
     Ok(options)
 }
 
-/// Returns an option for each public key in a file. `age` itself would reject a byte order mark.
+/// Returns a recipient option of the encryption program `age` for each public key in a file. `age` itself
+/// would reject a byte order mark.
 fn recipients_in(path: &Path) -> Result<Vec<OsString>, CliError> {
     const RECIPIENTS: FileKind = FileKind::binary("a list of recipients", 1 << 16);
     let text =
@@ -137,7 +141,7 @@ fn recipients_in(path: &Path) -> Result<Vec<OsString>, CliError> {
     Ok(keys.into_iter().map(|(_, key)| option("recipient", key)).collect())
 }
 
-/// Writes all lines, and closes the pipe.
+/// Writes all lines of an export of private records, and closes the pipe to the encryption program.
 fn write_lines(
     client: &Client,
     collection: CollectionId,

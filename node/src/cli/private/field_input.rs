@@ -1,4 +1,5 @@
-//! Reads the fields of a record from arguments and files. An error names an argument only by its position.
+//! Reads the fields of a private record from arguments and files. An error names an argument only by its
+//! position.
 
 use crate::error::CliError;
 use quorate_input::FileKind;
@@ -10,13 +11,14 @@ use std::io;
 use std::os::fd::AsFd;
 use std::path::Path;
 
-/// The maximum size of one record in JSON, in bytes. Escapes can double the size of a text.
+/// The maximum size of one private record in JSON, in bytes. Escapes can double the size of a text.
 pub(super) const RECORD_JSON_BYTES_MAX: usize = 3 * CONTENTS_BYTES_MAX;
 
 const FIELDS_FILE: FileKind = FileKind::binary("the fields of a private record", RECORD_JSON_BYTES_MAX);
 const VALUE_FILE: FileKind = FileKind::binary("a field of a private record", CONTENTS_BYTES_MAX);
 
-/// Combines the fields of a JSON file with arguments of the forms `NAME=VALUE` and `NAME=@FILE`.
+/// Combines a private record's fields from a JSON file with arguments of the forms `NAME=VALUE` and
+/// `NAME=@FILE`.
 pub(super) fn read(file: Option<&Path>, arguments: &[String]) -> Result<Fields, CliError> {
     let from_stdin =
         arguments.iter().filter(|text| text.split_once('=').is_some_and(|(_, value)| value == "@-"));

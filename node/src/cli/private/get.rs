@@ -99,7 +99,7 @@ fn print_field(
     }
 }
 
-/// Explains why a vault has returned no fields.
+/// Explains why the node's vault has returned a private record without its fields.
 fn obstacle(record: &PrivateRecord) -> &'static str {
     match record.state {
         RecordState::NotFetched => {
@@ -121,7 +121,7 @@ fn obstacle(record: &PrivateRecord) -> &'static str {
     }
 }
 
-/// Describes a record's state in a few words.
+/// Describes a private record's state in a few words.
 pub(super) fn state(record: &PrivateRecord) -> String {
     let name = match record.state {
         RecordState::Pending => "pending, not committed".to_owned(),
@@ -147,7 +147,8 @@ fn facts(record: &PrivateRecord, label: impl Fn(OrganisationId) -> String) -> St
     table(&rows)
 }
 
-/// Formats each field on one line. Quotes and escapes keep a name or a value from imitating another field.
+/// Formats each field of a private record on one line. Quotes and escapes keep a name or a value from
+/// imitating another field.
 pub(super) fn field_lines(fields: &Fields, indent: &str) -> String {
     let line = |(name, value): (&String, &FieldValue)| {
         let is_plain = name.chars().all(|c| c.is_alphanumeric() || "_-./".contains(c));

@@ -21,10 +21,12 @@ use std::io::{BufRead, BufReader, Read};
 use std::path::{Path, PathBuf};
 use std::process::ChildStdout;
 
-/// The size of the records in JSON from which a batch is sent, in bytes.
+/// The size of the collected private records, in bytes of JSON, at which they are sent to the vault as one
+/// batch.
 const BATCH_BYTES: usize = 512 * 1024;
 
-/// Each outcome with its name in JSON, its description, and whether it makes the command fail.
+/// Each outcome of importing a private record, with its name in JSON, its description, and whether it makes
+/// the command fail.
 const OUTCOMES: [(ImportOutcome, &str, &str, bool); 8] = [
     (ImportOutcome::Stored, "stored", "stored", false),
     (ImportOutcome::AlreadyStored, "already_stored", "already stored", false),
@@ -55,7 +57,7 @@ pub(crate) struct ImportArgs {
     token: VaultToken,
 }
 
-/// The decrypted lines of an export.
+/// The decrypted lines of an exported backup of private records.
 struct Lines<'a> {
     path: &'a Path,
     age: Age,
@@ -100,7 +102,7 @@ impl Lines<'_> {
     }
 }
 
-/// Sends records to the vault in batches, and counts the outcomes.
+/// Sends private records from a backup to the node's vault in batches, and counts the outcomes.
 struct Importer {
     client: Client,
     collection: CollectionId,
@@ -134,7 +136,8 @@ impl Importer {
         Ok(())
     }
 
-    /// Imports the lines after the header, and returns the number of records that the exporting vault lacked.
+    /// Imports the private records that follow the export file's header, and returns the number of records
+    /// that the exporting vault lacked.
     fn import(&mut self, lines: &mut Lines<'_>) -> Result<u64, CliError> {
         let mut count = 0;
         loop {

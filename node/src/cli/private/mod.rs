@@ -1,4 +1,5 @@
-//! `quorate private`: sets up vaults and collections, and writes, reads and erases private records.
+//! `quorate private`: sets up vaults (organisations' stores of private records) and collections (sets of
+//! records that organisations share), and writes, reads and erases private records.
 //!
 //! `key`, `vaults` and `collection` work with identity keys and the chain's public state. The other commands call the
 //! node's vault through `vault_access`, with a token. No error message repeats the name or the value of a field.

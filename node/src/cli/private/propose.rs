@@ -1,4 +1,5 @@
-//! `quorate private collection propose`: turns options into the first or the next version of a collection's terms.
+//! `quorate private collection propose`: turns options into the first or the next version of a private data
+//! collection's terms (its members and rules).
 
 use super::chain_state::ChainState;
 use super::terms_file::{TermsFile, is_signed_by_all};
@@ -17,10 +18,12 @@ use quorate_types::{CollectionId, OrganisationId, TimestampMs};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
-/// The time that the members have to sign and submit a proposal without `--until`, which is seven days.
+/// The time that a private data collection's member organisations have to sign and submit proposed terms
+/// without `--until`, which is seven days.
 const SIGNING_TIME_MS: u64 = 7 * 86_400_000;
 
-/// The age of the latest block from which its time is no default for a newcomer's --since, which is ten minutes.
+/// If the latest block is older than this (ten minutes), its time is not used as the default for `--since`,
+/// the time from which a new member may read a collection's private records.
 const STALE_BLOCK_MS: u64 = 600_000;
 
 /// Write the terms of a new collection, or its next version, to a file.
@@ -113,7 +116,9 @@ impl ProposeArgs {
     }
 }
 
-/// Fails unless the options state the rights of each member of terms whose signatures are invalid.
+/// Fails unless the options restate the rights of every member of a private data collection. This applies if
+/// the signatures on its current terms (members and rules) are invalid, so that nothing is copied from forged
+/// terms.
 fn check_nothing_is_copied(args: &ProposeArgs, unverified: &Terms) -> Result<(), CliError> {
     let is_stated = |id: &OrganisationId| {
         args.remove.contains(id)
@@ -128,7 +133,8 @@ fn check_nothing_is_copied(args: &ProposeArgs, unverified: &Terms) -> Result<(),
     })
 }
 
-/// Fails if a newcomer's access would start at a block time that is long past, which would give it existing records.
+/// Fails if a new member's access to a private data collection would start at a block time that is long past,
+/// which would give it existing records.
 fn check_joining_time(args: &ProposeArgs, previous: &Terms, joining: TimestampMs) -> Result<(), CliError> {
     let is_stale = now().0.saturating_sub(joining.0) > STALE_BLOCK_MS;
     let mut named = args.member.iter().chain(&args.reader);
@@ -169,7 +175,8 @@ fn terms(
     })
 }
 
-/// Applies the options to the previous members, and returns the result in ascending order.
+/// Applies the command's options to a private data collection's previous member organisations, and returns
+/// the new members in ascending order.
 fn members(
     args: &ProposeArgs,
     previous: Option<&Terms>,

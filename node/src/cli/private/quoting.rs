@@ -1,4 +1,5 @@
-//! Formats the texts that other members have chosen, so that they cannot imitate the command's own output.
+//! Formats the texts that other member organisations of a private data collection have chosen, so that they
+//! cannot imitate the command's own output.
 
 use quorate_types::OrganisationId;
 use quorate_types::text::shown;

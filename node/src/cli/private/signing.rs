@@ -89,7 +89,7 @@ impl Sender {
     }
 }
 
-/// Fails if [`write_step`] could not create the file.
+/// Fails if [`write_step`] could not create its output file.
 pub(super) fn check_step_out(path: &Path) -> Result<(), CliError> {
     check_out(path, |_| false)?;
     if !path.exists() {
@@ -98,7 +98,8 @@ pub(super) fn check_step_out(path: &Path) -> Result<(), CliError> {
     Ok(())
 }
 
-/// Writes a file for `quorate tx steps` that contains one step.
+/// Writes a file for `quorate tx steps` that contains one transaction step (an instruction, with the account
+/// that it acts for).
 pub(super) fn write_step(path: &Path, step: &Step) -> Result<(), CliError> {
     Ok(write_out(path, format!("{:#}\n", json!([step])).as_bytes(), |_| false)?)
 }

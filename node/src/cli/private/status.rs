@@ -54,7 +54,8 @@ pub(super) fn run(args: &StatusArgs, output: Output) -> Result<(), CliError> {
     )))
 }
 
-/// Returns one line for each problem. A collection that the organisation has left has none.
+/// Returns one line for each problem in the status of a private data vault. Collections of records that the
+/// organisation has left are skipped.
 fn problems(view: &PrivateStatusView) -> BTreeSet<String> {
     let mut problems =
         BTreeSet::from_iter(view.problem.as_deref().map(|problem| shown(problem).into_owned()));

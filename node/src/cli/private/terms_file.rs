@@ -1,4 +1,5 @@
-//! The file in which a collection's proposed terms travel between the members and collect their signatures.
+//! The file in which a private data collection's proposed terms (its members and rules) travel between the
+//! member organisations and collect their signatures.
 
 use crate::cli::tx::bad;
 use crate::error::CliError;
@@ -12,21 +13,25 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 
-/// Proposed terms with the signatures that they have so far.
+/// The proposed terms (members and rules) of a private data collection, with the signatures that they have so
+/// far.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct TermsFile {
     pub(super) chain_id: ChainId,
     pub(super) collection: CollectionId,
     pub(super) terms: Terms,
-    /// The terms that these replace. A command compares them with the chain if it can.
+    /// The private data collection's current terms (members and rules), which the proposed ones replace. A
+    /// command compares them with the chain if it can.
     pub(super) previous: Option<Terms>,
-    /// The signatures with which the previous terms were adopted.
+    /// The member organisations' signatures with which the collection's previous terms (members and rules)
+    /// were adopted.
     #[serde(default)]
     pub(super) previous_signatures: Vec<TermsSignature>,
     pub(super) signatures: Vec<TermsSignature>,
 }
 
-/// Returns whether every member has signed a collection's terms, all for the same one of these chains.
+/// Returns whether every member organisation has signed a private data collection's terms (its members and
+/// rules), all for the same one of these chains.
 pub(super) fn is_signed_by_all(
     terms: &Terms,
     collection: CollectionId,
@@ -42,8 +47,9 @@ pub(super) fn is_signed_by_all(
 }
 
 impl TermsFile {
-    /// Returns the previous terms if all their members have signed them, and if `signer` is one of those members. Anybody
-    /// could have invented other terms, so a comparison with them would hide new members.
+    /// Returns the private data collection's previous terms (its members and rules) if all their members have
+    /// signed them, and if `signer` is one of those members. Anybody could have invented other terms, so a
+    /// comparison with them would hide new members.
     pub(super) fn verified_previous(
         &self,
         chains: &[ChainId],
@@ -55,7 +61,8 @@ impl TermsFile {
         })
     }
 
-    /// Reads a file, and merges the signatures of other copies into it.
+    /// Reads a file with a private data collection's proposed terms, and merges the signatures of other
+    /// copies into it.
     pub(super) fn read(path: &Path, copies: &[PathBuf]) -> Result<Self, CliError> {
         let mut file = Self::read_one(path)?;
         for other in copies {
@@ -85,7 +92,8 @@ impl TermsFile {
         Ok(file)
     }
 
-    /// Checks everything that needs neither a node nor a clock.
+    /// Checks everything about the proposed terms of a private data collection and their signatures that
+    /// needs neither a node nor a clock.
     pub(super) fn check(&self) -> Result<(), String> {
         self.terms.check(TimestampMs(u64::MAX)).map_err(|error| error.to_string())?;
         if self.previous.as_ref().map_or(0, |previous| previous.version) != self.terms.version - 1 {
@@ -113,12 +121,14 @@ impl TermsFile {
         Ok(())
     }
 
-    /// Returns whether an organisation is a member of the new or the previous terms.
+    /// Returns whether an organisation is a member of the private data collection under its proposed or its
+    /// previous terms, and so may sign the proposal.
     pub(super) fn may_sign(&self, organisation: OrganisationId) -> bool {
         self.previous.iter().chain([&self.terms]).any(|terms| terms.member(organisation).is_some())
     }
 
-    /// Adds a signature, unless its organisation has already signed.
+    /// Adds an organisation's signature on the collection's proposed terms, unless that organisation has
+    /// already signed.
     pub(super) fn add(&mut self, signed: TermsSignature) {
         if let Err(index) = self.signatures.binary_search_by_key(&signed.organisation, |one| one.organisation)
         {
@@ -131,13 +141,15 @@ impl TermsFile {
         members.filter(|id| self.signatures.iter().all(|signed| signed.organisation != *id)).collect()
     }
 
-    /// Returns the members of the new terms that have not signed. All of them must.
+    /// Returns the organisations that the private data collection's proposed terms list as members and that
+    /// have not signed them. All of them must.
     pub(super) fn missing_members(&self) -> Vec<OrganisationId> {
         self.unsigned(&self.terms)
     }
 
-    /// Returns how many leaving members must sign in addition to the new ones, so that a majority of the previous members
-    /// has signed. The list has the leaving members that have not signed.
+    /// Returns how many organisations that leave the private data collection must still sign its new terms,
+    /// in addition to the members under those terms, so that a majority of the previous members has signed.
+    /// The list has the leaving members that have not signed.
     pub(super) fn missing_leavers(&self) -> (usize, Vec<OrganisationId>) {
         let Some(previous) = &self.previous else { return (0, Vec::new()) };
         let mut leavers = self.unsigned(previous);

@@ -1,4 +1,5 @@
-//! Describes a collection's terms, and the changes that a proposal makes, to the people who sign them.
+//! Describes a private data collection's terms (its members and rules), and the changes that a proposal
+//! makes, to the people who sign them.
 
 use super::quoting::quote;
 use super::terms_file::TermsFile;
@@ -10,7 +11,7 @@ use std::time::Duration;
 /// A function that formats an organisation for display.
 pub(super) type Label<'a> = &'a dyn Fn(OrganisationId) -> String;
 
-/// Returns the table rows that describe terms.
+/// Returns the table rows that describe a private data collection's terms (its members and rules).
 pub(super) fn rows(collection: CollectionId, terms: &Terms, label: Label<'_>) -> Vec<(&'static str, String)> {
     let mut rows = vec![
         ("collection", collection.to_string()),
@@ -32,7 +33,8 @@ pub(super) fn rows(collection: CollectionId, terms: &Terms, label: Label<'_>) ->
     rows
 }
 
-/// Describes a proposal with its changes and warnings. `verified` is the result of [`TermsFile::verified_previous`].
+/// Describes the proposed terms (members and rules) of a private data collection, with their changes and
+/// warnings. `verified` is the result of [`TermsFile::verified_previous`].
 pub(super) fn proposal(file: &TermsFile, verified: Option<&Terms>, label: Label<'_>) -> String {
     let terms = &file.terms;
     let mut all = vec![("chain", file.chain_id.to_string())];
@@ -66,7 +68,8 @@ pub(super) fn proposal(file: &TermsFile, verified: Option<&Terms>, label: Label<
     table(&all)
 }
 
-/// Lists the members that have signed a proposal, and those that still must.
+/// Lists the organisations that have signed a private data collection's proposed terms, and those that still
+/// must.
 pub(super) fn signers(file: &TermsFile, label: Label<'_>) -> String {
     let mut rows: Vec<_> =
         file.signatures.iter().map(|signed| ("signed by", label(signed.organisation))).collect();
@@ -140,7 +143,8 @@ fn changes(old: &Terms, new: &Terms, label: Label<'_>) -> Vec<String> {
     changes
 }
 
-/// Names the organisations that gain access to records which may exist before the new terms are adopted.
+/// Names the organisations that gain access to private records which may exist before the collection's new
+/// terms (members and rules) are adopted.
 fn old_records(old: Option<&Terms>, new: &Terms, label: Label<'_>) -> Vec<String> {
     let gains = |member: &&Member| !old.is_some_and(|old| old.may_read(member.organisation, member.since_ms));
     let warning = |member: &Member| {

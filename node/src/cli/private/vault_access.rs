@@ -1,4 +1,5 @@
-//! Connects to a node's vault without exposing the token, and finds the collection that a command names.
+//! Connects to a node's private data vault without exposing the API token, and finds the collection of
+//! records that a command names.
 
 use crate::cli::node_address::NodeAddress;
 use crate::cli::query::{bad_response, fetch};
@@ -11,7 +12,8 @@ use quorate_types::CollectionId;
 use serde_json::json;
 use std::time::Duration;
 
-/// The number of times that a name lookup waits for a vault that is catching up, for half a second each.
+/// The number of times that the lookup of a collection by name waits for a private data vault that is
+/// catching up, for half a second each.
 const LOOKUP_PAUSES: usize = 10;
 
 /// The token for a vault. It is separate from `--token`, which other commands send to any node.
@@ -27,7 +29,7 @@ impl VaultToken {
         self.vault_token.as_deref().map(str::trim).filter(|token| !token.is_empty())
     }
 
-    /// Returns a client for the vault's calls.
+    /// Returns a client for the API calls of the node's private data vault.
     pub(super) fn client(&self, node: &NodeAddress) -> Result<Client, CliError> {
         let token = self.get().ok_or_else(|| {
             CliError::Usage(
@@ -62,24 +64,27 @@ pub(crate) struct CollectionArgs {
 }
 
 impl CollectionArgs {
-    /// Returns a client for the vault's calls, and the collection's id.
+    /// Returns a client for the API calls of the node's private data vault, and the id of the selected
+    /// collection of records.
     pub(super) fn open(&self) -> Result<(Client, CollectionId), CliError> {
         Ok((self.token.client(&self.node)?, find_collection(&self.node, &self.token, &self.collection)?))
     }
 
-    /// Returns the vault's node for public calls. They use `--token`, or else the vault's token.
+    /// Returns the address of the private data vault's node, for API calls that involve no private data. They
+    /// use `--token`, or else the vault's token.
     pub(super) fn public(&self) -> NodeAddress {
         let token = self.token.get().filter(|_| !self.node.has_token() && self.node.is_confidential());
         token.map_or_else(|| self.node.clone(), |token| self.node.with_token(token))
     }
 }
 
-/// Makes a call, and repeats it a few times while the node is busy or its vault is catching up.
+/// Makes a call, and repeats it a few times while the node is busy or its private data vault is catching up.
 pub(super) fn ask<C: Call>(client: &Client, call: &C) -> Result<C::Answer, CliError> {
     fetch(client, C::METHOD, &json!(call))
 }
 
-/// Returns the vault's status with all pages of its collections, or with the given one.
+/// Returns the private data vault's status with all its collections of records, fetched page by page, or with
+/// only the given collection.
 pub(super) fn vault_status(
     client: &Client,
     collection: Option<CollectionId>,
@@ -89,7 +94,8 @@ pub(super) fn vault_status(
     all_pages(client, call)
 }
 
-/// Returns the status as [`vault_status`] does, but without waiting for reports from the other members' vaults.
+/// Returns the private data vault's status as [`vault_status`] does, but without waiting for reports from the
+/// other members' vaults.
 fn local_status(client: &Client, collection: Option<CollectionId>) -> Result<PrivateStatusView, CliError> {
     let mut call = PrivateStatus::default();
     (call.collection, call.local) = (collection, true);
@@ -112,8 +118,8 @@ pub(super) fn advance<T: Ord>(current: T, next: T) -> Result<T, CliError> {
     if next > current { Ok(next) } else { Err(bad_response("its pages do not advance")) }
 }
 
-/// Parses a collection's id, or looks up a name among the vault's own collections. The chain's list is never used for names,
-/// because anybody can create a collection with any name.
+/// Parses a private data collection's id, or looks up a name among the vault's own collections. The chain's
+/// list is never used for names, because anybody can create a collection with any name.
 pub(super) fn find_collection(
     node: &NodeAddress,
     token: &VaultToken,
@@ -149,7 +155,8 @@ pub(super) fn find_collection(
     }
 }
 
-/// Returns the status of a vault that has caught up. Before that, it may know only one of two collections with one name.
+/// Returns the status of a private data vault once it has caught up with the chain. Before that, it may know
+/// only one of two collections with one name.
 fn current_status(client: &Client) -> Result<PrivateStatusView, CliError> {
     for _ in 0..LOOKUP_PAUSES {
         let status = local_status(client, None).map_err(|error| match error {
@@ -168,7 +175,8 @@ fn current_status(client: &Client) -> Result<PrivateStatusView, CliError> {
     ))
 }
 
-/// Returns the local state of one collection in the vault, or `None` if the token may not read it.
+/// Returns the local state of one collection of private records in the node's vault, or `None` if the API
+/// token may not read it.
 pub(super) fn collection_status(client: &Client, collection: CollectionId) -> Option<CollectionStatus> {
     local_status(client, Some(collection)).ok()?.collections.pop()
 }

@@ -1,4 +1,5 @@
-//! `quorate private vaults`: signs, publishes and shows an organisation's vault descriptor.
+//! `quorate private vaults`: signs, publishes and shows an organisation's vault descriptor, which lists the
+//! keys and addresses of its private data vaults.
 
 use super::chain_state::{ChainState, check_descriptor};
 use super::signing::{SenderArgs, confirm, identity_key};
@@ -94,7 +95,8 @@ pub(crate) struct SetArgs {
     chain: ChainState,
 }
 
-/// A signed descriptor, as it travels from the identity key to a machine with a node.
+/// An organisation's signed list of its private data vaults, as a file that travels from the offline identity
+/// key to a machine with a node.
 #[derive(Debug, Serialize, Deserialize)]
 struct DescriptorFile {
     chain_id: ChainId,
@@ -176,7 +178,8 @@ fn set(args: &SetArgs, output: Output) -> Result<(), CliError> {
     Ok(output.answer(&format!("{text}\n{next}"), &json!(file))?)
 }
 
-/// Applies the options to the current list, and returns the vaults in the order that the chain requires.
+/// Applies the command's options to an organisation's current list of private data vaults, and returns the
+/// vaults in the order that the chain requires.
 fn new_list(args: &SetArgs, current: &[VaultAddress]) -> Result<Vec<VaultAddress>, CliError> {
     if let Some(key) = args.remove.iter().find(|key| current.iter().all(|vault| vault.key != **key)) {
         return Err(CliError::Usage(format!(
@@ -202,7 +205,8 @@ fn new_list(args: &SetArgs, current: &[VaultAddress]) -> Result<Vec<VaultAddress
     Ok(vaults)
 }
 
-/// Rejects an outdated serial number, and warns of the signatures that the new descriptor invalidates.
+/// Compares an organisation's new list of private data vaults (its descriptor) with the current one. Rejects
+/// an outdated serial number, and warns of the vault signatures that the new list invalidates.
 fn compare(current: Option<&VaultDescriptor>, new: &VaultDescriptor, output: Output) -> Result<(), CliError> {
     let Some(current) = current else { return Ok(()) };
     if new.serial <= current.serial {
@@ -247,7 +251,8 @@ fn described(descriptor: &VaultDescriptor, organisation: String) -> String {
     table(&rows)
 }
 
-/// Parses a serial number. One near the largest would make it impossible to revoke a key later.
+/// Parses the serial number of an organisation's signed list of private data vaults. One near the largest
+/// would make it impossible to revoke a vault's key later.
 fn serial(text: &str) -> Result<u64, String> {
     text.parse().ok().filter(|serial| (1..1 << 53).contains(serial)).ok_or_else(|| {
         "expected a number of at least 1 and below 2^53, which leaves room for later descriptors".to_owned()

@@ -43,7 +43,8 @@ fn view<'a, T: Deserialize<'a>>(value: &'a Value) -> Result<T, CliError> {
 }
 
 impl Interpretation {
-    /// Returns `None` if the proof is not about a contract.
+    /// Explains a verified proof of a contract's storage, code or logs. Returns `None` if the proof is not
+    /// about a contract.
     pub(super) fn explain(
         &self,
         saved: &SavedProof,
@@ -122,12 +123,13 @@ pub(crate) fn explain_storage(
     Ok(Explanation { text, fields: vec![("variable", variable.to_json())] })
 }
 
-/// Returns the built-in layout of an asset, or the user's.
+/// Returns the built-in storage layout if the address is a ledger asset's ERC-20 address, and otherwise the
+/// user's layout.
 pub(crate) fn layout_of(address: Address, given: Option<&Layout>) -> Result<Layout, CliError> {
     Layout::of(address, given).map_err(|error| CliError::Usage(format!("{error}. Add --layout FILE")))
 }
 
-/// Explains the result of `contract_code`.
+/// Explains the result of the API method `contract_code` in a verified proof.
 pub(crate) fn explain_code(result: &Value) -> Result<Explanation, CliError> {
     let code: ContractCodeView = view(result)?;
     let mut rows = contract_rows(code.address, code.code_hash);

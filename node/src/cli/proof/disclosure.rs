@@ -1,4 +1,5 @@
-//! Describes a verified disclosure of private records.
+//! Describes a verified disclosure, which is a file that proves chosen fields of private records to an
+//! outsider.
 
 use super::contracts::Explanation;
 use quorate_platform::output::table;
@@ -10,7 +11,8 @@ use serde_json::{Value, json};
 const LIMITS: &str = "The file proves who wrote the fields and when, but not that they are true. A storage receipt does \
                       not mean approval.\nConfirm the ids of the collection and the organisations over another channel.\n";
 
-/// Returns `None` if the verified file is not a disclosure.
+/// Describes the fields of private records that a verified file discloses. Returns `None` if it is another
+/// kind of proof.
 pub(super) fn explain(verified: &Verified<Value>) -> Option<Explanation> {
     let Disclosed { complete, records, .. } =
         Disclosed::deserialize(verified.value.get("disclosure")?).ok()?;
@@ -77,7 +79,8 @@ fn state(entry: &RecordView) -> String {
     if reasons.is_empty() { "current".to_owned() } else { format!("not current ({})", reasons.join(", ")) }
 }
 
-/// Writes a field as JSON on one line, so that its name or value cannot imitate another field or a proven fact.
+/// Writes a disclosed field of a private record as JSON on one line, so that its name or value cannot imitate
+/// another field or a proven fact.
 fn quoted(field: &DisclosedField) -> String {
     format!("{}: {}", json!(field.name), json!(field.value))
 }

@@ -34,7 +34,7 @@ struct Answer {
     evidence: Option<Evidence>,
 }
 
-/// The request and the readable response in the saved proof of a statement.
+/// The request and the readable response in the saved proof of an account statement.
 #[derive(Serialize, Deserialize)]
 struct SavedStatement {
     params: StatementOf,
@@ -96,7 +96,8 @@ pub(super) fn as_response(
     }
 }
 
-/// Converts a response of the method `statement`. The request is derived from it, and the verifier checks both.
+/// Converts a response of the API method `statement` (an account statement) into a saved proof. The request
+/// is derived from it, and the verifier checks both.
 fn as_statement(result: &serde_json::Value) -> Option<SavedProof> {
     result.get("evidence")?;
     let statement = Statement::deserialize(result).ok()?;

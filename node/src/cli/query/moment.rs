@@ -21,7 +21,7 @@ pub(crate) struct Moment {
     at: Option<Time>,
 }
 
-/// The state that the options select.
+/// The block whose state `--height` or `--at` selects.
 #[derive(Debug, Default)]
 pub(super) struct Selected {
     pub(super) height: At,
@@ -32,12 +32,13 @@ pub(super) struct Selected {
 }
 
 impl Moment {
-    /// Returns only the height that the options select.
+    /// Returns only the height that `--height` or `--at` selects.
     pub(crate) fn height(&self, node: &NodeAddress, trust: &Trust) -> Result<At, CliError> {
         self.select(node, trust).map(|selected| selected.height)
     }
 
-    /// Finds the height. With a genesis document, it verifies the headers on both sides of the time.
+    /// Finds the height that `--height` or `--at` selects. With a genesis document, it verifies the headers
+    /// on both sides of the time.
     pub(super) fn select(&self, node: &NodeAddress, trust: &Trust) -> Result<Selected, CliError> {
         let Some(time) = self.at else {
             self.height.map_or(Ok(()), |height| check_provable(Height(height), trust))?;

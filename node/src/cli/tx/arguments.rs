@@ -75,7 +75,8 @@ impl SigningArgs {
         &self.sending.node
     }
 
-    /// Returns the steps that enforce the `--require` options.
+    /// Returns the instructions that make the transaction fail unless the conditions of the `--require`
+    /// options hold.
     pub(super) fn conditions(&self) -> Result<Vec<Step>, CliError> {
         let from = self.require_time_from.map(Time::start);
         let before = self.require_time_before.map(Time::start);

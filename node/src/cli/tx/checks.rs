@@ -23,7 +23,7 @@ fn has_code(node: &Client, address: Address) -> Option<bool> {
     Some(found.value.code_hash.is_some())
 }
 
-/// Rejects a transfer of the native unit to a contract, which would fail with `not_permitted`.
+/// Rejects a transfer of the native asset to a contract, which would fail with `not_permitted`.
 pub(super) fn check_transfers(node: &Client, steps: &[Step]) -> Result<(), CliError> {
     for step in steps {
         if let Instruction::Transfer { to, asset, .. } = &step.instruction
@@ -139,7 +139,8 @@ fn constructor_error(node: &Client, deployment: &Instruction) -> Option<Vec<u8>>
     (!result.success && !result.output.is_empty()).then(|| result.output.to_vec())
 }
 
-/// Returns a warning if a step removes roles, because a user who adds one role can forget to repeat the others.
+/// Returns a warning if a transaction instruction removes roles (permissions) from an account, because a user
+/// who adds one role can forget to repeat the others.
 pub(super) fn lost_roles(node: &Client, step: &Step) -> Option<String> {
     let Instruction::SetAccountRoles { account, roles } = &step.instruction else { return None };
     let before = node.account(*account).ok()?.roles;

@@ -292,17 +292,19 @@ pub(super) fn with_gas(
     }
 }
 
-/// Returns the addresses of the contracts that the steps of a successful transaction have deployed.
+/// Returns the addresses of the contracts that the steps (instructions) of a successful transaction have
+/// deployed.
 pub(super) fn deployed(receipt: &ReceiptView, steps: &[Step]) -> Vec<Address> {
     if receipt.status == Outcome::Success { created(steps) } else { Vec::new() }
 }
 
-/// Returns the addresses of the contracts that the steps deploy if they succeed.
+/// Returns the addresses of the contracts that a transaction's steps (instructions) deploy if they succeed.
 pub(super) fn created(steps: &[Step]) -> Vec<Address> {
     steps.iter().filter_map(|step| created_address(&step.instruction)).collect()
 }
 
-/// Returns the table rows for the contract calls and links in a receipt.
+/// Returns the table rows for the events in a receipt that record contract calls, or the linking of an
+/// account or asset to an Ethereum address.
 pub(super) fn rows(receipt: &ReceiptView, abi: Option<&Abi>) -> Vec<(&'static str, String)> {
     let mut rows = Vec::new();
     for event in &receipt.events {

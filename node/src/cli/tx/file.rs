@@ -20,8 +20,9 @@ use serde_json::json;
 use std::collections::BTreeSet;
 use std::path::Path;
 
-/// Adds a signature by each key. An Ed25519 key in memory signs with randomness, so that two commands never create the
-/// same transaction. Other keys can be deterministic, so their transactions need a marker step.
+/// Adds a signature by each key. An Ed25519 key in memory signs with randomness, so that two commands never
+/// create the same transaction. Other keys can be deterministic, so their transactions need an extra
+/// instruction with a random value to be unique.
 pub(super) fn add_signatures(file: &mut TransactionFile, keys: &[OpenKey]) -> Result<(), CliError> {
     for key in keys {
         file.add(match key.secret() {
@@ -71,7 +72,7 @@ pub(super) fn read(path: &Path) -> Result<TransactionFile, CliError> {
     form.try_into().map_err(|message: String| CliError::in_file(path, message))
 }
 
-/// Creates the file, and prints its content and the next steps.
+/// Creates the transaction file that signers pass around, and prints its content and the next steps.
 pub(super) fn write(
     path: &Path,
     mut file: TransactionFile,
@@ -84,7 +85,8 @@ pub(super) fn write(
     show(path, &file, &file.describe(Some(&file.assets)), output)
 }
 
-/// Adds signatures to a file, and displays it. With `units`, a node confirms the labels of its assets.
+/// Adds signatures to a transaction file, and displays it. With `units`, a node confirms the symbols and
+/// decimals of its assets.
 pub(super) fn sign(
     path: &Path,
     keys: &[OpenKey],
@@ -103,7 +105,7 @@ pub(super) fn sign(
     file.check_signatures().map_err(CliError::Usage)
 }
 
-/// Replaces the file, unless its signatures are invalid or too many.
+/// Replaces the transaction file, unless its signatures are invalid or too many.
 pub(super) fn update(path: &Path, file: &TransactionFile) -> Result<(), CliError> {
     file.check_signatures().map_err(CliError::Usage)?;
     Ok(replace(path, file.to_json().as_bytes())?)

@@ -19,7 +19,7 @@ const PAUSE: Duration = Duration::from_millis(100);
 pub(super) struct Payment<'a> {
     pub(super) account: AccountId,
     pub(super) key: &'a IdempotencyKey,
-    /// All steps, including those that enforce the key.
+    /// All instructions of the payment's transaction, including those that enforce its idempotency key.
     pub(super) steps: &'a [Step],
     /// The ABI that decodes the receipt.
     pub(super) abi: Option<&'a Abi>,

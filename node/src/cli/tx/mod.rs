@@ -183,7 +183,8 @@ pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), CliError> {
     }
 }
 
-/// Returns the node's chain id, after comparing it with those that `source` names.
+/// Returns the node's chain id, after comparing it with the `expected` ids. `source` names their origin in
+/// the error message.
 pub(super) fn chain_of(
     node: &Client,
     expected: [Option<ChainId>; 2],
@@ -314,7 +315,7 @@ fn alone(node: &Client, key: &OpenKey, instruction: Instruction) -> Result<Trans
     file::to_transaction(file, node)
 }
 
-/// Describes the amount that a step would move, if it moves any.
+/// Describes the amount that a transaction step (instruction) would move, if it moves any.
 fn moves(step: &Step, account: AccountId, units: &Units) -> Option<String> {
     let actor = step.actor.unwrap_or(account);
     Some(match &step.instruction {

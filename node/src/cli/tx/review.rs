@@ -7,7 +7,7 @@ use quorate_abi::{Abi, Artifact};
 use quorate_rpc_client::types::contract_calls::created_address;
 use quorate_types::{Address, Instruction, Step};
 
-/// Returns one sentence or two for each step that calls or deploys a contract.
+/// Returns one sentence or two for each transaction step (instruction) that calls or deploys a contract.
 pub(super) fn contract_steps(steps: &[Step], files: &AbiFiles) -> Result<Vec<String>, CliError> {
     let (abi, artifacts) = (files.read()?, files.artifacts());
     let describe = |step: &Step| {

@@ -1,4 +1,4 @@
-//! Reads the steps file of `quorate tx steps`.
+//! Reads the file of `quorate tx steps`, which lists the steps (instructions) of one transaction.
 //!
 //! Steps are written as the API shows them, so byte strings are hex. Each such field also has a text form, such as `memo_text`.
 
@@ -13,7 +13,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use std::path::Path;
 
-/// A step as it is written in the steps file.
+/// A transaction step (an instruction, with the account that it acts for) as it is written in the file of
+/// `quorate tx steps`.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(try_from = "Map<String, Value>", into = "Value")]
 struct WrittenStep {
@@ -59,7 +60,8 @@ impl From<WrittenStep> for Value {
     }
 }
 
-/// Reads the steps, and prints a note for each field that is read as hex, because digits can be meant as text.
+/// Reads a transaction's steps (instructions) from a file, and prints a note for each field that is read as
+/// hex, because digits can be meant as text.
 pub(super) fn read(path: &Path, output: Output) -> Result<Vec<Step>, CliError> {
     let written: Vec<WrittenStep> = json::parse_list(&read_as(path, FileKind::STEPS)?, FileKind::STEPS)
         .map_err(|error| CliError::in_file(path, error))?;

@@ -1,4 +1,5 @@
-//! The approval file of one validator, which holds the proposed instruction with that validator's signature.
+//! The approval file of one validator, which holds the instruction of a governance proposal with that
+//! validator's signature.
 
 use crate::error::CliError;
 use quorate_genesis::{HotKeys, KeyFile, KeyKind, member};
@@ -118,12 +119,13 @@ fn list(approvals: Vec<Approval>) -> Result<Approvals, CliError> {
     List::new(approvals).map_err(|error| CliError::Usage(format!("invalid list of approvals: {}", error.0)))
 }
 
-/// Returns a placeholder list of approvals, for an instruction that is not signed yet.
+/// Returns a placeholder list of validators' approvals, for a governance proposal that is not signed yet.
 pub(super) fn nobody() -> Result<Approvals, CliError> {
     list(vec![Approval::default()])
 }
 
-/// Returns a copy of the instruction that has these approvals and no other signature.
+/// Returns a copy of a governance proposal's instruction that has these validators' approvals and no other
+/// signature.
 pub(super) fn with(instruction: &Instruction, approvals: Vec<Approval>) -> Result<Instruction, CliError> {
     let approvals = list(approvals)?;
     Ok(match instruction.clone() {
@@ -160,7 +162,7 @@ pub(super) fn attended(
     Ok(instruction)
 }
 
-/// Returns the command line that submits this proposal once a quorum has approved it.
+/// Returns the command line that submits this governance proposal once a quorum has approved it.
 pub(super) fn sent_by(chain: &ChainState, instruction: &Instruction) -> String {
     let change = seat_change(instruction).ok();
     let command = match change.and_then(|change| chain.set.seat_of(change.leaves?)) {
@@ -189,8 +191,8 @@ impl Approved {
         Ok(Self { chain_id: chain.id, validator: seat.name.to_string(), instruction })
     }
 
-    /// Returns the file's signatures with their signers' current validator indices, which shift when a
-    /// validator is removed.
+    /// Returns the approval file's signatures on a governance proposal, with their signers' current validator
+    /// indices, which shift when a validator is removed.
     pub(super) fn approvals(&self, chain: &ChainState) -> Result<Vec<Approval>, CliError> {
         let Some((decision, approvals)) = self.instruction.decision() else { return Ok(Vec::new()) };
         let reseated = |approval: &Approval| {

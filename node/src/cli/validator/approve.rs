@@ -90,7 +90,8 @@ fn changed_contracts(args: &ApproveArgs, chain: &ChainState) -> Result<ContractS
     }
 }
 
-/// Builds the instruction that the arguments propose. Any approvals in it are to be ignored.
+/// Builds the instruction of the governance proposal that the arguments describe. Any approvals in it are to
+/// be ignored.
 fn wanted(args: &ApproveArgs, chain: &ChainState) -> Result<Instruction, CliError> {
     let (approvals, leaver) = (nobody()?, args.remove.as_ref().or(args.replaces.as_ref()));
     let leaves = leaver.map(|name| chain.named(name)).transpose()?.map(|seat| seat.identity);

@@ -26,7 +26,8 @@ const ASK_EVERY: Duration = Duration::from_millis(50);
 /// How long the command waits for unreachable validators before it fails. A node that has just started is
 /// dialled within this time.
 const LOOK_FOR: Duration = Duration::from_secs(10);
-/// How long the command keeps submitting the change. This allows for replacing an expired signature twice.
+/// How long the command keeps submitting the validator set change. This allows for replacing an expired
+/// signature twice.
 const SEND_FOR: Duration = Duration::from_millis(3 * PRESENCE_MS);
 /// How long a node that has already responded may be unreachable before the command fails.
 const RESTART_PATIENCE: Duration = Duration::from_secs(300);
@@ -87,7 +88,8 @@ pub(super) fn patiently<T>(
     }
 }
 
-/// Waits as long as `lacks` names something, and reports that when it takes a while.
+/// Polls `lacks` until it no longer names a missing condition, and prints that condition if the wait takes a
+/// while.
 pub(super) fn wait(
     output: Output,
     mut lacks: impl FnMut() -> Result<Option<String>, CliError>,
@@ -180,7 +182,7 @@ pub(super) fn make(
     patiently(output, || Ok(ChainState::ask(node)?))
 }
 
-/// Prints that the change is complete, and the next steps.
+/// Prints that the validator set change is complete, and the next steps.
 pub(super) fn report(
     chain: &ChainState,
     done: &str,

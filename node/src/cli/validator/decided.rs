@@ -13,7 +13,7 @@ use std::path::PathBuf;
 /// A governance proposal with the approvals that have been collected for it.
 pub(super) struct Decided {
     pub(super) instruction: Instruction,
-    /// One of the approval files, which identifies the proposal.
+    /// One of the files with a validator's approval, which identifies the governance proposal.
     file: PathBuf,
     /// The valid approvals, in ascending order of validator index.
     approvals: Vec<Approval>,
@@ -25,7 +25,7 @@ pub(super) struct Decided {
 }
 
 impl Decided {
-    /// Combines approval files that are all for the same proposal.
+    /// Combines validators' approval files that are all for the same governance proposal.
     pub(super) fn of(
         chain: &ChainState,
         files: &[(PathBuf, Approved)],
@@ -92,8 +92,8 @@ impl Decided {
         })
     }
 
-    /// Returns the instruction with its approvals. If they are too few, the error says which members must
-    /// still approve.
+    /// Returns the governance proposal's instruction with the validators' approvals. If they are too few, the
+    /// error says which members must still approve.
     pub(super) fn complete(&self) -> Result<Instruction, CliError> {
         match self.missing() {
             0 => with(&self.instruction, self.approvals.clone()),
@@ -106,7 +106,7 @@ impl Decided {
     }
 }
 
-/// Returns the proposal as JSON, without its signatures.
+/// Returns the governance proposal as JSON, without its signatures.
 pub(super) fn decision_json(instruction: &Instruction) -> Value {
     let mut json = json!(instruction);
     if let Some(fields) = json.as_object_mut() {

@@ -52,8 +52,8 @@ impl Change for Join {
         Ok(chain.after(seat_change(&Decided::of(chain, &self.files, now())?.instruction)?)?)
     }
 
-    /// Judges a validator by whether it is connected to the new validator's node, which is the node that was
-    /// queried.
+    /// Decides whether a validator of the new set can be expected to vote, by whether it is connected to the
+    /// new validator's node, which is the node that was queried.
     fn reply(&self, heard: &Reachability, seat: &Validator) -> Reply {
         match heard.program(seat) {
             _ if *seat == self.card.validator => Reply::Up,

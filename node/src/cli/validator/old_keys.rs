@@ -7,7 +7,7 @@ use std::path::Path;
 
 /// The state of a retired consensus key in a node's directory.
 pub(super) enum OldKeys {
-    /// The node has not begun to erase the keys.
+    /// The node has not begun to erase the keys that the key rotation has retired.
     InUse,
     Erased,
     /// The keys cannot be erased, for the given reason.
@@ -30,7 +30,7 @@ impl OldKeys {
         Ok(erased.map_or_else(|error| Self::Stuck(error.to_string()), |()| Self::Erased))
     }
 
-    /// Returns the sentences that end a key rotation.
+    /// Returns the sentences about the retired keys that end the output of a key rotation.
     pub(super) fn describe(&self) -> String {
         let state = match self {
             Self::Erased => "The node votes with the new keys and has erased the old ones.".to_owned(),

@@ -50,8 +50,8 @@ struct Renewal<'a> {
     /// Whether a node is running with the old keys in this directory. It then switches to the new ones by
     /// itself.
     is_in_place: bool,
-    /// The new keys and their descriptor, which are created once all checks have passed. Keys from an earlier
-    /// attempt are never reused, because an intruder may have seen them (R54).
+    /// The new keys and their signed validator descriptor, which are created once all checks have passed.
+    /// Keys from an earlier attempt are never reused, because an intruder may have seen them (R54).
     new: Option<(HotKeys, Card)>,
 }
 

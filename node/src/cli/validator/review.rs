@@ -18,7 +18,7 @@ use quorate_types::state::AccountStatus;
 use quorate_types::text::shown;
 use quorate_types::validator::{SeatChange, Validator};
 
-/// Returns the warnings about a proposal.
+/// Returns the warnings about a governance proposal.
 ///
 /// # Errors
 /// Fails if the proposal can never apply, would change nothing, or could not be reversed.
@@ -58,7 +58,8 @@ fn review_contracts(settings: ContractSettings, chain: &ChainState) -> Result<Ve
 
 /// Returns a warning for each validator that would stop at the upgrade to protocol version 3.
 fn outdated_validators(chain: &ChainState) -> Result<Vec<String>, CliError> {
-    /// The generation of the releases that support version 3. See [`quorate_types::Instruction::readable_since`].
+    /// The generation of the releases that support protocol version 3. See
+    /// [`quorate_types::Instruction::readable_since`].
     const GENERATION: u16 = 4;
     let reachable = Reachability::ask(chain)?;
     let warning = |seat: &Validator| {
@@ -111,7 +112,8 @@ fn review_parameters(
     Ok(warnings)
 }
 
-/// Returns warnings about new values that can be voted out again, but make the chain hard to use until then.
+/// Returns warnings about proposed chain parameter values that can be voted out again, but make the chain
+/// hard to use until then.
 fn harsh_changes(new: &Parameters, old: &Parameters) -> impl Iterator<Item = String> {
     let changes = [
         (

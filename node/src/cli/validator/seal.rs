@@ -60,7 +60,8 @@ pub(super) fn run(args: &SealArgs, output: Output) -> Result<(), CliError> {
     report(&old, &seal, &left, out, output)
 }
 
-/// Checks whether the file already holds this final signed statement from an earlier run.
+/// Checks whether the file already holds this final signed statement (a validator's report of its last
+/// blocks, for disaster recovery) from an earlier run.
 fn holds(path: &Path, seal: &Seal) -> bool {
     let bytes = seal.to_bytes();
     path.metadata().is_ok_and(|file| file.len() == bytes.len() as u64)

@@ -9,12 +9,12 @@ use quorate_webhooks::{Progress, SavedProgress, Target};
 use serde_json::{Value, json};
 use std::path::Path;
 
-/// One target, as `webhooks.toml` and the node's saved status describe it.
+/// One webhook target, as `webhooks.toml` and the node's saved status describe it.
 struct Entry<'a> {
     name: &'a str,
-    /// The settings, or `None` if the target is removed but the node has not applied that.
+    /// The webhook target's settings, or `None` if the target is removed but the node has not applied that.
     target: Option<&'a Target>,
-    /// The progress, or `None` if the node has not applied the target's start position.
+    /// The webhook's delivery progress, or `None` if the node has not applied the target's start position.
     progress: Option<&'a Progress>,
     height: Height,
 }
@@ -41,7 +41,7 @@ pub(super) fn run(home: &Path, chain: ChainId, output: Output) -> Result<(), Cli
 }
 
 impl Entry<'_> {
-    /// Returns the status as one word and as a sentence.
+    /// Returns the webhook's delivery status as one word and as a sentence.
     fn status(&self) -> (&'static str, String) {
         let not_applied = "Start the node, or run `quorate supervise --accept webhooks` under a supervisor";
         let Some(progress) = self.progress else {

@@ -120,7 +120,7 @@ struct Means {
     set: ValidatorSet,
     /// The other validators.
     others: Vec<NetworkKey>,
-    /// The endpoints of the honest nodes, from which the attacker reads the chain as any client can.
+    /// The client endpoints of the honest nodes, from which the attacker reads the chain as any client can.
     doors: Doors,
     heard: Arc<Mutex<VecDeque<Bytes>>>,
     seed: u64,

@@ -1,4 +1,4 @@
-//! Performs the actions of a script.
+//! Performs the actions of a cluster test script, such as payments, key rotations and node restarts.
 
 use super::consortium::Consortium;
 use super::model::validators;

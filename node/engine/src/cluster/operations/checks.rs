@@ -1,4 +1,4 @@
-//! The invariants that hold after every action.
+//! The invariants that hold after every action of a cluster test script.
 
 use super::consortium::{Consortium, PAYER, payment};
 use super::model::{QUORUM, validators};
@@ -41,7 +41,8 @@ impl Consortium {
         }
     }
 
-    /// Compares the verdict of `quorate why` with the model.
+    /// Checks whether a node's health report (`quorate why`) agrees with the test's model of which validators
+    /// can vote.
     fn is_true(&self, health: &Health) -> bool {
         let voters = self.model.voters();
         let is_absent = |validator: usize| {

@@ -1,4 +1,5 @@
-//! The machines of a script, and the means to start them, wait for them and submit transactions to them.
+//! The machines on which a cluster test script runs, and the means to start them, wait for them and submit
+//! transactions to them.
 
 use super::model::Model;
 use super::script::{Keeps, Script};
@@ -21,11 +22,12 @@ use std::ops::RangeInclusive;
 use std::time::{Duration, Instant};
 use tokio::time::{sleep, timeout};
 
-/// The account that pays.
+/// The number of the test account that sends payments.
 pub(super) const PAYER: u8 = 1;
-/// The account that sends governance proposals.
+/// The number of the test account that sends governance proposals.
 pub(super) const SECRETARY: u8 = 2;
-/// The accounts of the Byzantine validator, one for each of its attempts.
+/// The numbers of the test accounts from which the Byzantine validator submits key rotations that are about
+/// to expire. Each attempt uses a fresh account.
 pub(super) const ATTACKERS: RangeInclusive<u8> = 10..=20;
 /// How long a client waits for a commit before it turns to the next validator.
 const RESUBMIT_AFTER: Duration = Duration::from_secs(1);
@@ -35,14 +37,14 @@ pub(super) struct Consortium {
     pub(super) model: Model,
     pub(super) machines: Vec<Machine>,
     pub(super) keeps: Vec<Keeps>,
-    /// The blocks that each node had when it was last checked.
+    /// The range of block heights that each node had when it was last checked.
     pub(super) held: Vec<Option<RangeInclusive<Height>>>,
     pub(super) wires: Wires,
     pub(super) doors: Doors,
     pub(super) attacker: Option<ByzantineValidator>,
     pub(super) unused_attackers: RangeInclusive<u8>,
     pub(super) seed: u64,
-    /// The number of submissions so far, by which the validators take turns.
+    /// The number of transactions submitted so far, which selects the validator that gets the next one.
     submissions: usize,
 }
 
@@ -159,7 +161,7 @@ impl Consortium {
         );
     }
 
-    /// Returns the ledger of the node that is furthest.
+    /// Returns the ledger of the node with the highest block height.
     pub(super) fn ledger(&self) -> Reader {
         self.doors.furthest().unwrap().reader.clone()
     }
@@ -185,7 +187,8 @@ impl Consortium {
         }
     }
 
-    /// Submits an instruction until it is committed. `instruction` is called for each attempt, so that it can sign afresh.
+    /// Submits a transaction with one instruction until it is committed. `instruction` is called for each
+    /// attempt, so that it can sign afresh.
     pub(super) async fn commit(&mut self, account: u8, instruction: impl Fn() -> Instruction) {
         let (nonce, began) = (self.nonce(account), Instant::now());
         while began.elapsed() < patience() {

@@ -1,4 +1,4 @@
-//! The actions that send governance proposals.
+//! The actions of a cluster test script that send governance proposals.
 
 use super::consortium::{Consortium, SECRETARY};
 use super::model::{QUORUM, validators};
@@ -14,7 +14,8 @@ use quorate_types::{ChainId, Instruction, Nonce, TimestampMs, ValidatorIndex};
 use std::path::Path;
 use std::time::Duration;
 
-/// The time that is left of an expiring signature when it is submitted, in milliseconds.
+/// The validity that a key rotation's signature has left when the Byzantine validator submits it, in
+/// milliseconds.
 const EXPIRES_IN_MS: u64 = 200;
 
 /// New keys for a validator, with everything that is needed to sign their rotation.
@@ -27,7 +28,7 @@ struct Rotation {
 }
 
 impl Rotation {
-    /// Returns the instruction, with the new key's signature dated `signed`.
+    /// Returns the key rotation instruction, with the new key's signature dated `signed`.
     fn instruction(&self, signed: TimestampMs) -> Instruction {
         let change = SeatChange { leaves: Some(self.identity.public()), card: Some(&self.card) };
         let approval = Decision::Seat(change).approve(self.chain, self.seat, now(), self.identity.secret());

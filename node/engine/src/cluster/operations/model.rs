@@ -1,4 +1,4 @@
-//! The true state of the network, as the actions have left it.
+//! The true state of the test network, as the script's actions have left it.
 
 use super::script::Action;
 use crate::cluster::plan::VALIDATORS;
@@ -21,7 +21,8 @@ pub(super) struct Model {
     pub(super) wrong_clock: Option<(usize, i64)>,
     /// The validator that runs from an old copy of its disk, and has no new keys yet.
     pub(super) restored: Option<usize>,
-    /// Whether a stopped node has missed a key rotation. After too many, it would need `--peer` to return.
+    /// Whether a stopped node has missed a key rotation. After too many missed rotations, it would need
+    /// `--peer` to return.
     has_missed_rotation: bool,
 }
 
@@ -48,7 +49,8 @@ impl Model {
         self.voters().len() >= QUORUM
     }
 
-    /// Checks whether a node may rightly be in doubt about whether this validator votes.
+    /// Checks whether the injected faults leave it unclear if this validator votes, so that a node may report
+    /// either.
     pub(super) fn is_doubtful(&self, validator: usize) -> bool {
         let running = validators().filter(|node| !self.stopped.contains(node)).count();
         // Two clocks that disagree do not show which of them is wrong.
@@ -60,7 +62,7 @@ impl Model {
         self.stopped.is_empty() && self.wrong_clock.is_none() && self.restored.is_none()
     }
 
-    /// Checks whether an action makes sense in this state.
+    /// Checks whether a script action makes sense in the test network's current state.
     pub(super) fn allows(&self, action: &Action) -> bool {
         match action {
             Action::Pay(_) | Action::Vote { .. } => self.has_quorum(),
@@ -101,7 +103,7 @@ impl Model {
         }
     }
 
-    /// Returns the actions that end every fault.
+    /// Returns the script actions that end every injected fault.
     pub(super) fn repairs(&self) -> Vec<Action> {
         let repairs = [Action::StartAll, Action::FixClock].into_iter().filter(|action| self.allows(action));
         repairs.chain(self.restored.map(Action::Rotate)).collect()

@@ -1,4 +1,5 @@
-//! The script of a seed: each node's retention settings, and the actions.
+//! The cluster test script that a random seed generates: each node's block retention settings, and the
+//! actions to perform.
 
 use super::model::{BEHIND_MS, FAR_AHEAD_MS, Model, validators};
 use crate::cluster::byzantine::{Attack, ResponseMode};
@@ -7,7 +8,8 @@ use rand::rngs::StdRng;
 use rand::seq::{IndexedRandom, SliceRandom};
 use rand::{RngExt, SeedableRng};
 
-/// The first seed with a long outage. Every [`OUTAGE_EVERY`]th seed after it has one too, because each takes a minute.
+/// The first random seed whose test script has a long outage, in which thousands of views fail. Every
+/// [`OUTAGE_EVERY`]th seed after it has one too, because each takes a minute.
 pub(super) const OUTAGE_SEED: u64 = 7;
 const OUTAGE_EVERY: u64 = 100;
 /// The number of random actions in a script.
@@ -15,7 +17,7 @@ const ACTIONS: usize = 8;
 /// The attacks that leave the Byzantine validator's vote log intact, so that its node can vote again afterwards.
 const MISDEEDS: [Attack; 3] = [Attack::FalseHeights, Attack::Chatter, Attack::ForgedGossip];
 
-/// The blocks that a node is told to keep.
+/// The block retention setting of a test node, which decides how much it prunes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Keeps {
     All,
@@ -38,9 +40,10 @@ pub(super) enum Action {
         offset_ms: i64,
     },
     FixClock,
-    /// Gives a validator new keys.
+    /// Gives the validator with this index new consensus and network keys.
     Rotate(usize),
-    /// Changes parameters, with approvals that are dated ahead by some milliseconds.
+    /// Changes chain parameters by a governance proposal, whose approvals are dated `ahead_ms` milliseconds
+    /// in the future.
     Vote {
         window: u16,
         block_transactions_max: u32,
@@ -66,7 +69,7 @@ pub(super) enum Action {
 pub(super) struct Script {
     pub(super) seed: u64,
     pub(super) byzantine: usize,
-    /// The retention of each validator, followed by that of the observer if there is one.
+    /// The block retention setting of each validator, followed by that of the observer if there is one.
     pub(super) keeps: Vec<Keeps>,
     pub(super) actions: Vec<Action>,
 }

@@ -23,7 +23,8 @@ impl Core {
         drop(self.executor.send(Job::Batch(request)));
     }
 
-    /// Returns the clock reading for the step that takes this input, or `None` if it is a stale batch and must be dropped.
+    /// Returns the clock reading for the consensus core's step that takes this input. Returns `None` if the
+    /// input is a batch of transactions that was requested too long ago and must be dropped.
     pub(super) fn clock_for(&mut self, input: &Input) -> Option<TimestampMs> {
         let now = clock::now();
         let request = if matches!(input, Input::Batch { .. }) { self.batches.pop_front() } else { None };

@@ -1,4 +1,5 @@
-//! Gives the consensus core the measurements that it cannot take itself: the network's round trip, and probes of the primary.
+//! Gives the consensus core the measurements that it cannot take itself: the network's round trip, and probe
+//! transactions, which time how fast the primary proposes.
 
 use super::Core;
 use crate::messages::Probe;
@@ -9,7 +10,8 @@ use quorate_types::codec::encode;
 use std::time::{Duration, Instant};
 
 const MEASURE_EVERY: Duration = Duration::from_millis(100);
-/// A primary that has acknowledged nothing for this long is unreachable. It acknowledges at least twice a second.
+/// A primary that has acknowledged no data on its network link for this long is unreachable. It acknowledges
+/// at least twice a second.
 const UNREACHABLE_AFTER: Duration = Duration::from_millis(800);
 
 impl Core {
@@ -23,7 +25,8 @@ impl Core {
         self.tempo.set_distance((round_trip >= DISTANT).then_some(round_trip));
     }
 
-    /// R39: runs the core's timers, with the current state of the link to the primary.
+    /// Runs the consensus core's timers, and tells it the current state of the network link to the primary
+    /// (R39).
     pub(super) async fn tick(&mut self) {
         let network = &self.outlet.network;
         let primary = self.seats.key(self.replica.primary()).filter(|key| *key != network.present_key());
@@ -35,8 +38,8 @@ impl Core {
         self.step(Input::Tick).await;
     }
 
-    /// Passes a probe transaction to the core, but only if the primary can be notified of it (R60). An older
-    /// release cannot decode a probe.
+    /// Passes a probe (a pending transaction that times how fast the primary proposes) to the consensus core,
+    /// but only if the primary can be notified of it (R60). An older release cannot decode a probe.
     pub(super) fn probe(&mut self, probe: Probe) {
         match probe {
             Probe::Ready(id, earlier) => {

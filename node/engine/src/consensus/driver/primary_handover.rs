@@ -10,10 +10,12 @@ use tokio::time::{sleep, timeout};
 
 /// How long a stopping node waits for the next view to begin.
 const PATIENCE: Duration = Duration::from_secs(1);
-/// The interval at which a stopping node checks whether the handover is complete.
+/// The interval at which a stopping node checks whether the handover of the view to the next primary is
+/// complete.
 const LOOK_EVERY: Duration = Duration::from_millis(5);
-/// How long a stopping primary keeps working before it starts the handover. Its clients' last transactions
-/// get into a block meanwhile, and validators that are stopped at the same time have disconnected by then.
+/// How long a stopping primary keeps working before it starts the handover of its view to the next primary.
+/// Its clients' last transactions get into a block meanwhile, and validators that are stopped at the same
+/// time have disconnected by then.
 const GRACE: Duration = Duration::from_millis(100);
 
 impl RunningCore {
@@ -43,8 +45,9 @@ impl RunningCore {
         let _ = timeout(PATIENCE, stay).await;
     }
 
-    /// Returns a stopping primary's lease and waits until that is durable. If no validator has taken over,
-    /// the primary can then continue in the same view after its restart.
+    /// Gives up a stopping primary's lease, which is the vote log entry that lets it propose up to some
+    /// height, and waits until that is durable. If no validator has taken over, the primary can then continue
+    /// in the same view after its restart.
     pub(crate) async fn give_lease_back(&self) {
         let (answer, answered) = oneshot::channel();
         let give = async {

@@ -10,21 +10,24 @@ use std::collections::BTreeMap;
 use tokio::sync::oneshot;
 
 pub(crate) struct StartGate {
-    /// Completes when the check has finished. It is `None` once the gate is open.
+    /// Completes when the startup check for blocks that only observers have is finished. It is `None` once
+    /// the validator may vote.
     check: Option<oneshot::Receiver<()>>,
-    /// The latest confirmation from the vote log, which covers all earlier ones.
+    /// The latest held-back confirmation that vote log records are durable, which covers all earlier ones.
     persisted: Option<Input>,
-    /// The latest answer of each validator.
+    /// Each validator's latest held-back response to this node's startup query for its own newest votes.
     answers: BTreeMap<ValidatorIndex, Input>,
 }
 
 impl StartGate {
-    /// Creates a gate that opens when `check` completes, or an open one.
+    /// Creates a gate that keeps the consensus core from voting until the startup `check` completes. Without
+    /// a check, the gate is open.
     pub(crate) const fn new(check: Option<oneshot::Receiver<()>>) -> Self {
         Self { check, persisted: None, answers: BTreeMap::new() }
     }
 
-    /// Returns the input, unless it has to wait.
+    /// Returns an input for the consensus core, or holds it back if it would let the core vote before the
+    /// startup check has finished.
     pub(super) fn pass(&mut self, input: Input) -> Option<Input> {
         if self.check.is_none() {
             return Some(input);
@@ -40,7 +43,8 @@ impl StartGate {
         None
     }
 
-    /// Waits until the gate opens, and returns the inputs that it has held. Never completes on an open gate.
+    /// Waits until the startup check opens the gate, and returns the consensus core's inputs that were held
+    /// back. Never completes on an open gate.
     pub(super) async fn opened(&mut self) -> Vec<Input> {
         let Some(check) = &mut self.check else { return std::future::pending().await };
         let _ = check.await;

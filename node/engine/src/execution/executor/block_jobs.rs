@@ -17,14 +17,16 @@ use std::time::Instant;
 use tokio::sync::oneshot;
 
 type Path = List<Header, 0, PATH_HEADERS_MAX>;
-/// One of the ledger's ways to make a block final.
+/// A ledger method that commits a block with its certificate.
 type Settle = fn(&mut Ledger, BlockHash, Path, CommitCertificate) -> Result<Arc<CommittedBlock>, LedgerError>;
 
-/// For fewer transactions than this, waking another thread costs more than it saves. Tests use both paths with small blocks.
+/// The number of transactions from which a block counts as large. For a smaller block, handing work to
+/// another thread costs more than it saves. Tests use both paths with small blocks.
 const LARGE_FROM: usize = if cfg!(test) { 2 } else { 32 };
 
 impl Executor {
-    /// Appends a body and has it synced. The core is told when the body of `announce` is durable.
+    /// Appends a block body to the journal and has it synced. The consensus core is told when the body of
+    /// `announce` is durable.
     pub(super) fn store(
         &mut self,
         block: &SealedBlock,
@@ -38,7 +40,8 @@ impl Executor {
         Ok(())
     }
 
-    /// Validates a proposal. Its work is checked first, because that limit bounds the time for its signatures.
+    /// Validates a proposal. Its total work (the cost measure of transactions) is checked first, because that
+    /// limit bounds the time for its signatures.
     fn check(&self, block: &SealedBlock) -> Result<(), BlockError> {
         let (transactions, parent) = (&block.block().transactions, block.header().parent);
         let parameters = self.ledger.parameters_at(parent).unwrap_or_else(|| self.ledger.parameters());

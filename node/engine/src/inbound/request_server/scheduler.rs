@@ -52,7 +52,7 @@ pub(super) struct Waiting {
     _place: OwnedSemaphorePermit,
 }
 
-/// The permission to serve one request. Its slots are released when it is dropped.
+/// The permission to serve one request of a peer. Its slots are released when it is dropped.
 #[derive(Debug)]
 pub(super) struct Turn {
     share: Share,
@@ -100,7 +100,7 @@ impl Waiting {
 }
 
 impl Turn {
-    /// Ends the turn and charges the peer for a response of `bytes` bytes.
+    /// Ends the serving of a request, and charges the peer for a response of `bytes` bytes.
     pub(super) fn end(self, bytes: usize) {
         let pause = self.share.pause(bytes, self.began.elapsed());
         let mut free = self.free.lock().unwrap_or_else(PoisonError::into_inner);
@@ -126,7 +126,7 @@ mod tests {
     const PEERS: [NetworkKey; 4] =
         [NetworkKey([1; 32]), NetworkKey([2; 32]), NetworkKey([3; 32]), NetworkKey([4; 32])];
 
-    /// Returns the request's turn if it may be served without waiting.
+    /// Returns the permission to serve the request, if it is granted without waiting.
     fn turn(waiting: &Waiting, is_validator: bool) -> Option<Turn> {
         waiting.turn(is_validator).now_or_never().flatten()
     }

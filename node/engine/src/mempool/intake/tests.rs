@@ -87,7 +87,7 @@ impl Bench {
     }
 }
 
-/// The nonces of the next insertion.
+/// Returns the nonces of the next batch of transactions that is sent to the mempool.
 fn inserted(jobs: &Receiver<MempoolJob>) -> Vec<u64> {
     let Ok(MempoolJob::Insert(all, _)) = jobs.recv_timeout(PATIENCE) else { panic!("no insertion") };
     all.iter().map(|one| one.transaction.body().nonce.0).collect()

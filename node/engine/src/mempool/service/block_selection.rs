@@ -18,7 +18,8 @@ use quorate_types::transaction::TRANSACTION_BYTES_MAX;
 use quorate_types::{Block, Header, TimestampMs, Transaction};
 
 impl MempoolService {
-    /// Responds to the consensus core's request for a batch. Every request gets exactly one response.
+    /// Responds to the consensus core's request for the transactions of a proposal. Every request gets
+    /// exactly one response.
     pub(super) fn batch(&mut self, request: BatchRequest, parent: Option<&BatchParent>) {
         let BatchRequest { height, clock, .. } = request;
         let respond = |transactions| Input::Batch { parent: request.parent, transactions };
@@ -47,8 +48,8 @@ impl MempoolService {
         }
     }
 
-    /// A governance proposal is alone in its block. It goes first, except directly after another one, so that neither kind of
-    /// transaction can starve the other.
+    /// Selects the transactions for a block. A governance proposal is alone in its block. It goes first,
+    /// except directly after another one, so that neither kind of transaction can starve the other.
     fn select(&mut self, request: BatchRequest, parent: &BatchParent, at: TimestampMs) -> Vec<Transaction> {
         let state = &parent.state;
         let Some(decision) = self.next_decision(request, state, at) else {
@@ -102,7 +103,8 @@ impl MempoolService {
         self.decisions.waiting(&self.pool).find(is_ready).cloned()
     }
 
-    /// Shortens a batch until its block is valid. A custom block executor may reject transactions that the mempool accepts.
+    /// Shortens a proposal's list of transactions until the block is valid. A custom block executor may
+    /// reject transactions that the mempool accepts.
     fn cut_invalid(
         &mut self,
         transactions: &mut Vec<Transaction>,

@@ -24,9 +24,10 @@ const EXCUSED_BLOCKS: u32 = 256;
 #[derive(Debug, Default)]
 pub(super) struct GasExcuse {
     oldest: Option<TransactionId>,
-    /// The number of blocks committed since the longest-waiting transaction became the oldest.
+    /// The number of blocks committed since the mempool's longest-waiting transaction became the oldest one.
     omitted_by: u32,
-    /// The number of blocks until gas limits excuse the primary again.
+    /// The number of blocks after which filling a block with gas limits again excuses the primary from the
+    /// checks for censorship and slowness.
     withdrawn_for: u32,
 }
 
@@ -50,7 +51,8 @@ impl GasExcuse {
         }
     }
 
-    /// Returns the transactions of a block that count as used room.
+    /// Returns the transactions of a block that count towards its fullness. Those with a gas limit count only
+    /// while gas limits excuse the primary for omitting others.
     pub(super) fn counted<'a>(
         &self,
         block: &'a [Transaction],
@@ -60,7 +62,7 @@ impl GasExcuse {
     }
 }
 
-/// The totals of some transactions.
+/// The block space that some transactions take: their number, bytes, work units and gas.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct BlockSpace {
     pub(super) transactions: usize,

@@ -16,14 +16,16 @@ pub(super) const COPIES_MAX: usize = 4;
 /// mempool.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Subject {
-    /// A hash of the proposal without its approvals. All key rotations of one validator have the same.
+    /// A hash of the governance proposal without the validators' approvals. All key rotations of one
+    /// validator have the same hash.
     digest: [u8; 32],
     /// Whether the transaction had its account's next nonce when it arrived.
     is_next: bool,
 }
 
 impl Subject {
-    /// Returns the subject of a governance proposal, or `None` for any other transaction.
+    /// Returns the key that groups the copies of a transaction's governance proposal, or `None` for any other
+    /// transaction.
     pub(super) fn of(transaction: &Transaction, is_next: bool, validators: &ValidatorSet) -> Option<Self> {
         let (decision, _) =
             transaction.body().instructions.iter().find_map(|step| step.instruction.decision())?;
@@ -48,12 +50,12 @@ impl GovernanceQueue {
         self.0.push((id, subject));
     }
 
-    /// Returns the proposals that are still in the mempool, the oldest first.
+    /// Returns the governance proposals that are still in the mempool, the oldest first.
     pub(super) fn waiting<'a>(&'a self, pool: &'a Mempool) -> impl Iterator<Item = &'a Transaction> {
         self.0.iter().filter_map(|(id, _)| pool.get(*id))
     }
 
-    /// Returns the waiting transactions of one subject.
+    /// Returns the waiting transactions that carry the same governance proposal.
     pub(super) fn copies<'a>(
         &'a self,
         subject: Subject,

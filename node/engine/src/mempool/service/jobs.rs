@@ -93,7 +93,8 @@ impl MempoolService {
         upcoming
     }
 
-    /// R38: whether a committed block could have held the transaction that has waited longest as well. Call it once for each block.
+    /// Checks whether a committed block also had room for the transaction that has waited longest, which
+    /// indicates a censoring primary (R38). Call it once for each block.
     pub(super) fn had_room(&mut self, block: &Block, waiting: &Upcoming) -> bool {
         self.gas_excuse.committed(waiting.oldest.as_ref().map(Transaction::id));
         let (Some(oldest), Ok(rules)) = (&waiting.oldest, self.tip.rules()) else { return false };
@@ -212,8 +213,9 @@ impl MempoolService {
         }
     }
 
-    /// Frees a place for a governance proposal if its subject has none. Copies that cannot be included give way, so that
-    /// nobody can block a proposal by submitting it from accounts that they then freeze, or with an approval that is dated ahead.
+    /// Frees a mempool slot for a governance proposal if other copies of it take all the slots that one
+    /// proposal may have. Copies that cannot be included give way, so that nobody can block a proposal by
+    /// submitting it from accounts that they then freeze, or with an approval that is dated ahead.
     fn make_room_for(&mut self, subject: Subject, earliest: TimestampMs) -> Result<(), Rejection> {
         if self.decisions.copies(subject, &self.pool).count() < COPIES_MAX {
             return Ok(());

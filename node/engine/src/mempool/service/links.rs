@@ -17,14 +17,15 @@ pub(crate) struct Links {
     pub(crate) core: mpsc::UnboundedSender<Input>,
     pub(crate) progress: watch::Sender<Progress>,
     pub(crate) probes: mpsc::Sender<Probe>,
-    /// Holds one token for each batch that the intake thread has queued. Receiving one frees a slot.
+    /// Holds one token for each batch of validated transactions that is queued for the mempool. Receiving one
+    /// frees a slot.
     pub(crate) inserted: std::sync::mpsc::Receiver<()>,
     /// Tracks which peers run a release that can decode a transaction, such as a governance proposal.
     pub(crate) readers: Readers,
     pub(crate) metrics: Metrics,
 }
 
-/// The other ends of [`Links`].
+/// The channel ends that other tasks hold to communicate with the mempool, whose own ends are in [`Links`].
 pub(crate) struct Ends {
     pub(crate) progress: watch::Receiver<Progress>,
     pub(crate) probes: mpsc::Receiver<Probe>,
@@ -32,7 +33,7 @@ pub(crate) struct Ends {
 }
 
 impl Links {
-    /// Creates the channels.
+    /// Creates the channels between the mempool and the other tasks, and returns both sets of ends.
     pub(crate) fn new(
         core: mpsc::UnboundedSender<Input>,
         readers: Readers,

@@ -15,16 +15,19 @@ use quorate_types::execution::Admission;
 use quorate_types::{Block, Nonce, TimestampMs, TransactionId};
 use std::time::{Duration, Instant};
 
-/// The maximum number of an account's uncommitted transactions that may precede a probe transaction.
+/// The maximum number of an account's uncommitted transactions that may precede a probe, which is a
+/// transaction that times how fast the primary proposes.
 const EARLIER_MAX: u64 = 64;
-/// The minimum interval between two probe transactions that are offered to the consensus core.
+/// The minimum interval between two offers to the consensus core of a probe, which is a transaction that
+/// times how fast the primary proposes.
 const OFFER_EVERY: Duration = Duration::from_millis(50);
-/// How long no probe is offered after a block that was half full, because transactions may then be waiting
-/// for block space.
+/// How long no probe (a transaction that times the primary) is offered after a block that was half full,
+/// because transactions may then be waiting for block space.
 const CROWDED_FOR: Duration = Duration::from_secs(1);
 
 impl MempoolService {
-    /// Offers a transaction that has just entered the mempool, if it is time for a probe and the transaction is suitable.
+    /// Offers a transaction that has just entered the mempool to the consensus core as a probe, which times
+    /// how fast the primary proposes. Does nothing if no probe is due or the transaction is unsuitable.
     pub(super) fn offer_probe(&mut self, id: TransactionId) {
         // The channel always keeps room for the withdrawal of every offer.
         let has_room = self.probes.offered.len() < PROBES_MAX && self.links.probes.capacity() > PROBES_MAX;
@@ -38,7 +41,8 @@ impl MempoolService {
         }
     }
 
-    /// After a commit, withdraws the probes that a correct primary may now delay.
+    /// After a commit, withdraws the probes (transactions that time the primary) that a correct primary may
+    /// now delay.
     pub(super) fn review_probes(&mut self, block: &Block) {
         let is_crowded = self.is_half_full(block);
         if is_crowded {
@@ -61,8 +65,8 @@ impl MempoolService {
             || space.is_half_reserved(parameters)
     }
 
-    /// Returns the transactions that must precede this one, if the next block could hold all of them and one request can
-    /// fetch them.
+    /// Returns the transactions that must precede a probe transaction (one that times the primary), if the
+    /// next block could hold all of them and one request can fetch them.
     fn path_to_probe(&self, id: TransactionId) -> Option<Vec<TransactionId>> {
         let (state, body) = (&self.tip, self.pool.get(id)?.body());
         let next = next_nonce(state, body.account)

@@ -7,7 +7,8 @@ use quorate_rpc::{AccountQueue, Rejection};
 use quorate_types::execution::{InvalidTransaction, check_form, check_policy};
 use quorate_types::{AccountId, Nonce, Transaction};
 
-/// A pending transaction that must wait longer than this many milliseconds for its quota can be replaced.
+/// A pending transaction that must wait longer than this many milliseconds for its sender's usage quota to
+/// refill can be replaced.
 const QUOTA_PATIENCE_MS: u64 = 60_000;
 
 /// Checks whether an error keeps a pending transaction out of blocks until somebody changes the state, or for long.
@@ -20,7 +21,8 @@ const fn is_lasting(error: &InvalidTransaction) -> bool {
 }
 
 impl MempoolService {
-    /// Runs the checks against the latest state, except that of the nonce. Returns the sender's next nonce.
+    /// Validates a transaction against the latest state, except for its nonce. Returns the sender's next
+    /// nonce.
     pub(super) fn check_at_tip(&self, transaction: &Transaction) -> Result<Nonce, InvalidTransaction> {
         check_form(transaction, self.tip.chain(), self.height().next())?;
         let next = check_for_mempool(self.admission(), &self.tip, transaction);
@@ -66,7 +68,8 @@ impl MempoolService {
         obstacle
     }
 
-    /// Returns the quota for which an Ethereum transaction waits. The mempool keeps it however long that takes (C32).
+    /// Returns the exhausted usage quota for whose refill an Ethereum transaction waits. The mempool keeps
+    /// the transaction however long that takes (C32).
     fn awaited_quota(&self, pending: &Transaction) -> Option<InvalidTransaction> {
         pending.ethereum_raw()?;
         let error = self.admission().check(pending).err()?;

@@ -60,7 +60,7 @@ impl Pipeline {
         Self { executor: Executor::new(ledger, links), mempool, core, probes: ends.probes }
     }
 
-    /// Returns a request for the tip's child, of any size.
+    /// Returns a request to select transactions for the block after the tip, without a size limit.
     pub(super) fn request(&self, clock: TimestampMs) -> BatchRequest {
         let tip = self.executor.ledger.tip();
         BatchRequest {
@@ -72,7 +72,8 @@ impl Pipeline {
         }
     }
 
-    /// Returns the mempool's selection. Earlier inputs for the core are dropped.
+    /// Returns the mempool's selection of transactions for a proposal. Earlier inputs for the core are
+    /// dropped.
     pub(super) fn batch(&mut self, request: BatchRequest) -> Vec<Transaction> {
         self.mempool.batch(request, self.executor.parent_of(request).as_deref());
         let batch = std::iter::from_fn(|| self.core.try_recv().ok()).find_map(|input| match input {

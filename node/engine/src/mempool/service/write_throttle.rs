@@ -42,13 +42,14 @@ const EXCESS_PER_SECOND: u64 = 1024 * 1024;
 /// The maximum write amplification, in bytes, of a new block for which a backup votes Prepare. It is twice
 /// what an honest primary proposes.
 const EXCESS_PREPARED_MAX: u64 = 2 * EXCESS_MAX;
-/// The interval at which the bucket is rechecked while throttled transactions wait.
+/// The interval at which the write throttle's token bucket is rechecked while throttled transactions wait.
 pub(super) const LOOK_AGAIN: Duration = Duration::from_millis(100);
 
-/// The time in which an empty bucket fills.
+/// The time in which the write throttle's empty token bucket fills.
 const REFILL: Duration = Duration::from_secs(EXCESS_MAX / EXCESS_PER_SECOND);
 
-/// The part of the bucket that heavy writers must leave, unless it is full. It covers a call with the highest gas limit.
+/// The part of the write throttle's token bucket that senders of recent write-heavy contract calls must
+/// leave, unless it is full. It covers a call with the highest gas limit.
 const HEAVY_WRITERS_LEAVE: u64 = TRANSACTION_GAS_MAX / GAS_PER_BYTE;
 
 /// The latest senders whose contract calls wrote more than their share, newest first. Each is identified by the last eight
@@ -69,7 +70,7 @@ impl HeavyWriters {
     }
 }
 
-/// A contract call that the bucket did not cover.
+/// A contract call whose worst-case writes exceeded the bytes left in the write throttle's token bucket.
 #[derive(Clone, Copy, Debug)]
 struct Uncovered {
     id: TransactionId,
@@ -105,9 +106,10 @@ pub(super) struct WriteThrottle {
     bucket: Bucket,
     /// The write amplification of this node's uncommitted proposals, in bytes by height.
     proposed: BTreeMap<Height, u64>,
-    /// When the bucket was found too low for a pending transaction.
+    /// When the token bucket was found too low for the writes of a pending transaction.
     short_since: Option<Instant>,
-    /// The call whose turn it is to get a reservation. It has one from one to two [`REFILL`] periods after it was found.
+    /// The throttled contract call that is next to get bytes reserved in the token bucket. The reservation
+    /// lasts from one to two [`REFILL`] periods after the call was found.
     uncovered: Option<Uncovered>,
     heavy_writers: HeavyWriters,
 }
@@ -142,12 +144,12 @@ impl WriteThrottle {
         }
     }
 
-    /// Records how much of the allowance this node's proposal at `height` has taken.
+    /// Records how much of the write allowance this node's proposal at `height` has taken.
     pub(super) fn proposed(&mut self, height: Height, after: &Allowance) {
         self.proposed.insert(height, after.expected);
     }
 
-    /// Records the outcome of checking all pending transactions against the allowance.
+    /// Records the outcome of checking all pending transactions against the write allowance.
     pub(super) fn looked(&mut self, allowance: &Allowance) {
         self.short_since = allowance.is_short.then(Instant::now);
         self.uncovered =
@@ -164,7 +166,8 @@ impl WriteThrottle {
         self.bucket.spend(Instant::now(), excess);
     }
 
-    /// Records the heavy writers of a committed block. Call it before [`Self::committed`].
+    /// Records the senders whose contract calls in a committed block wrote more than their share. Call it
+    /// before [`Self::committed`].
     pub(super) fn find_heavy_writers(&mut self, transactions: &[Transaction], receipts: &[Receipt]) {
         if self.bucket.spent(Instant::now()) == 0 {
             self.heavy_writers = HeavyWriters::default();
@@ -193,28 +196,31 @@ impl WriteThrottle {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Allowance {
     left: u64,
-    /// The call for which other transactions must leave enough.
+    /// The long-throttled contract call for which other transactions must leave enough of the write
+    /// allowance.
     reserved: Option<Uncovered>,
-    /// The senders whose recent calls wrote more than their share. It is empty while the bucket is full.
+    /// The senders whose recent contract calls wrote more bytes than their share. It is empty while the write
+    /// throttle's token bucket is full.
     heavy_writers: HeavyWriters,
-    /// The first contract call that the allowance did not cover.
+    /// The first contract call that the write allowance did not cover.
     uncovered: Option<Uncovered>,
-    /// The excess that was taken by native transactions and heavy writers, whose estimates are close to what they write.
+    /// The bytes of write allowance that were taken by non-contract transactions and by senders of
+    /// write-heavy calls, whose estimates are close to what they really write.
     expected: u64,
     is_full: bool,
-    /// Whether the allowance was too small for at least one transaction.
+    /// Whether the write allowance was too small for at least one transaction.
     is_short: bool,
 }
 
 impl Allowance {
-    /// Returns the part of the allowance that is not reserved for another transaction.
+    /// Returns the part of the write allowance, in bytes, that is not reserved for another transaction.
     fn left_for(&self, transaction: &Transaction) -> u64 {
         let reserved = self.reserved.filter(|call| call.id != transaction.id());
         let for_others = if self.heavy_writers.contains(transaction) { HEAVY_WRITERS_LEAVE } else { 0 };
         self.left.saturating_sub(reserved.map_or(0, |call| call.excess).max(for_others))
     }
 
-    /// Decides whether the allowance covers a pending transaction, and whether a primary is expected to
+    /// Decides whether the write allowance covers a pending transaction, and whether a primary is expected to
     /// include it.
     pub(super) fn chance<R: StateReader>(&mut self, state: &R, transaction: &Transaction) -> Chance {
         match excess(state, transaction, self.left) {
@@ -239,7 +245,7 @@ impl Allowance {
         }
     }
 
-    /// Returns the allowance that remains after a transaction, or `None` if the transaction exceeds it.
+    /// Returns the write allowance that remains after a transaction, or `None` if the transaction exceeds it.
     pub(super) fn after<R: StateReader>(self, state: &R, transaction: &Transaction) -> Option<Self> {
         let excess = excess(state, transaction, self.left)
             .ok()

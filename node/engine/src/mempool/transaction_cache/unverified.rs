@@ -10,7 +10,8 @@ use quorate_types::{ShortId, Transaction};
 
 /// The maximum memory for one peer's transactions that wait for verification. Further ones are dropped.
 pub(crate) const ARRIVED_BYTES_MAX: usize = 32 * 1024 * 1024;
-/// The room that each peer has whatever the memory budget. It holds the largest response to a request for transactions.
+/// The bytes that each peer's queue of unverified transactions may hold, whatever the memory budget. It holds
+/// the largest response to a request for transactions.
 const ARRIVED_BYTES_MIN: usize = 16 * 1024 * 1024;
 
 /// Transactions that a peer has sent at once.
@@ -51,19 +52,21 @@ impl Arrived {
         self.lanes.bytes()
     }
 
-    /// Sets the room of each peer as close to `bytes` as the bounds allow, and returns it.
+    /// Sets the capacity of each peer's queue of unverified transactions as close to `bytes` as the bounds
+    /// allow, and returns it.
     pub(super) fn resize(&mut self, bytes: u64) -> u64 {
         let bytes = bytes.clamp(ARRIVED_BYTES_MIN as u64, ARRIVED_BYTES_MAX as u64);
         self.lanes.resize(bytes as usize);
         bytes
     }
 
-    /// Returns the number of queued deliveries and the total verification cost of their signatures.
+    /// Returns the number of queued batches from peers and the total verification cost of their signatures.
     pub(super) const fn waiting(&self) -> (usize, u64) {
         (self.lanes.len(), self.lanes.work())
     }
 
-    /// Adds a delivery to its peer's queue. Returns `false` if the queue has no room.
+    /// Adds a batch of transactions to the queue of the peer that sent it. Returns `false` if the queue has
+    /// no room.
     pub(super) fn add(&mut self, delivery: Delivery) -> bool {
         let (from, transactions) = (delivery.from, &delivery.transactions);
         let bytes = delivery.bytes.len() + transactions.iter().map(Transaction::footprint).sum::<usize>();

@@ -8,16 +8,17 @@ use std::collections::VecDeque;
 /// The peer that sent a transaction, or `None` for a local client.
 pub(crate) type By = Option<NetworkKey>;
 
-/// The number of each source's most recent transactions that stay cached until they are committed. It exceeds
-/// the mempool's capacity.
+/// The number of most recent transactions from each source (a peer, or all local clients) that stay cached
+/// until they are committed. It exceeds the mempool's capacity.
 const EACH_MAX: usize = 131_072;
-/// The maximum memory for one source's cached transactions, in bytes.
+/// The maximum memory for the cached transactions of one source (a peer, or all local clients), in bytes.
 const EACH_BYTES_MAX: usize = 32 * 1024 * 1024;
 
 #[derive(Debug, Default)]
 pub(super) struct Verified {
     all: HashMap<ShortId, (By, Transaction)>,
-    /// The cached transactions of each source. The map is small because only allowlisted peers can connect.
+    /// The cached transactions of each source (a peer, or all local clients). The map is small because only
+    /// allowlisted peers can connect.
     shares: HashMap<By, Share>,
 }
 

@@ -10,12 +10,12 @@ pub(super) const START_BYTES: usize = 32 * 1024;
 /// The size of the first block request to a distant peer, in bytes. It is larger because a small request
 /// would waste a whole round trip.
 const DISTANT_START_BYTES: usize = 256 * 1024;
-/// A near peer whose answer came within this time is next asked for twice as much.
+/// A near peer whose response to a block request came within this time is next asked for twice as much.
 const FAST: Duration = Duration::from_millis(500);
-/// A peer whose response took longer than this is next asked for half as much.
+/// A peer whose response to a block request took longer than this is next asked for half as much.
 const SLOW: Duration = Duration::from_secs(2);
-/// The minimum rate, in bytes per second, of a response that takes longer than [`SLOW`]. A slower peer gets a
-/// strike.
+/// The minimum rate, in bytes per second, of a response that takes longer than [`SLOW`]. A slower peer is
+/// penalised as for a failed request.
 const BYTES_A_SECOND_MIN: f64 = 8.0 * 1024.0;
 /// How long a peer is not asked again for blocks that it did not have, unless it reports a greater height.
 const PAUSE: Duration = Duration::from_secs(2);
@@ -41,7 +41,7 @@ pub(super) struct Peer {
     /// The height from which the peer had no blocks, and the time until which it is not asked for them again.
     lacks: (Height, Instant),
     strikes: u32,
-    /// The time of the peer's last strike.
+    /// The time of the peer's last strike (failed block request).
     struck: Instant,
     rests: Instant,
     bytes: usize,

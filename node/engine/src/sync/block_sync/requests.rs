@@ -26,7 +26,8 @@ const NEXT_AFTER_AT_MOST: Duration = Duration::from_secs(4);
 /// range. A stripe may exceed its share of the range, because filling the gap costs another round trip.
 const STRIPE_CUT_BYTES: usize = 1024 * 1024;
 
-/// Asks a peer for a range, in as many concurrent requests as `ask` says, and verifies what it sends.
+/// Asks a peer for a range of blocks, in as many concurrent requests as `ask` says, and verifies what it
+/// sends.
 pub(super) async fn range(
     network: Network,
     context: watch::Receiver<Arc<EpochContext>>,

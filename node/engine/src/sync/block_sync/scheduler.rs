@@ -41,10 +41,11 @@ const BEHIND_FROM: u64 = 256;
 /// How long a node may lack any block before it counts as behind.
 const BEHIND_AFTER: Duration = Duration::from_secs(2);
 
-/// The number of requests into which the range of a distant peer is split at most.
+/// The number of requests into which a block range for a distant peer is split at most.
 pub(super) const STRIPES_MAX: usize = 8;
-/// The size at which a range is split. Yamux lets a new stream send 256 KiB and needs a round trip for each doubling, and a
-/// stripe can turn out much larger than expected.
+/// The size in bytes at which a block range for a distant peer is split into concurrent requests (stripes).
+/// Yamux lets a new stream send 256 KiB and needs a round trip for each doubling, and a stripe can turn out
+/// much larger than expected.
 const STRIPE_BYTES: usize = 32 * 1024;
 
 /// A range of heights that a peer is asked for.
@@ -61,8 +62,8 @@ pub(super) struct Ask {
     pub(super) stripes: Stripes,
 }
 
-/// The parts of a range that are requested concurrently, or none if it is a single request. The blocks between two stripes are
-/// here already.
+/// The parts of a block range that are requested concurrently, or none if it is a single request. The blocks
+/// between two stripes have been fetched already.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Stripes([Option<(Height, Height)>; STRIPES_MAX]);
 
@@ -76,7 +77,8 @@ impl Stripes {
         Self(std::array::from_fn(|_| parts.next()))
     }
 
-    /// Returns the first and last height of each stripe.
+    /// Returns the first and last height of each stripe, which is one of the concurrent requests for a block
+    /// range.
     pub(super) fn ranges(self) -> impl Iterator<Item = (Height, Height)> {
         self.0.into_iter().flatten()
     }
@@ -103,7 +105,8 @@ pub(super) struct Answer<B> {
     pub(super) ask: Ask,
     /// The verified blocks from the start of the range, at consecutive heights.
     pub(super) blocks: Result<Vec<B>, Fault>,
-    /// Verified blocks of the range that follow a gap, because an earlier stripe was cut short.
+    /// Verified blocks of the range that follow a gap, because the response to an earlier one of the
+    /// concurrent requests was cut short.
     pub(super) beyond: Vec<(Height, B)>,
     pub(super) bytes: usize,
     /// Whether the remaining blocks belong to a later epoch, whose validators this node does not know yet.
@@ -133,7 +136,7 @@ pub(super) struct Plan<B> {
     tip: Height,
     /// The fetched blocks above the tip, including those already passed to the consensus core.
     waiting: BTreeMap<Height, Waiting<B>>,
-    /// The last height that the core was handed.
+    /// The last height whose block was passed to the consensus core.
     handed: Height,
     /// When the uncommitted blocks are next passed to the core again, and the current retry interval.
     again: (Instant, Duration),
@@ -179,7 +182,7 @@ impl<B: Clone> Plan<B> {
         }
     }
 
-    /// Records which peers are distant.
+    /// Records which peers are distant, which means that their round-trip time is long.
     pub(super) fn distant(&mut self, is_distant: impl Fn(NetworkKey) -> bool) {
         self.peers.iter_mut().for_each(|(key, peer)| peer.is_distant = is_distant(*key));
     }
@@ -276,8 +279,8 @@ impl<B: Clone> Plan<B> {
         Some(ask)
     }
 
-    /// Returns up to `count` missing heights, and stops at another peer's range. If `spans_gaps`, it passes over the blocks
-    /// that are here, because a request for each gap would cost a round trip.
+    /// Returns up to `count` missing heights, and stops at another peer's range. If `spans_gaps`, it passes
+    /// over the blocks that are already fetched, because a request for each gap would cost a round trip.
     fn missing(&self, from: Height, count: u64, spans_gaps: bool) -> Vec<Height> {
         let end = (from.0 + count - 1).max(self.tip.0.saturating_add(HEIGHTS_MAX));
         let is_asked = |height: &Height| {

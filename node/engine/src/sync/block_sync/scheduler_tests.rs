@@ -278,8 +278,9 @@ fn a_distant_peer_is_asked_in_stripes_and_no_block_behind_a_gap_is_fetched_twice
     );
 }
 
-/// Returns the number of round trips in which one distant peer delivers 100 blocks of 300 KB. It cuts each stripe short as a
-/// node does, and needs 1.2 s for the first answer because its connection is new.
+/// Returns the number of round trips in which one distant peer delivers 100 blocks of 300 KB. It cuts each of
+/// the concurrent responses (stripes) short as a node does, and needs 1.2 s for the first answer because its
+/// connection is new.
 fn round_trips_for_large_blocks() -> usize {
     const BLOCK_BYTES: usize = 300_000;
     let (now, tip) = (Instant::now(), Height(100));

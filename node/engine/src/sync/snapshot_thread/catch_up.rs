@@ -17,8 +17,8 @@ const STUCK_AFTER: Duration = Duration::from_secs(10);
 /// The interval between two log lines while blocks are fetched.
 const TELL_EVERY: Duration = Duration::from_secs(5);
 
-/// Removes the offered snapshots that would skip a block which a consumer needs. Fails with advice for the operator if the
-/// consumers leave no snapshot above the tip.
+/// Removes the offered snapshots that would skip a block which a registered reader of the block stream (a
+/// consumer) needs. Fails with advice for the operator if the consumers leave no snapshot above the tip.
 fn restrict_offers<'a>(
     offers: impl Iterator<Item = &'a mut Offer>,
     consumers: &[Consumer],
@@ -93,8 +93,9 @@ impl Thread {
         shelf.first() > self.with.reader.tip().height.next()
     }
 
-    /// Returns the consumers whose blocks state sync must not skip. Webhooks do not count if the next block cannot be
-    /// obtained, because they must not keep a validator out of consensus. They then stop and report the missing blocks.
+    /// Returns the registered block stream readers (consumers) whose blocks state sync must not skip.
+    /// Webhooks do not count if the next block cannot be obtained, because they must not keep a validator out
+    /// of consensus. They then stop and report the missing blocks.
     fn consumers_to_wait_for(&self, need: Need, offers: &Offers, witnesses: &Witnesses) -> Vec<Consumer> {
         let mut consumers = self.with.upkeep.consumers_needing(Height(u64::MAX));
         let tip = self.with.reader.tip().height;
@@ -104,7 +105,8 @@ impl Thread {
         consumers
     }
 
-    /// Decides again during a download, by the current tip, consumers and offers.
+    /// Checks whether a state snapshot that is being downloaded is still needed and permitted, given the
+    /// current tip, the registered block stream readers and the peers' offers.
     fn is_still_wanted(
         &self,
         choice: &Choice,
@@ -168,7 +170,7 @@ impl Thread {
         TimestampMs(honest.map_or(0, |ahead| now().0.saturating_add_signed(*ahead)))
     }
 
-    /// Checks whether so many peers are ahead that f of them cannot make the node complain.
+    /// Checks whether so many peers are ahead that f of them cannot make the node report that it is behind.
     pub(super) fn is_surely_behind(&self) -> bool {
         let (tip, heights) = (self.with.reader.tip(), self.heights());
         let ahead = heights.iter().filter(|height| **height > tip.height).count();

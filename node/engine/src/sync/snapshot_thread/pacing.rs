@@ -4,18 +4,20 @@ use crate::runtime::cpu_throttle::CoreShare;
 use quorate_ledger::Reader;
 use quorate_types::Height;
 
-/// A snapshot is overdue when the journal has grown beyond it by this multiple of its work.
+/// A state snapshot is overdue when the journal has grown, since the snapshot's height, by this multiple of
+/// the bytes that creating the snapshot must process.
 const OVERDUE_FACTOR: u64 = 4;
 /// A snapshot is never overdue while the journal has grown by less than this, in bytes.
 const OVERDUE_FROM_BYTES: u64 = 256 * 1024 * 1024;
 
 pub(super) struct Pacer {
-    /// The share of an overdue snapshot.
+    /// The share of a CPU core for creating a state snapshot that lags far behind the journal.
     overdue_share: CoreShare,
-    /// The current snapshot and the bytes of its largest task. Reading it back is less work than merging it, which must not
-    /// make it overdue.
+    /// The height of the state snapshot being created, and the bytes that its largest phase processes.
+    /// Reading it back is less work than merging it, which must not make it overdue.
     largest_task: (Height, u64),
-    /// Whether the last snapshot was overdue, so that the next one probably is too.
+    /// Whether the last state snapshot was overdue (far behind the journal), so that the next one probably is
+    /// too.
     was_overdue: bool,
 }
 
@@ -41,13 +43,14 @@ impl Pacer {
         self.was_overdue = false;
     }
 
-    /// Returns the share for pruning, and for finding out whether a snapshot is due. Pruning must always rest, because it takes
-    /// a lock that the store's writer needs.
+    /// Returns the share of a CPU core for pruning, and for finding out whether a snapshot is due. Pruning
+    /// must always rest, because it takes a lock that the store's writer needs.
     fn pruning_share(&self) -> CoreShare {
         if self.was_overdue { self.overdue_share.min(CoreShare::Half) } else { CoreShare::Eighth }
     }
 
-    /// Returns the share when the journal has `grown` beyond a snapshot, and `done` of its `total` work is done, all in bytes.
+    /// Returns the share of a CPU core for creating a state snapshot when the journal has `grown` beyond a
+    /// snapshot, and `done` of its `total` work is done, all in bytes.
     ///
     /// A snapshot has time until the next one is due, at about twice its work. It hurries only while it is behind that schedule,
     /// because all validators hurry together. An eighth of a core cannot keep up with a node that has several cores for its

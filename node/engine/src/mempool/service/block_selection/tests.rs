@@ -23,7 +23,7 @@ use quorate_types::{AccountId, Height, Instruction, Nonce, TransactionId, Valida
 use std::sync::Arc;
 use tokio::sync::watch;
 
-/// The primary of four validators, with the accounts 1 to 20.
+/// A test fixture that acts as the primary of four validators, on a chain with the test accounts 1 to 20.
 struct Primary {
     node: Pipeline,
     _directory: tempfile::TempDir,
@@ -59,7 +59,7 @@ fn name_admin(account: AccountId, at: TimestampMs) -> Instruction {
     Instruction::NameAdmin { account, approvals: approvals(Decision::Admin(account), at) }
 }
 
-/// A key rotation of validator 3 with its `keys`-th keys.
+/// Builds the instruction that rotates validator 3 to its test keys number `keys`.
 fn rotation(keys: u16, at: TimestampMs) -> Instruction {
     change_seat(CHAIN, &validator_set(4), Some(3), Some((3, 10 + keys)), at)
 }

@@ -32,8 +32,8 @@ fn name(number: usize) -> Bytes<128> {
     Bytes::new(vec![9, number as u8]).unwrap()
 }
 
-/// Builds a transaction that transfers as many data entries as possible, different ones for consecutive
-/// nonces. Its 5 KB make a node write 2 MB.
+/// Builds a transaction that transfers the ownership of as many key-value entries as possible, different ones
+/// for consecutive nonces. Its 5 KB make a node write 2 MB.
 fn heaviest(nonce: u64) -> Transaction {
     let owner = client().public().into();
     let give = |number| Instruction::TransferData { namespace: owner, key: name(number), to: owner };
@@ -41,7 +41,7 @@ fn heaviest(nonce: u64) -> Transaction {
     signed(nonce, (first..first + INSTRUCTIONS_MAX).map(give).collect())
 }
 
-/// A chain whose client owns entries of 16 KiB.
+/// Returns a genesis state in which the test client owns key-value entries of 16 KiB each.
 fn genesis() -> GenesisState {
     let owner = client().public().into();
     let value = Bytes::new(vec![7; DATA_VALUE_BYTES_MAX]).unwrap();

@@ -20,7 +20,7 @@ const WAITING: usize = if cfg!(debug_assertions) { 20 } else { 500 };
 /// The number of extra accounts, each with the maximum number of keys, and of organisations with the longest
 /// names.
 const OTHERS: usize = 1_024;
-/// The number of data entries, each of the maximum length.
+/// The number of key-value entries in the test's genesis state, each of the maximum length.
 const ENTRIES: usize = 10 * INSTRUCTIONS_MAX;
 
 fn id(kind: u8, number: usize) -> [u8; 32] {
