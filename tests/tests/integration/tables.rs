@@ -265,7 +265,7 @@ fn a_condition_counts_only_as_a_whole_operand_in_code() {
 #[test]
 fn the_tables_can_be_wrong() {
     let parse = |text: &str| Table::parse("t", &["a", "b"], text);
-    let good = parse("a\tb\nx\ttests/tests/tables.rs::parse\n").unwrap();
+    let good = parse("a\tb\nx\ttests/tests/integration/tables.rs::parse\n").unwrap();
     assert_eq!(good.has_each_once(["x".to_owned()]), Ok(()));
     assert_eq!(good.names_what_is_there(&[1]), Ok(()));
     for wrong in ["b\ta\n", "a\tb\nx\t\n", "a\tb\nx\n", "a\tb\nx\t-\n", "a\tb\nx\ty\tz\n", "a\tb\n\n"] {
@@ -280,7 +280,7 @@ fn the_tables_can_be_wrong() {
     assert!(error("a\tb\nx\ty\n", &["z"]).contains("not there at all"));
     for named in [
         "tests/tests/integration/tables.rs::pars",
-        "tests/tests/table.rs::parse",
+        "tests/tests/integration/table.rs::parse",
         "tests/tests/integration/tables.rs",
     ] {
         let table = parse(&format!("a\tb\nx\t{named}\n")).unwrap();

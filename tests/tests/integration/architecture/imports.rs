@@ -99,7 +99,7 @@ impl Crate {
                 }
                 3
             }
-            // The path in `pub(in crate::architecture::module)` is no import.
+            // The path in `pub(in crate::module)` is no import.
             [TokenTree::Ident(word), TokenTree::Group(_), ..] if word == "pub" => 2,
             [TokenTree::Ident(word), ..] => {
                 let is_use = word == "use";
@@ -184,31 +184,22 @@ fn cycles_are_found_at_every_depth_and_in_every_form() {
     };
     let cases = [
         (
-            "mod a { use crate::architecture::b::B; } mod b { use super::{c::C, d}; } mod c { use crate::architecture::a; } mod d {}",
+            "mod a { use crate::b::B; } mod b { use super::{c::C, d}; } mod c { use crate::a; } mod d {}",
             "a>b b>c c>a",
         ),
         (
-            "mod p { mod a { use super::b::B; } mod b { fn f() { m!(crate::architecture::p::a::A) } } }",
+            "mod p { mod a { use super::b::B; } mod b { fn f() { m!(crate::p::a::A) } } }",
             "p::a>p::b p::b>p::a",
         ),
         ("mod p { use c::C; struct P; mod c { use super::P; } }", "p>p::c p::c>p"),
         ("mod p { use c::C; mod c { use super::*; } }", "p>p::c p::c>p"),
         (
-            "mod a { mod x { use crate::architecture::b::x::X; } mod y {} } mod b { mod x {} mod y { use crate::architecture::a::y; } }",
+            "mod a { mod x { use crate::b::x::X; } mod y {} } mod b { mod x {} mod y { use crate::a::y; } }",
             "a>b b>a",
         ),
-        (
-            "pub use a::A; mod a { use crate::architecture::b::B; } mod b { use crate::architecture::A; }",
-            "a>b b>a",
-        ),
-        (
-            "mod a { use crate::architecture::b::B; } mod b { #[cfg(test)] mod tests { use crate::architecture::a::A; } }",
-            "",
-        ),
-        (
-            "mod a { use crate::architecture::b::B; } mod b { /** crate::architecture::a */ const B: &str = \"crate::architecture::a::A\"; }",
-            "",
-        ),
+        ("pub use a::A; mod a { use crate::b::B; } mod b { use crate::A; }", "a>b b>a"),
+        ("mod a { use crate::b::B; } mod b { #[cfg(test)] mod tests { use crate::a::A; } }", ""),
+        ("mod a { use crate::b::B; } mod b { /** crate::a */ const B: &str = \"crate::a::A\"; }", ""),
         ("mod p { use c::C; mod c { pub(super) struct C; } }", ""),
     ];
     for (text, expected) in cases {
