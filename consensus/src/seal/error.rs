@@ -22,7 +22,8 @@ pub enum SealError {
          ledger ends in epoch {ledger}"
     )]
     Ahead {
-        /// The epoch of the vote log or of the validator's disaster recovery statement.
+        /// The epoch that was found in the vote log or in the validator's signed statement of its last block.
+        /// It is later than the ledger's epoch.
         found: Epoch,
         /// The epoch of the ledger's next block.
         ledger: Epoch,

@@ -25,7 +25,8 @@ pub enum LinkError {
     /// The block's transactions do not match its header.
     #[error("the block's transactions do not match its header")]
     Transactions,
-    /// The commit certificate is invalid, or does not match the block's header, result or header path.
+    /// The commit certificate is invalid, or does not match the block's header, its result or the headers
+    /// that link it to the certified block.
     #[error("the block's commit certificate is invalid: {0}")]
     Certificate(#[from] CertificateError),
     /// The next validator set does not match the hash in the block's certified result.

@@ -79,8 +79,8 @@ pub struct TermsSignature {
 pub type TermsSignatures = List<TermsSignature, 1, { 2 * MEMBERS_MAX }>;
 
 impl Terms {
-    /// Returns the hash of the private data collection's terms (its members and rules). For version 1, it is
-    /// the collection's id.
+    /// Returns the hash of the private data collection's terms (its members and rules). The hash of a
+    /// collection's first terms is also its id.
     #[must_use]
     pub fn id(&self) -> CollectionId {
         CollectionId(hash(Domain::Collection, self))

@@ -43,7 +43,8 @@ impl ValidatorLinks {
         costs.into_iter().take(count).next_back()
     }
 
-    /// Returns the round trip to the nearest quorum without queues, or zero if it is unknown.
+    /// Returns the round-trip time to the slowest of the nearest validators that make a quorum, not counting
+    /// queueing delay. Returns zero if it is unknown.
     pub(crate) fn round_trip(&self) -> Duration {
         self.of_best(self.needed, |link| link.base_round_trip).unwrap_or_default()
     }

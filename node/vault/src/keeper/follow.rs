@@ -105,8 +105,8 @@ impl Keeper {
         Ok(())
     }
 
-    /// Starts to search a later chain state for the organisation's collections, because the ledger no longer
-    /// has the block after `applied`.
+    /// Starts to rebuild this vault's list of private data collections from a later chain state. The vault
+    /// cannot follow block by block, because the ledger no longer has the block after `applied`.
     fn skip_blocks(&mut self, applied: Height) -> Result<()> {
         let scan = self.host.scan(self.directory.own)?;
         if scan.height <= applied {

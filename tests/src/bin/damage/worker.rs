@@ -17,7 +17,7 @@ pub(crate) struct Arguments {
     /// Stop before the corruption with this number.
     #[arg(long)]
     pub(crate) to: u64,
-    /// Difference between the numbers of consecutive corruptions.
+    /// Run only every n-th of the numbered corruptions.
     #[arg(long)]
     pub(crate) step: u64,
     /// Directory that contains the undamaged data directories.
