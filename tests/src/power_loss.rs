@@ -254,8 +254,10 @@ impl Copy {
     }
 
     fn append(&mut self, bytes: &[u8]) -> io::Result<()> {
-        for part in bytes.chunks(64 * 1024) {
-            if part.iter().any(|byte| *byte != 0) {
+        // Comparing slices calls `memcmp`, which is fast even in a debug build.
+        static ZEROS: [u8; 64 * 1024] = [0; 64 * 1024];
+        for part in bytes.chunks(ZEROS.len()) {
+            if *part != ZEROS[..part.len()] {
                 self.file.write_all_at(part, self.bytes)?;
             }
             self.bytes += part.len() as u64;

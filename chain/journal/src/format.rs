@@ -167,12 +167,10 @@ pub(super) const fn record_bytes(payload_bytes: u64) -> u64 {
     (RECORD_HEADER_BYTES + payload_bytes).next_multiple_of(ALIGNMENT)
 }
 
-/// Number of bytes that the check for zeros examines at a time.
-const ZERO_CHUNK_BYTES: usize = 256;
-
 pub(super) fn is_zero(bytes: &[u8]) -> bool {
-    // There is no early exit within a chunk, so the compiler can vectorise the loop.
-    bytes.chunks(ZERO_CHUNK_BYTES).all(|chunk| chunk.iter().fold(0, |all, byte| all | byte) == 0)
+    // Comparing slices calls `memcmp`, which is fast even in a debug build.
+    static ZEROS: [u8; 4096] = [0; 4096];
+    bytes.chunks(ZEROS.len()).all(|chunk| *chunk == ZEROS[..chunk.len()])
 }
 
 pub(super) fn u64_at(bytes: &[u8], at: usize) -> u64 {
