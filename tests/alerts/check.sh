@@ -5,15 +5,12 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
-tools=${CARGO_TARGET_DIR:-target}/tools
-PATH=$PATH:$tools/usr/bin
 if ! command -v promtool >/dev/null 2>&1; then
-    echo "== unpacking promtool from Debian's prometheus package, because installing it would start a server"
-    mkdir -p "$tools"
-    if ! (cd "$tools" && apt-get download -qq prometheus && dpkg -x prometheus_*.deb .); then
+    if ! tools=$(tests/runner/unpack.sh prometheus); then
         echo "skipped: promtool is needed (Debian: apt-get install prometheus)"
         exit 77
     fi
+    PATH=$PATH:$tools/usr/bin
 fi
 promtool check config docker/prometheus/prometheus.yml
 promtool test rules docker/prometheus/alerts_test.yml

@@ -13,10 +13,8 @@ skip() { echo "skipped: $1"; exit 77; }
 
 command -v python3 >/dev/null 2>&1 || skip "python3 is needed (Debian: apt-get install python3 python3-venv)"
 venv=${CARGO_TARGET_DIR:-target}/api-check
-if ! "$venv/bin/schemathesis" --version >/dev/null 2>&1; then
-    python3 -m venv "$venv" || skip "python3 has no venv (Debian: apt-get install python3-venv)"
-    "$venv/bin/pip" install -q -r tests/api/requirements.txt || skip "schemathesis can't be installed"
-fi
+[ -x "$venv/bin/pip" ] || python3 -m venv "$venv" || skip "python3 has no venv (Debian: apt-get install python3-venv)"
+"$venv/bin/pip" install -q -r tests/api/requirements.txt || skip "schemathesis can't be installed"
 
 folder=$(mktemp -d)
 port=${QUORATE_TEST_PORT:-20000}

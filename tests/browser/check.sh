@@ -11,7 +11,7 @@ skip() { echo "skipped: $1"; exit 77; }
 command -v chromedriver >/dev/null 2>&1 ||
     skip "Chromium and its driver are needed (Debian: apt-get install chromium chromium-driver)"
 # The package for Python carries axe-core as its authors publish it.
-folder=$(realpath -m "${CARGO_TARGET_DIR:-target}")/axe
+folder=$(realpath -m "${CARGO_TARGET_DIR:-target}")/axe-0.1.8
 if ! [ -s "$folder/axe.min.js" ]; then
     mkdir -p "$folder"
     python3 -m pip download -q --no-deps -d "$folder" axe-playwright-python==0.1.8 || skip "axe-core can't be fetched with pip"

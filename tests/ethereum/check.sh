@@ -39,6 +39,8 @@ mkdir -p "$work"
 # Runs that start together take turns at making the copy.
 exec 9>"$work/lock"
 if command -v flock >/dev/null 2>&1; then flock 9; fi
+# Only the installed packages stay, so that no test uses a file that the checkout no longer has.
+find "$work" -name node_modules -prune -o ! -type d ! -path "$work/lock" -exec rm -f {} +
 cp -R "$root/tests/ethereum/." "$work"
 rm -rf "$work/example"
 cp -R "$root/docs/examples/contracts" "$work/example"

@@ -13,9 +13,5 @@ for pair in python3:python3 litmus:litmus fusermount3:fuse3 rclone:rclone age:ag
     PATH=$PATH:/usr/sbin command -v "${pair%:*}" >/dev/null 2>&1 || missing+=("${pair#*:}")
 done
 [ ${#missing[@]} = 0 ] || skip "these are needed (Debian: apt-get install ${missing[*]})"
-guest=$(realpath -m "${CARGO_TARGET_DIR:-target}/tools/uml")
-if ! [ -x "$guest/usr/bin/linux.uml" ]; then
-    mkdir -p "$guest"
-    (cd "$guest" && apt-get download -qq user-mode-linux 2>/dev/null && dpkg -x user-mode-linux_*.deb .) || guest=
-fi
+guest=$(tests/runner/unpack.sh user-mode-linux) || guest=
 QUORATE_UML=$guest exec python3 tests/files/check.py "$@"

@@ -9,22 +9,16 @@ cd "$(dirname "$0")/../.."
 program=$(realpath "$1")
 skip() { echo "skipped: $1"; exit 77; }
 
-tools=$(realpath -m "${CARGO_TARGET_DIR:-target}/tools")
-PATH=$PATH:$tools/usr/sbin
 if ! command -v nginx >/dev/null 2>&1; then
-    echo "== fetching nginx from Debian's package, which is not installed: it would start"
-    mkdir -p "$tools"
-    (cd "$tools" && apt-get download -qq nginx && dpkg -x nginx_*.deb .) ||
-        skip "nginx is needed (Debian: apt-get install nginx)"
+    tools=$(tests/runner/unpack.sh nginx) || skip "nginx is needed (Debian: apt-get install nginx)"
+    PATH=$PATH:$tools/usr/sbin
 fi
 for tool in python3 curl openssl; do
     command -v "$tool" >/dev/null 2>&1 || skip "$tool is needed (Debian: apt-get install $tool)"
 done
 venv=${CARGO_TARGET_DIR:-target}/proxy-check
-if ! "$venv/bin/python" -c 'import websockets' 2>/dev/null; then
-    python3 -m venv "$venv" || skip "python3 has no venv (Debian: apt-get install python3-venv)"
-    "$venv/bin/pip" install -q websockets==16.0 || skip "the package websockets can't be installed"
-fi
+[ -x "$venv/bin/pip" ] || python3 -m venv "$venv" || skip "python3 has no venv (Debian: apt-get install python3-venv)"
+"$venv/bin/pip" install -q websockets==16.0 || skip "the package websockets can't be installed"
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 "$venv/bin/python" tests/proxy/check.py "$program" "$folder"

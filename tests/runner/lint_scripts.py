@@ -77,6 +77,8 @@ def main() -> int:
     print("== tests/ethereum/check.sh lint", flush=True)
     if (status := subprocess.run(["tests/ethereum/check.sh", "lint"], check=False).returncode) != SKIPPED_STATUS:
         results.append(status == 0)
+    else:
+        print("JavaScript is skipped: ESLint and tsc need Node.js 22.13 or later")
     if not results:
         print("skipped: none of Ruff, mypy, ShellCheck and ESLint is available")
         return SKIPPED_STATUS

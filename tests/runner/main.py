@@ -125,19 +125,26 @@ def available_cores() -> int:
     return os.cpu_count() or 1
 
 
+def random_seed(file: Path) -> str:
+    """Draws a seed for the property tests, unless the file has one. A resumed run must repeat the cases that failed."""
+    if not file.exists() or not file.read_text().isdigit():
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.write_text(str(random.getrandbits(63)))
+    return file.read_text()
+
+
 def main() -> int:
     """Runs the selection on the command line, and returns the exit status."""
     selection = parse_arguments(sys.argv[1:])
     os.chdir(ROOT)
     os.environ.update(CARGO_TERM_COLOR="never", RUST_BACKTRACE="1")
-    # Only `all` tries new cases, so that the result of any other run depends on nothing but the code.
-    seed = os.environ.setdefault("PROPTEST_RNG_SEED", str(random.getrandbits(63) if selection.name == "all" else 1))
     # Incremental compilation makes a first build much slower, and it saves little time beside that of the tests.
     os.environ.setdefault("CARGO_INCREMENTAL", "0")
     logs = TARGET / "test-logs" / selection.name
     if not selection.resumes:
         shutil.rmtree(logs, ignore_errors=True)
     progress = Progress(logs / "passed.tsv", checkout_state())
+    seed = os.environ.setdefault("PROPTEST_RNG_SEED", random_seed(logs / "seed") if selection.name == "all" else "1")
     if selection.resumes:
         logs /= time.strftime("resumed-%Y%m%d-%H%M%S")
     logs.mkdir(parents=True, exist_ok=True)

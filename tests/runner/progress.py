@@ -25,7 +25,7 @@ class Progress:
         self.path, self.state = path, state
         lines = path.read_text().splitlines() if path.exists() else []
         #: The jobs that passed before this run, each with the state of the checkout at that time.
-        self.earlier = {name: state for name, _, state in (line.partition("\t") for line in lines)}
+        self.earlier = dict(line.split("\t", 1) for line in lines if "\t" in line)
         self.reused: list[str] = []
 
     def record(self, name: str) -> None:

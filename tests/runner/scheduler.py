@@ -154,6 +154,8 @@ class Scheduler:
                 if ended:
                     self._start_ready_jobs()
                 on_tick()
+            if self.pending and not self.interrupted:
+                raise RuntimeError(f"these jobs wait for each other: {[job.name for job in self.pending]}")
         finally:
             for running in self.running:
                 running.stop()

@@ -60,7 +60,7 @@ FULL_STEPS = {
         "the explorer in Chromium",
         "tests/browser/check.sh",
         needs=("build",),
-        packages=BROWSER,
+        packages=f"{BROWSER} python3-pip",
         environment={**LINTED, "QUORATE_PROGRAM": "{optimised}"},
     ),
     "hosts": Step(

@@ -28,7 +28,10 @@ pip install --quiet --disable-pip-version-check --force-reinstall --no-deps "$wo
 echo "== TypeScript package"
 (
     cd rpc/sdk/typescript
-    [ -d node_modules ] || npm ci --silent --ignore-scripts
+    if ! cmp -s package-lock.json node_modules/installed.json; then
+        npm ci --silent --ignore-scripts
+        cp package-lock.json node_modules/installed.json
+    fi
     npm run --silent lint
     # Packing compiles the sources in strict mode.
     npm pack --loglevel warn --pack-destination "$work/packages" >/dev/null

@@ -15,10 +15,8 @@ for tool in python3 openssl; do
     command -v "$tool" >/dev/null 2>&1 || skip "$tool is needed (Debian: apt-get install $tool)"
 done
 venv=${CARGO_TARGET_DIR:-target}/webhooks-check
-if ! "$venv/bin/python" -c 'import standardwebhooks' 2>/dev/null; then
-    python3 -m venv "$venv" || skip "python3 has no venv (Debian: apt-get install python3-venv)"
-    "$venv/bin/pip" install -q standardwebhooks==1.4.2 || skip "the package standardwebhooks cannot be installed"
-fi
+[ -x "$venv/bin/pip" ] || python3 -m venv "$venv" || skip "python3 has no venv (Debian: apt-get install python3-venv)"
+"$venv/bin/pip" install -q standardwebhooks==1.4.2 || skip "the package standardwebhooks cannot be installed"
 directory=$(mktemp -d)
 trap 'rm -rf "$directory"' EXIT
 "$venv/bin/python" -B tests/webhooks/check.py "$program" "$directory" "$@"
