@@ -34,7 +34,11 @@ impl Window {
         let held = self.start..self.start + self.buffer.len() as u64;
         if offset < held.start || offset + length as u64 > held.end {
             let count = (length.max(chunk) as u64).min(limit - offset) as usize;
-            self.buffer.resize(count, 0);
+            if count > self.buffer.len() {
+                // The allocator provides the zeros. `resize` would write them one by one in a debug build.
+                self.buffer = vec![0; count];
+            }
+            self.buffer.truncate(count);
             self.start = offset;
             if let Err(error) = read_exact_at(file, offset, &mut self.buffer) {
                 self.buffer.clear();
