@@ -23,7 +23,7 @@ from report import Report
 from rust_tests import Build, RustTest, read_build
 from scheduler import Finished, Job, Scheduler
 from selection import Selection, parse_arguments
-from step import ROOT, TARGET, lanes
+from step import ARTIFACTS, ROOT, TARGET, lanes
 from steps import STEPS
 from tiers import Tier
 from verdicts import Verdict, judge_check, judge_test
@@ -67,7 +67,8 @@ class Run:
     def _drop_obstructed_jobs(self) -> None:
         # A step is listed after those that it needs, so one pass also finds the indirect ones.
         for job in list(self.scheduler.pending):
-            if reasons := [self.obstacles[name] for name in STEPS[job.step].prerequisites() if name in self.obstacles]:
+            # Without `tools`, a job finds out by itself whether its programs are there.
+            if reasons := [self.obstacles[name] for name in job.after if name in self.obstacles and name != "tools"]:
                 self.scheduler.pending.remove(job)
                 self.obstacles[job.name] = reasons[0]
                 self.report.add(job.step, Verdict(job.name, "skipped", reasons[0]))
@@ -82,7 +83,7 @@ class Run:
         # With these variables, the tests do not call cargo, whose lock another step may hold.
         os.environ["QUORATE_PROGRAM"] = build.artifacts["quorate"]
         os.environ["QUORATE_TEST_SHIM"] = build.artifacts["quorate_shim"]
-        jobs = [test_job(name, test) for name in steps for test in self._select_tests(name, build)]
+        jobs = [self._test_job(name, test) for name in steps for test in self._select_tests(name, build)]
         if steps and not jobs:
             self.report.add(steps[0], Verdict(steps[0], "failed", "no Rust test was selected"))
         self._add(jobs)
@@ -102,20 +103,25 @@ class Run:
         chosen = [test for test in tests if tiers.tier_of(test) in self.selection.test_tiers]
         return sorted(chosen, key=lambda test: tiers.tier_of(test) is Tier.QUICK)
 
-
-def test_job(step: str, test: RustTest) -> Job:
-    """Returns the job that runs one Rust test as part of a step."""
-    is_cluster = tiers.matches(test, tiers.CLUSTERS)
-    return Job(
-        name=test.id if step == "test" else f"{step} {test.id}",
-        step=step,
-        command=test.command(),
-        lanes=("clusters" if is_cluster else "tests",),
-        deadline_seconds=STEPS[step].deadline_seconds,
-        after=(*STEPS[step].prerequisites(), *(["tools"] if test.ignore_reason else [])),
-        environment={**test.environment(), **STEPS[step].variables()},
-        directory=test.crate,
-    )
+    def _test_job(self, step: str, test: RustTest) -> Job:
+        is_cluster, is_slow = tiers.matches(test, tiers.CLUSTERS), tiers.matches(test, tiers.FULL_ONLY)
+        after = [*STEPS[step].prerequisites(), *(["tools"] if test.ignore_reason else [])]
+        environment = test.environment()
+        # Optimised nodes need a fraction of the CPU time. The quick tier's tests keep the debug build with its assertions.
+        if is_slow and is_cluster and "release" in self.selection.steps:
+            after.append("release")
+            environment["QUORATE_PROGRAM"] = str(ARTIFACTS["optimised"][0])
+        return Job(
+            name=test.id if step == "test" else f"{step} {test.id}",
+            step=step,
+            command=test.command(),
+            lanes=("clusters" if is_cluster else "tests",),
+            deadline_seconds=STEPS[step].deadline_seconds,
+            nice=5 if is_slow and not is_cluster else 0,
+            after=tuple(after),
+            environment={**environment, **STEPS[step].variables()},
+            directory=test.crate,
+        )
 
 
 def available_cores() -> int:

@@ -13,9 +13,9 @@ from scheduler import Job
 ROOT = Path(__file__).resolve().parents[2]
 TARGET = ROOT / os.environ.get("CARGO_TARGET_DIR", "target")
 
-#: Makes Clippy compile the workspace's own crates, so that one pass both lints and builds them. Every step that uses
-#: the test build through cargo needs this too, because cargo would otherwise compile those crates again.
-LINTED = {"RUSTC_WORKSPACE_WRAPPER": "clippy-driver"}
+#: Makes one pass both lint and build the workspace's own crates. Every step that uses the test build through cargo needs
+#: this too, because cargo would otherwise compile those crates again.
+LINTED = {"RUSTC_WORKSPACE_WRAPPER": str(ROOT / "tests/runner/rustc-wrapper.sh")}
 
 BROWSER = "chromium chromium-driver fonts-dejavu-core"
 SDK_PACKAGES = f"{BROWSER} curl g++ jq make opensc openssl python3-venv softhsm2 xxd"

@@ -13,7 +13,9 @@ QUICK_STEPS = {
         "one debug build of all binaries, examples and tests, with Clippy's lints",
         "cargo build --locked --workspace --all-targets --message-format=json-render-diagnostics",
         lanes=("cargo",),
-        deadline_seconds=3600,
+        # The optimised build goes first. The scripts that use it wait for much of their time, which this build then fills.
+        nice=12,
+        deadline_seconds=4500,
         environment=LINTED,
     ),
     "fmt": Step("quick", "formatting", "cargo fmt --all --check", lanes=("tests",)),
@@ -38,7 +40,7 @@ FULL_STEPS = {
         "the optimised build",
         "cargo build --locked --release",
         lanes=(),
-        nice=5,
+        nice=3,
         deadline_seconds=4500,
     ),
     "sdk": Step(
@@ -156,7 +158,7 @@ FULL_STEPS = {
         "a program that matches the released enums, without the feature v0_5",
         "python3 -B tests/released_api/check.py",
         lanes=("cargo",),
-        nice=10,
+        nice=15,
     ),
 }
 
