@@ -57,8 +57,9 @@ mod tests {
         Event::Direct { from: PEERS[0], frame: Bytes::new() }
     }
 
-    /// However many events are read in between, a peer's connection events alternate, end with the
-    /// true state, and never exceed two in the queue.
+    /// Checks that the application receives a peer's `Connected` and `Disconnected` events alternately, and
+    /// that the last one matches the peer's actual state, however slowly it reads the queue. The queue never
+    /// holds more than two such events per peer.
     #[test]
     fn comings_and_goings_alternate_and_end_with_the_truth() {
         for read_every in 1..=7 {

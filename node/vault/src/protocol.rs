@@ -115,10 +115,12 @@ pub enum Request {
     /// Asks the vault to store a private record that is not committed yet. The response is
     /// [`Response::Receipt`].
     Offer(Box<Offer>) = 1,
-    /// Requests records of a collection. The response is [`Response::Records`].
+    /// Requests the contents of the private records with the listed commitments (record ids) from the given
+    /// collection. The response is [`Response::Records`].
     Fetch(CollectionId, List<Commitment, 1, FETCH_RECORDS_MAX>) = 2,
-    /// Requests a large record's contents from a byte offset, which is a multiple of [`PART_BYTES_MAX`].
-    /// The response is [`Response::Part`].
+    /// Requests part of the large private record with the given collection and commitment (record id). The
+    /// part starts at the given byte offset, which is a multiple of [`PART_BYTES_MAX`]. The response is
+    /// [`Response::Part`].
     FetchPart(CollectionId, Commitment, u32) = 3,
     /// Passes on the sender's consent to erasing a private record. The response is [`Response::Consent`].
     Erase(ErasureConsent, VaultSignature) = 4,
@@ -146,7 +148,7 @@ pub enum Response {
     Report(Report) = 5,
 }
 
-/// The answer for one record of a fetch.
+/// The answer for one of the private records that a [`Request::Fetch`] lists.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 #[borsh(use_discriminant = true)]
 #[repr(u8)]

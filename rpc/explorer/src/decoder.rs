@@ -37,7 +37,8 @@ static STANDARD: LazyLock<Abi> = LazyLock::new(|| {
     abi
 });
 
-/// A published ABI that a page uses.
+/// A contract ABI that an account has published on the chain, with its origin. The explorer uses it to decode
+/// the calls, logs and errors on the web page that it is rendering.
 #[derive(Clone)]
 pub(crate) struct Attached {
     /// The contract for whose code the ABI was published. For a proxy, that can be the implementation.
@@ -66,12 +67,13 @@ pub(crate) struct Token {
     pub(crate) decimals: Option<u8>,
 }
 
-/// The ABIs and token descriptions that one page has collected for the contracts that it shows.
+/// The ABIs and token descriptions that the explorer has collected for the contracts on one web page.
 #[derive(Default)]
 pub(crate) struct Decoder {
     /// The ABIs of each address, in the order in which they are tried.
     pub(crate) abis: Vec<(Address, Attached)>,
-    /// The contracts whose published ABIs are not used, because they are unchecked and not the creator's.
+    /// The contracts whose ABIs on the chain are ignored, because they are unchecked and were not published
+    /// by the contract's creator.
     pub(crate) unused: Vec<Address>,
     /// The reason why the lookup of published ABIs stopped early.
     pub(crate) failure: Option<ExplorerError>,

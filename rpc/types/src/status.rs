@@ -84,29 +84,31 @@ pub enum TxState {
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum StatusReason {
-    /// Committed: all steps took effect.
+    /// The transaction is committed, and all its steps took effect.
     Success,
-    /// Committed: a step failed, so none took effect.
+    /// The transaction is committed, but one of its steps failed, so none took effect.
     Failed,
-    /// Pending: nothing is known to hold the transaction up.
+    /// The transaction is pending, and nothing is known to delay it.
     Queued,
-    /// Pending: an earlier nonce of the account has not been submitted.
+    /// The transaction is pending, because an earlier nonce of its account has not been submitted.
     MissingNonce,
-    /// Pending: the account's next transaction waits for its work quota.
+    /// The transaction is pending, because the account's next transaction waits for its work quota.
     Quota,
-    /// Pending: the account's next transaction is not valid in the current state.
+    /// The transaction is pending, because the account's next transaction is not valid in the current state.
     Blocked,
-    /// Pending: the node has no quorum or is not up to date.
+    /// The transaction is pending, and the node has no quorum or is not up to date.
     NoProgress,
-    /// Never: the chain has passed the transaction's `valid_until` height.
+    /// The transaction can never be committed, because the chain has passed its `valid_until` height.
     Expired,
-    /// Never: another transaction has used the nonce.
+    /// The transaction can never be committed, because another transaction has used its nonce.
     NonceUsed,
-    /// Unknown: the transaction is neither in this node's ledger nor in its mempool.
+    /// The status is unknown, because the transaction is neither in this node's ledger nor in its mempool.
     NotSeen,
-    /// Unknown: the nonce is used, but this node lacks the block or the index to tell by which transaction.
+    /// The status is unknown. The nonce is used, but this node lacks the block or the index to tell by which
+    /// transaction.
     NoHistory,
-    /// Unknown: a transaction with the same content and other signatures has used the nonce. It may be the same payment.
+    /// The status is unknown. A transaction with the same content and other signatures has used the nonce,
+    /// and it may be the same payment.
     SameContent,
     /// A cause that this release does not know.
     #[serde(other)]

@@ -3,13 +3,16 @@
 //!
 //! ```text
 //!   changed since the height? ──► history: the value that the first later change overwrote
-//!   else the value at the tip ──► cache, tail (active, sealed), store
+//!   else the value at the tip ──► cache, tail, store
 //! ```
 //!
+//! The tail holds the commits that are not completely in the state store yet. It consists of the batch that
+//! collects new commits (`active`) and the batch that is being written to the store (`sealed`).
+//!
 //! No lock on this data is held while the store is read, so the store may return a later block's value.
-//! However, a block's changes reach the store only after the block is published with the values that it
-//! overwrote. A reader therefore checks the recent states again afterwards, for blocks that were published in
-//! the meantime.
+//! However, a block's changes reach the store only after the writer has added the block to the history in
+//! memory, together with the values that it overwrote. A reader therefore checks the history again
+//! afterwards, for blocks that were added in the meantime.
 //!
 //! | file | content |
 //! | --- | --- |
@@ -80,11 +83,13 @@ pub(super) struct Shared {
 pub(super) struct Inner {
     pub(super) history: History,
     pub(super) changed: ChangedBytes,
+    /// The batch that collects new commits in memory until they are written to the state store.
     pub(super) active: Option<Batch>,
     /// Number of commits that are not synced to the journal yet. While there are any, the batch that collects
     /// new commits must not be written to the state store, because the store must never hold a commit that
     /// the journal could lose.
     pub(super) unsynced: u64,
+    /// The batch of commits that is being written to the state store. It accepts no further commits.
     pub(super) sealed: Option<Arc<Batch>>,
     /// The cache of state entries at the tip.
     values: Cache<Entry>,

@@ -1,6 +1,10 @@
 //! State snapshots, which hold the whole state after one height in a form that can be verified from genesis.
 //! Pruning, state transfer, repair and backups rely on them. Public names and files call a snapshot a base,
-//! and its manifest a note.
+//! and its manifest (the small file that identifies the snapshot and marks it as complete) a note.
+//!
+//! In the diagram, each item proves the next. An epoch end is the certified last header of an epoch, which
+//! commits to the next validator set. A range holds the state entries of one subtree of the Merkle tree, and
+//! the table lists the ranges.
 //!
 //! ```text
 //!  genesis ─► epoch ends ─► validators ─► certified header ─► state root ─► table ─► ranges ─► entries
@@ -11,10 +15,10 @@
 //! | `range.rs` | the entries of one subtree, and their digest |
 //! | `table.rs` | the locations of the ranges, and the root that they hash to |
 //! | `manifest_file.rs` | a snapshot's identity and its certified headers |
-//! | `files.rs` | the directory, with small checksummed files and large files that are synced in slices |
+//! | `files.rs` | the snapshot directory, where small files are checksummed and large ones synced every 2 MiB |
 //! | `file.rs` | the file of one snapshot |
 //! | `status.rs` | the status that is reported to operators |
-//! | `catalog.rs` | [`Shelf`]: the complete snapshots, the epoch ends, and the first kept block |
+//! | `catalog.rs` | [`Shelf`]: the complete snapshots, each epoch's last header, and the lowest unpruned height |
 
 mod catalog;
 mod file;

@@ -1,8 +1,9 @@
 //! Golden vectors of a node's stored data: the chain's journal, the state store built from it, and
 //! an archive.
 //!
-//! The six blocks are written to a simulated disk, so that the journal's identity is always the
-//! same. The store is a sled database, which the test reads directly.
+//! The test commits six sample blocks and compares the stored bytes with the vectors. A journal's files
+//! contain a random id, so the journal is written to a simulated disk with a fixed seed, which makes that id
+//! the same in every run. The store is a sled database, which the test reads directly.
 
 use crate::vectors::transactions::organisation;
 use crate::vectors::{CHAIN, account, bytes, file, key};

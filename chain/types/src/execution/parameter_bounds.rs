@@ -90,7 +90,8 @@ const QUOTAS: [Bound; 2] = [
     },
 ];
 
-/// Returns whether an exhausted work quota of size `capacity` refills fast enough at `rate`.
+/// Returns whether an exhausted work quota of `capacity` units refills completely within one day at `rate`
+/// units per second. The limit ensures that an account can still send the next parameter change.
 ///
 /// Spent work stays spent when a quota shrinks, so `capacity` is the larger of the old and the new
 /// size. The default rate is always accepted, which lets every chain return to the defaults in one

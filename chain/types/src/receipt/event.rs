@@ -192,21 +192,23 @@ pub enum Event {
         /// The first 1,024 bytes of the data with which the contract reverted, if it did.
         revert_data: Bytes<REVERT_BYTES_MAX>,
     } = 97,
-    /// A reserved Ethereum address was linked to a native account or an asset.
+    /// A native account or an asset became usable by contracts, because the chain recorded it as the owner of
+    /// its Ethereum address. That address is derived from the id, and lies in a reserved range that no key or
+    /// contract can have.
     #[cfg(feature = "v0_5")]
     AddressLinked {
-        /// The reserved address.
+        /// The Ethereum address of the account or asset.
         address: Address,
         /// The id of the account or asset.
         id: Digest,
     } = 98,
-    /// An organisation published a vault descriptor.
+    /// An organisation published the keys and addresses of its vaults, which store its private records.
     #[cfg(feature = "v0_5")]
     VaultsSet {
         /// The organisation whose vaults were set.
         organisation: OrganisationId,
     } = 112,
-    /// A collection of private records was created, or its terms were replaced.
+    /// A collection of private records was created, or its terms (its members and rules) were replaced.
     #[cfg(feature = "v0_5")]
     CollectionSet {
         /// The collection's id.

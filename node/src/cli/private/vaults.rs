@@ -62,13 +62,15 @@ pub(crate) struct SetArgs {
     /// The file with your organisation's identity key. For a validator's organisation, it is the validator's identity key.
     #[arg(long, value_name = "FILE")]
     identity: PathBuf,
-    /// A vault of the complete new list. Repeat the option for up to 4 vaults.
+    /// Replace your organisation's list of vaults on the chain with the given ones. Repeat the option for up
+    /// to 4 vaults.
     #[arg(long, value_name = "KEY@HOST:PORT", value_parser = vault, group = "change", conflicts_with_all = ["add", "remove"])]
     vault: Vec<VaultAddress>,
-    /// Add a vault to the current list, or change the address of a listed key.
+    /// Add a vault to your organisation's list of vaults on the chain, or change its address if its key is
+    /// already listed.
     #[arg(long, value_name = "KEY@HOST:PORT", value_parser = vault, group = "change")]
     add: Vec<VaultAddress>,
-    /// Revoke a key of the current list.
+    /// Revoke a vault's key by removing it from your organisation's list of vaults on the chain.
     #[arg(long, value_name = "KEY", group = "change")]
     remove: Vec<PublicKey>,
     /// Revoke all keys, which cuts off all vaults of the organisation.
@@ -77,13 +79,13 @@ pub(crate) struct SetArgs {
     /// The descriptor's serial number, which must exceed the current one [default: the time in Unix milliseconds].
     #[arg(long, value_name = "N", value_parser = serial)]
     serial: Option<u64>,
-    /// Keep the other keys of the current list without asking for confirmation.
+    /// With --add or --remove, keep your organisation's other vault keys without asking for confirmation.
     #[arg(long, short)]
     yes: bool,
     /// Write the signed descriptor to this file instead of publishing it.
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
-    /// Contact no node. You must then give the complete list, the serial number and the chain id.
+    /// Contact no node. You must then give the complete list of vaults, the serial number and the chain id.
     #[arg(long, requires_all = ["out", "serial", "chain_id"], conflicts_with_all = ["add", "remove", "keys"])]
     offline: bool,
     /// The id of the chain for which the descriptor is signed [default: the node's chain].

@@ -11,17 +11,19 @@ use quorate_types::Height;
 use std::ops::Range;
 use std::sync::Arc;
 
-/// The number of runs (sorted index files) of one size tier that are merged into one.
+/// The number of runs (sorted index files) of similar size that triggers a merge.
 const FAN_IN: usize = 4;
-/// The size of the runs in the lowest tier. Each further tier is [`FAN_IN`] times as large.
+/// The base size in bytes by which runs (sorted index files) are classed into size tiers. Tier 0 holds the
+/// runs below [`FAN_IN`] times this size, and each further tier raises the limit by the same factor.
 const TIER_BYTES: u64 = 64 * 1024;
 /// Old runs (sorted index files) are rewritten when pruned history is estimated to take one part in this many
 /// of the index.
 const PRUNED_PARTS: u64 = 4;
 
-/// Finds neighbouring runs (sorted index files) to merge, which include [`FAN_IN`] of one size tier and none
-/// of a higher one. Runs of alternating sizes can have no such group, so beyond a certain number the smallest
-/// neighbours are merged instead.
+/// Selects adjacent runs (sorted index files) to merge, given their sizes in bytes. Runs are classed into
+/// tiers by size: below 256 KiB, below 1 MiB, below 4 MiB, and so on. The selection has at least [`FAN_IN`]
+/// runs of one tier and no run of a higher tier. If there is no such group although half of `RUNS_MAX` runs
+/// exist, the [`FAN_IN`] adjacent runs with the smallest total size are selected.
 fn choose(sizes: &[u64]) -> Option<Range<usize>> {
     let tiers: Vec<_> = sizes.iter().map(|bytes| (bytes / TIER_BYTES).max(1).ilog(FAN_IN as u64)).collect();
     for tier in 0..=*tiers.iter().max()? {

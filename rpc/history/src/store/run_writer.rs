@@ -9,7 +9,8 @@ use std::io::{BufRead, BufReader, BufWriter, Seek, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-/// A page ends with the first entry that reaches this size.
+/// The target size in bytes of a page in a run (sorted index file). The writer appends whole entries to a
+/// page until the page is at least this large, and then starts the next one.
 const PAGE_BYTES: usize = 8 * 1024;
 /// A run (sorted index file) is synced after this many bytes, so that a large one never delays a sync of the
 /// ledger's block journal for long.
@@ -27,7 +28,8 @@ pub(super) struct RunWriter {
     page: Vec<u8>,
     previous: Vec<u8>,
     pages: u32,
-    /// A nameless file with the items of the directory, which can be too large for memory.
+    /// An unlinked temporary file that collects the last key and the end offset of each page. This list
+    /// becomes the directory at the end of the run, and can be too large for memory.
     items: BufWriter<File>,
 }
 

@@ -51,7 +51,8 @@ pub trait Entries {
         Ok(Some((inode, height)))
     }
 
-    /// Returns a bucket (a node in the trie of names) of a directory. A missing bucket counts as [`Damage`].
+    /// Returns a bucket (a node in the trie of names) of a directory. Fails with [`Damage`] if the bucket is
+    /// missing or malformed.
     fn bucket(&mut self, directory: InodeNumber, number: u32) -> Result<Bucket, Self::Error> {
         let key = Key::Bucket(directory, number);
         Ok(self.get(key)?.and_then(|entry| Bucket::from_bytes(number, &entry.value)).ok_or(Damage(key))?)
@@ -129,8 +130,9 @@ pub struct InState<'a, S> {
 impl<'a, S: StateReader> InState<'a, S> {
     /// Runs the function `read` on the shared folder of the account `folder`.
     ///
-    /// The inner result reports [`Damage`] in the folder, which any writer can cause. It is kept apart from the outer
-    /// error so that a node does not mistake it for corruption of its own state.
+    /// The inner result is the error [`Damage`] if a data entry of the folder is missing or malformed, which
+    /// anyone who may write to the folder can cause. It is kept apart from the outer error so that a node
+    /// does not mistake it for corruption of its own state.
     ///
     /// # Errors
     /// Fails if the state itself cannot be read.

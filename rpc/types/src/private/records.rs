@@ -132,7 +132,9 @@ impl PrivateErase {
 pub struct PrivatePutView {
     /// The commitment that identifies the record.
     pub commitment: Commitment,
-    /// The `put_private` step with the storage receipts. It acts for the requested actor.
+    /// The `put_private` step that commits the record when it is sent in a transaction. It contains the
+    /// storage receipts, which are the signatures by which the members' vaults confirm that they have stored
+    /// the record. The step acts for the account that the request named as `actor`.
     pub step: Step,
 }
 
