@@ -15,10 +15,10 @@
 //! | `range.rs` | the entries of one subtree, and their digest |
 //! | `table.rs` | the locations of the ranges, and the root that they hash to |
 //! | `manifest_file.rs` | a snapshot's identity and its certified headers |
-//! | `files.rs` | the snapshot directory, where small files are checksummed and large ones synced every 2 MiB |
+//! | `files.rs` | the directory, where small files are checksummed and large ones synced every 2 MiB |
 //! | `file.rs` | the file of one snapshot |
 //! | `status.rs` | the status that is reported to operators |
-//! | `catalog.rs` | [`Shelf`]: the complete snapshots, each epoch's last header, and the lowest unpruned height |
+//! | `catalog.rs` | [`Shelf`]: the complete snapshots, the epoch ends, and the lowest unpruned height |
 
 mod catalog;
 mod file;
