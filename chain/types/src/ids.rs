@@ -248,7 +248,7 @@ bytes32! {
     StateRoot
 }
 bytes32! {
-    /// The root of a binary Merkle tree of a block's transactions or receipts.
+    /// The root of a binary Merkle tree or subtree, over a block's transactions or receipts or a private record's fields.
     MerkleRoot
 }
 bytes32! {

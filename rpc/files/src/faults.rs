@@ -10,7 +10,8 @@ pub(crate) enum Fault {
     Listings,
     /// WebDAV's COPY and MOVE delete their target first.
     Moves,
-    /// Preconditions on names and versions are not part of the transaction.
+    /// The relay does not check that a name still refers to the version that the writer saw. It overwrites the
+    /// file without a conflict error or a conflict copy.
     Conflicts,
     /// A write does not check that its file still has the name by which it was opened.
     Renames,

@@ -51,7 +51,7 @@ pub(crate) enum InstructionCommand {
     },
     /// Freeze, close or reactivate an organisation (chain admins only).
     SetOrganisationStatus {
-        /// The organisation's id.
+        /// The organisation's id, which is its public identity key.
         #[arg(long, value_name = "ID")]
         organisation: OrganisationId,
         /// The new status.
@@ -112,7 +112,7 @@ pub(crate) enum InstructionCommand {
         /// The address of the account to change.
         #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
         address: AccountId,
-        /// The organisation's id.
+        /// The organisation's id, which is its public identity key.
         #[arg(long, value_name = "KEY")]
         organisation: OrganisationId,
         #[command(flatten)]

@@ -1,4 +1,4 @@
-//! `quorate validator apply`.
+//! `quorate validator apply`, which shows who has approved a governance proposal, and submits it once a quorum has.
 
 use super::approval::{self, seat_change, sent_by};
 use super::decided::Decided;

@@ -24,7 +24,7 @@ use std::time::Duration;
 const BATCH_TRANSACTIONS: usize = 1_000;
 /// The size of the bodies in one request. With their signatures, they stay below the node's default limit of 1 MiB.
 const BATCH_BYTES: usize = 512 * 1024;
-/// The time for which the node waits for the commit of a batch.
+/// How long the status request that follows a batch's submission waits for the batch's last transaction to commit.
 const PATIENCE: Duration = Duration::from_secs(5);
 
 /// The result of each payment of a `send_many` call, or `None` while its outcome is undecided.

@@ -114,8 +114,8 @@ export class Client {
   }
 
   /**
-   * Returns a whole account statement, which is verified if the client has a genesis document. A verified period can have at
-   * most 5,000 transactions. To read a long statement in constant memory, use {@link list}.
+   * Returns a whole account statement, which is verified if the client has a genesis document. The node must have `history`
+   * turned on. A verified period can have at most 5,000 transactions. To read a long statement in constant memory, use {@link list}.
    */
   async statement(address: AddressLike, options: StatementOptions = {}): Promise<Statement> {
     checkNames(options, ["asset", "from", "to"]);

@@ -112,7 +112,7 @@ export class UnexaminedRecord {
 export interface StoredRecord {
   /** The salted hash that identifies the record on the chain, in hexadecimal. */
   commitment: string;
-  /** The step that commits the record. Only the requested actor can use it. */
+  /** The step that commits the record. Only the account that was named when the record was written can use it. */
   step: api.StepInput;
 }
 

@@ -77,7 +77,7 @@ class Asset:
         return Asset(asset["id"], asset["symbol"], asset["issuer"] and Address(asset["issuer"]), asset["decimals"])
 
     def __call__(self, value: str | Decimal | int) -> Amount:
-        """Returns an exact amount. It is never rounded, and a float is rejected."""
+        """Returns an exact amount in whole units, so `eur(5)` is five euros. It is never rounded, and a float is rejected."""
         if isinstance(value, Decimal) and value.is_finite() and abs(value.adjusted()) < 100:
             value = format(value, "f")
         if isinstance(value, bool) or not isinstance(value, (str, int)):
