@@ -194,6 +194,8 @@ def main() -> int:
         errors = tasks[parser.parse_args().task]()
     except subprocess.CalledProcessError as error:
         errors = [f"`{' '.join(error.cmd[:3])}` failed with exit status {error.returncode}"]
+    except OSError as error:
+        errors = [f"cannot use {error.filename}: {error.strerror}"]
     print("\n".join(errors) or "both WebAssembly modules match their inputs")
     return 1 if errors else 0
 

@@ -7,6 +7,7 @@ its own process, `verdicts.py` judges the results, and `report.py` prints them.
 
 from __future__ import annotations
 
+import fcntl
 import os
 import random
 import shutil
@@ -131,6 +132,15 @@ def available_cores() -> int:
     return os.cpu_count() or 1
 
 
+def lock(file: Path) -> None:
+    """Locks a file until this process ends. Exits if another run has locked it."""
+    file.parent.mkdir(parents=True, exist_ok=True)
+    try:
+        fcntl.flock(os.open(file, os.O_CREAT | os.O_WRONLY), fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        sys.exit(f"cannot start: another run is writing its logs to {file.with_suffix('')}. Wait until it has ended.")
+
+
 def random_seed(file: Path) -> str:
     """Draws a seed for the property tests, unless the file has one. A resumed run must repeat the cases that failed."""
     if not file.exists() or not file.read_text().isdigit():
@@ -147,10 +157,13 @@ def main() -> int:
     # Incremental compilation makes a first build much slower, and it saves little time beside that of the tests.
     os.environ.setdefault("CARGO_INCREMENTAL", "0")
     logs = TARGET / "test-logs" / selection.name
+    lock(logs.with_suffix(".lock"))
     if not selection.resumes:
         shutil.rmtree(logs, ignore_errors=True)
-    progress = Progress(logs / "passed.tsv", checkout_state())
+    elif not logs.exists():
+        sys.exit(f"cannot resume: {logs} has no earlier run. Repeat the command without --resume.")
     seed = os.environ.setdefault("PROPTEST_RNG_SEED", random_seed(logs / "seed") if selection.name == "all" else "1")
+    progress = Progress(logs / "passed.tsv", f"{checkout_state()} with the seed {seed}")
     if selection.resumes:
         logs /= time.strftime("resumed-%Y%m%d-%H%M%S")
     logs.mkdir(parents=True, exist_ok=True)

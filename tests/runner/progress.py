@@ -3,19 +3,24 @@
 from __future__ import annotations
 
 import hashlib
+import shutil
 import subprocess
 from pathlib import Path
 
 
 def checkout_state() -> str:
     """Returns the commit, followed by a digest of the uncommitted changes if there are any."""
+    if not shutil.which("git"):
+        return "an unknown commit"
 
-    def git(*arguments: str) -> bytes:
-        return subprocess.run(["git", *arguments], capture_output=True, check=False).stdout
+    def git(*arguments: str) -> str:
+        return subprocess.run(["git", *arguments], capture_output=True, errors="replace", check=False).stdout
 
-    commit = git("rev-parse", "--short", "HEAD").decode().strip() or "an unknown commit"
-    changes = git("status", "--porcelain") + git("diff", "HEAD")
-    return f"{commit}+{hashlib.sha256(changes).hexdigest()[:7]}" if changes else commit
+    commit = git("rev-parse", "--short", "HEAD").strip() or "an unknown commit"
+    changes = git("diff", "HEAD")
+    if untracked := git("ls-files", "-z", "--others", "--exclude-standard").split("\0")[:-1]:
+        changes += f"{untracked} {git('hash-object', '--', *untracked)}"
+    return f"{commit}+{hashlib.sha256(changes.encode()).hexdigest()[:7]}" if changes else commit
 
 
 class Progress:
@@ -43,7 +48,7 @@ class Progress:
         """Returns a sentence for the summary about the results that were taken from earlier runs."""
         if not self.reused:
             return ""
-        text = f" It did not repeat {len(self.reused)} steps and tests that had passed"
+        text = f" It took {len(self.reused)} of its results from earlier runs"
         if others := sorted({self.earlier[name] for name in self.reused} - {self.state}):
-            return f"{text}. THE CHECKOUT HAS CHANGED since some of them ran at {', '.join(others)}."
-        return f"{text} with the same checkout."
+            return f"{text}. THE CHECKOUT OR THE SEED HAS CHANGED since some of them ran at {', '.join(others)}."
+        return f"{text} of the same checkout."

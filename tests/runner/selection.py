@@ -56,7 +56,7 @@ def parser() -> argparse.ArgumentParser:
     add("--except", action="append", default=[], dest="left_out", metavar="STEP", help="leave out a step, and those that need it")
     add("--filter", action="append", default=[], metavar="TEXT", help="run only Rust tests whose id contains TEXT")
     add("--strict", action="store_true", help="fail on a skip that tests/runner/skips.tsv does not list, as `all` always does")
-    add("--resume", action="store_true", help="continue the last run of this tier, without the steps and tests that have passed")
+    add("--resume", action="store_true", help="continue the last run of this tier or of named steps, without the steps and tests that have passed")
     return result
 
 
@@ -87,6 +87,8 @@ def parse_arguments(arguments: list[str]) -> Selection:
     if left_out := {step for step in steps if with_prerequisites([step]) & set(options.left_out)}:
         steps -= left_out
         coverage += f" It left out {', '.join(sorted(left_out))}."
+    if not steps:
+        parser().error("--except leaves no step to run")
     return Selection(
         name=tier,
         steps=[step for step in STEPS if step in steps],

@@ -146,7 +146,7 @@ class WholeRuns(unittest.TestCase):
         self.assertFalse(self.execute({"a": self.step("false"), "b": self.step("false")})[0])
         passed, output = self.execute({"a": self.step("false"), "b": self.step("true")}, state="two")
         self.assertTrue(passed)
-        self.assertIn("THE CHECKOUT HAS CHANGED", output)
+        self.assertIn("HAS CHANGED", output)
 
 
 class Selecting(unittest.TestCase):
