@@ -180,8 +180,10 @@ class Client:
     ) -> Statement:
         """Returns a whole account statement, which is verified if the client has a genesis document.
 
-        The times are a year, month, day or instant, such as `2026-03`, or a `date` or `datetime`. A verified period
-        can have at most 5,000 transactions. To read a long statement in constant memory, use `api.iter_statement`.
+        The node must have `history` turned on. The default asset is the native one. The times are a year, month, day or
+        instant, such as `2026-03`, or a `date` or `datetime`. A year, month or day in `to` is included, and an instant
+        is excluded. A verified period can have at most 5,000 transactions. To read a long statement in constant memory,
+        use `api.iter_statement`.
         """
         params = {"address": address, "asset": None if asset is None else asset_id(asset), "from": from_, "to": to}
         return Statement.from_json(self._driver.run("statement", {"params": params}))
