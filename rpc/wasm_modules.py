@@ -95,7 +95,7 @@ def inputs(module: Module) -> Iterator[bytes]:
     yield repr((TOOLCHAIN, module)).encode()
     sections = re.split(r"^(?=\[)", (ROOT / "Cargo.toml").read_text(encoding="utf-8"), flags=re.MULTILINE)
     for section in sections:
-        if re.match(r"\[(workspace\.package|profile\.(?!dev))", section):
+        if re.match(r"\[(workspace\.package|profile\.(release|dist|wasm|sdk))", section):
             yield re.sub(r"#.*|\s", "", section).encode()
     options = ["--edges", "normal,build", "--prefix", "none", "--no-dedupe", "--format", "{p} {f}"]
     packages = output("cargo", "tree", *module.selection, *options).replace(f"({ROOT}/", "(./").splitlines()

@@ -109,8 +109,8 @@ class Run:
         after = [*STEPS[step].prerequisites(), *(["tools"] if test.ignore_reason else [])]
         environment = test.environment()
         # Optimised nodes need a fraction of the CPU time. The quick tier's tests keep the debug build with its assertions.
-        if is_slow and is_cluster and "release" in self.selection.steps:
-            after.append("release")
+        if is_slow and is_cluster and "optimised" in self.selection.steps:
+            after.append("optimised")
             environment["QUORATE_PROGRAM"] = str(ARTIFACTS["optimised"][0])
         return Job(
             name=test.id if step == "test" else f"{step} {test.id}",

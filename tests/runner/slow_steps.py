@@ -33,6 +33,17 @@ def upgrade_steps(version: str, commit: str) -> dict[str, Step]:
 
 
 SLOW_STEPS = {
+    "release": compiling("the release build", "cargo build --locked --release"),
+    "release-smoke": Step(
+        "all",
+        "agreement, a killed primary and the ledger tools with the release binary",
+        tests=(
+            "tests:network:agreement::four_validators_agree_and_prove_their_blocks",
+            "tests:network:crashes::a_killed_primary_is_replaced_and_catches_up",
+            "tests:network:tools::a_stopped_node_is_verified_exported_imported_and_repaired",
+        ),
+        environment={"QUORATE_PROGRAM": "{release}"},
+    ),
     **{name: step for release in RELEASES.items() for name, step in upgrade_steps(*release).items()},
     "features": compiling(
         "Clippy's lints with all optional features", "cargo check --locked --workspace --all-features", LINTED
@@ -55,7 +66,7 @@ SLOW_STEPS = {
     "package": Step(
         "all",
         "the Debian package under systemd, in a container",
-        "tests/hosts/with_docker.sh tests/package/check.sh {optimised}",
+        "tests/hosts/with_docker.sh tests/package/check.sh {release}",
         lanes=("scripts", "hosts"),
         packages=DOCKER,
         deadline_seconds=HOURS,
@@ -169,13 +180,13 @@ SLOW_STEPS = {
         "all",
         "payments beside the most expensive blocks and calls",
         tests=("tests:network:contract_load::*_under_every_kind_of_expensive_block",),
-        environment={"QUORATE_PROGRAM": "{optimised}"},
+        environment={"QUORATE_PROGRAM": "{release}"},
     ),
     "private-recovery": Step(
         "all",
         "a wiped vault recovers 100,000 records beside a lying peer",
         tests=("tests:network:private_data::recovery::check_7_a_wiped_member*",),
         deadline_seconds=HOURS,
-        environment={"QUORATE_PROGRAM": "{optimised}", "QUORATE_PRIVATE_RECORDS": "100000"},
+        environment={"QUORATE_PROGRAM": "{release}", "QUORATE_PRIVATE_RECORDS": "100000"},
     ),
 }

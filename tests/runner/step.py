@@ -24,7 +24,8 @@ SDK_PACKAGES = f"{BROWSER} curl g++ jq make opensc openssl python3-venv softhsm2
 ARTIFACTS = {
     "debug": (TARGET / "debug/quorate", "build"),
     "sim": (TARGET / "debug/sim", "build"),
-    "optimised": (TARGET / "release/quorate", "release"),
+    "optimised": (TARGET / "optimised/quorate", "optimised"),
+    "release": (TARGET / "release/quorate", "release"),
     "previous-0_1": (TARGET / "releases/0.1.0/quorate", "build-0.1.0"),
     "previous-0_4": (TARGET / "releases/0.4.0/quorate", "build-0.4.0"),
     "previous-0_5": (TARGET / "releases/0.5.0/quorate", "build-0.5.0"),

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from slow_steps import SLOW_STEPS
-from step import BROWSER, LINTED, SDK_PACKAGES, Step
+from step import BROWSER, LINTED, ROOT, SDK_PACKAGES, Step
 
 UNITTEST = "python3 -B -m unittest discover -s"
 
@@ -35,13 +35,14 @@ QUICK_STEPS = {
 #: The longest scripts come first, so that no core is idle at the end of a run.
 FULL_STEPS = {
     "tools": Step("full", "installs the Debian packages that the other steps need", "tests/runner/install.sh", lanes=()),
-    "release": Step(
+    "optimised": Step(
         "full",
-        "the optimised build",
-        "cargo build --locked --release",
+        "an optimised build of the node, without debug assertions",
+        "cargo build --locked --profile optimised",
         lanes=(),
         nice=3,
         deadline_seconds=4500,
+        environment={"RUSTC_WORKSPACE_WRAPPER": str(ROOT / "tests/runner/optimise-lightly.sh")},
     ),
     "sdk": Step(
         "full",
@@ -113,16 +114,6 @@ FULL_STEPS = {
     ),
     "kubernetes": Step("full", "Kubernetes manifests", "tests/kubernetes/check.sh {optimised}", packages="python3-venv"),
     "proxy": Step("full", "a node behind nginx", "tests/proxy/check.sh {optimised}", packages="curl openssl python3-venv"),
-    "optimised": Step(
-        "full",
-        "agreement, a killed primary and the ledger tools with the optimised binary",
-        tests=(
-            "tests:network:agreement::four_validators_agree_and_prove_their_blocks",
-            "tests:network:crashes::a_killed_primary_is_replaced_and_catches_up",
-            "tests:network:tools::a_stopped_node_is_verified_exported_imported_and_repaired",
-        ),
-        environment={"QUORATE_PROGRAM": "{optimised}"},
-    ),
     "sim": Step("full", "200 simulated seeds", "{sim} --seeds 200 --from 1", lanes=("tests",), nice=10),
     "wasm": Step("full", "the WebAssembly modules match their inputs", "rpc/wasm_modules.py check", lanes=("tests",)),
     "notices": Step("full", "every dependency has a licence notice", "tests/package/check.sh --notices", lanes=("tests",)),

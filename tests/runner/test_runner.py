@@ -164,10 +164,10 @@ class Selecting(unittest.TestCase):
 
     def test_a_named_step_brings_its_builds_and_packages(self) -> None:
         selection = parse_arguments(["books"])
-        self.assertEqual(selection.steps, ["tools", "release", "books"])
+        self.assertEqual(selection.steps, ["tools", "optimised", "books"])
         self.assertIn("postgresql", selection.packages)
 
     def test_a_step_that_is_left_out_is_named_in_the_summary(self) -> None:
-        selection = parse_arguments(["api", "fmt", "--except", "release"])
+        selection = parse_arguments(["api", "fmt", "--except", "optimised"])
         self.assertEqual(selection.steps, ["fmt", "tools"])
-        self.assertIn("It left out api, release.", selection.coverage)
+        self.assertIn("It left out api, optimised.", selection.coverage)
