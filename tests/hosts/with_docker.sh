@@ -16,7 +16,7 @@ export DOCKER_HOST=unix://$state/socket
 dockerd --host "$DOCKER_HOST" --pidfile "$state/pid" --exec-root "$state/run" \
     --data-root "$(realpath -m "${CARGO_TARGET_DIR:-target}/docker")" >"$state/log" 2>&1 &
 engine=$!
-trap 'kill "$engine" 2>/dev/null && wait "$engine"; umount --quiet "$state/run/netns/default"; rm -rf "$state"' EXIT
+trap 'kill "$engine" 2>/dev/null && wait "$engine"; umount "$state/run/netns/default" 2>/dev/null; rm -rf "$state"' EXIT
 set +e
 until docker info >/dev/null 2>&1; do
     kill -0 "$engine" 2>/dev/null || { tail "$state/log"; skip "the Docker engine does not start"; }

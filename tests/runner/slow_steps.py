@@ -99,7 +99,7 @@ SLOW_STEPS = {
         "all",
         "the SDKs installed from git and used with viem, ethers and web3.py, and clients generated from OpenAPI",
         "tests/sdk/check.sh {debug} -m outside",
-        lanes=("scripts", "sdk"),
+        lanes=("scripts", "clusters", "sdk"),
         packages=SDK_PACKAGES,
         deadline_seconds=HOURS,
     ),

@@ -37,8 +37,9 @@ ARTIFACTS = {
 def lanes(cores: int) -> dict[str, int]:
     """Returns how many jobs of each lane run at once. A lane that is not listed takes one job at a time."""
     return {
-        # Scripts and tests with real nodes wait for much of their time.
+        # Scripts wait for much of their time.
         "scripts": max(2, cores // 2),
+        # More busy networks at once would make their timeouts expire, so the heaviest scripts count here too.
         "clusters": max(2, cores // 2),
         # The extra jobs keep the cores busy while other tests wait for a timeout or a disk.
         "tests": cores + 2,

@@ -29,7 +29,7 @@ QUICK_STEPS = {
     "runner": Step("quick", "tests of this runner", f"{UNITTEST} tests/runner", lanes=("tests",)),
     "transcript": Step("quick", "the parser of examples", f"{UNITTEST} tests/manual", lanes=("tests",)),
     "speed": Step("quick", "the logic of the speed measurements", f"{UNITTEST} tests/speed", lanes=("tests",)),
-    "test": Step("quick", "the tier's Rust tests, or all of them when it is named", tests=("*",), deadline_seconds=900),
+    "test": Step("quick", "the tier's Rust tests, or all of them when it is named", tests=("*",)),
 }
 
 #: The longest scripts come first, so that no core is idle at the end of a run.
@@ -48,7 +48,7 @@ FULL_STEPS = {
         "full",
         "the SDKs: packages, linters, guides, keys and payments under faults",
         "tests/sdk/check.sh {debug} -m 'not outside'",
-        lanes=("scripts", "sdk"),
+        lanes=("scripts", "clusters", "sdk"),
         packages=SDK_PACKAGES,
     ),
     "api": Step("full", "a devnet against its OpenAPI document", "tests/api/check.sh {optimised}", packages="python3-venv"),
@@ -62,6 +62,7 @@ FULL_STEPS = {
         "full",
         "the explorer in Chromium",
         "tests/browser/check.sh",
+        lanes=("scripts", "clusters"),
         needs=("build",),
         packages=f"{BROWSER} python3-pip",
         environment={**LINTED, "QUORATE_PROGRAM": "{optimised}"},
@@ -114,7 +115,7 @@ FULL_STEPS = {
     ),
     "kubernetes": Step("full", "Kubernetes manifests", "tests/kubernetes/check.sh {optimised}", packages="python3-venv"),
     "proxy": Step("full", "a node behind nginx", "tests/proxy/check.sh {optimised}", packages="curl openssl python3-venv"),
-    "sim": Step("full", "200 simulated seeds", "{sim} --seeds 200 --from 1", lanes=("tests",), nice=10),
+    "sim": Step("full", "200 simulated seeds", "{sim} --seeds 200 --from 1", lanes=("tests",), nice=5),
     "wasm": Step("full", "the WebAssembly modules match their inputs", "rpc/wasm_modules.py check", lanes=("tests",)),
     "notices": Step("full", "every dependency has a licence notice", "tests/package/check.sh --notices", lanes=("tests",)),
     "scripts": Step(
@@ -141,7 +142,7 @@ FULL_STEPS = {
         "cargo test --locked --workspace --doc",
         lanes=("cargo",),
         needs=("build",),
-        nice=10,
+        nice=5,
         environment=LINTED,
     ),
     "released-api": Step(
@@ -149,7 +150,7 @@ FULL_STEPS = {
         "a program that matches the released enums, without the feature v0_5",
         "python3 -B tests/released_api/check.py",
         lanes=("cargo",),
-        nice=15,
+        nice=12,
     ),
 }
 

@@ -53,6 +53,8 @@ impl Browser {
         flags.push("--no-sandbox".to_owned());
         let capabilities = json!({
             "goog:chromeOptions": { "args": flags },
+            // An accessibility check of a long page can exceed the default of 30 seconds on a busy machine.
+            "timeouts": { "script": 300_000 },
             "goog:loggingPrefs": { "browser": "ALL" },
         });
         let Value::Object(capabilities) = capabilities else { unreachable!() };
