@@ -617,7 +617,7 @@ export interface ContractCodeViewAnswer {
 
 /** The response to a state query. */
 export interface VaultsViewAnswer {
-  /** The organisation's current vault descriptor. */
+  /** The organisation's current vault descriptor, which lists the keys and addresses of its vaults. */
   descriptor: VaultDescriptor;
   /** The signature of the organisation's identity key on the descriptor. */
   signature: Signature;
@@ -656,11 +656,11 @@ export interface VaultAddress {
 export interface CollectionViewAnswer {
   /** The collection's id. */
   collection: CollectionId;
-  /** The current terms. */
+  /** The current terms of the collection, which are its members and rules. */
   terms: CollectionTerms;
-  /** The identity signatures with which the current terms were adopted. */
+  /** The members' identity key signatures with which the collection's current terms (members and rules) were adopted. */
   signatures: Array<TermsSignature>;
-  /** The account whose state quota pays for the terms. */
+  /** The account whose state quota pays for the collection's terms (its members and rules). */
   payer: AccountId;
   /** The number of records that the collection has ever contained. */
   count: number;
@@ -1485,7 +1485,7 @@ export interface TxStatusView {
 /** The status of a transaction. Only `committed` and `never` are final. - `committed`: The transaction is in a block. Its receipt states whether it succeeded. - `pending`: The transaction is in this node's mempool. - `never`: The transaction can never be committed, so it is safe to make the payment with a new one. - `unknown`: This node cannot tell. Another node may have the transaction, and it may still be committed. */
 export type TxState = "committed" | "pending" | "never" | "unknown";
 
-/** The cause of a transaction's status. Later releases may add causes. - `success`: Committed: all steps took effect. - `failed`: Committed: a step failed, so none took effect. - `queued`: Pending: nothing is known to hold the transaction up. - `missing_nonce`: Pending: an earlier nonce of the account has not been submitted. - `quota`: Pending: the account's next transaction waits for its work quota. - `blocked`: Pending: the account's next transaction is not valid in the current state. - `no_progress`: Pending: the node has no quorum or is not up to date. - `expired`: Never: the chain has passed the transaction's `valid_until` height. - `nonce_used`: Never: another transaction has used the nonce. - `not_seen`: Unknown: the transaction is neither in this node's ledger nor in its mempool. - `no_history`: Unknown: the nonce is used, but this node lacks the block or the index to tell by which transaction. - `same_content`: Unknown: a transaction with the same content and other signatures has used the nonce. It may be the same payment. - `other`: A cause that this release does not know. */
+/** The cause of a transaction's status. Later releases may add causes. - `success`: The transaction is committed, and all its steps took effect. - `failed`: The transaction is committed, but one of its steps failed, so none took effect. - `queued`: The transaction is pending, and nothing is known to delay it. - `missing_nonce`: The transaction is pending, because an earlier nonce of its account has not been submitted. - `quota`: The transaction is pending, because the account's next transaction waits for its work quota. - `blocked`: The transaction is pending, because the account's next transaction is not valid in the current state. - `no_progress`: The transaction is pending, and the node has no quorum or is not up to date. - `expired`: The transaction can never be committed, because the chain has passed its `valid_until` height. - `nonce_used`: The transaction can never be committed, because another transaction has used its nonce. - `not_seen`: The status is unknown, because the transaction is neither in this node's ledger nor in its mempool. - `no_history`: The status is unknown. The nonce is used, but this node lacks the block or the index to tell by which transaction. - `same_content`: The status is unknown. A transaction with the same content and other signatures has used the nonce, and it may be the same payment. - `other`: A cause that this release does not know. */
 export type StatusReason = "success" | "failed" | "queued" | "missing_nonce" | "quota" | "blocked" | "no_progress" | "expired" | "nonce_used" | "not_seen" | "no_history" | "same_content" | "other";
 
 /** The position and receipt of a committed transaction, as returned by `broadcast_tx_commit`. */
@@ -2027,11 +2027,11 @@ export interface CollectionRowPage {
   trust: Trust;
 }
 
-/** A collection in a list. */
+/** A private data collection in a list. */
 export interface CollectionRow {
   /** The collection's id. */
   id: CollectionId;
-  /** The collection's current terms. */
+  /** The collection's current terms, which are its members and rules. */
   terms: CollectionTerms;
   /** The number of committed records, including replaced, erased and expired ones. */
   records: number;
@@ -2219,7 +2219,7 @@ export interface EvidenceView {
 export interface PrivatePutView {
   /** The commitment that identifies the record. */
   commitment: Commitment;
-  /** The `put_private` step with the storage receipts. It acts for the requested actor. */
+  /** The `put_private` step that commits the record when it is sent in a transaction. It contains the storage receipts, which are the signatures by which the members' vaults confirm that they have stored the record. The step acts for the account that the request named as `actor`. */
   step: Step;
 }
 
@@ -2251,7 +2251,7 @@ export interface PrivateRecord {
   retained?: boolean;
 }
 
-/** The state of a record in one vault. - `unknown`: Neither the chain nor this vault knows the record. - `pending`: The vault has the record, but it is not committed. - `available`: The record is committed, and the vault has it. - `not_fetched`: The record is committed and readable, but the vault has not fetched it yet. - `not_readable`: The record is committed, but this organisation may not read it. - `erased`: The members have erased the record. - `expired`: The record has reached its expiry time. */
+/** The state of a private record in one organisation's vault (record store). - `unknown`: Neither the chain nor this vault knows the record. - `pending`: The vault has the record, but it is not committed. - `available`: The record is committed, and the vault has it. - `not_fetched`: The record is committed and readable, but the vault has not fetched it yet. - `not_readable`: The record is committed, but this organisation may not read it. - `erased`: The members have erased the record. - `expired`: The record has reached its expiry time. */
 export type RecordState = "unknown" | "pending" | "available" | "not_fetched" | "not_readable" | "erased" | "expired";
 
 /** The fields of a private record by name. */
@@ -2260,7 +2260,7 @@ export type Fields = Record<string, unknown>;
 /** The value of a field. Text is a string, and other data is an object with its Base64 form. */
 export type FieldValue = string | Record<string, unknown>;
 
-/** The conditions under which a pending record was last offered. */
+/** The conditions under which a private record that is not committed yet was last offered to the other members. */
 export interface PendingRecord {
   /** The only account that can commit the record. */
   actor: AccountId;
@@ -2282,7 +2282,7 @@ export interface PrivateListView {
   height: Height;
 }
 
-/** A committed record whose fields a vault cannot read. */
+/** A committed private record whose fields a vault (record store) cannot read. */
 export interface UnexaminedRecord {
   /** The record's position in its collection. */
   number: number;
@@ -2308,7 +2308,7 @@ export interface PrivateEraseView {
   silent: Array<SilentMember>;
 }
 
-/** A member whose vaults did not respond, or refused a request. */
+/** A member organisation of a private data collection whose vaults (record stores) did not respond, or refused a request. */
 export interface SilentMember {
   /** The member's id. */
   organisation: OrganisationId;
@@ -2332,7 +2332,7 @@ export interface PrivateOpenView {
   unopened: Array<UnopenedRecord>;
 }
 
-/** Chosen fields of a record, with everything that is needed to compute the record's digest from them. */
+/** Chosen fields of a private record, with everything that is needed to compute the record's digest from them. */
 export interface OpenedRecord {
   /** The record's commitment. */
   commitment: Commitment;
@@ -2346,7 +2346,7 @@ export interface OpenedRecord {
   transaction?: Proof | null;
 }
 
-/** A field with its salt and its Merkle proof. */
+/** A private record's field with its salt and its Merkle proof. */
 export interface SaltedField {
   /** The field's position in the record, starting at 0. */
   index: number;
@@ -2386,13 +2386,13 @@ export interface PrivateStatusView {
   next: CollectionId | null;
 }
 
-/** The state of one collection in this vault and in those of the other members. */
+/** The state of one private data collection in this vault (record store) and in those of the other members. */
 export interface CollectionStatus {
   /** The collection's id. */
   collection: CollectionId;
   /** The collection's name. */
   name: string;
-  /** The version of the terms. */
+  /** The version of the collection's terms (its members and rules). */
   version: number;
   /** Whether this vault's organisation is a member under the current terms. */
   member: boolean;
@@ -2408,7 +2408,7 @@ export interface CollectionStatus {
   vaults: Array<MemberVault>;
 }
 
-/** One member's vault, with its report or the reason why there is none. */
+/** One member organisation's vault (its store of private records), with the status that it reported or the reason why there is none. */
 export interface MemberVault {
   /** The member's id. */
   organisation: OrganisationId;
@@ -2422,7 +2422,7 @@ export interface MemberVault {
   problem: string | null;
 }
 
-/** A vault's report on one collection. */
+/** The status that a vault (an organisation's store of private records) reports for one collection. */
 export interface VaultReport {
   /** The height of the last block that the vault has applied. */
   height: Height;
@@ -2446,7 +2446,7 @@ export interface PrivateExportView {
   next: number | null;
 }
 
-/** A record with everything that is needed to restore it. */
+/** A private record with everything that is needed to restore it. */
 export interface ExportedRecord {
   /** The record's commitment. */
   commitment: Commitment;
@@ -2456,7 +2456,7 @@ export interface ExportedRecord {
   seed: Digest;
   /** The record's fields. */
   fields: Fields;
-  /** The record's time, terms and descriptors as the exporting vault knew them, in hexadecimal. A vault imports the record only once it knows at least as much. */
+  /** The record's time, collection terms (members and rules) and vault descriptors (keys and addresses) as the exporting vault knew them, in hexadecimal. A vault imports the record only once it knows at least as much. */
   origin: string;
 }
 
@@ -3385,23 +3385,23 @@ export interface ContractFailedEvent {
   revert_data: string;
 }
 
-/** A reserved Ethereum address was linked to a native account or an asset. */
+/** A native account or an asset became usable by contracts, because the chain recorded it as the owner of its Ethereum address. That address is derived from the id, and lies in a reserved range that no key or contract can have. */
 export interface AddressLinkedEvent {
   type: "address_linked";
-  /** The reserved address. */
+  /** The Ethereum address of the account or asset. */
   address: Address;
   /** The id of the account or asset. */
   id: Digest;
 }
 
-/** An organisation published a vault descriptor. */
+/** An organisation published the keys and addresses of its vaults, which store its private records. */
 export interface VaultsSetEvent {
   type: "vaults_set";
   /** The organisation whose vaults were set. */
   organisation: OrganisationId;
 }
 
-/** A collection of private records was created, or its terms were replaced. */
+/** A collection of private records was created, or its terms (its members and rules) were replaced. */
 export interface CollectionSetEvent {
   type: "collection_set";
   /** The collection's id. */

@@ -710,7 +710,7 @@ class VaultsViewAnswer(TypedDict):
     """The response to a state query."""
 
     descriptor: VaultDescriptor
-    """The organisation's current vault descriptor."""
+    """The organisation's current vault descriptor, which lists the keys and addresses of its vaults."""
     signature: Signature
     """The signature of the organisation's identity key on the descriptor."""
     height: Height
@@ -775,11 +775,12 @@ class CollectionViewAnswer(TypedDict):
     collection: CollectionId
     """The collection's id."""
     terms: CollectionTerms
-    """The current terms."""
+    """The current terms of the collection, which are its members and rules."""
     signatures: list[TermsSignature]
-    """The identity signatures with which the current terms were adopted."""
+    """The members' identity key signatures with which the collection's current terms (members and rules) were
+    adopted."""
     payer: AccountId
-    """The account whose state quota pays for the terms."""
+    """The account whose state quota pays for the collection's terms (its members and rules)."""
     count: int
     """The number of records that the collection has ever contained."""
     last: Commitment | None
@@ -2174,17 +2175,19 @@ class ContractFailedEvent(TypedDict):
 
 
 class AddressLinkedEvent(TypedDict):
-    """A reserved Ethereum address was linked to a native account or an asset."""
+    """A native account or an asset became usable by contracts, because the chain recorded it as the owner of its
+    Ethereum address. That address is derived from the id, and lies in a reserved range that no key or contract can
+    have."""
 
     type: Literal["address_linked"]
     address: Address
-    """The reserved address."""
+    """The Ethereum address of the account or asset."""
     id: Digest
     """The id of the account or asset."""
 
 
 class VaultsSetEvent(TypedDict):
-    """An organisation published a vault descriptor."""
+    """An organisation published the keys and addresses of its vaults, which store its private records."""
 
     type: Literal["vaults_set"]
     organisation: OrganisationId
@@ -2192,7 +2195,7 @@ class VaultsSetEvent(TypedDict):
 
 
 class CollectionSetEvent(TypedDict):
-    """A collection of private records was created, or its terms were replaced."""
+    """A collection of private records was created, or its terms (its members and rules) were replaced."""
 
     type: Literal["collection_set"]
     collection: CollectionId
@@ -3007,12 +3010,12 @@ class PublisherRowPage(TypedDict):
 
 
 class CollectionRow(TypedDict):
-    """A collection in a list."""
+    """A private data collection in a list."""
 
     id: CollectionId
     """The collection's id."""
     terms: CollectionTerms
-    """The collection's current terms."""
+    """The collection's current terms, which are its members and rules."""
     records: int
     """The number of committed records, including replaced, erased and expired ones."""
 
@@ -3239,7 +3242,9 @@ class PrivatePutView(TypedDict):
     commitment: Commitment
     """The commitment that identifies the record."""
     step: Step
-    """The `put_private` step with the storage receipts. It acts for the requested actor."""
+    """The `put_private` step that commits the record when it is sent in a transaction. It contains the storage
+    receipts, which are the signatures by which the members' vaults confirm that they have stored the record. The step
+    acts for the account that the request named as `actor`."""
 
 
 RecordState: TypeAlias = Literal["unknown", "pending", "available", "not_fetched", "not_readable", "erased", "expired"]
@@ -3252,7 +3257,7 @@ Fields: TypeAlias = dict[str, Any]
 
 
 class PendingRecord(TypedDict):
-    """The conditions under which a pending record was last offered."""
+    """The conditions under which a private record that is not committed yet was last offered to the other members."""
 
     actor: AccountId
     """The only account that can commit the record."""
@@ -3292,7 +3297,7 @@ class PrivateRecord(TypedDict):
 
 
 class UnexaminedRecord(TypedDict):
-    """A committed record whose fields a vault cannot read."""
+    """A committed private record whose fields a vault (record store) cannot read."""
 
     number: int
     """The record's position in its collection."""
@@ -3316,7 +3321,8 @@ class PrivateListView(TypedDict):
 
 
 class SilentMember(TypedDict):
-    """A member whose vaults did not respond, or refused a request."""
+    """A member organisation of a private data collection whose vaults (record stores) did not respond, or refused a
+    request."""
 
     organisation: OrganisationId
     """The member's id."""
@@ -3352,7 +3358,7 @@ class PrivateDiscloseView(TypedDict):
 
 
 class SaltedField(TypedDict):
-    """A field with its salt and its Merkle proof."""
+    """A private record's field with its salt and its Merkle proof."""
 
     index: int
     """The field's position in the record, starting at 0."""
@@ -3367,7 +3373,7 @@ class SaltedField(TypedDict):
 
 
 class OpenedRecord(TypedDict):
-    """Chosen fields of a record, with everything that is needed to compute the record's digest from them."""
+    """Chosen fields of a private record, with everything that is needed to compute the record's digest from them."""
 
     commitment: Commitment
     """The record's commitment."""
@@ -3401,7 +3407,7 @@ class PrivateOpenView(TypedDict):
 
 
 class VaultReport(TypedDict):
-    """A vault's report on one collection."""
+    """The status that a vault (an organisation's store of private records) reports for one collection."""
 
     height: Height
     """The height of the last block that the vault has applied."""
@@ -3416,7 +3422,8 @@ class VaultReport(TypedDict):
 
 
 class MemberVault(TypedDict):
-    """One member's vault, with its report or the reason why there is none."""
+    """One member organisation's vault (its store of private records), with the status that it reported or the reason
+    why there is none."""
 
     organisation: OrganisationId
     """The member's id."""
@@ -3431,14 +3438,14 @@ class MemberVault(TypedDict):
 
 
 class CollectionStatus(TypedDict):
-    """The state of one collection in this vault and in those of the other members."""
+    """The state of one private data collection in this vault (record store) and in those of the other members."""
 
     collection: CollectionId
     """The collection's id."""
     name: str
     """The collection's name."""
     version: int
-    """The version of the terms."""
+    """The version of the collection's terms (its members and rules)."""
     member: bool
     """Whether this vault's organisation is a member under the current terms."""
     problem: str | None
@@ -3473,7 +3480,7 @@ class PrivateStatusView(TypedDict):
 
 
 class ExportedRecord(TypedDict):
-    """A record with everything that is needed to restore it."""
+    """A private record with everything that is needed to restore it."""
 
     commitment: Commitment
     """The record's commitment."""
@@ -3484,8 +3491,8 @@ class ExportedRecord(TypedDict):
     fields: Fields
     """The record's fields."""
     origin: str
-    """The record's time, terms and descriptors as the exporting vault knew them, in hexadecimal. A vault imports the
-    record only once it knows at least as much."""
+    """The record's time, collection terms (members and rules) and vault descriptors (keys and addresses) as the
+    exporting vault knew them, in hexadecimal. A vault imports the record only once it knows at least as much."""
 
 
 class PrivateExportView(TypedDict):
