@@ -149,8 +149,8 @@ FULL_STEPS = {
         "full",
         "a program that matches the released enums, without the feature v0_5",
         "python3 -B tests/released_api/check.py",
-        lanes=("cargo",),
-        nice=12,
+        lanes=("checks",),
+        nice=5,
     ),
 }
 
