@@ -6,8 +6,8 @@
 # Exits with 77 if the other checks pass but the advisory database cannot be downloaded.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-cargo_deny=$(tests/runner/cargo-tool.sh cargo-deny 0.22.2)
-deny() { "$cargo_deny" --config .cargo/deny.toml "$@"; }
+cargo_deny=$(tests/runner/cargo-tool.sh cargo-deny 0.19.0)
+deny() { "$cargo_deny" "$1" --config .cargo/deny.toml "${@:2}"; }
 
 deny check licenses bans sources
 [ "${1:-}" != --without-advisories ] || exit 0

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import os
 import re
-import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -28,19 +27,9 @@ def succeeds(*command: str | Path) -> bool:
 
 def find_tool(name: str) -> Path | None:
     """Returns the path of a tool in its pinned version, after installing it if necessary."""
-    version = VERSIONS[name]
-    prefix = TARGET / "tools" / f"{name}-{version}"
-    tool = prefix / "bin" / name
-    if tool.exists():
-        return tool
-    if (found := shutil.which(name)) and version in subprocess.check_output([found, "--version"], text=True):
-        return Path(found)
-    channel = ["--override-channels", "--channel", "conda-forge"]
-    installers = [
-        ["micromamba", "create", "--quiet", "--yes", "--prefix", str(prefix), *channel, f"{name}={version}"],
-        ["cargo", "install", "--quiet", "--locked", "--root", str(prefix), "--version", version, name],
-    ]
-    return tool if any(shutil.which(command[0]) and succeeds(*command) for command in installers) else None
+    install = [str(ROOT / "tests/runner/cargo-tool.sh"), name, VERSIONS[name]]
+    result = subprocess.run(install, stdout=subprocess.PIPE, text=True, check=False)
+    return Path(result.stdout.strip()) if result.returncode == 0 else None
 
 
 def check_contents() -> bool:
