@@ -237,11 +237,23 @@ impl<'a> Supervisor<'a> {
 
     async fn stop(&mut self) {
         self.output.progress("stopping the validators");
-        self.validators.iter().for_each(Validator::terminate);
-        let running = self.validators.iter_mut().filter(|validator| validator.is_running());
-        let ended = join_all(running.map(Validator::ended));
+        // A primary that still sees the others would start a view change that nobody joins. After a restart,
+        // it could then not vote until the next view change.
+        let plan = self.plan;
+        let primary = tokio::task::spawn_blocking(move || readiness::primary(plan)).await.ok().flatten();
+        self.stop_all_except(primary).await;
+        self.stop_all_except(None).await;
+    }
+
+    async fn stop_all_except(&mut self, spared: Option<u16>) {
+        let must_stop =
+            |validator: &&mut Validator| validator.is_running() && Some(validator.index()) != spared;
+        let ended = join_all(self.validators.iter_mut().filter(must_stop).map(|validator| {
+            validator.terminate();
+            validator.ended()
+        }));
         if tokio::time::timeout(STOP_TIMEOUT, ended).await.is_err() {
-            for validator in self.validators.iter_mut().filter(|validator| validator.is_running()) {
+            for validator in self.validators.iter_mut().filter(must_stop) {
                 self.output.progress(&format!(
                     "{} did not stop within 10 seconds, so it is being killed",
                     Plan::name(validator.index())

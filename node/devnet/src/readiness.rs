@@ -1,4 +1,4 @@
-//! Polls the validators until a quorum of them can commit a block.
+//! Asks the validators for their status: whether a quorum can commit a block, and which is the primary.
 
 use crate::private_start::{PrivateStart, Progress};
 use crate::topology::Plan;
@@ -37,6 +37,12 @@ impl Report {
 /// Returns a client with a short timeout for the validator at `index`.
 pub(crate) fn client(plan: Plan, index: u16) -> Result<Client, ClientError> {
     Client::with_timeout(&plan.url(index), ANSWER_TIMEOUT)
+}
+
+/// Returns the index of the validator that reports itself as the primary, if one does.
+pub(crate) fn primary(plan: Plan) -> Option<u16> {
+    let status = |index| client(plan, index).and_then(|client| client.status());
+    plan.indices().find(|&index| status(index).is_ok_and(|status| status.validator == Some(status.primary)))
 }
 
 /// Polls the validators on a separate thread, until the devnet is ready or the receiver is dropped.

@@ -3,7 +3,9 @@
 //! attackers.
 
 use crate::devnet::Devnet;
-use crate::program::{assert_says, command, fail, is_alive, program, send, succeed, wait_for, wait_until};
+use crate::program::{
+    assert_says, command, fail, is_alive, program, send, signal_node, succeed, wait_for, wait_until,
+};
 use crate::reload::{add_token, is_served};
 use crate::seats::{path, secret};
 use quorate_rpc_client::types::recovery::RecoveryOf;
@@ -13,6 +15,7 @@ use std::fs::{self, File, Permissions};
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command};
+use std::time::Duration;
 
 const WARNING: &str = "proactive recovery gives no protection against an intruder";
 
@@ -281,6 +284,27 @@ fn r58_a_primary_that_is_stopped_hands_its_view_over() {
         log.split_once("handing over to the next primary").unwrap().1,
         &[&format!("view={} ", view + 1)],
     );
+}
+
+/// Checks that a devnet's primary starts no view change of its own while the backups are slow to stop (R58).
+#[test]
+fn r58_a_devnet_stops_its_primary_last() {
+    let mut devnet = Devnet::start(4);
+    devnet.pay();
+    let primary = usize::from(devnet.node(1).status().unwrap().primary.0);
+    let mut backups = devnet.manifest().validators;
+    backups.remove(primary);
+    let signal_backups = |signal| backups.iter().for_each(|seat| signal_node(seat.pid, &seat.home, signal));
+    signal_backups(Signal::STOP);
+    std::thread::scope(|scope| {
+        scope.spawn(|| {
+            std::thread::sleep(Duration::from_secs(1));
+            signal_backups(Signal::CONT);
+        });
+        devnet.stop();
+    });
+    let log = fs::read_to_string(devnet.home(primary).join("node.log")).unwrap();
+    assert!(log.contains("stopping the node") && !log.contains("handing over"), "{log}");
 }
 
 /// Checks that a primary keeps its view after a clean stop and gives it up after a crash. It is the only
