@@ -1,7 +1,7 @@
 """Runs the console examples of the README and the tutorials, and compares their output with the pages.
 
 Each page runs from top to bottom in one Bash shell and an empty directory. docs/internals/testing.md describes the
-format of the examples. A devnet is moved to free ports, so it does not meet other tests or a contributor's own devnet.
+format of the examples. A devnet uses ports from QUORATE_TEST_PORT, so it does not meet a contributor's own devnet.
 """
 
 from __future__ import annotations
@@ -14,20 +14,16 @@ import select
 import shlex
 import shutil
 import signal
-import socket
 import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Iterator
 from pathlib import Path
 
 from transcript import Example, parse
 
 ROOT = Path(__file__).resolve().parents[2]
-#: The Rust tests use ports from 12,000, the other scripts use those from 20,000, and a default devnet uses 26,600.
-PORTS = range(11_000, 12_000)
-PORTS_PER_DEVNET = 20
+BASE_PORT = int(os.environ.get("QUORATE_TEST_PORT", "20000"))
 #: These commands keep running, so they are started in the background and their output is read up to `ready`.
 DEVNET_COMMANDS = ("quorate devnet", "quorate devnet --private", "cargo run -- devnet")
 COMMAND_SECONDS = 90
@@ -43,30 +39,13 @@ class ExampleError(Exception):
         super().__init__(f"{example.line}: {problem}\n$ {example.command}\n-- expected\n{expected}-- printed\n{output}")
 
 
-def listen(port: int) -> socket.socket:
-    """Returns a listener on a loopback port. Raises OSError if the port is in use."""
-    return socket.create_server(("127.0.0.1", port))
-
-
-def reserve_ports() -> tuple[int, socket.socket]:
-    """Returns the first port of a free range, and a listener that keeps other runs of this script out of the range."""
-    for first in PORTS[::PORTS_PER_DEVNET]:
-        last = first + PORTS_PER_DEVNET - 1
-        with contextlib.suppress(OSError):
-            for port in range(first, last):
-                listen(port).close()
-            return first, listen(last)
-    sys.exit(f"no {PORTS_PER_DEVNET} consecutive ports are free between {PORTS.start} and {PORTS.stop}")
-
-
 class Terminal:
     """The shell of one page, and the devnet that the page starts."""
 
-    def __init__(self, program: Path, scratch: Path, base_port: int) -> None:
+    def __init__(self, program: Path, scratch: Path) -> None:
         self.directory = scratch / "work"
         self.output = scratch / "output"
         self.devnet_output = scratch / "devnet-output"
-        self.base_port = base_port
         self.devnet: subprocess.Popen[bytes] | None = None
         self.directory.mkdir()
         (scratch / "bin").mkdir()
@@ -74,7 +53,7 @@ class Terminal:
         self.environment = {name: value for name, value in os.environ.items() if not name.startswith("QUORATE_")}
         self.environment.update(
             PATH=f"{scratch / 'bin'}{os.pathsep}{os.environ['PATH']}",
-            QUORATE_RPC=f"http://127.0.0.1:{base_port}",
+            QUORATE_RPC=f"http://127.0.0.1:{BASE_PORT}",
             no_proxy="127.0.0.1",
         )
         # The shell has its own process group, so that `close` can end a command that hangs.
@@ -111,7 +90,7 @@ class Terminal:
         options = example.command.partition("devnet")[2].split()
         with self.devnet_output.open("wb") as file:
             self.devnet = subprocess.Popen(
-                ["quorate", "devnet", "--base-port", str(self.base_port), *options],
+                ["quorate", "devnet", "--base-port", str(BASE_PORT), *options],
                 cwd=self.directory,
                 env=self.environment,
                 stdin=subprocess.DEVNULL,
@@ -146,23 +125,11 @@ class Terminal:
         self._stop_devnet()
 
 
-@contextlib.contextmanager
-def open_terminal(program: Path) -> Iterator[Terminal]:
-    """Provides a terminal with its own directory and ports."""
-    base_port, reservation = reserve_ports()
-    with (
-        reservation,
-        tempfile.TemporaryDirectory() as scratch,
-        contextlib.closing(Terminal(program, Path(scratch), base_port)) as terminal,
-    ):
-        yield terminal
-
-
 def check_page(program: Path, page: Path, examples: list[Example]) -> bool:
     """Runs the examples of one page, prints the result and returns whether they passed."""
     began = time.monotonic()
     try:
-        with open_terminal(program) as terminal:
+        with tempfile.TemporaryDirectory() as scratch, contextlib.closing(Terminal(program, Path(scratch))) as terminal:
             for example in examples:
                 terminal.check(example)
     except ExampleError as error:

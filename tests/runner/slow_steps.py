@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from step import LINTED, SDK_PACKAGES, Step
+from step import LINTED, RELEASES, SDK_PACKAGES, TARGET, Step
 
 HOURS = 3600
 DOCKER = "debootstrap docker-compose docker.io"
-#: The releases with their commits. Add a new one to `ARTIFACTS` in `step.py` too.
-RELEASES = {"0.1.0": "8c8dc32", "0.4.0": "994d5b9", "0.5.0": "e858b2a"}
 
 
 def compiling(summary: str, command: str, environment: dict[str, str] | None = None) -> Step:
@@ -20,20 +18,24 @@ def upgrade_steps(version: str, commit: str) -> dict[str, Step]:
     tests = ["tests:network:release_upgrade::*"]
     if version == "0.4.0":
         tests.append("tests:network:contract_upgrade::a_chain_of_the_previous_release_*")
-    placeholder = "previous-" + "_".join(version.split(".")[:2])
     return {
         f"build-{version}": compiling(f"builds release {version}", f"tests/releases/build.sh {version} {commit}"),
         f"upgrade-{version}": Step(
             "all",
             f"a network of release {version} is upgraded under load",
             tests=tuple(tests),
-            environment={"QUORATE_PREVIOUS_PROGRAM": f"{{{placeholder}}}"},
+            environment={"QUORATE_PREVIOUS_PROGRAM": f"{{{version}}}"},
         ),
     }
 
 
 SLOW_STEPS = {
-    "release": compiling("the release build", "cargo build --locked --release"),
+    # This profile has the settings of `--release`. With the same build directory, the step `optimised` shares its dependencies.
+    "release": compiling(
+        "a build with the full optimisation of a release",
+        "cargo build --locked --profile optimised",
+        {"CARGO_BUILD_BUILD_DIR": str(TARGET), "CARGO_TARGET_DIR": str(TARGET / "fully")},
+    ),
     "release-smoke": Step(
         "all",
         "agreement, a killed primary and the ledger tools with the release binary",

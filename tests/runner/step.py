@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import shlex
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -20,15 +21,16 @@ LINTED = {"RUSTC_WORKSPACE_WRAPPER": str(ROOT / "tests/runner/rustc-wrapper.sh")
 BROWSER = "chromium chromium-driver fonts-dejavu-core"
 SDK_PACKAGES = f"{BROWSER} curl g++ jq make opensc openssl python3-venv softhsm2 xxd"
 
+#: The releases with their commits, the latest last.
+RELEASES = {"0.1.0": "8c8dc32", "0.4.0": "994d5b9", "0.5.0": "e858b2a"}
+
 #: The placeholders in a step's command and environment, each with its value and the step that builds it.
 ARTIFACTS = {
     "debug": (TARGET / "debug/quorate", "build"),
     "sim": (TARGET / "debug/sim", "build"),
     "optimised": (TARGET / "optimised/quorate", "optimised"),
-    "release": (TARGET / "release/quorate", "release"),
-    "previous-0_1": (TARGET / "releases/0.1.0/quorate", "build-0.1.0"),
-    "previous-0_4": (TARGET / "releases/0.4.0/quorate", "build-0.4.0"),
-    "previous-0_5": (TARGET / "releases/0.5.0/quorate", "build-0.5.0"),
+    "release": (TARGET / "fully/optimised/quorate", "release"),
+    **{version: (TARGET / "releases" / version / "quorate", f"build-{version}") for version in RELEASES},
     "wycheproof": (TARGET / "checkouts/wycheproof", "get-wycheproof"),
     "execution-apis": (TARGET / "checkouts/execution-apis", "get-execution-apis"),
 }
@@ -93,4 +95,4 @@ class Step:
 
 
 def _fill(text: str) -> str:
-    return text.format_map({name: path for name, (path, _) in ARTIFACTS.items()})
+    return re.sub(r"\{(.+?)\}", lambda placeholder: str(ARTIFACTS[placeholder[1]][0]), text)
