@@ -25,8 +25,8 @@ pub(crate) const NO_CHORE: &str = "no chore";
 
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) enum Chore {
-    /// Loads the supervisor's copies of the configuration files to check that they are valid, and returns
-    /// `true`. It does not touch the node's directory.
+    /// Checks that a candidate executable can load the staged configuration, and returns `true`. It does not
+    /// touch the node's directory.
     Trial,
     /// Cleans up the node's directory before the restart of a proactive recovery, and returns a description
     /// of each problem that it found.

@@ -14,7 +14,8 @@ use std::collections::BTreeMap;
 pub(crate) struct Collection {
     /// The collection's row id in the vault's database.
     pub(crate) row: i64,
-    /// The highest version of the collection's terms (members and rules) that the vault has seen.
+    /// The terms (members and rules) that the vault last adopted. If `is_signed`, only a valid successor
+    /// replaces them.
     pub(crate) terms: Terms,
     /// Whether every member has signed the collection's terms (members and rules) for this chain. Otherwise
     /// they are inherited from the chain before a disaster recovery, or forged, and their version does not

@@ -61,7 +61,8 @@ fn two_halves_for_an_hour() {
     }
 }
 
-/// Checks that validators with paused clocks request no view change, but still follow the chain and vote.
+/// Checks that crashed primaries are replaced, and no rule is violated, when the clocks of f+1 validators
+/// pause temporarily.
 #[test]
 fn clocks_that_stand_still() {
     for (replicas, window, f) in [(4, 8, 1), (7, 1, 2), (10, 4, 3)] {

@@ -24,8 +24,8 @@ impl Roles {
     pub const ADMIN: Self = Self(1);
     /// The role that creates and mints assets.
     pub const ISSUER: Self = Self(2);
-    /// The role that sends ordinary transactions, such as transfers, data entries and records of document
-    /// hashes.
+    /// Permits ordinary transactions, such as transfers, and nothing more. `ADMIN` and `ISSUER` also permit
+    /// them.
     pub const MEMBER: Self = Self(4);
     /// A role that is only recorded on the ledger, for applications to interpret. It does not permit sending
     /// transactions.

@@ -39,8 +39,8 @@ const WHOLE_BYTES_MAX: usize = 2_048;
 /// Replaces `WHOLE_BYTES_MAX` while transactions are sent only to the primary and not gossiped, because every
 /// backup would have to request them.
 const UNTOLD_BYTES_MAX: usize = 256 * 1024;
-/// The maximum number of one peer's proposals that are being reconstructed in the background. An honest peer
-/// has no more in flight, so further ones are dropped.
+/// The maximum number of one peer's proposals that are reconstructed in the background. Further ones are
+/// dropped, even honest ones if `window` is larger.
 const ASKED_MAX: usize = 16;
 /// The number of heights above the tip for which the consensus core keeps a proposal, however many blocks the
 /// chain allows in flight.

@@ -17,7 +17,8 @@ use std::path::PathBuf;
 /// Agree to erase a record, and erase it once enough members agree.
 ///
 /// Your vault signs your organisation's consent and passes it to the other members. Consent cannot be withdrawn. When as many
-/// members have agreed as the terms require, the command sends the transaction, and all members' vaults delete the record.
+/// members have agreed as the terms require, the command sends the transaction if you pass --key, and all members' vaults
+/// delete the record.
 ///
 /// If your organisation was removed from the collection, the command instead deletes your vault's retained copy of an erased
 /// record. To delete your copy of any other record, pass --own-copy.

@@ -43,8 +43,8 @@ impl Chain {
         step
     }
 
-    /// Commits a block and returns the events of its first transaction, or the reason why the block
-    /// is invalid.
+    /// Commits a block and returns its first transaction's events, or why its governance proposal is
+    /// rejected. Panics if that transaction fails.
     fn commit(&mut self, transactions: Vec<Transaction>) -> Result<Vec<Event>, DecisionError> {
         let block = versioned(&self.state, block_at(self.now, transactions));
         if let Err(BlockError::Transaction { error: InvalidTransaction::Undecided(why), .. }) =

@@ -15,8 +15,8 @@ use quorate_vault::VaultError;
 use std::time::Duration;
 
 impl Run {
-    /// Returns the version of the collection's terms under which a record was first sent to other vaults for
-    /// storage.
+    /// Returns the terms version under which a record was first offered to other vaults or, if it never was,
+    /// the version at the height of its write.
     fn offered_version(&self, commitment: Commitment) -> Option<u32> {
         let offered = self.world.network.traffic().offers.get(&commitment).map(|(version, _)| *version);
         offered.or_else(|| {
