@@ -119,6 +119,7 @@ impl Chain {
                     "node {node} does not commit a transaction: {error}"
                 ),
             }
+            std::thread::sleep(Duration::from_millis(20));
         };
         assert_eq!(committed.id, transaction.id());
         committed

@@ -25,13 +25,19 @@ fn old_and_new_validators_commit_together_and_keep_every_block() {
     let mut nodes: Vec<_> = (0..4).map(|index| Node::start_release(&previous, &devnet.home(index))).collect();
     let chain = devnet.chain();
     chain.wait_until_voting();
+    assert_ne!(chain.status(0).version, env!("CARGO_PKG_VERSION"));
 
     // While a validator is replaced, a quorum needs all three others, so old and new releases must vote together.
-    Load::fund(&chain, &mut devnet.wallets()).during(&chain, |wait_for_payments| {
+    let mut wallets = devnet.wallets();
+    Load::fund(&chain, &mut wallets).during(&chain, |wait_for_payments| {
         for (index, node) in nodes.iter_mut().enumerate() {
             wait_for_payments(20);
             node.stop();
-            wait_for_payments(8);
+            // The load's senders wait for the stopped node, so these payments go through another one.
+            let receiver = wallets[1].address();
+            for _ in 0..8 {
+                chain.transfer((index + 1) % 4, &mut wallets[0], receiver, 1);
+            }
             *node = Node::start(&devnet.home(index));
             chain.wait_until_voting();
         }
