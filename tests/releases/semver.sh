@@ -1,22 +1,50 @@
 #!/usr/bin/env bash
-# Compares the public items of all library crates with those of a release, with the default features and with all of them.
+# Compares the public items of all library crates with those of a release, with all features and without `v0_5`.
 #
 #   tests/releases/semver.sh COMMIT
+#
+# The tool gets finished rustdoc files. By itself, it would build each crate separately and ignore Cargo.lock, which takes hours.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
+git cat-file -e "$1" || { echo "skipped: this checkout lacks the commit $1. Run git fetch --unshallow."; exit 77; }
 tool=$(tests/runner/cargo-tool.sh cargo-semver-checks 0.51.0)
-# The tool builds each crate in a directory of its own. With this, they share their compiled dependencies.
-CARGO_BUILD_BUILD_DIR=$(realpath -m "${CARGO_TARGET_DIR:-target}/semver-build")
-export CARGO_BUILD_BUILD_DIR CARGO_PROFILE_DEV_DEBUG=false
+CARGO_BUILD_BUILD_DIR=$(realpath -m "${CARGO_TARGET_DIR:-target}")
+export CARGO_BUILD_BUILD_DIR
 
-# The tool leaves out unpublished crates unless they are named. A crate that is newer than the release has nothing to keep.
-packages=()
-for manifest in $(git ls-tree -r --name-only "$1" | grep '/Cargo.toml$' | grep -v -e '^tests/fuzz/' -e '^tests/shim/'); do
-    if git cat-file -e "$1:${manifest%Cargo.toml}src/lib.rs" 2>/dev/null; then
-        packages+=(--package "$(git show "$1:$manifest" | sed -n '0,/^name = /s/^name = "\(.*\)"/\1/p')")
-    fi
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+git archive --prefix release/ "$1" | tar --extract --touch --directory "$work"
+# JSON output is unstable. Only rustdoc gets RUSTC_BOOTSTRAP, because the dependencies would otherwise be compiled again.
+cat >"$work/rustdoc" <<'END'
+#!/bin/sh
+RUSTC_BOOTSTRAP=1 exec rustdoc "$@" -Zunstable-options --output-format json --document-private-items --document-hidden-items --cap-lints allow
+END
+chmod +x "$work/rustdoc"
+
+# compare NAME CARGO_OPTION...
+compare() {
+    local old=$work/$1-old new=$work/$1-new file status=0
+    local document=(env "RUSTDOC=$work/rustdoc" cargo doc --quiet --locked --no-deps --lib "${@:2}")
+    # The wrapper does nothing, but makes Cargo keep the release's output apart from that of the checkout.
+    (cd "$work/release" && RUSTC_WORKSPACE_WRAPPER=$(command -v env) "${document[@]}" --target-dir "$old") || return
+    "${document[@]}" --target-dir "$new" || return
+    for file in "$old"/doc/*.json; do
+        echo "== ${file##*/}, $1"
+        # Without a release type, a higher version such as 0.6.0 would allow any change.
+        "$tool" semver-checks --release-type minor --baseline-rustdoc "$file" --current-rustdoc "$new/doc/${file##*/}" || status=1
+    done
+    return $status
+}
+
+# Cargo merges the features of the crates that it builds together, so crates that enable `v0_5` are left out of this list.
+without_v0_5=()
+tree() { (cd "$work/release" && cargo tree --locked --prefix none --edges normal "$@"); }
+for package in $(tree --workspace --depth 0 | cut -d ' ' -f 1); do
+    features=$(tree --package "$package" --format '{f}')
+    [[ $features == *v0_5* ]] || without_v0_5+=(--package "$package")
 done
-# Without a release type, a higher version such as 0.6.0 would allow any change.
-for features in --default-features --all-features; do
-    "$tool" semver-checks --baseline-rev "$1" --release-type minor "$features" "${packages[@]}"
-done
+
+failed=0
+compare all-features --workspace --all-features || failed=1
+compare default-features "${without_v0_5[@]}" || failed=1
+exit $failed

@@ -63,6 +63,7 @@ SLOW_STEPS = {
     "semver": compiling(
         "the public Rust items, compared with the last release",
         f"tests/releases/semver.sh {[*RELEASES.values()][-1]}",
+        LINTED,
     ),
     "platforms": compiling("compilation for macOS and ARM Linux", "tests/platforms/check.sh"),
     "package": Step(
