@@ -17,7 +17,7 @@ if [ "$(id -u)" != 0 ]; then
     exit 0
 fi
 # Some steps unpack a server's package instead of installing it, so they need the package lists too.
-apt-get update -qq || skip "the package lists cannot be downloaded"
+apt-get update -qq || echo "the package lists cannot be downloaded, so the old ones are used"
 if [ ${#missing[@]} -gt 0 ]; then
     echo "== installing ${missing[*]}"
     DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}" ||

@@ -108,8 +108,8 @@ class Run:
         is_cluster, is_slow = tiers.matches(test, tiers.CLUSTERS), tiers.matches(test, tiers.FULL_ONLY)
         after = [*STEPS[step].prerequisites(), *(["tools"] if test.ignore_reason else [])]
         environment = test.environment()
-        # Optimised nodes need a fraction of the CPU time. The quick tier's tests keep the debug build with its assertions.
-        if is_slow and is_cluster and "optimised" in self.selection.steps:
+        # Optimised nodes need a fraction of the CPU time. Elsewhere, the tests keep the debug build with its assertions.
+        if is_slow and is_cluster and self.selection.name == "full" and "optimised" in self.selection.steps:
             after.append("optimised")
             environment["QUORATE_PROGRAM"] = str(ARTIFACTS["optimised"][0])
         return Job(
@@ -158,9 +158,11 @@ def main() -> int:
     os.environ.setdefault("CARGO_INCREMENTAL", "0")
     logs = TARGET / "test-logs" / selection.name
     lock(logs.with_suffix(".lock"))
-    if not selection.resumes:
-        shutil.rmtree(logs, ignore_errors=True)
-    elif not logs.exists():
+    if logs.exists() and not selection.resumes:
+        # A forgotten --resume must not destroy the results of hours.
+        shutil.rmtree(logs.with_suffix(".previous"), ignore_errors=True)
+        logs.rename(logs.with_suffix(".previous"))
+    elif selection.resumes and not logs.exists():
         sys.exit(f"cannot resume: {logs} has no earlier run. Repeat the command without --resume.")
     seed = os.environ.setdefault("PROPTEST_RNG_SEED", random_seed(logs / "seed") if selection.name == "all" else "1")
     progress = Progress(logs / "passed.tsv", f"{checkout_state()} with the seed {seed}")

@@ -5,7 +5,8 @@
 # their time in libraries, so they are not optimised. The simulator's library runs for minutes, so it is.
 case " $* " in
     *" tests/src/lib.rs "*" --test "*) ;;
-    *" tests/src/lib.rs "*) set -- "$@" -Copt-level=1 -Ccodegen-units=1 ;;
+    # A level above 0 would turn off debug assertions and overflow checks.
+    *" tests/src/lib.rs "*) set -- "$@" -Copt-level=1 -Ccodegen-units=1 -Cdebug-assertions=on ;;
     *)
         for argument; do
             case $argument in
