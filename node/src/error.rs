@@ -23,7 +23,8 @@ pub(crate) enum CliError {
     /// A file or another operating system resource could not be used.
     #[error(transparent)]
     Platform(#[from] PlatformError),
-    /// An argument, environment variable or combination of them makes no sense.
+    /// A failure that the command describes in its own message, such as an invalid argument or a precondition
+    /// that does not hold on the chain.
     #[error("{0}")]
     Usage(String),
     /// A genesis document, key file or vote log could not be used.
@@ -71,10 +72,11 @@ pub(crate) enum CliError {
     /// A ledger command, such as an export or import, did not complete.
     #[error(transparent)]
     LedgerTool(Box<ToolError>),
-    /// A ledger check completed and found damage.
+    /// A command found damage in the ledger or in a shared folder.
     #[error("{0}")]
     LedgerDamaged(String),
-    /// The node stopped itself.
+    /// The probe of a state store failed, or a proof could not be serialised. Errors of a running node are
+    /// `Engine` errors.
     #[error("the node stopped: {0}")]
     Stopped(String),
     /// A transaction was committed, but failed.

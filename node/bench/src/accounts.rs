@@ -205,7 +205,8 @@ pub(crate) fn commit(
     wait_until_all_are_at(network, last, stop)
 }
 
-/// Retries a call while the node is busy or rate-limits this address, until the run is stopped.
+/// Retries a call after a transient error, such as a busy node or a rate limit, until `PATIENCE` has passed
+/// or the run is stopped.
 fn patiently<T>(stop: &AtomicBool, call: impl Fn() -> Result<T, ClientError>) -> Result<T, ClientError> {
     let deadline = Instant::now() + PATIENCE;
     loop {

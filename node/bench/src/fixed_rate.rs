@@ -59,8 +59,8 @@ struct Run<'a> {
 }
 
 impl Bench<'_> {
-    /// Performs the single run that the options describe. Every scheduled transaction is sent, even if it is
-    /// late.
+    /// Performs the single run that the options describe. Late transactions are still sent for two minutes
+    /// after the end of the schedule, or for a day with `--in-flight`.
     pub(crate) fn run_alone(&mut self) -> Result<Figures, BenchError> {
         let overtime = if self.options.in_flight.is_some() { OVERTIME_WITH_WINDOW } else { OVERTIME };
         self.run(self.options.rate, overtime)

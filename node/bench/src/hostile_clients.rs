@@ -16,8 +16,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 pub const HOSTILE_MAX: u32 = 64;
 /// The number of transactions in one hostile request.
 const REQUEST: u64 = 256;
-/// The number of prepared hostile requests of each kind (invalid signatures, nonce gaps, duplicates), which
-/// are sent repeatedly. All their nonces are within the range that a mempool accepts.
+/// The number of prepared hostile requests with invalid signatures, and also the number with valid ones after
+/// a nonce gap. Sending them repeatedly produces the duplicates. All their nonces are within the range that a
+/// mempool accepts.
 const REQUESTS: u64 = 8;
 
 /// The counts of the transactions that hostile clients have sent, by outcome.

@@ -18,7 +18,7 @@ pub struct Options {
     pub rate: u32,
     /// The time for which transactions are sent.
     pub duration: Duration,
-    /// The number of sending accounts.
+    /// The number of sending accounts. It is rounded up to a multiple of the number of connections.
     pub accounts: u32,
     /// The size of a memo or of a data entry's value, in bytes.
     pub payload: usize,

@@ -8,7 +8,8 @@ use std::cmp::Ordering::Equal;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-/// The maximum number of rates that the search tries.
+/// The number of rates that the search can try if each needs all its trial runs. The search stops after
+/// `STEPS_MAX * TRIALS` runs.
 const STEPS_MAX: usize = 16;
 /// The lowest rate that the peak search tries, in transactions per second.
 const RATE_LOWEST: u32 = 10;
@@ -17,8 +18,8 @@ const RATE_HIGHEST: u32 = 1_000_000;
 /// The search ends when the lowest failed rate is at most this many percent above the highest sustained one.
 const NEAR_PERCENT: u32 = 6;
 
-/// The number of runs per rate, of which the majority decides whether the rate is sustained. A single run may
-/// fail because of a snapshot merge or other load on the machine.
+/// The maximum number of runs per rate, of which the majority decides whether the rate is sustained. A single
+/// run may fail because of a snapshot merge or other load on the machine.
 const TRIALS: usize = 3;
 
 /// How long after the end of its schedule a trial run may still send overdue transactions.
@@ -72,7 +73,7 @@ impl Trials {
 }
 
 /// Searches for the peak rate. Returns the best run at the highest sustained rate, or the run with the most
-/// commits if no rate was sustained, together with the result of each rate that was tried.
+/// commits if no rate was sustained, together with the result of each trial run.
 pub(crate) fn find(bench: &mut Bench<'_>) -> Result<(Figures, Vec<Step>), BenchError> {
     let (mut search, mut trials, mut steps) = (Search::default(), Trials::default(), Vec::new());
     // The best run overall with its rate's verdict, and the best run at the current rate.

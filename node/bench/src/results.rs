@@ -34,7 +34,7 @@ pub(crate) struct Figures {
     /// The mean size of a transaction, in bytes.
     pub(crate) transaction_bytes: f64,
     /// The throughput that signing and verifying transactions alone would allow, in transactions per second.
-    /// It is measured only if all nodes run on this machine.
+    /// It is measured only for the nodes of a local devnet, and not for the `erc20` workload.
     pub(crate) signatures_per_s: Option<f64>,
 }
 
@@ -338,7 +338,7 @@ pub(crate) mod tests {
 /// as sustained.
 const FOLLOWS_PERCENT: f64 = 97.0;
 
-/// The result of one rate that the peak search has tried.
+/// The result of one trial run of the peak search, which runs each rate more than once.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Step {
     /// The offered rate, in transactions per second.

@@ -1,6 +1,7 @@
 //! Measures the throughput that signature operations alone would allow on this machine.
 //!
-//! Each transaction is signed once and verified by every validator. No network that shares these processors can be faster.
+//! Each transaction is signed once and verified by every validator. The benchmark signs before a run, so this
+//! is not a strict upper bound on the throughput that it measures.
 
 use quorate_types::crypto::{Domain, SecretKey, SignedMessage, signed_bytes, verify_batch};
 use quorate_types::{ChainId, Signature};

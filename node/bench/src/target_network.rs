@@ -24,7 +24,8 @@ pub(crate) struct Node {
     pub(crate) name: String,
     /// The client for the node's API.
     pub(crate) client: Client,
-    /// The node's process id and home directory, if it runs on this machine.
+    /// The node's process id and home directory, if it comes from a devnet's `devnet.json`. It is `None` for
+    /// a node given with `--rpc`, even a local one.
     pub(crate) process: Option<(u32, PathBuf)>,
 }
 

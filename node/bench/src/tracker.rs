@@ -29,20 +29,21 @@ pub(crate) struct Account {
     pub(crate) committed: u64,
     /// The number of committed transactions whose execution failed, as their receipts show.
     pub(crate) failed: u64,
-    /// The number of permanently rejected transactions, by reason.
+    /// The number of rejected transactions, by reason. It includes those that still waited for a retry after
+    /// a temporary rejection or a failed request when their connection stopped sending.
     pub(crate) rejected: BTreeMap<String, u64>,
-    /// The number of transactions that were accepted, or sent without a response, but never seen in a block.
+    /// The number of transactions that a node accepted, but that were never seen in a block.
     pub(crate) lost: u64,
     /// The number of transactions that were never sent.
     pub(crate) unsent: u64,
-    /// The number of resubmissions of transactions that a node could not accept at first.
+    /// The number of resubmissions after a temporary rejection or a failed request.
     pub(crate) retried: u64,
     /// The number of times that a connection switched to another node.
     pub(crate) moved: u64,
 }
 
 impl Account {
-    /// Returns the total number of permanently rejected transactions.
+    /// Returns the number of rejected transactions over all reasons.
     pub(crate) fn rejected(&self) -> u64 {
         self.rejected.values().sum()
     }
@@ -68,7 +69,7 @@ impl Tally {
         };
     }
 
-    /// Records that a transaction was permanently rejected.
+    /// Records that a transaction was rejected and will not be sent again.
     pub(crate) fn refuse(&self, number: usize) {
         self.advance(number, SENT, REFUSED);
     }

@@ -101,7 +101,7 @@ pub(crate) struct Recipe<'a> {
     pub(crate) token: Option<Token>,
 }
 
-/// Signs all transactions of the schedule, using all cores.
+/// Signs all transactions of the schedule, on one thread per core, but at most one per connection.
 ///
 /// # Errors
 /// Fails if there are too many transactions, or if the run is stopped.

@@ -21,7 +21,8 @@ use tokio::time::{Instant, sleep, sleep_until};
 const DELAY_MS_MAX: u32 = 500;
 /// The lowest bandwidth in Mbit/s, which the votes of a few validators already fill.
 const LEAST_MEGABITS: f64 = 0.1;
-/// The largest number of validators. Each pair takes two ports and eight file descriptors.
+/// The largest number of validators in a devnet with emulated links. Each pair takes two ports and eight file
+/// descriptors.
 const VALIDATORS_MAX: u16 = 12;
 /// The number of bytes that a proxy forwards at once if the bandwidth is unlimited.
 const PIECE_BYTES: usize = 32 * 1024;

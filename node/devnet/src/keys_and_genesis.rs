@@ -20,7 +20,8 @@ use std::path::Path;
 
 /// The names of the demo accounts.
 const ACCOUNTS: [&str; 2] = ["demo-1", "demo-2"];
-/// The roles of the demo accounts. The first has all roles, so that every feature can be tried.
+/// The roles of the demo accounts. The first has all roles except `deployer`, which it gets only if the
+/// contract mode requires that role.
 const ROLES: [Roles; 2] = [Roles::ALL, Roles::MEMBER];
 /// The initial balance of each demo account, in units of the native asset.
 pub(crate) const BALANCE: Amount = Amount(1_000_000);

@@ -1,7 +1,7 @@
 //! Runs several validators on this machine, each in its own process, for development and tests.
 //!
-//! [`run`] generates any missing keys and files, starts the validators, waits until they can commit, and monitors them.
-//! Everything is stored in one directory:
+//! [`run`] generates the keys and files of a new devnet, starts the validators, waits until they can commit,
+//! and monitors them. Everything is stored in one directory:
 //!
 //! ```text
 //!  DIR/devnet.lock       locked while the devnet runs; marks the directory as a devnet's
@@ -51,7 +51,8 @@ use quorate_platform::ErrorContext;
 use quorate_platform::output::Output;
 use topology::Plan;
 
-/// Generates any missing files, starts all validators, and monitors them until a shutdown signal arrives.
+/// Generates the devnet's files unless it already exists, starts all validators, and monitors them until a
+/// shutdown signal arrives.
 ///
 /// # Errors
 /// Fails if the directory is not a devnet's, is incomplete or is in use, if a port is in use, or if too few validators

@@ -19,8 +19,9 @@ pub struct Options {
     pub delay_ms: Vec<u32>,
     /// The bandwidth in each direction, for all validators or for each. A validator's links share it.
     pub megabits_per_second: Vec<f64>,
-    /// The first port of the Ethereum API, or 0 to disable it. The default is the port that the directory was last started with.
-    /// For a new devnet it is 8545 if the base port is the default one, and 0 otherwise.
+    /// The first port of the Ethereum API, or 0 to disable it. The default is the port that the directory was
+    /// last started with. For a new devnet it is 8545 if the base port is the default one and the protocol
+    /// version is at least 3, and 0 otherwise.
     pub ethereum_port: Option<u16>,
     /// The protocol version with which a new chain starts. The default is the latest.
     pub protocol_version: Option<u16>,

@@ -30,8 +30,8 @@ const PORTS_FREE: Duration = Duration::from_secs(3);
 /// The interval between two attempts to bind ports that are still in use.
 const PORTS_RETRY: Duration = Duration::from_millis(100);
 
-/// The size and ports of a devnet. A devnet can grow, but its ports never change because the validator
-/// descriptors contain them.
+/// The size and ports of a devnet. A devnet can grow, but its base port never changes, because the validator
+/// descriptors contain the peer ports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Plan {
@@ -190,7 +190,8 @@ impl Plan {
         Quorum::of(usize::from(self.validators)).q()
     }
 
-    /// Fails if any of the devnet's ports is in use.
+    /// Fails if an API, peer or vault port of the devnet stays in use for three seconds. The ports of the
+    /// Ethereum API and of emulated links are not checked.
     pub(crate) fn check_ports(self) -> Result<(), DevnetError> {
         self.check_ports_from(0)
     }

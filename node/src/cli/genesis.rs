@@ -280,7 +280,8 @@ fn merge(args: MergeArgs, output: Output) -> Result<(), CliError> {
     report(&genesis, None, &args.out, output)
 }
 
-/// Returns the parameters that differ from their defaults, with their values.
+/// Returns the parameters that differ from their defaults, with their values. It omits `open`, which the
+/// report always shows.
 fn changed(parameters: &Parameters) -> Result<Vec<(String, Value)>, CliError> {
     let fields = |of: &Parameters| serde_json::to_value(of).map_err(GenesisError::from);
     let (ours, usual) = (fields(parameters)?, fields(&Parameters::default())?);

@@ -1,5 +1,6 @@
 //! The command-line interface. Each command has a file with its arguments and its output. With `--json`, a
-//! command prints one JSON object on one line of standard output. Errors go to standard error.
+//! command prints each result as one JSON object on one line of standard output. Commands that stream, such
+//! as `events follow`, print several. Errors go to standard error.
 //!
 //! The exit code is 0 for success, 1 for a failure and 2 for invalid arguments. A transaction that was
 //! committed but failed, and a damaged ledger, count as failures.

@@ -304,7 +304,8 @@ fn find_asset(asset: &AssetArg, node: &NodeAddress, trust: &Trust) -> Result<Ass
     Ok(id)
 }
 
-/// Returns the row with an asset's ERC-20 address, unless the chain has never had contracts.
+/// Returns the row with an asset's ERC-20 address, unless it is the native asset or the chain has never had
+/// contracts.
 fn token_row(
     id: AssetId,
     height: Height,

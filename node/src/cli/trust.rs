@@ -87,8 +87,9 @@ impl Anchors {
         Ok((trusted, file))
     }
 
-    /// Fails if the trust file, in which the light client saves verified epochs, does not exist. For an
-    /// offline command, a missing file would protect against nothing, and its name may be mistyped.
+    /// Fails if `--trust` names a trust file (the light client's saved epochs) that does not exist, unless it
+    /// also gives a checkpoint. For an offline command, a missing file would protect against nothing, and its
+    /// name may be mistyped.
     pub(crate) fn check_kept(&self) -> Result<(), CliError> {
         let (None, Some(path)) = self.sorted()? else { return Ok(()) };
         path.metadata().map(drop).map_err(CliError::file("read", path))

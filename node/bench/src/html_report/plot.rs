@@ -79,7 +79,7 @@ impl Plot {
     }
 }
 
-/// Rounds an axis maximum up to a round number, such as 300 or 2,500.
+/// Rounds an axis maximum up to a round number, which is 1, 2, 2.5 or 5 times a power of ten.
 fn round_up(most: f64) -> f64 {
     if most <= 0.0 {
         return 1.0;

@@ -73,8 +73,8 @@ impl AmountArg {
         Ok((asset, unit.read(number)?))
     }
 
-    /// Converts the amount to the smallest units of an asset that is being created, whose symbol and decimals
-    /// are `unit`.
+    /// Converts the amount to smallest units without asking a node. `unit` has the symbol and decimals of the
+    /// native asset, or of an asset that is being created.
     pub(crate) fn of_new(&self, unit: &Unit) -> Result<Amount, CliError> {
         match self {
             Self::Units(amount) => Ok(*amount),

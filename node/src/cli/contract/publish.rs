@@ -80,7 +80,8 @@ impl<'a> Publisher<'a> {
         commit_as(&self.chain.node, self.account, &self.keys, instruction, self.output).map(drop)
     }
 
-    /// Deletes those of the publishing account's key-value entries that exist.
+    /// Deletes the publishing account's key-value entries with the given keys, in one transaction each. Keys
+    /// without an entry are skipped.
     fn delete(&mut self, keys: Vec<Key>) -> Result<(), CliError> {
         let values = self.chain.values(self.account, &keys)?;
         for (key, _) in keys.into_iter().zip(values).filter(|(_, value)| value.is_some()) {

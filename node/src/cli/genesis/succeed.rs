@@ -167,7 +167,8 @@ fn missing(last: Height) -> String {
 }
 
 /// Writes the state, history and genesis document of the new chain that a disaster recovery creates. The
-/// document comes last, because the other files mean nothing without it.
+/// document comes last, because the other files mean nothing without it. No history is written if the old
+/// ledger is pruned.
 pub(super) fn make(args: &SucceedArgs, output: Output) -> Result<(Genesis, Found), CliError> {
     let (state_path, history_path) = (args.out.with_extension("state"), args.out.with_extension("history"));
     if [&state_path, &history_path].contains(&&args.out) {

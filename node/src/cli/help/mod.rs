@@ -1,4 +1,5 @@
-//! Usage examples in `--help`, shell completions and man pages. All are derived from the argument parser.
+//! Usage examples in `--help`, shell completions and man pages. The examples come from `examples.txt`, and
+//! everything else is derived from the argument parser.
 
 pub(super) mod completions;
 pub(super) mod examples;

@@ -50,7 +50,8 @@ impl ChainState {
     }
 
     /// Returns the ids of the chains for which a private data collection's terms (its members and rules) may
-    /// have been signed: this chain, and any that it replaced in a disaster recovery.
+    /// have been signed: this chain, and its direct predecessor in a disaster recovery. The predecessor is
+    /// omitted if the chain's genesis document is unavailable, as it is offline without `--genesis`.
     pub(super) fn lineage(&self, chain: ChainId, offline: bool) -> Result<Vec<ChainId>, CliError> {
         let genesis = match self.trust.genesis() {
             Some(path) => Some(Genesis::load(path)?),

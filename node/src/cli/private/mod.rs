@@ -1,8 +1,9 @@
 //! `quorate private`: sets up vaults (organisations' stores of private records) and collections (sets of
 //! records that organisations share), and writes, reads and erases private records.
 //!
-//! `key`, `vaults` and `collection` work with identity keys and the chain's public state. The other commands call the
-//! node's vault through `vault_access`, with a token. No error message repeats the name or the value of a field.
+//! `key` works on a vault's key file. `vaults` and `collection` work with identity keys and the chain's
+//! public state. The other commands call the node's vault through `vault_access`, with a token. No error
+//! message repeats the name or the value of a field.
 
 mod age_program;
 mod chain_state;

@@ -117,8 +117,9 @@ impl ProposeArgs {
 }
 
 /// Fails unless the options restate the rights of every member of a private data collection. This applies if
-/// the signatures on its current terms (members and rules) are invalid, so that nothing is copied from forged
-/// terms.
+/// the signatures on its current terms (members and rules) are invalid, so that no member's rights are copied
+/// from forged terms. The name, `copies`, `erasers` and the lifetime are still taken from those terms unless
+/// options set them.
 fn check_nothing_is_copied(args: &ProposeArgs, unverified: &Terms) -> Result<(), CliError> {
     let is_stated = |id: &OrganisationId| {
         args.remove.contains(id)

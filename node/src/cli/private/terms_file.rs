@@ -48,8 +48,8 @@ pub(super) fn is_signed_by_all(
 
 impl TermsFile {
     /// Returns the private data collection's previous terms (its members and rules) if all their members have
-    /// signed them, and if `signer` is one of those members. Anybody could have invented other terms, so a
-    /// comparison with them would hide new members.
+    /// signed them, and if `signer` is `None` or one of those members. Anybody could have invented other
+    /// terms, so a comparison with them would hide new members.
     pub(super) fn verified_previous(
         &self,
         chains: &[ChainId],
@@ -92,8 +92,9 @@ impl TermsFile {
         Ok(file)
     }
 
-    /// Checks everything about the proposed terms of a private data collection and their signatures that
-    /// needs neither a node nor a clock.
+    /// Checks the proposed terms of a private data collection and the signatures that they have so far,
+    /// without a node or a clock. It does not check that enough members have signed, and does not verify
+    /// `previous_signatures`.
     pub(super) fn check(&self) -> Result<(), String> {
         self.terms.check(TimestampMs(u64::MAX)).map_err(|error| error.to_string())?;
         if self.previous.as_ref().map_or(0, |previous| previous.version) != self.terms.version - 1 {

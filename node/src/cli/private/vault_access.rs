@@ -175,8 +175,8 @@ fn current_status(client: &Client) -> Result<PrivateStatusView, CliError> {
     ))
 }
 
-/// Returns the local state of one collection of private records in the node's vault, or `None` if the API
-/// token may not read it.
+/// Returns the local state of one collection of private records in the node's vault, or `None` if the vault
+/// lacks the collection, the API token may not read it, or the request fails.
 pub(super) fn collection_status(client: &Client, collection: CollectionId) -> Option<CollectionStatus> {
     local_status(client, Some(collection)).ok()?.collections.pop()
 }

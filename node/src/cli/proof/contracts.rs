@@ -43,8 +43,8 @@ fn view<'a, T: Deserialize<'a>>(value: &'a Value) -> Result<T, CliError> {
 }
 
 impl Interpretation {
-    /// Explains a verified proof of a contract's storage, code or logs. Returns `None` if the proof is not
-    /// about a contract.
+    /// Explains a verified proof of a contract's storage, code or logs. Returns `None` for any other proof,
+    /// and for the proof of a transaction if no ABI was given.
     pub(super) fn explain(
         &self,
         saved: &SavedProof,

@@ -41,7 +41,8 @@ struct SavedStatement {
     result: Option<Statement>,
 }
 
-/// Returns the text of a file that is well formed. Nothing is verified.
+/// Returns the text of a proof file after checking its format. No proof is verified, and the format of a
+/// disclosure of private records is not checked either.
 pub(super) fn read(path: &Path) -> Result<String, CliError> {
     if path.metadata().is_ok_and(|file| file.len() > FileKind::PROOF.bytes_max() as u64)
         && let Some(text) = read_as(path, DISCLOSURE).ok().filter(|text| resembles_disclosure(text))

@@ -13,7 +13,8 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use std::time::Duration;
 
-/// How often a page is requested from a node that is busy or limits the client's rate.
+/// The maximum number of attempts at one request while the node is busy, limits the client's rate, or has a
+/// private data vault that is catching up.
 const ATTEMPTS: usize = 5;
 const LONGEST_PAUSE: Duration = Duration::from_secs(5);
 

@@ -315,7 +315,8 @@ fn alone(node: &Client, key: &OpenKey, instruction: Instruction) -> Result<Trans
     file::to_transaction(file, node)
 }
 
-/// Describes the amount that a transaction step (instruction) would move, if it moves any.
+/// Describes a transaction step (instruction) that transfers, mints or burns an amount, creates an asset or
+/// deploys a contract. Returns `None` for any other step, including a contract call that sends value.
 fn moves(step: &Step, account: AccountId, units: &Units) -> Option<String> {
     let actor = step.actor.unwrap_or(account);
     Some(match &step.instruction {

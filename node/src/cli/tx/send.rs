@@ -1,8 +1,8 @@
 //! Submits a transaction to a node and retries until its outcome is known.
 //!
 //! Sending the same bytes again is safe, because a transaction is committed at most once. A new transaction
-//! is built only when the previous one can certainly never be committed, because another transaction has used
-//! its nonce.
+//! is built only after a nonce conflict, and only if the node has rejected the previous one outright or has
+//! reported that no block can ever include it.
 
 use super::{checks, contracts};
 use crate::cli::receipts::{failure_with_advice, private_event_row};
@@ -113,7 +113,8 @@ pub(super) fn send(
     }
 }
 
-/// Submits a transaction. If waiting is requested, returns its position in the chain once it is committed.
+/// Submits a transaction. If waiting is requested, returns its position in the chain once it is committed. It
+/// can still return `None` if a retry is rejected because the node already has the transaction.
 pub(super) fn deliver(
     node: &Client,
     transaction: &Transaction,
@@ -201,7 +202,8 @@ fn is_nowhere(node: &Client, id: TransactionId) -> bool {
     node.tx(id).is_err_and(|error| error.reason() == Some("not_found"))
 }
 
-/// Checks whether an error means that another transaction has used the nonce, so that this one can never be
+/// Checks whether an error is a nonce conflict: a committed or pending transaction has the nonce, or the
+/// nonce is too far ahead. This alone does not show that a transaction which was sent before can never be
 /// committed.
 pub(super) fn is_of_nonce(error: &ClientError) -> bool {
     matches!(error.reason(), Some("nonce_taken" | "wrong_nonce")) || error.known() == Some("never")

@@ -110,7 +110,8 @@ pub(super) trait Change {
     /// Checks whether the change has been committed, by this command or by anyone else.
     fn is_made(&self, chain: &ChainState) -> bool;
 
-    /// Returns the validator set after the change.
+    /// Returns the validator set whose quorum must be reachable after the change. For a key rotation, this is
+    /// the current set, because the new keys may not exist yet.
     fn next(&self, chain: &ChainState) -> Result<ValidatorSet, CliError>;
 
     /// Returns whether a validator of the new set can be expected to vote, given the node's view of its

@@ -21,7 +21,9 @@ use quorate_types::validator::{SeatChange, Validator};
 /// Returns the warnings about a governance proposal.
 ///
 /// # Errors
-/// Fails if the proposal can never apply, would change nothing, or could not be reversed.
+/// Fails if the proposal is invalid on the chain as it is now, would change no setting, or has parameter
+/// values that could prevent a vote to change them back. An irreversible protocol upgrade only causes a
+/// warning.
 pub(super) fn review(decision: Decision<'_>, chain: &ChainState) -> Result<Vec<String>, CliError> {
     match decision {
         Decision::Parameters(parameters, rules) => review_parameters(parameters, rules, chain),
