@@ -1,8 +1,9 @@
 //! The schedule for proactive recovery.
 //!
-//! In proactive recovery, each validator regularly restarts from a clean program, verifies its ledger and rotates
-//! its keys, which removes any undetected intruder. A [`Rota`] spreads these recoveries evenly over a period, so
-//! that the validators take turns (R55).
+//! In proactive recovery, each validator regularly restarts from a clean program, verifies its ledger and
+//! rotates its keys, so that an undetected intruder loses control of the program and of the keys. It does not
+//! remove an intruder who controls the supervisor or the identity key. A [`Rota`] spreads these recoveries
+//! evenly over a period, so that the validators take turns (R55).
 
 use quorate_types::validator::KEYS_KEPT_MS;
 use quorate_types::{TimestampMs, ValidatorIndex};

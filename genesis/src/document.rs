@@ -26,7 +26,8 @@ use std::net::SocketAddr;
 /// The first version of the genesis document format.
 pub const VERSION: u32 = 1;
 /// Each version of the genesis document format, with the protocol version at which its chain starts. There is
-/// no document version 2.
+/// no document version 2. Version 4 is not listed, because its chain keeps the protocol version of its
+/// predecessor.
 const VERSIONS: &[(u32, u16)] = &[
     (VERSION, 1),
     (DEFAULT, 2),

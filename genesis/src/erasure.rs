@@ -30,7 +30,7 @@ impl SecretFile {
         }
     }
 
-    /// Durably replaces the content with spaces.
+    /// Durably replaces the content with spaces, up to the first 64 KiB.
     ///
     /// # Errors
     /// Fails if the file cannot be written or synced.

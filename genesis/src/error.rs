@@ -79,8 +79,8 @@ pub enum GenesisError {
         /// The address of the invalid account.
         address: AccountId,
     },
-    /// The chain is not open and has no admin account outside an organisation, so no account could ever be
-    /// registered.
+    /// The chain is not open and has no admin account outside an organisation, so it would start without a
+    /// chain admin to create accounts and organisations.
     #[error(
         "the chain is permissioned (`open` is false) but has no admin to create accounts. Give the role \
          `admin` to an account without an organisation"

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 /// The reason why a key file or its vote log (double-sign protection) was rejected or could not be created.
 #[derive(Debug, thiserror::Error)]
 pub enum KeyFileError {
-    /// Users other than the owner can read the key file.
+    /// The key file's mode grants a permission to its group or to other users.
     #[error(
         "the key file {} can be read by others (mode {mode:03o}). If someone else may have read it, replace \
          the key. Otherwise run: chmod 600 {}",

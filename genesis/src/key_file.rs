@@ -47,8 +47,8 @@ impl Drop for SecretText {
 }
 
 impl KeyFile {
-    /// Generates a key from the operating system's randomness. A consensus key also gets a new id for its
-    /// vote log (double-sign protection).
+    /// Generates a key from a random number generator that the operating system seeds. A consensus key also
+    /// gets a new id for its vote log (double-sign protection).
     #[must_use]
     pub fn generate(kind: KeyKind) -> Self {
         let vote_record = (kind == KeyKind::Consensus).then(VoteRecordId::generate);
@@ -108,8 +108,8 @@ impl KeyFile {
     /// Reads a key that must be of this kind.
     ///
     /// # Errors
-    /// Fails if other users can read the file, if it is no key file of this kind, or if its public and secret
-    /// keys do not match.
+    /// Fails if the file's mode grants any permission to its group or to other users, if it is no key file of
+    /// this kind, or if its public and secret keys do not match.
     pub fn load(path: &Path, kind: KeyKind) -> Result<Self, GenesisError> {
         Self::load_unless(OTHERS, path, kind)
     }

@@ -8,10 +8,10 @@ use std::path::{Path, PathBuf};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum KeyKind {
-    /// Signs a member's validator descriptor and key rotations. It is kept offline once the descriptor
-    /// exists.
+    /// Signs a member's validator descriptor and its approvals of governance proposals, including key
+    /// rotations. Keep it offline once the descriptor exists.
     Identity,
-    /// Signs votes.
+    /// Signs proposals, votes and the other consensus messages.
     Consensus,
     /// Authenticates the node's connections to peers.
     Network,

@@ -6,7 +6,8 @@
 //! the id as its owner, so files of another vote log are rejected.
 //!
 //! If the journal or the id is missing or different, the key may have voted elsewhere, and it does not vote.
-//! A restored old backup passes this check. Replicas detect that case by querying each other.
+//! A restored old backup passes this check. A replica detects that case only if a peer shows it a message
+//! that it signed and that the log lacks.
 
 pub use crate::record_id::VoteRecordId;
 
@@ -83,8 +84,8 @@ pub(crate) fn check_in(directory: &Path, key: &KeyFile) -> Result<(), GenesisErr
 }
 
 /// Returns the owner id in the journal headers of the first vote log (double-sign protection) in `home`, as
-/// its marker file states it. This also works after the key is erased. If no vote log was ever created, the
-/// owner's id is all zeros.
+/// its marker file states it. This does not need the key. If there is no marker file, for example because
+/// `HotKeys::erase` has removed the vote log, the owner's id is all zeros.
 ///
 /// # Errors
 /// Fails if the marker file cannot be read.

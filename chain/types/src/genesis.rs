@@ -66,8 +66,8 @@ impl GenesisState {
     }
 }
 
-/// Returns the definition of the native asset, which cannot be minted or burned. Its supply is the
-/// sum of the genesis balances, and validation of the genesis document has ruled out an overflow.
+/// Returns the definition of the native asset, which the `mint` and `burn` instructions reject. Its supply is
+/// the sum of the genesis balances, and validation of the genesis document has ruled out an overflow.
 fn native_asset(entries: &BTreeMap<StateKey, StateValue>) -> Asset {
     let supply = entries.values().fold(0u128, |supply, value| match value {
         StateValue::Account(account) => supply.saturating_add(account.balance.0),

@@ -256,9 +256,9 @@ bytes32! {
     ValidatorSetHash
 }
 bytes32! {
-    /// The address of an account, which is its first public key. It stays the same when the account's keys
-    /// are replaced. It is displayed in hexadecimal, and can also be parsed from the form that
-    /// [`AccountId::bech32m`] returns.
+    /// The address of an account, which is its first public key, or a 32-byte name for an ECDSA key, a
+    /// passkey or a contract. It stays the same when the account's keys are replaced. It is displayed in
+    /// hexadecimal, and can also be parsed from the form that [`AccountId::bech32m`] returns.
     AccountId from parse_account
 }
 bytes32! {
@@ -274,8 +274,8 @@ bytes32! {
     Digest
 }
 bytes32! {
-    /// The 32 bytes of an Ed25519 public key. The type does not guarantee that they are a valid point on the
-    /// curve.
+    /// The 32 bytes of an Ed25519 public key or, from protocol version 3, the name of an ECDSA key or a
+    /// passkey. The type does not guarantee that they are a valid point on the curve.
     PublicKey
 }
 

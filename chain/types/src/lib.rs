@@ -107,14 +107,14 @@ pub mod decision {
     //! Governance proposals and their approvals.
     //!
     //! A governance proposal ([`Decision`]) changes the validator set, the chain parameters or the protocol
-    //! version, or appoints a chain admin. It needs approvals from the identity keys of a quorum of the
-    //! validators. A key rotation needs only the approval of that validator's own identity key. Accounts have no
-    //! vote.
+    //! version, changes the contract settings, or appoints a chain admin. It needs approvals from the
+    //! identity keys of a quorum of the validators. A key rotation needs only the approval of that
+    //! validator's own identity key. Accounts have no vote.
     //!
-    //! An [`Approval`] signs the whole proposal and a time, and is valid for 30 days from that time. An approval
-    //! of parameters or an admin also expires when any proposal of those kinds is applied. An approval to remove
-    //! a validator or rotate its keys must be newer than the validator's admission or last key change,
-    //! respectively.
+    //! An [`Approval`] signs the whole proposal and a time, and is valid for 30 days from that time. An
+    //! approval of parameters, contract settings or an admin also expires when any proposal of those kinds is
+    //! applied. An approval to remove a validator must be newer than the validator's admission. An approval
+    //! to rotate its keys must be dated at least 10 minutes after its last key change.
 
     pub use crate::governance::*;
 }

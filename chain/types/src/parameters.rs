@@ -115,7 +115,7 @@ macro_rules! limits {
 }
 
 /// The allowed ranges of all chain parameters except `open`. They ensure that every work limit admits the
-/// most expensive transaction, and that quota arithmetic cannot overflow.
+/// most expensive transaction that calls no contract, and that quota arithmetic cannot overflow.
 pub const LIMITS: &[ParameterLimits] = limits! {
     block_transactions_max: 1 to 20_000 "transactions";
     block_bytes_max: 65_536 to 3_145_728 "bytes";

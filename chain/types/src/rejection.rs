@@ -159,7 +159,9 @@ impl Rejection {
         }
     }
 
-    /// Returns whether the node may accept the same transaction later.
+    /// Returns whether the cause is a quota that will refill or a temporary condition of the node, so that
+    /// the same transaction can be submitted again. It is `false` for causes that only another transaction
+    /// can remove, such as a nonce that is too far ahead.
     #[must_use]
     pub const fn is_transient(&self) -> bool {
         self.retry_after().is_some() || matches!(self, Self::Internal(_))

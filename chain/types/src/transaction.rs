@@ -6,8 +6,8 @@
 //!
 //! An encoded transaction is the body followed by its signatures, which the format calls *witnesses*. The
 //! transaction id is the BLAKE3 hash of all these bytes. Each witness signs the domain tag, the chain id and
-//! the encoded body. A witness omits its key if that key is the sender's address. Witnesses are in strictly
-//! ascending order of key, so the same body and signatures always give the same id.
+//! the encoded body. An Ed25519 witness omits its key if that key is the sender's address. Witnesses are in
+//! strictly ascending order of key, so the same body and signatures always give the same id.
 
 #[cfg(feature = "v0_5")]
 mod ethereum_wrapper;
@@ -312,7 +312,8 @@ impl Transaction {
     }
 
     /// Returns whether all signatures are valid for the given chain. It does not check that the keys are
-    /// authorised for the accounts.
+    /// authorised for the accounts. For a wrapped Ethereum transaction, it ignores `chain`, and `Admission`
+    /// checks the EVM chain id instead.
     #[must_use]
     pub fn verify_signatures(&self, chain: ChainId) -> bool {
         if self.0.is_recovered {

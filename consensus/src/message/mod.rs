@@ -116,7 +116,8 @@ pub struct AskCounter {
 
 /// A validator's request for a view change.
 ///
-/// A validator sends an Ask when its view timer expires, and continues to vote. It stops voting and sends a
+/// A validator sends an Ask when its view timer expires, and continues to vote. If only transactions were
+/// waiting and the primary is reachable, it sends a `Suspect` first. It stops voting and sends a
 /// [`ViewChange`] only when f + 1 validators have asked for a later view. An Ask whose target is the sender's
 /// current view withdraws the sender's earlier request (R26).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]

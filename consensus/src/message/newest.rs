@@ -8,9 +8,10 @@ use std::sync::Arc;
 
 /// A validator's request for the newest messages that its peers have seen it sign.
 ///
-/// A validator sends a Recall after every start and at the beginning of every epoch, and does not vote until a
-/// quorum, including itself, has responded. The responses reveal an outdated vote log, such as one restored from a
-/// backup, before it can cause double signing (R47).
+/// A validator sends a Recall after every start and at the beginning of every epoch, and does not vote until
+/// a quorum, including itself, has responded. The responses reveal an outdated vote log, such as one restored
+/// from a backup, if a responder still holds a message that the log lacks. A message that no responder holds
+/// goes undetected (R47).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Recall {
     /// The epoch whose messages are requested.

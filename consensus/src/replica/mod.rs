@@ -370,8 +370,8 @@ impl Replica {
         }
     }
 
-    /// Returns whether this replica may sign proposals, votes and view changes. It must be a
-    /// validator that has not halted, and its vote log must be confirmed as complete (R36, R47).
+    /// Returns whether this replica may sign proposals, votes and view changes. It must be a validator that
+    /// has not halted, and its vote log must have passed the startup check against its peers (R36, R47).
     fn may_sign(&self) -> bool {
         self.epoch.me.is_some() && self.halted.is_none() && self.epoch.recalling.is_none()
     }

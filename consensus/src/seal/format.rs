@@ -46,8 +46,8 @@ impl LastWord {
     /// block, and `record` is the state of the key's vote log.
     ///
     /// # Errors
-    /// Returns [`SealError::Lost`] if the vote log is incomplete, and [`SealError::Ahead`] if it is from a later
-    /// epoch than the ledger.
+    /// Returns [`SealError::Lost`] if the vote log has been marked as incomplete, and [`SealError::Ahead`] if
+    /// it is from a later epoch than the ledger.
     pub fn sign(
         context: &EpochContext,
         tip: Option<&CommitCertificate>,

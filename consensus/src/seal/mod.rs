@@ -9,9 +9,10 @@
 //! 3. [`Survivors::ending`] returns the blocks to execute on top of that ledger, and [`Survivors::counts`] reports
 //!    whether there are enough statements. The resulting state can then start a new chain.
 //!
-//! With n validators and a quorum of q, any n − q + 1 validators overlap with every quorum. So at least one of
-//! that many signers has voted for each committed block, and the selected last block extends all of them. The
-//! remaining q − 1 keys are too few to commit anything else (R19, R49).
+//! With n validators and a quorum of q, any n − q + 1 validators overlap with every quorum. So at least one
+//! of that many signers has voted for each committed block, and the selected last block extends all of them
+//! if the signers are honest. Each Byzantine signer requires one more statement. The remaining q − 1 keys are
+//! too few to commit anything else (R19, R49).
 //!
 //! `docs/operating/disaster-recovery.md` describes the procedure for operators.
 

@@ -2,7 +2,8 @@
 
 use super::{BLOCK_GAS_MAX, INIT_CODE_BYTES_MAX};
 
-/// The reason why a transaction that calls or creates a contract cannot be included in a block.
+/// The reason why a transaction that calls or creates a contract is rejected before it runs. Only mempools
+/// and honest primaries check `IntrinsicGas` and `InitCode`. The other reasons also make a block invalid.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum ContractRejection {

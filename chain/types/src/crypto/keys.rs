@@ -12,7 +12,8 @@ pub enum KeyError {
     /// The bytes are not the canonical encoding of a point on the curve.
     #[error("the key is not a canonically encoded Ed25519 public key")]
     NotCanonical,
-    /// The key is a point of small order, so anyone can forge its signatures.
+    /// The key is a point of small order, so anyone can forge its signatures. `check_key_name` also returns
+    /// this error for the name of a reserved Ethereum address.
     #[error("the Ed25519 public key is weak (small order), so anyone could sign for it")]
     Weak,
 }
@@ -28,7 +29,7 @@ impl SecretKey {
         Self(SigningKey::from_bytes(seed))
     }
 
-    /// Generates a key from the operating system's random numbers.
+    /// Generates a key from a cryptographic random number generator that the operating system seeds.
     #[cfg(feature = "random")]
     #[must_use]
     pub fn generate() -> Self {

@@ -3,8 +3,8 @@
 //! Signatures and the results of [`hash`] include a [`Domain`] tag that binds them to one purpose. Signatures
 //! also include the chain id.
 //!
-//! There are two verification rules. Votes, certificates and validator descriptors use [`verify_strict`], on
-//! which all implementations agree, including those in browsers. Transactions use ZIP-215
+//! There are two verification rules. Votes, certificates and validator descriptors use [`verify_strict`],
+//! which rejects the crafted signatures on which implementations disagree. Transactions use ZIP-215
 //! ([`verify_zip215`]), which gives the same result in a batch and individually. A crafted signature
 //! therefore cannot cause disagreement between validators that form their batches differently.
 

@@ -9,8 +9,9 @@ use ed25519_dalek::VerifyingKey;
 /// [`strict`]. The simulator substitutes a faster function.
 pub type SignatureCheck = fn(PublicKey, &[u8], &Signature) -> bool;
 
-/// Returns whether `key` signed `bytes`, under the strictest Ed25519 rules. These require canonical points,
-/// reject points of small order and use the cofactorless equation.
+/// Returns whether `key` signed `bytes`, under the strict Ed25519 rules. These require a canonically encoded
+/// signature, reject points of small order and use the cofactorless equation. They do not require a
+/// canonically encoded key, which `check_registrable` checks.
 #[must_use]
 pub fn strict(key: PublicKey, bytes: &[u8], signature: &Signature) -> bool {
     let Ok(key) = VerifyingKey::from_bytes(&key.0) else { return false };

@@ -156,8 +156,8 @@ fn check_signatures(
 }
 
 /// Rejects a governance proposal whose approvals are dated after this block, and so would still be valid
-/// afterwards. This is not part of [`Admission`], because a mempool keeps such a proposal until its time has
-/// come.
+/// afterwards. A validator set change that brings in new keys is exempt. This is not part of [`Admission`],
+/// because a mempool keeps such a proposal until its time has come.
 fn check_approval_times(transaction: &Transaction, at: TimestampMs) -> Result<(), DecisionError> {
     let latest = earliest_block_time(transaction);
     if latest <= at {

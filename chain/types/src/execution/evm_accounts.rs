@@ -25,8 +25,9 @@ pub struct EvmAccount {
 }
 
 impl EvmAccount {
-    /// Returns whether the address can never receive value. On a permissioned chain, an empty address without an
-    /// account cannot receive either.
+    /// Returns whether the address cannot receive the native asset, because it is an asset's address, a
+    /// reserved address that is not linked yet, or that of a closed account. If the chain parameter `open` is
+    /// false, an empty address without an account cannot receive either.
     #[must_use]
     pub fn rejects_value(&self) -> bool {
         self.owner.is_none() || self.status == Some(AccountStatus::Closed)

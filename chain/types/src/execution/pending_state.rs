@@ -261,7 +261,7 @@ impl<'a, R: StateReader> Draft<'a, R> {
     }
 
     /// Records the time at which a governance proposal was applied, which invalidates the validators' earlier
-    /// approvals of proposals.
+    /// approvals of all proposals except validator set changes.
     pub(super) fn put_decided(&mut self) -> Result<(), StateError> {
         let version = self.rules_entry()?.version;
         self.put_rules(version)

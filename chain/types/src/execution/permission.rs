@@ -25,7 +25,7 @@ pub enum Act {
     SetOrganisation,
     /// Replace an account's keys.
     SetKeys,
-    /// Change an account's roles, except for `issuer`.
+    /// Change an account's roles, except for `issuer` and `deployer`.
     SetRoles,
     /// Grant or revoke the `issuer` or `deployer` role.
     SetIssuer,
@@ -58,13 +58,13 @@ pub enum Act {
 pub enum Who {
     /// The affected account itself.
     Itself,
-    /// Any account with the ordinary role `member`, if the chain parameter `open` allows creating accounts
-    /// without an admin.
+    /// Any account that can send transactions, whether or not it has the role `member`, if the chain
+    /// parameter `open` allows creating accounts without an admin.
     Member,
     /// Any account with the `issuer` role.
     Issuer,
-    /// An admin of the affected account's organisation, once the account has agreed to be managed by that
-    /// organisation.
+    /// An admin of the affected account's organisation, once the account has sent a transaction or has agreed
+    /// to be managed by that organisation.
     OrganisationAdmin,
     /// An organisation admin as in [`Self::OrganisationAdmin`], unless the affected account is an issuer or
     /// a deployer.
@@ -100,8 +100,8 @@ const fn right(act: Act, what: &'static str, who: &'static [Who]) -> Right {
     Right { act, what, who }
 }
 
-/// The permissions of protocol version 2, as `quorate genesis rights` prints them. An account may perform one
-/// of these operations only if the table lists it.
+/// The permissions from protocol version 2 on, as `quorate genesis rights` prints them. An account may
+/// perform one of these operations only if the table lists it.
 pub static RIGHTS: [Right; 18] = [
     right(Act::Organisations, "create, freeze, close or reopen an organisation", &[Who::ChainAdmin]),
     right(Act::Register, "create an account", &[Who::OrganisationAdmin, Who::ChainAdmin]),

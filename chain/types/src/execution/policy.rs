@@ -30,10 +30,10 @@ pub fn check_policy(transaction: &Transaction, current: &Parameters) -> Result<(
 
 /// Returns the earliest block time at which a primary should include a transaction.
 ///
-/// Applying a governance proposal invalidates the approvals that are dated at or before its block. Approvals
-/// from clocks that are ahead would stay valid and could be applied again, so the proposal waits until their
-/// time. A validator set change that brings in new keys does not wait, because its consensus key can only be
-/// used once.
+/// Applying a governance proposal invalidates its approvals only if they are dated at or before its block.
+/// Approvals from clocks that are ahead would stay valid and could be applied again, so the proposal waits
+/// until their time. A validator set change that brings in new keys does not wait, because its consensus key
+/// can only be used once.
 // Protocol rule R53.
 #[must_use]
 pub fn earliest_block_time(transaction: &Transaction) -> TimestampMs {

@@ -115,8 +115,8 @@ trait Entries {
     fn payer(&mut self, id: AccountId) -> Result<u64, StateError>;
 
     /// Returns the bytes written for a data entry or for the account that pays for its storage, as `what`
-    /// selects. An entry that the acting account does not own is not counted, because the step cannot change
-    /// it.
+    /// selects. An entry that the acting account does not own is not counted, although the step can overwrite
+    /// or delete it if its owner is closed.
     fn data(&mut self, actor: AccountId, key: StateKey, what: Of) -> Result<u64, StateError>;
 }
 

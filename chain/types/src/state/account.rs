@@ -193,7 +193,7 @@ impl Organisation {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct AccountKey {
-    /// The Ed25519 public key.
+    /// The Ed25519 public key or, from protocol version 3, the 32-byte name of an ECDSA key or a passkey.
     pub key: PublicKey,
     /// The weight that the key's signature contributes to the account's threshold. It must not be zero.
     pub weight: u16,
@@ -206,7 +206,8 @@ pub struct Account {
     pub nonce: Nonce,
     /// The account's balance of the native asset. Balances of other assets are separate state entries.
     pub balance: Amount,
-    /// The organisation to which the account belongs, if any. Once set, it never changes.
+    /// The organisation to which the account belongs, if any. No instruction changes it once it is set, but
+    /// creating a contract at the account's address clears it.
     pub organisation: Option<OrganisationId>,
     /// The account's keys in ascending order. If the list is empty, the only key is the account's address,
     /// with weight 1.

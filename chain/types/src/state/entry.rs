@@ -224,8 +224,9 @@ pub struct DataHead {
 pub struct RulesEntry {
     /// The protocol version of the next block.
     pub version: u16,
-    /// The time of the last block that set the parameters or appointed an admin. Earlier approvals of such
-    /// proposals are no longer valid.
+    /// The time of the last block that set the parameters or the contract settings, or appointed an admin.
+    /// Until then, it is the genesis time, or 0 if the chain started with protocol version 1. Earlier
+    /// approvals of such proposals are no longer valid.
     // Protocol rule R53.
     pub decided: TimestampMs,
 }

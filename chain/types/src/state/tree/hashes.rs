@@ -10,7 +10,7 @@ pub type Digest = [u8; 32];
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize, BorshDeserialize)]
 pub struct KeyHash(pub Digest);
 
-/// The BLAKE3 hash of a state entry's value.
+/// The BLAKE3 hash that commits to a state entry's value. For a ledger entry, it also covers the key.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize, BorshDeserialize)]
 pub struct ValueHash(pub Digest);
 
