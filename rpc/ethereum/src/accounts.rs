@@ -46,8 +46,8 @@ pub(crate) fn storage_values(
     })
 }
 
-/// Returns the nonce that the next transaction must have. For an account that is frozen (barred from
-/// sending), the EVM may see a higher one (C20).
+/// Returns the nonce that the next transaction must have. The EVM sees 1 instead of 0 for a reserved address,
+/// and if the account or its organisation is frozen or closed (C20).
 fn committed_nonce(state: &dyn StateReader, address: Address) -> Result<u64> {
     let account = evm_account(state, address)?.owner.map(|owner| state.account_entry(owner)).transpose()?;
     Ok(account.flatten().map_or(0, |account| account.nonce.0))

@@ -21,7 +21,8 @@ pub(crate) struct Error {
     code: i32,
     pub(crate) message: String,
     data: Option<Value>,
-    /// The equivalent error of Quorate's own API, for errors that its method `trace_tx` can also cause.
+    /// The equivalent error of Quorate's own API, for errors that its methods `trace_tx` and `contract_read`
+    /// can also cause.
     native: Option<Box<ApiError>>,
 }
 

@@ -106,7 +106,8 @@ pub(crate) fn check_input(
     Ok(())
 }
 
-/// Rejects a transaction that a block could include, but that would certainly fail there.
+/// Rejects a transaction that a block could include, but whose sender lacks the deployer role or the value in
+/// the latest state. Pending transactions that would supply either are not considered.
 fn check_sender(
     state: &impl StateReader,
     sender: Address,

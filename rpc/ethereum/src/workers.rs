@@ -1,4 +1,5 @@
-//! A few low-priority threads for expensive requests, so that clients cannot take the CPU from consensus.
+//! A few threads for expensive requests, which limits the CPU time that clients can take from consensus. On
+//! Linux, the threads also have a low priority.
 
 use crate::error::{Error, Result};
 use crate::metrics::PoolMetrics;
@@ -44,7 +45,8 @@ impl Deadline {
     }
 }
 
-/// The waiting jobs. Clients take turns, so that the expensive jobs of one cannot make those of another time out.
+/// The waiting jobs. Clients take turns, so that a job does not wait behind all queued jobs of another
+/// client. It can still time out while running jobs occupy the threads.
 #[derive(Default)]
 struct Waiting {
     clients: VecDeque<(IpAddr, VecDeque<Job>)>,

@@ -25,9 +25,11 @@ pub struct ExplorerConfig {
     pub schemas: Map<String, Value>,
     /// The time for which a demo transfer is retried after nonce conflicts.
     pub commit_timeout: Duration,
-    /// The time limit of a search that the visitor requested, such as a page of older transactions.
+    /// The time limit of `Backend::search` for a later page of transactions or for a file's versions, and of
+    /// the search box's scan of past validator sets.
     pub search_time: Duration,
-    /// The time limit of the search that fills the first page of a transaction list.
+    /// The time limit of `Backend::search` for the first page of a transaction list. Lists that come from
+    /// `Backend::query` do not use it.
     pub first_page_search_time: Duration,
     /// The maximum number of recent PBFT views that the backend returns.
     pub recent_views: usize,

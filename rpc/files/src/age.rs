@@ -13,7 +13,8 @@ use std::process::{Child, Command, Stdio};
 pub struct Age {
     /// The path of the identity file, in the format that `age-keygen` writes.
     pub identity: PathBuf,
-    /// The public keys (`age1…`) for which files are encrypted in addition to the identity.
+    /// The public keys (`age1…`) for which files are encrypted in addition to the identity. They are ignored
+    /// if the folder lists its own recipients.
     pub recipients: Vec<String>,
 }
 

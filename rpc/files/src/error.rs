@@ -89,7 +89,8 @@ pub enum FileError {
     /// No node returned a proven response or accepted the transaction (`EIO`).
     #[error("{0}")]
     Node(String),
-    /// The write timed out and was not applied (`ETIMEDOUT`).
+    /// The write timed out and has not been applied (`ETIMEDOUT`). After a `close` or `fsync`, the file relay
+    /// may keep trying to commit it.
     #[error(
         "the write timed out and was not applied, because earlier writes were still pending or other \
          transactions kept taking its nonce. Run `quorate why` to check that the chain is committing blocks, \

@@ -121,7 +121,8 @@ impl History {
         self.with_history
     }
 
-    /// Returns the last indexed height, or `None` while the index is being opened or its initial state is imported.
+    /// Returns the last indexed height, or `None` while the index is being opened, imports its initial state
+    /// or waits to retry after a failure.
     #[must_use]
     pub fn height(&self) -> Option<Height> {
         self.indexed.borrow().as_ref().map(|indexed| indexed.height)

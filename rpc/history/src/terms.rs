@@ -1,4 +1,4 @@
-//! Search terms, under which transactions are indexed, and the intersection of their posting lists.
+//! Search terms, under which transactions are indexed, and the reader of their posting lists.
 
 #[cfg(feature = "v0_5")]
 mod contracts;
@@ -169,7 +169,8 @@ impl<'a> Postings<'a> {
         Self { store, term, end, reverse, ahead: VecDeque::new(), exhausted: false }
     }
 
-    /// Returns the first position at or after `target`, which must never move backwards.
+    /// Returns the first position at or after `target`, or in a reverse search the last one at or before it.
+    /// `target` must never move against the direction of the search.
     pub(crate) fn seek(&mut self, target: Position) -> Result<Option<Position>> {
         let is_passed =
             |position: &Position| if self.reverse { *position > target } else { *position < target };

@@ -73,7 +73,8 @@ impl Database {
         if found > supported { Err(IndexError::NewerSchema { found, supported }) } else { Ok(found) }
     }
 
-    /// Fails if the database was deleted, moved or replaced since it was opened.
+    /// Fails if an SQLite database was deleted, moved or replaced since it was opened. For PostgreSQL, it
+    /// checks nothing.
     pub(crate) fn check_in_place(&mut self) -> Result<(), IndexError> {
         self.store.check_in_place()
     }

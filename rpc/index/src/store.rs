@@ -24,7 +24,7 @@ pub(crate) trait Store {
     fn claim(&mut self) -> Result<bool, IndexError>;
 
     /// Fails if the database that this indexer has locked is no longer the one at its location. Call it
-    /// outside a transaction.
+    /// outside a transaction. The default, which PostgreSQL uses, checks nothing.
     fn check_in_place(&mut self) -> Result<(), IndexError> {
         Ok(())
     }

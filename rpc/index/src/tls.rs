@@ -1,4 +1,6 @@
-//! TLS for PostgreSQL, with the meaning that libpq gives to `sslmode` and `sslrootcert`.
+//! TLS for PostgreSQL, with the meaning that libpq gives to `sslmode` and `sslrootcert`. Unlike in libpq,
+//! `allow` is rejected, and `verify-full` uses built-in public authorities if `sslrootcert` is absent or
+//! `system`.
 
 use crate::error::IndexError;
 use postgres::config::SslMode;

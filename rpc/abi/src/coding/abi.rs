@@ -103,7 +103,8 @@ impl Abi {
         &self.items
     }
 
-    /// Adds the items of another ABI, except for its constructor. Earlier items take precedence.
+    /// Adds the functions, events and errors of another ABI, but not its constructor, `fallback` or
+    /// `receive`. Earlier items take precedence.
     pub fn extend(&mut self, other: &Self) {
         self.items.extend(other.items.iter().filter(|item| item.kind.has_name()).cloned());
     }

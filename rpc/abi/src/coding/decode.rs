@@ -37,7 +37,7 @@ pub struct Argument {
     /// The parameter's canonical type.
     #[serde(rename = "type")]
     pub kind: String,
-    /// The value. Of an indexed string, array or tuple, a log has only the hash.
+    /// The value. Of an indexed string, `bytes`, array or tuple, a log has only the hash.
     pub value: Value,
     /// The value as text that is safe to print. Strings are in quotes.
     #[serde(skip)]

@@ -48,7 +48,7 @@ pub(super) const fn is_name_character(character: char) -> bool {
     character.is_ascii_alphanumeric() || matches!(character, '_' | '$')
 }
 
-/// Accepts only Solidity's identifiers, so that a name cannot imitate the text around it.
+/// Accepts only the characters of Solidity's identifiers, so that a name cannot imitate the text around it.
 pub(super) fn checked_name(name: &str) -> Result<String, AbiError> {
     if name.len() > NAME_BYTES_MAX || !name.chars().all(is_name_character) {
         return Err(AbiError::new(format!(

@@ -41,7 +41,8 @@ impl Metadata {
     /// Parses metadata.
     ///
     /// # Errors
-    /// Fails if a field is missing or has the wrong type, or if the metadata names more than 500 files.
+    /// Fails if a field is missing or has the wrong type, if the metadata names more than 500 files, or if
+    /// its `compilationTarget` is not one of them.
     pub fn parse(json: &str) -> Result<Self, PublicationError> {
         let invalid = |cause: String| PublicationError::new(format_args!("the metadata is invalid: {cause}"));
         let metadata: Self = serde_json::from_str(json).map_err(|error| invalid(error.to_string()))?;

@@ -134,7 +134,8 @@ pub(crate) async fn create_access_list(
     .await
 }
 
-/// Completes an unsigned transaction with its nonce, gas limit, chain id and zero fees.
+/// Fills in the missing nonce, gas limit, chain id and fees of an unsigned transaction. Fees that the request
+/// offers are kept, and without any they are zero.
 pub(crate) async fn fill_transaction(
     context: &Arc<Context>,
     client: IpAddr,

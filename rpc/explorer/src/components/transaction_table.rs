@@ -159,7 +159,7 @@ fn outcome(success: bool) -> Markup {
 }
 
 /// Returns the transfers, mints and burns that the instructions of a transaction from `sender` cause if it
-/// succeeds.
+/// succeeds. The effects of contract calls are left out.
 pub(crate) fn requested_movements(sender: AccountId, steps: &[Step]) -> Vec<Movement> {
     let requested = |step: &Step| {
         let actor = Some(step.actor.unwrap_or(sender));

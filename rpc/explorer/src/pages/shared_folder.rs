@@ -260,8 +260,8 @@ async fn history(
     }
 }
 
-/// Streams a file's stored bytes one chunk at a time. The download is aborted if the file is replaced in the
-/// meantime.
+/// Streams a file's stored bytes one chunk at a time. The download is aborted if a chunk that is still to be
+/// sent is replaced or removed in the meantime.
 pub(crate) async fn download(
     State(explorer): State<Explorer>,
     Segment(address): Segment,

@@ -1,4 +1,5 @@
-//! The page of a transaction that is in no block under its id, because it is pending or can never be committed.
+//! The page of a transaction that is in no block under its id. It may be pending, committed under another id,
+//! impossible to commit, or of unknown outcome.
 
 use crate::components::formatting::{full, transaction_link, with_commands};
 use crate::components::instructions_and_events::instruction;

@@ -1,5 +1,5 @@
-//! Stores a shared folder's entries on a chain. Every response of a node must have a proof, except for
-//! rejections.
+//! Stores a shared folder's entries on a chain. Entries and commits are verified with proofs, and file chunks
+//! with their digests. Rejections, change events and the sending account's nonce have no proof.
 //!
 //! | File | Contents |
 //! | --- | --- |
@@ -67,8 +67,8 @@ pub struct Settings {
     pub patience: Duration,
 }
 
-/// A [`Store`] that keeps a shared folder's entries on a Quorate chain, and verifies everything that it
-/// reads.
+/// A [`Store`] that keeps a shared folder's entries on a Quorate chain, and verifies every entry and chunk
+/// that it reads.
 #[derive(Debug)]
 pub struct Chain {
     folder: AccountId,

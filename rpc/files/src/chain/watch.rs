@@ -63,8 +63,8 @@ impl Chain {
         self.look_at_account()
     }
 
-    /// Reads the folder's marker entry, which every change rewrites, to learn when the folder last changed.
-    /// Returns the height of the proof.
+    /// Reads the folder's marker entry, to learn when an inode or a directory bucket last changed. Every such
+    /// change rewrites the marker. Returns the height of the proof.
     pub(super) fn read_mark(&self, node: &super::Node, trusts_events: bool) -> Result<Height, ClientError> {
         let (height, mark) = self.proven(node, &[Key::Mark])?;
         let changed = mark.into_iter().flatten().next().map_or(height, |mark| mark.written);

@@ -1,5 +1,5 @@
 //! One attempt at an optimistic transaction. It records the folder's data entries that it reads, and makes
-//! them conditions of its writes.
+//! those that it requires or writes conditions of its change.
 
 use super::encryption::RECIPIENTS;
 use super::overlay::{PENDING, View};

@@ -17,7 +17,7 @@ pub struct Report {
     pub files: u64,
     /// The total stored size of all files, in bytes.
     pub bytes: u64,
-    /// A hash of all paths and contents. Users who get the same hash see the same folder.
+    /// A hash of all paths, file types and stored contents. It does not cover modes, times or properties.
     pub digest: Digest,
     /// The number of uploads and removals that are in progress or whose file relay process (such as
     /// `quorate files serve`) ended before it finished them. They use space, but do no other harm.

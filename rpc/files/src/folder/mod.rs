@@ -181,8 +181,8 @@ impl Folder {
         Err(FileError::Stale)
     }
 
-    /// Commits the writes of `work` and waits for the outcome. `work` runs again whenever another writer has
-    /// changed a data entry that it read.
+    /// Commits the writes of `work` and waits for the outcome. `work` runs again if another writer has
+    /// changed a data entry that it required, or that it read and then wrote.
     fn changing<T: Send + 'static>(
         &self,
         work: impl Fn(&mut Attempt<'_>) -> Result<T> + Send + 'static,

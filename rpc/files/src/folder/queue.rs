@@ -182,8 +182,8 @@ impl Queue {
         self.wait_until(state, |state| state.pending.front().is_none_or(|first| first.id > last)).map(drop)
     }
 
-    /// Returns whether the queue can take another change. It holds at most the round of transactions in
-    /// flight and the next one.
+    /// Returns whether the queue can take another change. It holds up to `PENDING_MAX` changes, and the bytes
+    /// of two rounds of transactions or of 16 transactions, whichever is more.
     fn has_room(&self, state: &State) -> bool {
         let bytes: usize = state.pending.iter().map(|one| encoded_bytes(&one.change)).sum();
         state.pending.len() < PENDING_MAX

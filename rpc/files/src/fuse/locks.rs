@@ -15,7 +15,7 @@ use std::time::Duration;
 /// How long a lease (a file lock on the chain) outlives a file relay process that has died or lost its
 /// connection.
 pub(super) const LEASE: Duration = Duration::from_secs(30);
-/// The number of locked ranges of one file.
+/// The maximum number of locked ranges of one file.
 const RANGES_MAX: usize = 4_096;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -88,7 +88,7 @@ impl FileLocks {
     }
 
     /// Takes a lock unless another one conflicts with it, and returns whether it did. The handle then shows
-    /// the latest version of the file.
+    /// the latest version of the file, unless it has uncommitted changes.
     pub(super) fn try_lock(&self, relay: &Relay, handle: &Handle, wanted: &Range) -> Result<bool> {
         let mut held = lock(&self.lease);
         let ranges = lock(&self.ranges).clone();
@@ -178,7 +178,8 @@ impl Locks {
         Arc::clone(lock(&self.0).entry(number).or_default())
     }
 
-    /// Releases all locks that an owner has on a file, and returns the file's locks if there were any.
+    /// Releases either all `flock` locks or all `fcntl` locks that an owner has on a file, and returns the
+    /// file's locks if there were any.
     pub(super) fn unlock_all(
         &self,
         number: InodeNumber,

@@ -14,7 +14,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-/// How long a waiting request may block other programs before it fails with a timeout. The kernel locks a
+/// The age from which a waiting request fails with a timeout if it blocks another program. The kernel locks a
 /// directory while a change to its entries is pending.
 const GIVE_WAY_AFTER: Duration = Duration::from_secs(4);
 /// The bits of SIGHUP, SIGINT, SIGQUIT, SIGKILL and SIGTERM in a signal mask.

@@ -51,7 +51,8 @@ impl std::fmt::Debug for Failures {
 
 impl Relay {
     /// Returns the durability mode (write-behind) that acknowledges a change at once. If the change fails
-    /// later, `rescue` saves the user's data and the next flush fails.
+    /// later, `rescue` saves the user's data and, if this relay has write-behind turned on, the next `settle`
+    /// fails.
     ///
     /// While data is being saved, changes wait for their commit instead, which bounds the memory of that data.
     pub(super) fn behind(
@@ -136,7 +137,8 @@ impl Relay {
     /// A file that a program is still writing keeps its last version, and the new bytes are stored as an unfinished copy.
     ///
     /// # Errors
-    /// Fails if a change could not be committed. The log names the files.
+    /// Fails if a change could not be committed, unless the cause is a conflict with another writer. The log
+    /// names the files.
     pub fn flush(&self) -> Result<()> {
         let mut files = lock(&self.shared.files);
         let dirty: Vec<_> = files.dirty().cloned().collect();

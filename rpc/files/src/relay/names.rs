@@ -197,8 +197,8 @@ impl Relay {
         Ok(())
     }
 
-    /// Returns the file version that a move would replace, unless that is newer than the one that this file
-    /// relay has read.
+    /// Returns the file version that a move would replace, if any. Fails with a conflict if that is newer
+    /// than the one that this file relay has read, unless it has the same bytes as the moved file.
     fn replaced_by(&self, moved: InodeNumber, to: &Place) -> Result<Option<Identity>> {
         if self.folder.identity(to)?.is_none() {
             return Ok(None);

@@ -113,7 +113,9 @@ impl Relay {
         Ok(handle)
     }
 
-    /// Creates a file for `O_EXCL`. If several machines create the same name, only one succeeds.
+    /// Creates a file for `O_EXCL`. If several machines create the same name, only one succeeds. The
+    /// exception is a temporary file in the style of `rsync` (`.NAME.XXXXXX` with mode 600), whose name is
+    /// not reserved on the chain.
     #[cfg(target_os = "linux")]
     pub(crate) fn create_exclusive(&self, place: &Place, mode: u16) -> Result<Handle> {
         // A private file with a random name is no lock, so it can be committed together with its contents and its rename.
@@ -202,7 +204,8 @@ impl Handle {
     }
 
     /// Checks whether this handle's version is the one that the file's name refers to, as far as the file
-    /// relay knows.
+    /// relay knows. A version with uncommitted changes counts as the latest even if another machine has
+    /// written the file.
     pub(crate) fn is_latest(&self) -> Result<bool> {
         let draft = self.file.draft();
         if draft.is_removed || draft.is_diverted || draft.merged > 0 || self.file.is_dirty.get() {

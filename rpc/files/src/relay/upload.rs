@@ -72,7 +72,8 @@ impl Upload {
     }
 
     /// Stores the uploaded file under its name, and returns once it is committed. If another writer was
-    /// first, it fails and keeps the bytes as a conflict copy.
+    /// first, it fails. It then keeps the bytes as a conflict copy, unless the client asked for the write to
+    /// fail in that case.
     pub fn finish(self) -> Result<Attributes> {
         self.0.publish(false)?;
         let draft = self.0.file.draft();
