@@ -11,7 +11,7 @@ use std::time::Duration;
 pub struct ServerConfig {
     /// The listen address. With port 0, the system picks a free port.
     pub listen: SocketAddr,
-    /// The maximum size of a request body, in bytes.
+    /// The maximum size of a request body, in bytes. A request that writes private records may be larger.
     pub body_bytes_max: usize,
     /// The maximum number of calls in a JSON-RPC batch.
     pub batch_max: usize,
@@ -21,8 +21,8 @@ pub struct ServerConfig {
     pub connections_max: usize,
     /// The maximum number of concurrent requests. Further ones fail with `busy`.
     pub requests_max: usize,
-    /// The maximum number of concurrent requests that wait for a commit. Keep it below `requests_max`, so
-    /// that reads are still served.
+    /// The maximum number of concurrent requests that wait for a commit, for the index or for a statement's
+    /// proof. Keep it below `requests_max`, so that reads are still served.
     pub waiting_max: usize,
     /// The maximum number of concurrent ledger reads. Further ones wait.
     pub reads_max: usize,
@@ -30,9 +30,11 @@ pub struct ServerConfig {
     /// exceed the idle timeout of load balancers, or they send requests on connections that are closing. An
     /// idle connection is closed sooner if another client needs its slot.
     pub head_timeout: Duration,
-    /// The time limit for a whole request, from its headers to its response.
+    /// The time limit for a whole request, from its headers to its response. A request that may write private
+    /// records gets 25 seconds more.
     pub request_timeout: Duration,
-    /// The time limit for the mempool's admission check of a submitted transaction.
+    /// The time limit for the mempool's admission check of a submitted transaction. It also limits the
+    /// mempool lookups of status and nonce queries, and the wait for a request's `min_height`.
     pub check_timeout: Duration,
     /// How long `broadcast_tx_commit` waits for the commit. The admission check, this wait and the final
     /// lookup must together fit into `request_timeout`.
@@ -41,7 +43,8 @@ pub struct ServerConfig {
     pub stop_timeout: Duration,
     /// How long a client may stop reading a response before its connection is closed.
     pub write_timeout: Duration,
-    /// The maximum number of event subscriptions across all connections.
+    /// The maximum number of streams across all connections. Event subscriptions, `poll_events` calls,
+    /// statement downloads and the explorer's live updates all count.
     pub subscriptions_max: usize,
     /// The rate limit per IP address in requests per second, which is also the burst size. 0 disables the
     /// limit.

@@ -1,5 +1,5 @@
-//! The checks that every request passes first: host name, origin, rate, token, body size, concurrency and
-//! timeout.
+//! The checks that every request except the probes `/livez` and `/readyz` passes first: host name, origin,
+//! rate, token, body size, concurrency and timeout.
 
 use crate::config::ServerConfig;
 use crate::connections::{Connection, Held, network};

@@ -25,7 +25,7 @@ pub enum PrivateRight {
     Read,
     /// Writing and importing private records.
     Write,
-    /// Giving the organisation's consent to erase a private record.
+    /// Giving the organisation's consent to erase a private record, and deleting a removed member's own copy.
     Erase,
 }
 

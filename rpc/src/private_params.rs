@@ -1,5 +1,5 @@
-//! Parses the parameters of calls for private data. An error never repeats any part of the request, as
-//! serde's messages do.
+//! Parses the parameters of calls for private data. Unlike serde's messages, an error never repeats a value
+//! or an unknown name from the request.
 
 use crate::errors::ApiError;
 use serde::de::DeserializeOwned;

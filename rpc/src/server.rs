@@ -245,7 +245,8 @@ impl Server {
         self
     }
 
-    /// Lets the API trace transactions. Without it, `trace_tx` fails with `not_indexed`. Only the first call has an effect.
+    /// Lets the API trace transactions and read contracts. Without it, `trace_tx` and `contract_read` fail
+    /// with `not_indexed`. Only the first call has an effect.
     #[cfg(feature = "v0_5")]
     #[must_use]
     pub fn with_traces(self, traces: impl crate::trace_source::TraceSource + 'static) -> Self {

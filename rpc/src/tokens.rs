@@ -52,7 +52,8 @@ impl Tokens {
         if tokens.is_empty() { Self::default() } else { Self::only(tokens) }
     }
 
-    /// Accepts only the given tokens. If the list is empty, every request is rejected.
+    /// Accepts only the given tokens. If the list is empty, every request except the liveness and readiness
+    /// probes is rejected.
     #[must_use]
     pub fn only(tokens: &[Token]) -> Self {
         let one = |token: &Token| {

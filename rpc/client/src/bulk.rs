@@ -22,7 +22,8 @@ pub struct Many {
 pub struct Refused {
     /// The transaction's index in the request, counted from 0.
     pub index: usize,
-    /// The reason for the rejection.
+    /// The reason for the rejection. With `busy`, the node's check may have timed out, so the transaction can
+    /// still be committed.
     pub error: RpcError,
 }
 

@@ -137,8 +137,8 @@ impl ClientError {
 
     /// Returns the status of the transaction in a `commit_timeout` error, or `None` for other errors.
     ///
-    /// The status is `pending` if the transaction is still in the mempool, `unseen` if the node no longer has it, and
-    /// `never` if it can no longer be committed.
+    /// The status is `pending` if the transaction is still in the mempool, `unseen` if the node could not
+    /// confirm that it has it, and `never` if it can no longer be committed.
     #[must_use]
     pub fn known(&self) -> Option<&str> {
         match self {

@@ -12,8 +12,8 @@ use quorate_types::proof::ProofError;
 use quorate_types::{CertifiedHeader, Height};
 use std::time::Duration;
 
-/// How often a page of headers is retried, each time after [`PAUSE`]. A long download can hit the node's rate
-/// limit.
+/// The number of times that a page of headers is retried, each time after [`PAUSE`]. A long download can hit
+/// the node's rate limit.
 const RETRIES: usize = 5;
 const PAUSE: Duration = Duration::from_secs(1);
 

@@ -42,10 +42,11 @@ impl VerifyingClient {
         Self { client, trusted, file: None, progress: |_| {} }
     }
 
-    /// Saves verified validator sets to `file`, and rejects blocks that were forged with the keys of a completed epoch.
+    /// Saves verified validator sets to `file`, and rejects blocks that were forged with the keys of an epoch
+    /// whose last block the client knows.
     ///
-    /// With a trust file, the client accepts a block of a completed epoch only if a chain of headers links it to that
-    /// epoch's last block. This takes one extra request per 100 headers.
+    /// With a trust file, the client accepts a block of such an epoch only if a chain of headers links it to
+    /// that epoch's last block. This takes one extra request per 100 headers.
     #[must_use]
     pub fn keeping(self, file: TrustFile) -> Self {
         Self { file: Some(file), ..self }

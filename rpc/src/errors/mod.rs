@@ -1,4 +1,6 @@
-//! The errors that the API returns. Each has the same code, reason and HTTP status on every transport.
+//! The errors that the API returns. Each has the same code and reason on every transport. Its HTTP status
+//! applies to REST, and to a JSON-RPC request that is rejected as a whole. A JSON-RPC call that fails gets
+//! the status 200.
 //!
 //! Every error is sent as `{code, message, data: {reason, …}}`, both in JSON-RPC's `error` and in the body of
 //! a REST response. Codes and reasons never change their meaning, but messages may change.
@@ -88,7 +90,7 @@ pub enum ApiError {
     Behind {
         /// The height that the request needs.
         wanted: Height,
-        /// The node's committed height.
+        /// The height of the node, or of the index that the request needs.
         height: Height,
     },
     /// The block of the state that was read is older than the request's `max_age_ms` allows.
@@ -199,10 +201,12 @@ pub enum ApiError {
 pub enum Fate {
     /// The transaction is still pending in the mempool.
     Pending,
-    /// The transaction is neither committed nor in this node's mempool.
+    /// The transaction is not committed, and submitting it again failed. It has probably left this node's
+    /// mempool, but the node may only have been too busy to confirm it.
     Unseen,
-    /// The transaction can never be committed, because another one has used its nonce. The variant carries
-    /// the proof if one is available.
+    /// The transaction can never be committed, because another one has used its nonce. The variant carries a
+    /// proof of the sender's account if one is available. That proof shows that the nonce is used, but not by
+    /// which transaction.
     Never(Option<Box<Proof>>),
 }
 
@@ -270,8 +274,8 @@ impl ApiError {
         }
     }
 
-    /// Returns whether a transaction failed because of its nonce. Another transaction of the account came
-    /// first, so the sender may build a new one.
+    /// Returns whether a transaction failed because its nonce is used, is held by a pending transaction, or
+    /// is too far ahead.
     pub(crate) const fn is_of_nonce(&self) -> bool {
         matches!(
             self,

@@ -64,7 +64,8 @@ fn read_many(body: &[u8]) -> Result<Many, ApiError> {
 
 impl Api {
     /// Submits all transactions of a batch, and then waits for the admission check of each. Transactions of
-    /// one account may wait for each other, so a nonce gap causes no rejection.
+    /// one account may wait for each other, so a nonce gap causes no rejection unless the nonce is too far
+    /// ahead.
     pub(crate) async fn broadcast_many(&self, body: &[u8]) -> Result<ManyView, ApiError> {
         let many = read_many(body)?;
         let deadline = Instant::now() + self.check_timeout;

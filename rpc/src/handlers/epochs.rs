@@ -60,8 +60,8 @@ fn page(reader: &Reader, call: &Epochs) -> Result<EpochsView, ApiError> {
     Ok(EpochsView { epochs, next: (lowest > Epoch::ZERO).then_some(lowest), trust: Trust::Node })
 }
 
-/// Returns the validator of `set` whose consensus key is not in `other`. A change affects one validator and
-/// always introduces a key that was never used before (R46b).
+/// Returns the validator of `set` whose consensus key is not in `other`. A change affects one validator, and
+/// any key that it introduces was never used before (R46b).
 fn only_in(set: &ValidatorSet, other: &ValidatorSet) -> Option<Validator> {
     set.validators().iter().find(|seat| other.index_of(seat.consensus).is_none()).cloned()
 }

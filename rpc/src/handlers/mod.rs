@@ -88,7 +88,7 @@ pub(crate) struct Shared {
     pub(crate) commit_timeout: Duration,
     pub(crate) recent: Recent,
     pub(crate) handed_over: HandedOver,
-    /// Whether reading requires an API token or a client certificate.
+    /// Whether reading required an API token or a client certificate when the server started.
     pub(crate) private: bool,
     /// Becomes true when the server shuts down, which ends all streams.
     pub(crate) stopping: watch::Receiver<bool>,

@@ -1,5 +1,6 @@
-//! Remembers recently submitted transactions by id. Removing a surplus signature changes a transaction's id,
-//! and this cache lets a client still find the committed transaction by the id that it submitted.
+//! Remembers recently submitted transactions that have several signatures, by id. Removing a surplus
+//! signature changes a transaction's id, and this cache lets a client still find the committed transaction by
+//! the id that it submitted.
 
 use quorate_ledger::{LedgerError, Reader, TransactionRecord};
 use quorate_types::{Transaction, TransactionId};
@@ -17,8 +18,8 @@ fn can_be_cut(transaction: &Transaction) -> bool {
     transaction.signers().nth(1).is_some()
 }
 
-/// Finds a committed transaction that differs from this one only in its signatures. Also returns `None` if
-/// the node has no index by sender and nonce.
+/// Finds a committed transaction that has the same body as this one and shares a signature with it, if this
+/// one has several. Also returns `None` if the node has no index by sender and nonce.
 pub(crate) fn find_form(
     reader: &Reader,
     transaction: &Transaction,

@@ -112,7 +112,8 @@ impl Api {
     }
 
     /// Submits a transaction and waits for its commit. Submitting a pending or committed transaction again is
-    /// no error, so a client that lost the response can retry.
+    /// no error, so a client that lost the response can retry. A committed one is rejected for its nonce if
+    /// the node lacks its block or the transaction index.
     pub(crate) async fn broadcast_commit(&self, transaction: Transaction) -> Result<CommittedView, ApiError> {
         let Ok(_waiting) = self.waiting.try_acquire() else {
             return Err(Rejection::Busy.into());
@@ -190,7 +191,7 @@ impl Api {
         }
     }
 
-    /// Finds the transaction in the chain, even if it was committed with other signatures.
+    /// Finds the transaction in the chain, even if a surplus signature was removed before it was committed.
     async fn find(&self, transaction: &Transaction) -> Result<Option<CommittedView>, ApiError> {
         let transaction = transaction.clone();
         let read = move |reader: &Reader| {
@@ -307,7 +308,8 @@ impl Api {
     }
 }
 
-/// Returns the position and receipt of a transaction if this block contains it, even with other signatures.
+/// Returns the position and receipt of a transaction if this block contains it, even with a signature added
+/// or removed. A transaction that shares no signature with it does not count.
 fn in_block(block: &CommittedBlock, wanted: &Transaction) -> Option<CommittedView> {
     let is_wanted = |one: &Transaction| one.id() == wanted.id() || one.is_another_form_of(wanted);
     let index = block.block.transactions.iter().position(is_wanted)?;

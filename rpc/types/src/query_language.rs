@@ -11,9 +11,10 @@
 //!           / "status" "=" ( "success" / "failed" )
 //!           / "height" ( "=" / "<" / "<=" / ">" / ">=" ) NUMBER
 //! ```
-//! Values may stand in single quotes. The conditions `type`, `asset`, `data`, `collection` and `commitment` must all match
-//! the same event. If there is such a condition, that event must also name each account that did not act itself. Only
-//! `account` and `height` may appear more than once.
+//! Values may stand in single quotes. The conditions `type`, `asset`, `data`, `collection` and `commitment`
+//! must all match the same event. If there is such a condition, that event must also name each account that
+//! did not act itself. Only `account` and `height` may appear with several values, except that
+//! `type = transaction` can accompany another type.
 
 use quorate_types::receipt::{Event, ReceiptStatus};
 use quorate_types::{AccountId, AssetId, Digest, Height, Transaction};

@@ -354,8 +354,9 @@ impl SavedProof {
         serde_json::to_value(self.call::<C>()?.replay(proof)?).map_err(unsound)
     }
 
-    /// Checks that the readable response in the file equals the proven value exactly, so that nobody who
-    /// reads the file sees unproven data. If `of_state` is set, the height and timestamp must match too.
+    /// Checks that the readable response in the file equals the proven value, apart from `age_ms`, which
+    /// cannot be proven. The text of a saved error is not checked. If `of_state` is set, the height and
+    /// timestamp must match too.
     fn agreed(&self, proven: Verified<Value>, of_state: bool) -> Result<Verified<Value>, Unproven> {
         let mut said = self.result.clone().unwrap_or_default();
         let mut expected = proven.value.clone();

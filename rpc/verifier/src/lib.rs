@@ -1,5 +1,5 @@
 //! Verifies a saved proof against a genesis document, for people who have neither a node nor the command
-//! line. Browsers run this crate as WebAssembly. `build.sh` compiles it to
+//! line. Browsers run this crate as WebAssembly. `rpc/wasm_modules.py` compiles it to
 //! `rpc/explorer/assets/verifier.wasm`, which `verifier.js` in the same directory calls.
 //!
 //! | File | Contents |
@@ -22,8 +22,9 @@ use quorate_types::text::{self, shown_lines};
 use serde_json::{Map, Value, json};
 
 /// Verifies a saved proof against a trusted genesis document, both given as the bytes of their files. The
-/// input may be arbitrary bytes, of which at most [`quorate_rpc_types::SAVED_BYTES_MAX`] and
-/// [`quorate_genesis::DOCUMENT_BYTES_MAX`] are read.
+/// input may be arbitrary bytes. A genesis document longer than [`quorate_genesis::DOCUMENT_BYTES_MAX`] is
+/// rejected. So is a proof longer than [`quorate_rpc_types::SAVED_BYTES_MAX`], except that a disclosure of
+/// private records may have 256 MiB.
 ///
 /// For a valid proof, the result is the JSON object
 /// `{"valid": true, "chain_id", "method", "params", "value", "text", "height", "timestamp_ms"}`. A `value` of

@@ -12,7 +12,8 @@ use std::fmt;
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
-/// The reason why a target receives nothing until the operator resumes it.
+/// The reason why a target receives nothing until the operator resumes it, or its missing blocks are
+/// restored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "reason", rename_all = "snake_case")]
 #[non_exhaustive]

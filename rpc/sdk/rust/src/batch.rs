@@ -22,7 +22,8 @@ use std::time::Duration;
 
 /// The number of transactions in one request, which is the node's limit.
 const BATCH_TRANSACTIONS: usize = 1_000;
-/// The size of the bodies in one request. With their signatures, they stay below the node's default limit of 1 MiB.
+/// The maximum size of the transaction bodies in one request, in bytes. It is half of the node's default
+/// limit of 1 MiB, which leaves room for a few signatures per transaction.
 const BATCH_BYTES: usize = 512 * 1024;
 /// How long the status request that follows a batch's submission waits for the batch's last transaction to commit.
 const PATIENCE: Duration = Duration::from_secs(5);
@@ -44,8 +45,8 @@ struct Refused {
 impl Account {
     /// Sends many transactions, and returns the result of each in the same order. It is much faster than [`Self::send`].
     ///
-    /// The transactions usually execute in the given order, but one comes later if it must be signed again or needs a
-    /// gas estimate.
+    /// The transactions usually execute in the given order, but one comes later if it must be signed again,
+    /// needs a gas estimate, has co-signers or is very large.
     ///
     /// # Errors
     /// Fails as a whole only before anything is sent, for example if a transaction has too many steps.

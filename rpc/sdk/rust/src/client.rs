@@ -23,7 +23,8 @@ const IDLE_ACCOUNTS: usize = 1_024;
 pub struct Settings {
     /// The URLs of the nodes, in order of preference.
     pub urls: Vec<String>,
-    /// The text of the genesis document. With it, the client verifies responses. Without it, it trusts the nodes.
+    /// The text of the genesis document. With it, the client verifies state, blocks and receipts against
+    /// their proofs. Without it, it trusts the nodes.
     pub genesis: Option<String>,
     /// A recent validator set from a source that you trust, which protects against stolen keys of earlier epochs.
     pub trusted_checkpoint: Option<Pin>,
@@ -59,7 +60,8 @@ pub(crate) struct Shared {
     /// Whether a node has reported protocol version 3 or later. The version never falls.
     pub(crate) has_version_3: AtomicBool,
     chain: OnceLock<ChainId>,
-    /// The highest height that a response has shown. Later reads never return an older state.
+    /// The highest height that a state query or a proof has shown. Later queries of the latest state never
+    /// return an older one.
     seen: AtomicU64,
 }
 

@@ -1,7 +1,8 @@
 //! Submits one signed transaction until its outcome is known.
 //!
-//! Repeating the same bytes is always safe. A caller may sign the payment again only after [`Outcome::Never`], which rests
-//! on a proof, so neither a lost response nor a dishonest node can make it pay twice.
+//! Repeating the same bytes is always safe. A caller may sign a payment without an idempotency key again only
+//! after [`Outcome::Never`], which rests on a proof. A lost response therefore cannot make it pay twice. Nor
+//! can a dishonest node, if the client has a genesis document with which to verify the proof.
 
 use crate::account::Account;
 use crate::client::Client;

@@ -30,7 +30,7 @@ pub enum ErrorKind {
     /// A node rejected the request, or the transaction failed in the simulation for its gas estimate.
     /// [`Error::reason`] gives the cause.
     Rejected,
-    /// A response could not be verified against the genesis document.
+    /// A response or a proof file could not be verified, or a response does not match its request.
     Unverified,
     /// The transaction was committed, but a step failed, so none took effect. [`Error::receipt`] gives the cause.
     Failed,

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-/// How often a read tries each node if the errors are temporary.
+/// The number of times that a read tries each node if the errors are temporary.
 const ROUNDS: usize = 3;
 /// The pause after all nodes have failed, unless a node's error specifies another delay.
 pub(crate) const PAUSE: Duration = Duration::from_millis(250);

@@ -1,8 +1,8 @@
 //! The async Rust SDK for Quorate.
 //!
-//! A [`Client`] talks to one or more nodes, fails over between them, and verifies their responses if it has the genesis
-//! document. An [`Account`] sends transactions and manages its nonces. The module [`private`] shares
-//! records that only some organisations can read.
+//! A [`Client`] talks to one or more nodes, fails over between them, and verifies state, blocks and receipts
+//! if it has the genesis document. An [`Account`] sends transactions and manages its nonces. The module
+//! [`private`] shares records that only some organisations can read.
 //!
 //! ```no_run
 //! use quorate_sdk::{Client, Error, SendOptions, signer_from_file, steps};

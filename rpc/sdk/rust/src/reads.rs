@@ -25,8 +25,8 @@ pub(crate) fn required(proof: Option<Box<Proof>>) -> Result<Box<Proof>, Error> {
 impl Client {
     /// Runs a state query. The value is `None` if the item does not exist.
     ///
-    /// The response is verified if the client has a genesis document. It never reflects an older block than an earlier
-    /// response or receipt of this client, unless the query names a height.
+    /// The response is verified if the client has a genesis document. It never reflects an older block than
+    /// an earlier state query, block or receipt of this client, unless the query names a height.
     ///
     /// # Errors
     /// Fails if no node gives a valid response. A verified query also fails, with the reason `not_provable`, before the

@@ -14,12 +14,14 @@ use quorate_types::{AccountId, Digest, Height, Transaction, TransactionId};
 use serde_json::json;
 use std::time::Duration;
 
-/// A transaction's status, in which the final variants have been checked against a proof.
+/// A transaction's status, in which the final variants are derived from a proof. The proof is verified only
+/// if the client has a genesis document.
 pub(crate) enum Status {
     Committed(Box<TransactionAnswer>),
     /// The transaction has expired, or another has used its nonce.
     Never(Box<TxStatusView>),
-    /// The transaction is pending or unknown, according to the node.
+    /// The transaction is pending or unknown, according to the node. In a `Payment`, it is committed, but the
+    /// node has no receipt that can be verified.
     Open(Box<TxStatusView>),
 }
 

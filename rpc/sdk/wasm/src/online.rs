@@ -124,7 +124,9 @@ fn options(arguments: &Value) -> Result<SendOptions, Error> {
     Ok(options)
 }
 
-/// Calls an API method, and verifies the response if the method has proofs. The result has the form of the API's response.
+/// Calls an API method, and verifies a response about the state, a block or a transaction if the client has a
+/// genesis document. A `statement` is verified only by the operation of that name. The result has the form of
+/// the API's response.
 async fn call(client: &Client, method: &str, arguments: &Value) -> Outcome {
     let params = &arguments["params"];
     match method {

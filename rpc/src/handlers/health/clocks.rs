@@ -11,7 +11,8 @@ const CLOCK_APART_MS: u64 = 1_000;
 /// How long a validator's reported clock reading stays valid, in milliseconds.
 pub(super) const SAID_MS: u64 = 5_000;
 
-/// Returns how far each validator's clock is ahead, where the difference exceeds the error of the measurement.
+/// Returns how far each validator's clock is ahead, where the difference exceeds both `CLOCK_APART_MS` and
+/// the error of the measurement.
 fn clocks(node: &NodeStatus, now: TimestampMs) -> Vec<(ValidatorIndex, i64)> {
     let said = node.peers.iter().filter_map(|peer| Some((peer.validator?, peer.said.as_ref()?)));
     let said = said.filter(|(_, said)| now.0.saturating_sub(said.at_ms.0) <= SAID_MS);

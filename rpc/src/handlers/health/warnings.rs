@@ -1,4 +1,4 @@
-//! Builds the health report's warnings about faults that do not stop the chain yet, but will.
+//! Builds the health report's warnings about faults that need attention although they do not stop the chain.
 
 use super::words::{named, span};
 use crate::diagnosis::Diagnosis;

@@ -18,7 +18,7 @@ pub(super) fn argument(name: &str) -> &str {
     if plain { name } else { "NAME" }
 }
 
-/// Formats a duration in the largest unit that fits.
+/// Formats a duration in whole milliseconds, seconds, minutes, hours or days, rounded down.
 pub(super) fn span(ms: u64) -> String {
     match ms / 1_000 {
         0 => format!("{ms} ms"),

@@ -35,7 +35,7 @@ use quorate_types::codec::{Bytes, encode};
 use quorate_types::instruction::DATA_KEY_BYTES_MAX;
 
 /// The value stored under [`Key::Mark`], which identifies an account as a shared folder and gives its layout
-/// version. A different value stops all writers that use this layout.
+/// version. Any value other than this one and `MARK_ENCRYPTED` stops all writers that use this layout.
 pub const MARK: &[u8] = b"quorate folder 1";
 /// The value that replaces [`MARK`] in a folder whose files must be encrypted. It stops file relays that do
 /// not know this rule.
@@ -50,7 +50,8 @@ pub enum Key {
     Chunk(InodeNumber, u64, u32) = 99,
     /// The key of a directory bucket (prefix `d`), made of the directory's inode and the bucket number.
     Bucket(InodeNumber, u32) = 100,
-    /// The key of the marker that identifies the account as a shared folder (prefix `f`). Its value is [`MARK`].
+    /// The key of the marker that identifies the account as a shared folder (prefix `f`). Its value is
+    /// [`MARK`], or `MARK_ENCRYPTED` if the folder's files must be encrypted.
     Mark = 102,
     /// The key of an inode (prefix `i`).
     Inode(InodeNumber) = 105,

@@ -11,7 +11,8 @@ use serde::{Deserialize, Serialize};
 /// The options that every state query accepts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ReadOptions {
-    /// The block whose resulting state is read. A node keeps only the most recent states.
+    /// The block whose resulting state is read. A node keeps only the most recent states, unless it has
+    /// `history` turned on.
     pub height: At,
     /// Whether to include a proof in the response.
     pub prove: bool,

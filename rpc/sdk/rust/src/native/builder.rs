@@ -32,12 +32,14 @@ impl Client {
 }
 
 impl ClientBuilder {
-    /// Verifies all responses against the genesis document in this file.
+    /// Verifies state, blocks and receipts against the genesis document in this file. Responses without a
+    /// proof, such as lists, simulations and contract reads, stay unverified.
     pub fn genesis_file(self, path: impl Into<PathBuf>) -> Self {
         Self { genesis_file: Some(path.into()), ..self }
     }
 
-    /// Verifies all responses against the genesis document with this text.
+    /// Verifies state, blocks and receipts against the genesis document with this text. Responses without a
+    /// proof, such as lists, simulations and contract reads, stay unverified.
     pub fn genesis_json(mut self, text: impl Into<String>) -> Self {
         self.settings.genesis = Some(text.into());
         self

@@ -56,7 +56,8 @@ impl Collection {
         self.id
     }
 
-    /// Returns a handle whose calls wait until the vault has applied this height. Use it to see another process's write.
+    /// Returns a handle whose calls, except `status`, wait until the vault has applied this height. Use it to
+    /// see another process's write.
     #[must_use]
     pub fn with_min_height(&self, height: Height) -> Self {
         Self { min_height: height, ..self.clone() }

@@ -29,7 +29,9 @@ pub struct Vault {
 impl Client {
     /// Returns the vault of one node of your own organisation. `node` is a client with only that node's URL and its token.
     ///
-    /// The vault's responses reflect every transaction whose receipt this client has returned.
+    /// A collection's calls that write, read, search, erase or disclose records reflect every transaction
+    /// whose receipt this client has returned. Status calls, `Vault::ask` and `Vault::page` do not wait for
+    /// those transactions by themselves.
     ///
     /// # Errors
     /// Fails if `node` has several URLs, or if it would use plain HTTP to a host other than loopback.
