@@ -216,7 +216,7 @@ fn write(home: &Path, file: &TokenFile) -> Result<(), ConfigError> {
 /// file.
 ///
 /// # Errors
-/// Fails if the file can be neither read nor written.
+/// Fails if the file cannot be read, or if it must be created and cannot be written.
 pub(crate) fn admin(home: &Path) -> Result<String, ConfigError> {
     let path = home.join("admin.token");
     // An empty one was left by a crash.

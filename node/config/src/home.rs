@@ -18,8 +18,8 @@ pub fn load_genesis(home: &Path) -> Result<(Genesis, String), ConfigError> {
     Ok((genesis, json))
 }
 
-/// Returns the directory with the validator descriptors of future validators that a node already admits as
-/// peers.
+/// Returns the directory with the validator descriptors of future validators (`*.json`) and the keys of
+/// observers (`*.peer`) that a node admits as peers.
 pub fn newcomers_folder(home: &Path) -> PathBuf {
     home.join("peers")
 }

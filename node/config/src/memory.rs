@@ -17,7 +17,8 @@ const BUDGET_BYTES_MIN: u64 = 256 * MIB;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct MemoryBudget {
-    /// The resident memory that the node stays within.
+    /// The resident memory that the node tries to stay within. If shrinking the caches is not enough, the
+    /// node logs a warning and keeps running.
     pub total_bytes: u64,
     /// The capacity of the state store's page cache. sled counts encoded bytes, and needs up to three times as much memory.
     pub store_cache_bytes: u64,
@@ -34,7 +35,8 @@ pub struct MemoryBudget {
     pub snapshot_sort_bytes: u64,
     /// The capacity of the mempool, counted in encoded bytes of transactions.
     pub mempool_bytes: u64,
-    /// The memory limit for all peers' transactions that wait for verification.
+    /// The memory limit for all peers' transactions that wait for verification. It is divided by the number
+    /// of other validators, and each peer then gets between 16 and 32 MiB, so the total can exceed it.
     pub peer_queues_bytes: u64,
     /// The memory limit for the index that serves the API's lists and queries of past state.
     pub history_index_bytes: u64,

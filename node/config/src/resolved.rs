@@ -107,7 +107,7 @@ impl NodeConfig {
     /// Returns the configuration of the admin API if it is enabled. Its token is generated on first use.
     ///
     /// # Errors
-    /// Fails if the token can be neither read nor written.
+    /// Fails if the token cannot be read, or if it must be created and cannot be written.
     pub fn admin(&self) -> Result<Option<ServerConfig>, ConfigError> {
         let Some(listen) = self.admin_listen else { return Ok(None) };
         let secret = api_tokens::admin(&self.home)?;
@@ -172,7 +172,7 @@ impl ConfigFile {
     /// Validates the `[vault]` table against the other settings of the node in `home`.
     ///
     /// # Errors
-    /// Fails if the vault's port is taken, or if a limit is 0.
+    /// Fails if another of the node's listening addresses needs the vault's port, or if a limit is 0.
     pub fn vault_config(&self, home: &Path) -> Result<Option<VaultConfig>, ConfigError> {
         let others = [
             ("rpc_listen", Some(self.rpc_listen())),

@@ -24,7 +24,8 @@ pub struct Retention {
     /// Whether the node may continue from a peer's state snapshot without the blocks before it.
     pub state_transfer: bool,
     /// Whether the operator has set `state_transfer = true`. That permits the deletion of blocks that the
-    /// retention settings would keep, if the node cannot catch up in any other way.
+    /// retention settings would keep, if the node cannot catch up in any other way, or has not caught up
+    /// since it started with an empty ledger.
     pub may_discard_retained: bool,
     /// Whether the signatures of transactions in fetched blocks are verified.
     pub verify_all: bool,

@@ -13,7 +13,7 @@ use url::Url;
 /// machines.
 pub(crate) const REQUESTS_PER_SECOND: u32 = 1_000;
 
-/// The number of calls in a batch of the Ethereum API, which is also geth's limit.
+/// The maximum number of calls in a batch of the Ethereum API, which is also geth's limit.
 const ETHEREUM_BATCH: usize = 1_000;
 /// The size limit of a response of the Ethereum API, in bytes. It holds the logs of any one block.
 const ETHEREUM_RESPONSE_BYTES: usize = 64 * 1024 * 1024;

@@ -1,5 +1,5 @@
 //! The file through which the supervisor process (`quorate supervise`) instructs its node during proactive
-//! recovery. The node can read it but cannot write it.
+//! recovery. A node that runs as another user (`--user`) can read it but cannot write it.
 
 use crate::error::ConfigError;
 use quorate_platform::ErrorContext;

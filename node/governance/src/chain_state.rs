@@ -37,7 +37,7 @@ pub struct ChainState {
     pub id: ChainId,
     /// The chain's parameters.
     pub parameters: Parameters,
-    /// The protocol version, and the time of the last governance proposal.
+    /// The protocol version, and the time of the last governance proposal other than a validator set change.
     pub rules: RulesView,
     /// The validator set.
     pub set: ValidatorSet,

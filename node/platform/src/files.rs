@@ -1,7 +1,7 @@
 //! Bounded reads and atomic writes of the files that users provide or ask for.
 //!
-//! Readers accept the text encodings that common editors produce. Writers never leave a partial file, and never overwrite
-//! an unrelated one.
+//! Readers accept the text encodings that common editors produce. Writers never overwrite an unrelated file.
+//! Only `write_genesis` can leave a partial file if it fails.
 
 use crate::error::ErrorContext;
 use crate::error::PlatformError;
@@ -84,7 +84,8 @@ fn prepare(path: &Path, bytes: &[u8], mode: u32) -> std::io::Result<NamedTempFil
     Ok(file)
 }
 
-/// Atomically replaces a file that this program owns. Its permissions and any symbolic link to it are preserved.
+/// Atomically replaces a file that this program owns. Its permissions, as far as the umask allows, and any
+/// symbolic link to it are preserved. The directory is not synced, so a power loss can undo the replacement.
 pub fn replace(path: &Path, bytes: &[u8]) -> Result<(), PlatformError> {
     // Replace the target of a symbolic link, and not the link itself.
     let place = path.canonicalize().unwrap_or_else(|_| path.to_owned());

@@ -1,7 +1,9 @@
 //! The server behind `quorate signer`.
 //!
 //! It serves one node at a time, and each node starts from the current vote log. A second node is therefore
-//! indistinguishable from the first one after a restart, and cannot make the key sign twice (R14).
+//! indistinguishable from the first one after a restart, so running two nodes by mistake cannot make the key
+//! sign twice (R14). The signer does not check signing requests against the vote log, so it does not stop a
+//! compromised node from signing twice.
 
 use crate::error::SignerError;
 use crate::remote_protocol::{Answer, Hello, Keys, PATIENCE, Request, VERSION, frame, room};

@@ -28,7 +28,8 @@ pub trait Signer: Send {
     /// Signs with the consensus key that is selected for voting.
     fn sign(&mut self, what: Signable) -> Result<Signature, SignerError>;
 
-    /// Erases a consensus key, together with its vote log and its network key (R46).
+    /// Erases a consensus key, together with its vote log and its network key (R46). The network key is kept
+    /// if it is the signer's only one.
     fn erase(&mut self, key: PublicKey) -> Result<(), SignerError>;
 
     /// Selects for voting the consensus key that is in this validator set, if the signer holds one.

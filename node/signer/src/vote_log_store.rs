@@ -95,7 +95,7 @@ impl VoteJournal {
     ///
     /// # Errors
     /// Returns [`SignerError::VotedElsewhere`] if the key has voted on another chain. Also fails if the file
-    /// that names the chain can be neither read nor written.
+    /// that names the chain cannot be read or cannot be written.
     fn belong_to(&self, folder: &Path, chain: ChainId, new: bool) -> Result<(), SignerError> {
         let (path, ours) = (folder.join(CHAIN), chain.to_string());
         let found = match std::fs::read_to_string(&path) {

@@ -1,5 +1,5 @@
 //! The supervisor's own directory, which holds the clean (trusted) copies of the node's program and
-//! configuration. The node cannot write it.
+//! configuration. A node that runs as another user (`--user`) cannot write it.
 //!
 //! | Entry | Content |
 //! | --- | --- |

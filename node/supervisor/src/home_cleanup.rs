@@ -127,9 +127,10 @@ fn key_files(home: &Path, kind: KeyKind) -> impl Iterator<Item = (String, PathBu
     })
 }
 
-/// Removes consensus keys whose vote log is damaged, because they must never vote again (R47). Their network
-/// keys stay, so that the node can still fetch blocks and send transactions. A node without any network key
-/// gets a placeholder that no peer admits, to run with until its key rotation is committed.
+/// Erases unreadable key files, and consensus keys whose vote log or network key is damaged or missing. A key
+/// without an intact vote log must never vote again (R47). Its network key is erased too, unless it is the
+/// node's only one, which the node needs to fetch blocks and send transactions. A node without any network
+/// key gets a placeholder that no peer admits, to run with until its key rotation is committed.
 fn drop_unsound_keys(home: &Path) -> Result<bool, SupervisorError> {
     let mut found = false;
     for kind in [KeyKind::Consensus, KeyKind::Network] {

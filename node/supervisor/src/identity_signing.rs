@@ -33,9 +33,9 @@ pub(crate) fn signature_in(answer: &[u8]) -> Option<Signature> {
     bytes.map(Signature)
 }
 
-/// Uses an identity key to sign an up-to-date request to rotate its own validator's keys, and rejects
-/// everything else. A caller therefore gains no vote on other validators or parameters, and no signature that
-/// stays valid after the next rotation (R53).
+/// Uses an identity key to sign a descriptor of its own validator, or a rotation of that validator's keys
+/// that is not dated too far ahead, and rejects everything else. A caller therefore gains no vote on other
+/// validators or parameters, and no approval that stays valid after the next rotation (R53).
 pub fn sign_renewal(
     key: &SecretKey,
     input: impl Read,

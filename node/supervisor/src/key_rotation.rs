@@ -68,8 +68,8 @@ impl Supervisor {
     }
 
     /// Saves this validator's entry in the validator set as the freshly restarted and verified node reports
-    /// it, unless the node is behind the trusted checkpoint. Returns `false` if the validator has been
-    /// removed from the set.
+    /// it, unless the node is behind the trusted checkpoint. Returns `false` if the node has caught up and
+    /// the validator is not in its set.
     fn learn(&mut self) -> Awaited<bool> {
         let (is_level, chain) = (self.is_level().is_ok(), ChainState::ask(&self.orders.node).map_err(words)?);
         let Some((place, validator)) = chain.set.seat_of(self.memory.validator.identity) else {
@@ -125,7 +125,8 @@ impl Supervisor {
         Ok(Renewal { card, consensus, approved: (time, signature) })
     }
 
-    /// Requests the identity key's signatures for a key rotation, and retries until it gets them.
+    /// Requests one of the identity key's two signatures for a key rotation, and retries until it gets a
+    /// valid one.
     fn sign(
         &mut self,
         domain: Domain,

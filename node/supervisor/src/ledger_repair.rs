@@ -25,7 +25,9 @@ use std::sync::Arc;
 /// The part of a ledger that is suspected of being damaged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Doubt {
-    /// No damage is suspected. The node has exited, but perhaps only because a port was in use.
+    /// No particular part is suspected. The node has exited, perhaps only because a port was in use, or it
+    /// has reported damage before the recovery. The ledger is verified, and is moved aside only if that
+    /// fails.
     Nothing,
     /// The state store is suspected, because the ledger failed its audit or crashed the process that opened
     /// it.

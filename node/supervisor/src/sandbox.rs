@@ -148,8 +148,9 @@ impl Sandbox {
         self.other_user().is_some()
     }
 
-    /// Gives the node read access to the trusted copies of its program and configuration. Fails if it could
-    /// write them or the supervisor's program.
+    /// Gives the node read access to the trusted copies of its program and configuration. If the node runs as
+    /// another user, fails if that user could write them or the supervisor's program. A node with the
+    /// supervisor's own privileges is not checked.
     pub fn prepare(&self, folder: &Directory) -> Result<(), SupervisorError> {
         let refuse = |why: String| Err(SupervisorError::Invalid(why));
         let owner =

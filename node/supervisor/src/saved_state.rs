@@ -14,9 +14,9 @@ use std::path::Path;
 
 const FILE: &str = "memory.json";
 
-/// The state that a supervisor saves across restarts. Except for `peers`, it all comes from trusted sources:
-/// the first start, the local clock, or a node that has just restarted from trusted files and verified its
-/// ledger.
+/// The state that a supervisor saves across restarts. Except for `peers`, and for `seats`, which the running
+/// node's reports can raise, it all comes from trusted sources: the first start, the local clock, or a node
+/// that has just restarted from trusted files and verified its ledger.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct Memory {
     /// This validator's entry in the validator set, as it was last seen.

@@ -11,8 +11,8 @@ use std::time::{Duration, Instant};
 
 /// The interval at which the supervisor checks the node and the clock between recoveries.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
-/// A node that exits twice within this time gets a full proactive recovery instead of a plain restart. A node
-/// may also be unresponsive for this long after a start.
+/// A node that exits twice within this time gets a full proactive recovery instead of a plain restart. The
+/// supervisor also logs an unresponsive API only once it has watched the node for this long.
 const SETTLED_AFTER: Duration = Duration::from_secs(60);
 /// How long the disk with the identity key may stay attached after a recovery, in milliseconds.
 const TAKEN_AWAY_MS: u64 = 600_000;

@@ -1,4 +1,5 @@
-//! The supervisor's state, main loop and status. It has one thread, and every wait goes through [`Supervisor::pause`].
+//! The supervisor's state, main loop and status. It has one thread, and its polling loops notice a stop
+//! request or the node's exit in [`Supervisor::pause`].
 
 use crate::clean_copies::Directory;
 use crate::error::SupervisorError;
@@ -155,7 +156,7 @@ impl Supervisor {
     }
 
     /// Returns the recovery schedule, based on the number of validators that the node reported after it had
-    /// restarted from trusted files.
+    /// restarted from trusted files, or on a higher number that it has reported since.
     pub(crate) fn rota(&self) -> Rota {
         let every_ms = u64::try_from(self.orders.every.as_millis()).unwrap_or(u64::MAX);
         Rota { began: self.genesis_ms, every_ms, seats: self.memory.seats }

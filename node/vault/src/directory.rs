@@ -159,8 +159,9 @@ impl Directory {
     }
 
     /// Returns whether this vault's collection terms and vault descriptors are at least as new as those of
-    /// the vault that exported a record. Unsigned terms do not count, because older ones can replace them. A
-    /// successor chain accepts none of its predecessor's signatures.
+    /// the vault that exported a record. Unsigned terms do not count, because older ones can replace them. An
+    /// export from another chain always passes, because a successor chain accepts none of its predecessor's
+    /// signatures.
     pub(crate) fn follows(&self, chain: ChainId, collection: &Collection, exported: &View) -> bool {
         let has_terms =
             collection.terms.version > exported.version || collection.terms.id() == exported.terms;

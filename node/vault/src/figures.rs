@@ -2,7 +2,8 @@
 
 use quorate_types::Height;
 
-/// A vault's gauges and counters, summed over all collections. They are at most a second old.
+/// A vault's gauges and counters, summed over all collections. They are updated about once a second. After a
+/// storage failure, the counts of records and bytes can keep their last values.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Figures {

@@ -15,7 +15,7 @@ pub trait Host: StateReader + Send + Sync {
     /// Returns the latest committed block.
     fn tip(&self) -> Position;
 
-    /// Returns whether the node has caught up with the chain. The vault serves nothing otherwise.
+    /// Returns whether the node has caught up with the chain. The vault serves only status reports otherwise.
     fn is_current(&self) -> bool;
 
     /// Returns the node's own clock.

@@ -11,9 +11,9 @@
 //!     └── Transport ◄── writes, erasures, repair and status polls
 //! ```
 //!
-//! One thread, the *keeper*, owns the store and makes every access decision. It applies all new blocks before each batch
-//! of jobs, and replies only after the batch is committed, so concurrent writes share one sync. Everything that waits for
-//! another vault runs in asynchronous tasks.
+//! One thread, the *keeper*, owns the store and makes every access decision. It applies new blocks before
+//! each batch of jobs, and replies only after the batch is committed, so concurrent writes share one sync.
+//! Everything that waits for another vault runs in asynchronous tasks.
 //!
 //! [`RunningVault::start`] starts a vault on TCP, and [`Vault`] is the handle for clients. [`RunningVault::start_on`] takes
 //! any [`Host`] and [`Transport`], so that tests can simulate the chain and the network.

@@ -15,8 +15,8 @@ use zeroize::Zeroizing;
 
 /// The time that another vault has for one response.
 pub(crate) const RESPONSE_TIMEOUT: Duration = Duration::from_secs(8);
-/// The time for which the write of a private record retries another member's vault that is unreachable, busy
-/// or behind. It covers a new connection.
+/// The time for which an offer of a record, a consent to an erasure or a download of a record's part is
+/// retried while the other vault is unreachable, busy or behind. It covers a new connection.
 const PATIENCE: Duration = Duration::from_secs(4);
 
 /// The reason why a request to another vault failed.

@@ -40,8 +40,8 @@ pub(crate) struct Inner {
 /// A handle to a running vault, which stores an organisation's private records. It does not authenticate
 /// clients, so the caller must check their API tokens (P24).
 ///
-/// Every call fails with [`VaultError::CatchingUp`], [`VaultError::Busy`], [`VaultError::Storage`] or
-/// [`VaultError::Stopped`] while the vault cannot work. `min_height` in a request is left to the caller.
+/// Every call on records fails with [`VaultError::CatchingUp`], [`VaultError::Busy`], [`VaultError::Storage`]
+/// or [`VaultError::Stopped`] while the vault cannot work. `min_height` in a request is left to the caller.
 #[derive(Clone)]
 pub struct Vault(pub(crate) Arc<Inner>);
 

@@ -73,8 +73,9 @@ pub(crate) async fn put(shared: &Shared, call: PrivatePut) -> Result<PrivatePutV
     Ok(PrivatePutView::new(claim.commitment, step.by(actor)))
 }
 
-/// Asks every vault of the collection's active members to store a new record. Returns as soon as `copies` − 1
-/// other members have signed a storage receipt.
+/// Asks every vault of the collection's active members to store a new record. Returns once `copies` − 1 other
+/// members have signed a storage receipt. If one of them has just replaced its vault descriptor, it first
+/// waits briefly for a receipt to use instead.
 async fn collect_receipts(shared: &Shared, plan: &WritePlan, offer: Offer) -> Result<Vec<VaultSignature>> {
     let parts =
         if offer.bytes as usize > INLINE_BYTES_MAX { offer.bytes.div_ceil(PART_BYTES_MAX as u32) } else { 0 };

@@ -16,8 +16,8 @@ use tokio::time::{Instant, timeout_at};
 const EVERY: Duration = Duration::from_millis(100);
 /// The maximum number of page requests that are served in one batch.
 pub(crate) const READERS_MAX: usize = 1_024;
-/// The number of transactions that one mempool job returns, which is also the largest page size. The mempool
-/// runs its other jobs in between.
+/// The largest page size, and the span of offsets whose pages share one mempool job. A job therefore returns
+/// fewer than twice as many transactions. The mempool runs its other jobs in between.
 const TOGETHER: usize = 1_000;
 
 /// A request for one page of the mempool, as an offset and a count. Transactions are ordered oldest first.

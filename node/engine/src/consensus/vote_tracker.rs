@@ -15,7 +15,7 @@ const MISSED_PROPOSALS: u32 = 3;
 /// The time that a validator gets to send a vote or a message that is due.
 const PATIENCE: Duration = Duration::from_secs(2);
 /// An idle validator sends a Status message every four periods of `status_ms`. It counts as silent after this
-/// many periods.
+/// many periods plus `PATIENCE`.
 const SILENT_AFTER_STATUS_PERIODS: u32 = 12;
 /// A validator whose tip is more than this many blocks behind is catching up, and cannot vote on current proposals.
 const LAG_BLOCKS: u64 = 8;

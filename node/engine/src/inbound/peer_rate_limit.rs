@@ -43,7 +43,7 @@ pub(crate) enum Credit {
     Good,
     /// The peer is over its limit, so the frame is queued fairly with those of other peers.
     Spent,
-    /// The peer is far over its limit, so the frame is not processed.
+    /// The peer is far over its limit, so the frame is dropped and the peer is banned temporarily.
     Lost,
 }
 

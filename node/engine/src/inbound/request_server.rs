@@ -250,8 +250,7 @@ impl Server {
     }
 }
 
-/// Reads the blocks of a range until they reach `bytes` in size, and encodes them as
-/// [`Blocks`](super::wire::Blocks).
+/// Reads the blocks of a range until they reach `bytes` in size, and encodes them as `wire_format::Blocks`.
 fn collect(reader: &Reader, from: Height, to: Height, bytes: usize) -> Bytes {
     let (mut count, mut height, mut blocks) = (0_u32, from, Vec::new());
     while (count as usize) < ANSWER_BLOCKS_MAX && blocks.len() < bytes.max(1) && height <= to {

@@ -3,10 +3,11 @@
 #[cfg(test)]
 use crate::injected_bugs::{Mistake, makes};
 
-/// In each step, the state caches shrink by the memory above the budget divided by this number. The allocator
-/// returns freed memory only after about four steps.
+/// In each step, the state caches shrink by the memory above the target (15/16 of the budget) divided by this
+/// number. The allocator returns freed memory only after about four steps.
 const SHRINK_DIVISOR: u64 = 4;
-/// In each step, the state caches grow by the unused part of the memory budget divided by this number.
+/// In each step, the state caches grow by the unused part of the target (15/16 of the memory budget) divided
+/// by this number.
 const GROW_DIVISOR: u64 = 16;
 /// The memory budget counts as exceeded after this many consecutive steps above it with the smallest caches.
 const PATIENCE_STEPS: u32 = if cfg!(test) { 8 } else { 80 };

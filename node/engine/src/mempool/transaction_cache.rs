@@ -1,8 +1,8 @@
 //! A cache of uncommitted transactions and of this node's recent proposals.
 //!
-//! It ensures that a node verifies each transaction's signatures only once, and lets it reconstruct a compact proposal
-//! without waiting for the executor. Each peer has its own space, both before verification (`unverified.rs`) and after it
-//! (`verified.rs`).
+//! It lets a node skip the signatures of a transaction that is still cached as verified, and reconstruct a
+//! compact proposal without waiting for the executor. Each peer has its own space, both before verification
+//! (`unverified.rs`) and after it (`verified.rs`).
 
 mod unverified;
 mod verified;
@@ -25,8 +25,8 @@ use unverified::Arrived;
 use verified::By;
 use verified::Verified;
 
-/// The number of this node's recent proposals that are kept for peers' requests. It covers the blocks in
-/// flight and peers that lag behind.
+/// The number of compact proposals that this node has recently sent or relayed and that are kept for peers'
+/// requests. It covers the blocks in flight and peers that lag behind.
 const PROPOSED_MAX: usize = 16;
 
 /// The fewest transactions of a block that one worker verifies. Smaller batches cost more per signature.
@@ -250,7 +250,8 @@ impl VerifiedTransactions {
         transactions.iter().for_each(|transaction| inner.verified.remove(transaction.id().short()));
     }
 
-    /// Returns those of the transactions that have not been committed since they were verified.
+    /// Returns those of the transactions that are still cached as verified, which excludes committed and
+    /// evicted ones.
     pub(crate) fn uncommitted(&self, transactions: Vec<Transaction>) -> Vec<Transaction> {
         let inner = self.inner();
         transactions.into_iter().filter(|transaction| inner.verified.has(transaction)).collect()
@@ -277,8 +278,9 @@ impl VerifiedTransactions {
         inner.proposed.push_back((hash, Arc::clone(block)));
     }
 
-    /// Discards the oldest own proposals up to the height `committed` that exceed `bytes_max`, and returns the memory of the
-    /// rest. A validator that still needs a discarded one fetches the committed block. Uncommitted proposals always stay.
+    /// Discards the oldest kept proposals up to the height `committed` that exceed `bytes_max`, and returns
+    /// the memory of the remaining ones up to that height. A validator that still needs a discarded one
+    /// fetches the committed block. Uncommitted proposals always stay.
     pub(crate) fn trim_proposals(&self, committed: Height, bytes_max: u64) -> u64 {
         // The copy keeps the weighing and the freeing outside the lock.
         let proposed = self.inner().proposed.clone();
@@ -295,8 +297,9 @@ impl VerifiedTransactions {
         kept
     }
 
-    /// Returns the transactions at the given positions in one of this node's proposals. Returns `None` if the
-    /// proposal is another node's or has been evicted.
+    /// Returns the transactions at the given positions in a proposal that this node has sent or relayed in
+    /// compact form. Returns `None` for any other proposal, for one that has been evicted, or if a position
+    /// is out of range.
     pub(crate) fn of_proposal(&self, hash: BlockHash, places: &[u16]) -> Option<Vec<Transaction>> {
         let inner = self.inner();
         let (_, block) = inner.proposed.iter().rev().find(|(proposed, _)| *proposed == hash)?;

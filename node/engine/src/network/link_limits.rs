@@ -66,8 +66,9 @@ impl ValidatorLinks {
         usize::try_from(in_all.max(in_quorum)).unwrap_or(usize::MAX)
     }
 
-    /// Returns the size above which a primary cuts its block, because backups that lack the transactions would take too long
-    /// to fetch them. It is what the links have carried in half a second.
+    /// Returns the size above which a primary cuts its block, because backups that lack the transactions
+    /// would take too long to fetch them. It is what the links have carried in half a second, but at least
+    /// `SMALL_BLOCK_BYTES`. There is no limit unless the validators are distant.
     pub(crate) fn block_bytes(&self) -> usize {
         if self.round_trip() < DISTANT {
             return usize::MAX;

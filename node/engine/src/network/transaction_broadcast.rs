@@ -43,8 +43,8 @@ impl Readers {
         self.0.borrow().get(&peer).is_some_and(|said| can_decode(&said.version, since))
     }
 
-    /// Checks whether this validator and those that can decode transactions of protocol version `since` form
-    /// a quorum.
+    /// Checks whether this validator and those that can decode transactions of the release generation `since`
+    /// (from `readable_since`, which is not a protocol version) form a quorum.
     pub(crate) fn make_quorum(&self, set: &ValidatorSet, since: u16) -> bool {
         let others = set.validators().iter().map(|seat| NetworkKey(seat.network.0));
         1 + others.filter(|key| self.can(*key, since)).count() >= set.quorum().q()
@@ -77,7 +77,8 @@ impl TransactionSender {
         }
     }
 
-    /// Makes sure that every peer has these transactions, which were gossiped before.
+    /// Announces the ids of transactions that were gossiped before, so that peers can request those that they
+    /// lack. A peer with a send backlog is skipped.
     ///
     /// Only older releases need them gossiped again. That is skipped while most links are saturated.
     pub(crate) fn repeat(&self, transactions: Vec<Transaction>) {
@@ -93,7 +94,8 @@ impl TransactionSender {
         }
     }
 
-    /// Sends these transactions directly to every validator (R33).
+    /// Sends these transactions directly to the other validators (R33), or only their ids if the batch
+    /// exceeds `WHOLE_BYTES` and the validator can request them. A validator with a send backlog is skipped.
     pub(crate) fn relay(&self, seats: &ValidatorKeys, transactions: Vec<Transaction>) {
         let Ok(batch) = Batch::new(self.send_late(transactions, seats.keys())) else { return };
         let (ids, own): (Vec<_>, _) =

@@ -36,7 +36,8 @@ pub(crate) type Ids = List<TransactionId, 1, BATCH_TRANSACTIONS_MAX>;
 pub(crate) enum Frame {
     /// A message for the consensus core.
     Consensus(Message) = 1,
-    /// Transactions for the mempool, which the sending validator is waiting to see committed (R33).
+    /// Transactions for the mempool that bypass gossip. They are relayed by a validator that waits for their
+    /// commit (R33), forwarded only to the primary, or too new for older releases to decode.
     Transactions(Batch) = 2,
     /// A compact proposal, which goes to the consensus core once its transactions have been found.
     Proposal(CompactProposal) = 3,
@@ -82,7 +83,8 @@ pub(crate) enum Request {
     Blocks(Height) = 1,
     /// Requests the body of a block, whether it is committed or not.
     Body(BlockHash) = 2,
-    /// Requests transactions of a block that the peer has proposed, by their positions in the block.
+    /// Requests transactions of a block that the peer has proposed or relayed, by their positions in the
+    /// block.
     Transactions(BlockHash, Places) = 3,
     /// Requests the peer's status: its committed height, clock and program version.
     Hello = 4,

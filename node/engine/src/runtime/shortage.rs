@@ -18,7 +18,8 @@ const REST: Duration = Duration::from_millis(if cfg!(test) { 1 } else { 3_000 })
 /// The interval at which a paused node checks for free disk space.
 const LOOK_EVERY: Duration = Duration::from_millis(if cfg!(test) { 1 } else { 1_000 });
 
-/// The minimum free disk space for reopening the ledger if no reserve is configured, in bytes.
+/// The free disk space that reopening the ledger needs in addition to the space for the failed write, in
+/// bytes.
 const OPENING_BYTES: u64 = 8 * 1024 * 1024;
 
 /// A source of the amount of free disk space.

@@ -1,7 +1,9 @@
 //! Decides whether state transfer may delete this node's blocks.
 //!
-//! A node that continues from a peer's snapshot loses all blocks below it. It may do so only if its retention settings no
-//! longer cover any block that it has, or if its operator has agreed and there is no other way to catch up.
+//! A node that continues from a peer's snapshot loses all blocks below it. It may do so only if its retention
+//! settings no longer cover any block that it has, if it has no blocks and cannot obtain the first one, or if
+//! its operator has agreed and the node either cannot obtain its next block or has not caught up since it
+//! started with an empty ledger.
 
 #[cfg(test)]
 use crate::injected_bugs::{Mistake, makes};

@@ -95,7 +95,8 @@ pub(crate) struct Metrics {
     incoming: Family<Incoming, Counter>,
     /// Signatures that were verified.
     pub(crate) verified: Counter,
-    /// The number of gossip batches that were dropped because the verification queue was full.
+    /// The number of transaction batches from peers, gossiped or not, that were dropped because the peer's
+    /// verification queue was full.
     pub(crate) unseen: Counter,
     /// The number of transactions whose signatures had already been verified.
     pub(crate) known: Counter,

@@ -50,8 +50,9 @@ impl Keeper {
         }
     }
 
-    /// Records the operator's consent to erase a private record, unless the record can only be deleted
-    /// locally or is already erased. The caller must sync this change to disk before it replies.
+    /// Records the operator's consent to erase a private record, unless the chain has already erased it.
+    /// Deletes the vault's own copy instead if the organisation has left the collection, or if a disaster
+    /// recovery has lost the record's block. The caller must sync this change to disk before it replies.
     pub(crate) fn consent(
         &self,
         id: CollectionId,

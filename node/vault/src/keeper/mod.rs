@@ -1,8 +1,8 @@
 //! The keeper, which is the private data vault's thread that owns the store and makes every access decision.
 //!
 //! [`Keeper::run`] repeats one round: it applies new blocks, runs the waiting jobs in one transaction, and
-//! then replies. The other files add the jobs (requests of clients and peer vaults), and each of those first
-//! checks that the vault has caught up with the chain.
+//! then replies. The other files add the jobs (requests of clients and peer vaults), and each of those except
+//! the status reports first checks that the vault has caught up with the chain.
 
 mod erasure;
 mod follow;

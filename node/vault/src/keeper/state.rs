@@ -56,8 +56,8 @@ pub(crate) struct Keeper {
     /// The collections whose records are being compared with the chain state, each with the part of its
     /// on-chain record list that remains once its comparison has begun.
     pub(super) comparing: BTreeMap<CollectionId, Option<CollectionHead>>,
-    /// The storage error of the last round of the vault's main loop. After an error, the in-memory state is
-    /// reloaded before the next round.
+    /// The storage error that keeps the vault from working, if any. While it is set, the vault tries once a
+    /// second to reload its in-memory state, and a success clears it.
     pub(super) failure: Option<VaultError>,
     pub(super) upkeep: Schedule,
 }

@@ -1,4 +1,4 @@
-//! The vault's position in the chain, and the newest collection terms and vault descriptors that it has seen.
+//! The vault's position in the chain, and the collection terms and vault descriptors that it has adopted.
 
 use super::database::{Store, damaged_row, decoded, integer, number};
 use crate::error::{Result, VaultError};

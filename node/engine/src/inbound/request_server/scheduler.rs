@@ -18,8 +18,8 @@ pub(super) struct Share {
     pub(super) waiting_of_peer: usize,
     /// The maximum average response rate per peer, in bytes per second.
     pub(super) bytes_a_second: u32,
-    /// The pause before a peer's next response, as a multiple of the time that its last response took to
-    /// build.
+    /// The minimum time from the start of a peer's response to the start of its next one, as a multiple of
+    /// the time that the first took to build.
     pub(super) rests: u32,
 }
 

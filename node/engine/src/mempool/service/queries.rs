@@ -8,7 +8,8 @@ use quorate_types::execution::{InvalidTransaction, check_form, check_policy};
 use quorate_types::{AccountId, Nonce, Transaction};
 
 /// A pending transaction that must wait longer than this many milliseconds for its sender's usage quota to
-/// refill can be replaced.
+/// refill can be replaced. For an Ethereum transaction, the wait must also reach the mempool's maximum age
+/// (C32).
 const QUOTA_PATIENCE_MS: u64 = 60_000;
 
 /// Checks whether an error keeps a pending transaction out of blocks until somebody changes the state, or for long.
@@ -68,8 +69,9 @@ impl MempoolService {
         obstacle
     }
 
-    /// Returns the exhausted usage quota for whose refill an Ethereum transaction waits. The mempool keeps
-    /// the transaction however long that takes (C32).
+    /// Returns the exhausted usage quota for whose refill an Ethereum transaction waits. Such a transaction
+    /// cannot be replaced, even if the wait exceeds `QUOTA_PATIENCE_MS`, provided that the quota refills
+    /// within the mempool's maximum age (C32).
     fn awaited_quota(&self, pending: &Transaction) -> Option<InvalidTransaction> {
         pending.ethereum_raw()?;
         let error = self.admission().check(pending).err()?;

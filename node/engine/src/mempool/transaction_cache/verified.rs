@@ -5,7 +5,8 @@ use quorate_p2p::NetworkKey;
 use quorate_types::{ShortId, Transaction};
 use std::collections::VecDeque;
 
-/// The peer that sent a transaction, or `None` for a local client.
+/// The peer that sent a transaction, or `None` if it came from a local client, from the saved mempool, or
+/// from the executor's validation of a block.
 pub(crate) type By = Option<NetworkKey>;
 
 /// The number of most recent transactions from each source (a peer, or all local clients) that stay cached

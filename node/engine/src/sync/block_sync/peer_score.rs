@@ -19,8 +19,8 @@ const SLOW: Duration = Duration::from_secs(2);
 const BYTES_A_SECOND_MIN: f64 = 8.0 * 1024.0;
 /// How long a peer is not asked again for blocks that it did not have, unless it reports a greater height.
 const PAUSE: Duration = Duration::from_secs(2);
-/// How long a peer is not asked after its first strike, which is a failed request. The time doubles with each
-/// further strike.
+/// The unit of a peer's backoff. It is doubled once for each strike (failed request), so the first strike
+/// causes a backoff of twice this time.
 const REST: Duration = Duration::from_secs(1);
 /// The maximum number of strikes (failed requests) that count against a peer. It gives a backoff of about
 /// nine minutes.

@@ -170,7 +170,8 @@ impl Thread {
         TimestampMs(honest.map_or(0, |ahead| now().0.saturating_add_signed(*ahead)))
     }
 
-    /// Checks whether so many peers are ahead that f of them cannot make the node report that it is behind.
+    /// Checks whether at least f + 1 peers are ahead, or all responding peers if there are fewer. Otherwise
+    /// the node does not report why it cannot catch up.
     pub(super) fn is_surely_behind(&self) -> bool {
         let (tip, heights) = (self.with.reader.tip(), self.heights());
         let ahead = heights.iter().filter(|height| **height > tip.height).count();
