@@ -34,11 +34,12 @@ const GOSSIP_IDS_MAX: usize = 1_024;
 /// Maximum size of a gossip message that advertises or requests batches, in bytes. It holds 34
 /// bytes per id, plus the topic.
 const GOSSIP_CONTROL_BYTES_MAX: usize = 64 * 1024;
-/// The number of peers to which batches are advertised at each gossip heartbeat.
+/// The number of peers to which batches are advertised at each gossip heartbeat. gossipsub uses a quarter of
+/// the peers instead if that is more.
 const GOSSIP_LAZY_PEERS: usize = 6;
 /// Maximum number of concurrent requests on one connection, in both directions together.
 pub(crate) const REQUESTS_PER_CONNECTION_MAX: usize = 16;
-/// Maximum number of connections that have not finished their handshake.
+/// Maximum number of connections that have not finished their handshake, in each direction.
 pub(crate) const PENDING_CONNECTIONS_MAX: u32 = 64;
 /// Maximum number of connections to one peer. More than one is needed, because a restarted peer
 /// connects before its dead connection is noticed, and two dials may cross.

@@ -66,7 +66,7 @@ pub(crate) struct Dialer {
     local: NetworkKey,
     /// The dial state of each admitted peer that has an address.
     targets: BTreeMap<NetworkKey, Target>,
-    /// Whether `set_peers` has been called before.
+    /// Whether `set_peers` has ever been given a peer with an address.
     has_started: bool,
     random: RandomState,
 }

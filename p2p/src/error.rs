@@ -6,7 +6,7 @@ use std::net::SocketAddr;
 /// The reason why the network could not start, or a message could not be sent.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The secret key is not a valid Ed25519 seed, or a libp2p protocol could not be set up.
+    /// A key or the chain's name is invalid, or a libp2p protocol or transport could not be set up.
     #[error("cannot set up peer-to-peer networking: {0}")]
     Setup(String),
     /// The listen address is already in use, or does not belong to this machine.

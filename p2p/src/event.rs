@@ -85,7 +85,8 @@ impl GossipVerdict {
         Self { message, source, acceptance: Acceptance::Ignore, commands }
     }
 
-    /// Marks the gossip batch as valid, so that it is forwarded to other peers.
+    /// Marks the gossip batch as valid, so that it is advertised to other peers and forwarded to those that
+    /// request it.
     pub fn accept(mut self) {
         self.acceptance = Acceptance::Accept;
     }

@@ -226,7 +226,7 @@ impl Network {
         }
     }
 
-    /// Returns the bytes of the frames that wait to be sent to a peer.
+    /// Returns the bytes of the frames that wait to be sent to a peer, plus 128 bytes of overhead for each.
     #[must_use]
     pub fn queued_bytes(&self, peer: NetworkKey) -> usize {
         self.peers.waiting(peer).unwrap_or(0)
@@ -305,7 +305,8 @@ impl Network {
         self.connected.clone()
     }
 
-    /// Returns the peers that are currently admitted, with their addresses.
+    /// Returns the allowlist as it was last set. It includes peers that are temporarily banned, and any entry
+    /// for this node's own key.
     #[must_use]
     pub fn admitted(&self) -> Vec<PeerAddress> {
         self.wanted.borrow().clone()

@@ -5,7 +5,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use tokio::sync::mpsc;
 
-/// Maximum size of a frame, in bytes. A peer that declares a larger one is disconnected.
+/// Maximum size of a frame, in bytes. A peer that declares a larger one is disconnected and temporarily
+/// banned.
 pub const FRAME_BYTES_MAX: usize = 4 * 1024 * 1024;
 /// Maximum size of one peer's send queue in bytes, including the overhead per frame. Further frames
 /// are dropped.

@@ -22,8 +22,8 @@ pub struct Stats {
     pub gossip_bytes_received: u64,
     /// The number of gossip batches that the application rejected, or that were too large.
     pub gossip_rejected: u64,
-    /// The number of gossip batches and requests that were dropped because the application read
-    /// events too slowly.
+    /// The number of gossip batches and requests that were dropped because the application read events too
+    /// slowly, or because their peer was over its memory budget.
     pub events_dropped: u64,
     /// The number of gossip batches that this node has published.
     pub gossip_published: u64,

@@ -61,7 +61,8 @@ fn change(address: Address, before: &EvmAccount, after: &Account) -> Option<Acco
     (!is_same).then_some(change)
 }
 
-/// Returns the access list that covers everything the transaction loaded.
+/// Returns the access list of the addresses and slots that the transaction loaded. It omits precompiles, and
+/// an address that is always warm unless its storage was accessed.
 pub(crate) fn accesses(transacted: &Transacted, call: &Call<'_>) -> AccessList {
     let precompiles = EthPrecompiles::new(FORK);
     let created = transacted.result.created_address().map(ours);

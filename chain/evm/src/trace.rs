@@ -66,7 +66,8 @@ pub struct Frame {
     /// The gas limit of the call frame. For the outermost frame, it is that of the transaction step
     /// (instruction).
     pub gas: u64,
-    /// The gas that the frame and its callees used. For the first frame, it is that of the receipt.
+    /// The gas that the frame and its callees used. For the outermost frame, it is the gas used by the whole
+    /// transaction step (instruction).
     pub gas_used: u64,
     /// The call data or the init code.
     pub input: Vec<u8>,

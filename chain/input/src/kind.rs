@@ -63,7 +63,7 @@ impl FileKind {
     pub const PROOF: Self = Self::large("a proof", PROOF_BYTES_MAX);
     /// A file with the validator sets that a light client has verified.
     pub const TRUST: Self = Self::large("a trust file", PROOF_BYTES_MAX);
-    /// Any other text that the program wrote itself.
+    /// Any other text, such as a file that the program wrote itself, a contract ABI or compiler output.
     pub const OTHER: Self = Self::large("a text file", PROOF_BYTES_MAX);
 
     /// Defines a binary format whose size limit another crate knows. The `name` includes its article.

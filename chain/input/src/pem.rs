@@ -48,7 +48,8 @@ impl Block {
 /// Returns the DER encoding of every certificate in a file, in order. The file may also hold a key.
 ///
 /// # Errors
-/// Fails if there is no certificate, or if any block is damaged or of an unsupported kind.
+/// Fails if there is no certificate, if a certificate is damaged, or if any block has damaged markers or is
+/// of an unsupported kind.
 pub fn certificates(file: &[u8]) -> Result<Vec<Vec<u8>>, Invalid> {
     if sequence_content(file).is_some_and(|content| content.first() == Some(&SEQUENCE)) {
         return Ok(vec![file.to_vec()]);

@@ -65,7 +65,8 @@ pub enum Error {
         /// The maximum length in bytes.
         max: u64,
     },
-    /// An earlier sync failed, so it is unknown which records are durable. The node must stop.
+    /// An earlier sync failed, or a failed write could not be undone, so it is unknown which records are
+    /// durable. The node must stop.
     #[error(
         "the journal cannot be used, because an earlier write or sync to disk failed. Check the disk and \
          restart the node"

@@ -34,18 +34,19 @@
 //!
 //! - After a power loss, every synced record is present, followed by a prefix of the unsynced ones. The rest
 //!   of the unsynced tail is discarded and reported as a [`TornTail`].
-//! - A synced record that cannot be read is never dropped. It is reported as [`Error::Corrupt`], with file
-//!   and offset. Two kinds of evidence show that a record was synced. One is a later record, because each
-//!   record carries the highest sequence number that was known to be durable at its append. The other is
-//!   damage that no lost sector explains, because none of the record's sectors reads as the zeros that were
-//!   there before.
+//! - A record that cannot be read is never dropped if there is evidence that it was synced. It is reported as
+//!   [`Error::Corrupt`], with file and offset. Two kinds of evidence show that a record was synced. One is a
+//!   later record, because each record carries the highest sequence number that was known to be durable at
+//!   its append. The other is damage that no lost sector explains, because none of the record's sectors reads
+//!   as the zeros that were there before.
 //! - Files of another [`Owner`] cause [`Error::Foreign`] before any of their payloads is used. This covers
 //!   another chain's blocks, another key's votes, and votes in place of blocks. The owner is in the segment's
 //!   header, which is durable before the first record is written.
 //! - Compressing a segment changes no position and no record. After a power loss, its file is either the
 //!   original or the complete copy (R67, R68).
 //! - The journal cannot detect the loss of the whole last synced batch, as when an older copy of the file is
-//!   restored. A caller that must detect this needs evidence from elsewhere (R47).
+//!   restored. A sector of that batch that reads as zeros looks like a torn tail, and the records from there
+//!   on are discarded. A caller that must detect such losses needs evidence from elsewhere (R47).
 //!
 //! # Why the segments are preallocated with `fallocate`
 //! On ext4, a synced append of 1,000 bytes takes 171/270 µs (p50/p99) in a growing file, 113/189 µs after

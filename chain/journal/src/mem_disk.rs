@@ -129,9 +129,9 @@ impl MemDisk {
         self.lock_state().sync_budget = syncs;
     }
 
-    /// Cuts the power after this many more modifying operations. The next operation still takes effect,
-    /// unsynced, but it and all later ones return an error until [`power_loss`](Self::power_loss) is called.
-    /// `None` disables the fault.
+    /// Cuts the power during the last of this many more modifying operations. That operation still takes
+    /// effect, unless it is a sync, but it and all later ones return an error until
+    /// [`power_loss`](Self::power_loss) is called. `None` disables the fault.
     pub fn cut_power_after(&self, operations: Option<u64>) {
         self.lock_state().operation_budget = operations;
     }

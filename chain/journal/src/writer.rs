@@ -123,8 +123,8 @@ impl Journal {
     ///
     /// # Errors
     /// After [`Error::TooLarge`] or [`Error::Io`], the journal is unchanged and can be used again, for
-    /// example once there is space. If the failed write could not be undone, it returns [`Error::Poisoned`]
-    /// from then on.
+    /// example once there is space. The exceptions are a failed write that could not be undone, and a failed
+    /// sync while starting a new segment. After those, it returns [`Error::Poisoned`] from then on.
     pub fn append(&mut self, kind: u8, payload: &[u8]) -> Result<Position, Error> {
         self.shared().check_poison()?;
         let bytes = payload.len() as u64;

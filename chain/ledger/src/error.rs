@@ -66,8 +66,8 @@ pub enum LedgerError {
         /// This node's index level.
         own: IndexLevel,
     },
-    /// The ledger has stopped because it found damaged data while running. The next start rebuilds a damaged
-    /// state store.
+    /// The running ledger has stopped because it found damaged data or could not use its state store, or one
+    /// of its threads could not start or panicked. The next start rebuilds a damaged state store.
     #[error(
         "the ledger has stopped: {0}. Restart the node, which rebuilds a damaged state store. If the error \
          returns, run `quorate ledger verify`"
@@ -141,8 +141,9 @@ pub enum LedgerError {
 }
 
 impl LedgerError {
-    /// Returns whether the node must stop voting, because continuing could lose data or fork the chain. A
-    /// rejected call that changed nothing is not fatal.
+    /// Returns whether the node must stop voting, because continuing could lose data or fork the chain. Only
+    /// the rejection of a request, such as one for a pruned height, is not fatal. `Diverged` and every I/O
+    /// error count as fatal, even if the call changed nothing.
     #[must_use]
     pub const fn is_fatal(&self) -> bool {
         !matches!(

@@ -1,5 +1,7 @@
 //! The scrub, a background check that finds damage before the data is needed. It checks each Merkle tree leaf
-//! against its digest, and then each block against its hashes, its certificate and the indexes.
+//! against its digest, and then each block against its hashes, its certified result and the indexes of block
+//! hashes and transaction ids. It verifies no signature, and does not check the indexes of each account's
+//! history and assets.
 
 use crate::error::LedgerError;
 use crate::journal_records::{CommitRecord, read_body, read_commit};

@@ -80,7 +80,8 @@ impl Mempool {
     /// Adds a transaction like [`Self::take_in`], but does not return the evicted transactions.
     ///
     /// # Errors
-    /// Returns the reason for the rejection. The mempool is then unchanged.
+    /// Returns the reason for the rejection. The account's transactions with nonces below `next` may have
+    /// been removed even then, but nothing else has changed.
     pub fn insert(&mut self, transaction: Transaction, next: Nonce, now: TimestampMs) -> Result<(), Refused> {
         self.take_in(transaction, next, now).map(drop)
     }

@@ -6,7 +6,8 @@ use quorate_types::ids::{AccountId, Height, Nonce};
 use quorate_types::transaction::Transaction;
 
 /// Maximum number of accounts that one call checks again after they were deferred because their next
-/// transaction could not be included in a block.
+/// transaction could not be included in a block. It also limits the accounts with `Chance::Excused` that
+/// `upcoming` passes over.
 pub(super) const AGAIN_MAX: usize = 64;
 /// Number of unsuitable transactions after which block selection stops looking at further accounts.
 pub(super) const PASSED_MAX: usize = 1_024;
@@ -93,8 +94,9 @@ impl Mempool {
     ///
     /// An account whose next transaction cannot be included is deferred, so that it delays no other. Each
     /// call checks some deferred accounts again, and returns them to the round robin if their transaction has
-    /// become includable. An account whose transaction is excused moves to the back. The cost therefore
-    /// depends on the changes since the last call, and not on the size of the mempool.
+    /// become includable. An account for whose transaction `chance` returns `Excused` moves to the back, and
+    /// the search ends after 64 of those. The cost therefore depends on the changes since the last call, and
+    /// not on the size of the mempool.
     pub fn upcoming(
         &mut self,
         height: Height,

@@ -11,7 +11,8 @@
 //! A full mempool evicts the transactions that are furthest from inclusion. First come those behind a nonce
 //! gap, then those of accounts whose next transaction cannot be included at present, then those that follow
 //! another of their account. Within each class, the account that holds the most loses its last transaction.
-//! An account's next transaction is therefore accepted and kept, however much others have queued:
+//! An account's next transaction is therefore accepted however much others have queued behind theirs. It
+//! lacks room only if the mempool is full of next transactions, or the account has used up its own share.
 //!
 //! - An attacker who spends nothing can only occupy unused space, because transactions that cannot execute
 //!   are evicted.
@@ -19,11 +20,11 @@
 //!   turn and each must be paid for. Long transactions cannot keep short ones out of the last quarter of the
 //!   mempool, because a short one evicts the newest long one.
 //!
-//! The transaction that has been its account's next for the longest time is therefore never evicted (R38).
-//! Mempools differ, so a primary may have had no room for a transaction that another node holds. Such a
-//! primary is not suspected of censorship: its mempool is full of includable transactions, so its blocks are
-//! full, and a full block never raises suspicion. Once its blocks have room, so has its mempool, and the
-//! nodes that still hold the transaction send it again.
+//! The includable transaction that has been its account's next for the longest time is therefore never
+//! evicted (R38). Mempools differ, so a primary may have had no room for a transaction that another node
+//! holds. Such a primary is not suspected of censorship: its mempool is full of includable transactions, so
+//! its blocks are full, and a full block never raises suspicion. Once its blocks have room, so has its
+//! mempool, and the nodes that still hold the transaction send it again.
 //!
 //! | file | content |
 //! | --- | --- |

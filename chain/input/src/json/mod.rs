@@ -1,7 +1,9 @@
 //! Strict JSON.
 //!
-//! Serde alone keeps the last of two equal keys in a map, fills a struct from a list by position, and ignores unknown fields.
-//! These functions reject all of that at any depth. They check the limits before they build any value.
+//! Serde alone keeps the last of two equal keys in a map, fills a struct from a list by position, and ignores
+//! unknown fields. `parse` and `parse_list` reject all of that at any depth, except for an unknown field
+//! whose value is `null`. All functions here reject duplicate keys, and check the limits before they build
+//! any value.
 
 mod blame;
 #[cfg(test)]

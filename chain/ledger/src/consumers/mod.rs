@@ -1,7 +1,8 @@
 //! Named consumers of the block stream, such as indexers, and their durable positions.
 //!
-//! A consumer reads blocks with [`Reader::block_with_changes`](crate::Reader::block_with_changes) and acknowledges them
-//! through [`Consumers`](crate::Consumers). [`Upkeep`](crate::Upkeep) saves the positions and does not prune above them.
+//! A consumer reads blocks with [`Reader::block_with_changes`](crate::Reader::block_with_changes) and
+//! acknowledges them through [`Consumers`](crate::Consumers). [`Upkeep`](crate::Upkeep) saves the positions
+//! and keeps the unacknowledged blocks of each consumer that is within the lag limits.
 //!
 //! | file | content |
 //! | --- | --- |

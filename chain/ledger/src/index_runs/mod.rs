@@ -7,9 +7,10 @@
 //!   lookup: the newest first           level 2   [  1–120]
 //! ```
 //!
-//! A run holds the entries that the blocks of consecutive heights have added to one index. Its file is a B-tree of
-//! checksummed pages, of which only the root stays in memory. The store's [`Manifest`](crate::store::Manifest) lists the
-//! runs, so a lost page or file is an error, and a key that is not found never existed.
+//! A run holds the entries that the blocks of consecutive heights have added to one index. Its file is a
+//! B-tree of checksummed pages, of which only the root stays in memory. The store's
+//! [`Manifest`](crate::store::Manifest) lists the runs, so a lost page or file is an error, and a key that is
+//! not found never existed or belongs to a pruned block.
 //!
 //! | file | content |
 //! | --- | --- |

@@ -187,7 +187,8 @@ impl Reader {
     /// Returns the committed transaction with this id.
     ///
     /// # Errors
-    /// Fails if the journal or the store cannot be read.
+    /// Returns `NotIndexed` if this node keeps no transaction index, and otherwise fails if the journal or
+    /// the store cannot be read.
     pub fn transaction(&self, id: TransactionId) -> Result<Option<TransactionRecord>, LedgerError> {
         Ok(self.indexed_transaction(id)?.filter(|found| found.transaction.id() == id))
     }
@@ -196,7 +197,8 @@ impl Reader {
     /// hash.
     ///
     /// # Errors
-    /// Fails if the journal or the store cannot be read.
+    /// Returns `NotIndexed` if this node keeps no transaction index, and otherwise fails if the journal or
+    /// the store cannot be read.
     #[cfg(feature = "v0_5")]
     pub fn ethereum_transaction(
         &self,
@@ -280,9 +282,9 @@ impl Reader {
         self.at_tip(|state| state.prove(key))
     }
 
-    /// Returns the height and block index of an account's transactions, newest first. These are the
-    /// transactions that it sent or that affected it. For the next page, pass the last entry of the previous
-    /// page as `before`.
+    /// Returns the height and the index in the block of an account's transactions, newest first. These are
+    /// the transactions that it sent or that affected it. For the next page, pass the last entry of the
+    /// previous page as `before`.
     ///
     /// # Errors
     /// Returns [`LedgerError::NotIndexed`] below [`IndexLevel::Full`], and otherwise fails if the store
@@ -326,7 +328,8 @@ impl Reader {
         self.scrub.status()
     }
 
-    /// Returns a description of the damage that has stopped the running ledger, if there is any.
+    /// Returns a description of the damage or the state store failure (such as a full disk) that has stopped
+    /// the running ledger, if there is any.
     #[must_use]
     pub fn failure(&self) -> Option<String> {
         self.shared.failure().map(str::to_owned)

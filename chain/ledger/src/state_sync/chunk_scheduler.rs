@@ -219,8 +219,9 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
         self.is_whole() || self.asked().next().is_none()
     }
 
-    /// Adds the downloaded snapshot to the catalog. If parts are missing, the inner error describes them, and
-    /// the received ranges (chunks) are kept for the next attempt.
+    /// Adds the downloaded snapshot to the catalog. If `Choice::leaps` is set, the ledger also gives up its
+    /// blocks up to the snapshot, and must be reopened. If parts are missing, the inner error describes them,
+    /// and the received ranges (chunks) are kept for the next attempt.
     ///
     /// # Errors
     /// Fails if this node's disk fails.

@@ -1,5 +1,6 @@
-//! Chooses among the state snapshots that peers offer. Offers are not trusted. Requiring several equal offers
-//! only keeps a Byzantine peer from making a node discard its blocks.
+//! Chooses among the state snapshots that peers offer. Offers are not trusted. A node that could also fetch
+//! blocks requires several equal offers, which only keeps a Byzantine peer from making it discard its blocks.
+//! A node that is stuck or repairs a snapshot acts on a single offer.
 
 use super::messages::Offer;
 use crate::snapshot::{BaseId, Shelf};
@@ -38,7 +39,8 @@ pub struct Choice<P> {
 }
 
 /// Returns the state snapshots that peers offer and that suit the node's reason for downloading one, the best
-/// first. `enough` is the number of equal offers that guarantees at least one honest peer among them.
+/// first. `enough` is the number of equal offers that guarantees at least one honest peer among them. Only
+/// `Need::Behind` requires that many. For the other needs, it only ranks the choices.
 #[must_use]
 pub fn choose<P: Copy + Ord>(
     shelf: &Shelf,
@@ -51,7 +53,8 @@ pub fn choose<P: Copy + Ord>(
 
 /// Returns the offered state snapshots that suit the node's reason for downloading one, the best first. Every
 /// peer may serve a snapshot, but only the offers of peers for which `counts` is true, such as validators,
-/// count towards the `enough` equal offers that a snapshot needs.
+/// count towards the `enough` equal offers. Only `Need::Behind` requires that many. For the other needs, the
+/// count only ranks the choices.
 #[must_use]
 pub fn choose_among<P: Copy + Ord>(
     shelf: &Shelf,

@@ -1,5 +1,5 @@
 //! The state store, which holds the state and the indexes by key. All its content can be rebuilt from the
-//! journal.
+//! journal, starting from genesis or a state snapshot. A pruned ledger needs the snapshot.
 //!
 //! There are two implementations: sled on disk, and memory for the simulator. Every value has a checksum over
 //! its table, key and bytes, which is verified on each read.
@@ -139,7 +139,8 @@ pub trait Store: Send + Sync {
     /// Returns the last saved Merkle tree, or `None` if it is missing or invalid.
     fn saved_tree(&self) -> Option<TreeFile>;
 
-    /// Durably marks the store as damaged, so that it is rebuilt.
+    /// Durably marks the store as damaged, so that it is rebuilt. A store that has met a resource shortage
+    /// (see `refused`) is not marked.
     ///
     /// # Errors
     /// Fails if it could not be written.

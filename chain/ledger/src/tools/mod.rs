@@ -63,15 +63,15 @@ pub fn is_in_use(data: &Path, chain: ChainId) -> bool {
 /// its progress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stage {
-    /// Scanning the journal. Progress is in bytes.
+    /// Scanning the journal, or copying a state snapshot into a backup. Progress is in bytes.
     Journal,
     /// Scanning the state store. Progress is in entries.
     Store,
     /// Rebuilding the state store. Progress is in blocks.
     Rebuild,
-    /// Writing blocks to an archive. Progress is in blocks.
+    /// Writing blocks to an archive, a backup or a history file. Progress is in blocks.
     Export,
-    /// Reading an existing archive. Progress is in bytes.
+    /// Reading an existing archive, a history file or a backup's state snapshot. Progress is in bytes.
     Archive,
     /// Executing and committing an archive's blocks. Progress is in bytes of the archive.
     Import,
@@ -81,7 +81,8 @@ pub enum Stage {
 /// the tool.
 pub trait Progress {
     /// Reports that `done` of `total` units of a stage are complete. A `total` of 0 means unknown. Returning
-    /// `Break` stops the tool at a point where nothing is partly written.
+    /// `Break` stops the tool without harming an existing ledger. An unfinished backup, restored directory or
+    /// history file is unusable.
     fn at(&mut self, stage: Stage, done: u64, total: u64) -> ControlFlow<()>;
 }
 

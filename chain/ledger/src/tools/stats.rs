@@ -38,11 +38,11 @@ pub struct Stats {
     pub height: Height,
     /// The epoch of the next block.
     pub epoch: Epoch,
-    /// Committed transactions.
+    /// Number of committed transactions in the blocks that are not pruned.
     pub transactions: u64,
-    /// Committed transactions that failed.
+    /// Number of failed transactions in the blocks that are not pruned.
     pub failed: u64,
-    /// The first block's time; `None` if there is none.
+    /// The timestamp of the first block that is not pruned, or `None` if there is none.
     pub first_ms: Option<TimestampMs>,
     /// The last block's timestamp, or `None` if there is no block.
     pub last_ms: Option<TimestampMs>,

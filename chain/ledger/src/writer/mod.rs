@@ -129,7 +129,8 @@ impl Ledger {
         self.reader.clone()
     }
 
-    /// Appends a block's body; durable after [`Self::sync`]. A body that is there already is not written twice.
+    /// Appends a block's body; durable after [`Self::sync`]. Does nothing if the body is already stored, or
+    /// if its height is at or below the tip's.
     ///
     /// # Errors
     /// Fails if the journal cannot be written.

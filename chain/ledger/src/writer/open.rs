@@ -58,7 +58,8 @@ pub struct Opened {
 
 impl Ledger {
     /// Opens or creates the ledger in a node's data directory, with the default [`LedgerOptions`]. A state
-    /// store that cannot be opened, or does not match the journal, is moved aside and rebuilt.
+    /// store that is damaged, or does not match the journal, is moved aside and rebuilt. A resource shortage,
+    /// such as a full disk, causes an error instead.
     ///
     /// # Errors
     /// Returns [`LedgerError::Locked`], [`LedgerError::OtherChain`] or [`LedgerError::OtherFormat`], or

@@ -61,12 +61,12 @@ pub fn export<W: Write>(
     Blocks { reader, first, last, kept: 0 }.write(writer, genesis, progress, &mut |_| Ok(()))
 }
 
-/// Resumes the export into `file`, and replaces anything after its last complete block. An empty file starts
-/// a new archive. The file is synced periodically and at the end.
+/// Resumes the export into `file`, and replaces everything from its first incomplete or damaged record on. An
+/// empty file starts a new archive. The file is synced periodically and at the end.
 ///
 /// # Errors
 /// Fails like [`export`]. After [`ToolError::OtherChain`], [`ToolError::Fork`] or an error in the existing
-/// archive, the file is unchanged.
+/// archive's header, the file is unchanged.
 pub fn resume_export(
     reader: &Reader,
     genesis: &GenesisState,
@@ -124,8 +124,8 @@ struct Begun {
     key: [u8; 32],
 }
 
-/// Reads an existing archive up to its end or its first incomplete record. Returns `None` if even the header
-/// is incomplete.
+/// Reads an existing archive up to its end or its first incomplete or damaged record. Returns `None` if even
+/// the header is incomplete.
 fn begun(reader: &Reader, file: &mut File, progress: &mut dyn Progress) -> Result<Option<Begun>, ToolError> {
     let total = file.metadata().map_err(failed(0))?.len();
     file.rewind().map_err(failed(0))?;

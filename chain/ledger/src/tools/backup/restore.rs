@@ -40,10 +40,12 @@ fn part(source: &mut impl Read) -> Result<Vec<u8>, BackupError> {
 }
 
 /// Restores a backup into `data`, which must not contain a ledger. If a trusted checkpoint (an epoch and its
-/// validator set hash) is given, the backup must contain a block of its epoch (R57).
+/// validator set hash) is given, the backup's last block must be of that epoch or a later one, and the
+/// epoch's validator set must match (R57).
 ///
 /// # Errors
-/// Reports the first check that fails. The content of `data` is then unusable.
+/// Reports the first check that fails. A ledger that was already in `data` is left unchanged. Anything that
+/// the failed restore has written is unusable.
 pub fn restore_backup(
     data: &Path,
     genesis: &GenesisState,

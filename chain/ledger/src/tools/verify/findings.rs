@@ -10,7 +10,7 @@ pub const DAMAGE_LISTED_MAX: usize = 100;
 pub enum Part {
     /// The journal, which is the source of truth and holds block bodies, certificates and results.
     Journal,
-    /// State and indexes, which follow from the journal.
+    /// The state, the indexes or a state snapshot.
     Store,
 }
 
@@ -39,7 +39,8 @@ pub struct Findings {
 pub enum Remedy {
     /// Nothing is damaged.
     Nothing,
-    /// The journal is intact, so `repair-index` or the next start can rebuild the state store from it.
+    /// The journal is intact, so `repair-index` or the next start can rebuild the state store from it. A
+    /// damaged state snapshot also gives this remedy, but only the running node repairs it.
     RepairIndex,
     /// The journal is damaged: blocks must come from another node.
     Import,

@@ -40,8 +40,9 @@ use store::StoreCheck;
 /// The scope of a ledger verification.
 #[derive(Clone, Debug, Default)]
 pub struct VerifyOptions {
-    /// The first height whose block is verified. Earlier blocks are only read, but the checksums of all
-    /// records are always checked.
+    /// The first height whose block is verified. The certificates, parent links and receipts of earlier
+    /// blocks are not checked. Their checksums and index entries still are, and `execute_in` still executes
+    /// them.
     pub from: Option<Height>,
     /// The last height whose block is checked. If it is below the tip, the state is not checked, because only
     /// the tip's state is stored.
@@ -77,8 +78,8 @@ pub struct Verified {
     pub findings: Findings,
 }
 
-/// Verifies the ledger in a node's data directory. Opening sled lets it recover its own log, but nothing else
-/// is written.
+/// Verifies the ledger in a node's data directory. It repairs nothing. Only the usual crash recovery of
+/// opening the state store, and the temporary ledger of `execute_in`, write to the disk.
 ///
 /// # Errors
 /// Fails if the ledger cannot be read. Damage is reported in the result.
