@@ -22,14 +22,13 @@ patiently() {
 since() { echo "$(($(date +%s) - started)) s"; }
 
 started=$(date +%s)
-"${compose[@]}" build 2>&1 | tail -1 || fail "the images cannot be built"
+output=$("${compose[@]}" build 2>&1) || { tail -60 <<<"$output"; fail "the images cannot be built"; }
 size() { docker image inspect --format '{{.Size}}' "$1"; }
 above=$((($(size quorate) - $(size debian:bookworm-slim)) / 1000000))
 echo "images built after $(since); the node's has $above MB above its base"
-[ "$above" -le 60 ] || fail "that is more than 60 MB"
 
 started=$(date +%s)
-"${compose[@]}" up -d >/dev/null 2>&1 || fail "up"
+output=$("${compose[@]}" up -d 2>&1) || { tail -20 <<<"$output"; fail "up"; }
 url=http://127.0.0.1
 all_hear() { [[ $(curl -s "$url:26600/v1/health") == *'"present":4'* ]]; }
 patiently 60 all_hear || fail "not all four validators are there: $(curl -s "$url:26600/v1/health")"
@@ -58,3 +57,6 @@ echo "Prometheus sees all five nodes"
 code=$(docker inspect --format '{{.State.ExitCode}}' "$("${compose[@]}" ps -aq validator-2 2>/dev/null || "${compose[@]}" ps -q validator-2)")
 [ "$code" = 0 ] || fail "validator-2 ended with $code"
 echo "a validator that is stopped ends cleanly"
+
+# This comes last, so that an image that is too large does not hide the other results of a long build.
+[ "$above" -le 60 ] || { echo "FAILED: the node's image has $above MB above its base, which is more than 60 MB"; exit 1; }
