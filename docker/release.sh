@@ -20,7 +20,6 @@ tests/dependencies/check.sh "$without" || {
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-unset CARGO_TARGET_DIR
 export QUORATE_COMMIT
 QUORATE_COMMIT=$(git rev-parse --short=12 HEAD)
 for folder in one another/folder; do
@@ -28,7 +27,7 @@ for folder in one another/folder; do
     git clone -q . "$work/$folder"
     # Under another name cargo's own folder is another one too.
     ln -s "${CARGO_HOME:-$HOME/.cargo}" "$work/$folder.cargo"
-    CARGO_HOME=$work/$folder.cargo "$work/$folder/docker/build.sh" -q
+    env -u CARGO_TARGET_DIR CARGO_HOME="$work/$folder.cargo" "$work/$folder/docker/build.sh" -q
 done
 cmp "$work"/{one,another/folder}/target/dist/quorate
 made=$work/made
