@@ -69,7 +69,11 @@ export class Account {
     return this.#client.balance(this, asset);
   }
 
-  /** Transfers an amount, as {@link send} does. */
+  /**
+   * Transfers an amount, as {@link send} does.
+   *
+   * Throws the errors of {@link send}. If the balance is too low, the error's `reason` is `insufficient_balance`.
+   */
   async transfer(to: AddressLike, amount: Amount, options: SendOptions & { memo?: string | Uint8Array } = {}): Promise<Receipt> {
     checkNames(options, ["memo", "idempotencyKey", "validUntil", "sponsor", "coSigners"]);
     const { memo, ...rest } = options;
@@ -80,19 +84,42 @@ export class Account {
    * Sends a transaction, and returns its receipt once it has been committed and has succeeded.
    *
    * With an idempotency key, a repeated call returns the original receipt, even in another process.
+   *
+   * Throws a `QuorateError` of one of these classes. Repeat the call only if the error's `retrySafe` is true, which it
+   * always is with an idempotency key.
+   *
+   * - `InvalidInput`: an argument is invalid, or the transaction needs a later protocol version than the chain has.
+   * - `SignerFailed`: a signer failed.
+   * - `NotFound`: the sending account does not exist.
+   * - `Rejected`: a node rejected the transaction, or the simulation for its gas estimate failed. `reason` gives the cause.
+   * - `Unavailable`: no node gave a valid response, or other processes used each nonce first until the timeout.
+   * - `Unverified`: a response could not be verified against the genesis document.
+   * - `TransactionFailed`: the transaction was committed, but a step failed, so none took effect. `reason` gives the cause.
+   * - `NeverCommitted`: the transaction has expired.
+   * - `OutcomeUnknown`: the transaction may have been committed, or may still be. Pass the error's `transaction` to `Client.status`.
+   * - `IdempotencyConflict`: the idempotency key was already used for other steps.
+   * - `AlreadyExecuted`: a payment with the idempotency key was already made, but no node returned its receipt.
    */
   async send(steps: api.StepInput[], options: SendOptions = {}): Promise<Receipt> {
     return new Receipt(this.#client, await this.#run("send", argumentsOf(steps, options), options.coSigners));
   }
 
-  /** Calls a function of a contract, as {@link send} does. If the contract reverts, the error's `revert` has the reason. */
+  /**
+   * Calls a function of a contract, as {@link send} does. If the contract reverts, the error's `revert` has the reason.
+   *
+   * Throws the errors of {@link send}, and `InvalidInput` if the name or the arguments do not match the contract's ABI.
+   */
   async call(contract: Contract, name: string, args: SolidityArgument[] = [], options: CallOptions & SendOptions = {}): Promise<Receipt> {
     checkNames(options, ["value", "gas", "idempotencyKey", "validUntil", "sponsor", "coSigners"]);
     const { value, gas, ...rest } = options;
     return this.#sendCall(contract, contract.step(name, args, { value, gas }), rest);
   }
 
-  /** Deploys an artifact of Hardhat or Foundry through the CREATE2 factory, which is the constructor's `msg.sender`. */
+  /**
+   * Deploys an artifact of Hardhat or Foundry through the CREATE2 factory, which is the constructor's `msg.sender`.
+   *
+   * Throws the errors of {@link send}, and `InvalidInput` if the artifact or the constructor's arguments are invalid.
+   */
   async deploy(artifact: CompilerOutput, args: SolidityArgument[] = [], options: DeployOptions & SendOptions = {}): Promise<{ contract: Contract; receipt: Receipt }> {
     checkNames(options, ["salt", "value", "gas", "idempotencyKey", "validUntil", "sponsor", "coSigners"]);
     const { salt, value, gas, ...rest } = options;
@@ -109,14 +136,24 @@ export class Account {
     return new NativeProvider((request) => this.#run("ethereum_request", { request }));
   }
 
-  /** Sends many transactions much faster than {@link send}, and returns the receipt or the error of each, in the same order. */
+  /**
+   * Sends many transactions much faster than {@link send}, and returns the receipt or the error of each, in the same order.
+   *
+   * Throws an error only before anything is sent, such as `InvalidInput` if one transaction has too many steps. The errors
+   * in the result are those of {@link send}.
+   */
   async sendMany(payments: Payment[]): Promise<(Receipt | QuorateError)[]> {
     const transactions = payments.map(({ steps, ...options }) => argumentsOf(steps, options));
     const results = await this.#run("send_many", { transactions }, payments.flatMap((one) => one.coSigners ?? []));
     return (results as { error?: ErrorDetails }[]).map((one) => (one.error ? QuorateError.fromCore(one.error) : new Receipt(this.#client, one)));
   }
 
-  /** Signs a transaction for others to sign too. It becomes void if the account sends anything else before it. */
+  /**
+   * Signs a transaction for others to sign too. It becomes void if the account sends anything else before it.
+   *
+   * Throws `InvalidInput`, `SignerFailed`, `NotFound`, `Rejected`, `Unavailable` or `Unverified`, as {@link send} does. Nothing is
+   * submitted, so it is safe to repeat the call.
+   */
   async prepare(steps: api.StepInput[], options: SendOptions = {}): Promise<TransactionFile> {
     return new TransactionFile(((await this.#run("prepare", argumentsOf(steps, options), options.coSigners)) as { text: string }).text);
   }
@@ -126,7 +163,12 @@ export class Account {
     return this.#client.call("payment_status", { address: this, idempotency_key: idempotencyKey });
   }
 
-  /** Uses up a nonce with an empty transaction. Returns `false` if another transaction used it first. */
+  /**
+   * Uses up a nonce with an empty transaction. Returns `false` if another transaction used it first.
+   *
+   * Throws `OutcomeUnknown` if the nonce is still unused at the timeout, for example because an earlier one is unused. It can
+   * also fail with `InvalidInput`, `SignerFailed`, `NotFound`, `Rejected`, `Unavailable` or `Unverified`, as {@link send} does.
+   */
   async skipNonce(nonce: number): Promise<boolean> {
     return (await this.#run("skip_nonce", { nonce })) as boolean;
   }

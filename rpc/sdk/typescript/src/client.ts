@@ -213,7 +213,12 @@ export class Client {
     return new Description((await this.#driver.run("review", { file: toHex(file.data) })) as api.Description);
   }
 
-  /** Submits a transaction file, and returns its receipt once it has succeeded. It is safe to repeat this. */
+  /**
+   * Submits a transaction file, and returns its receipt once it has succeeded. It is safe to repeat this.
+   *
+   * Throws the errors of {@link Account.send}, except `SignerFailed`. `InvalidInput` also means that the file is for another chain
+   * or has an invalid signature, and `NeverCommitted` that another transaction has used the file's nonce.
+   */
   async submit(file: TransactionFile): Promise<Receipt> {
     return new Receipt(this, await this.#driver.run("submit", { file: toHex(file.data) }));
   }

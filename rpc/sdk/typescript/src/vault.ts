@@ -101,6 +101,8 @@ export class Collection {
   /**
    * Stores a record and commits it in a transaction of its own. Each call creates another record. To commit a record exactly
    * once in spite of crashes, store the step that {@link put} returns, and send it with an idempotency key.
+   *
+   * Throws the errors of {@link Account.send} once the record is stored. If {@link put} fails, nothing reaches the chain.
    */
   async write(account: Account, fields: Fields, options: Pick<PutOptions, "replaces"> = {}): Promise<{ commitment: string; receipt: Receipt }> {
     checkNames(options, ["replaces"]);

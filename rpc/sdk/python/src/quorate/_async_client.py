@@ -200,7 +200,11 @@ class AsyncClient:
         return Description(**await self._driver.run("review", {"file": file.data.hex()}))
 
     async def submit(self, file: TransactionFile) -> AsyncReceipt:
-        """Submits a transaction file, and returns its receipt once it has succeeded. It is safe to repeat this."""
+        """Submits a transaction file, and returns its receipt once it has succeeded. It is safe to repeat this.
+
+        Raises the errors of `Account.send`, except `SignerFailed`. `InvalidInput` also means that the file is for another chain
+        or has an invalid signature, and `NeverCommitted` that another transaction has used the file's nonce.
+        """
         return AsyncReceipt(self, await self._driver.run("submit", {"file": file.data.hex()}))
 
     async def events(
@@ -282,7 +286,10 @@ class AsyncAccount:
         idempotency_key: str | None = None,
         valid_until: int | None = None,
     ) -> AsyncReceipt:
-        """Transfers an amount, as `send` does."""
+        """Transfers an amount, as `send` does.
+
+        Raises the errors of `send`. If the balance is too low, the error's `reason` is `insufficient_balance`.
+        """
         return await self.send([builders.transfer(to, amount, memo=memo)], idempotency_key=idempotency_key, valid_until=valid_until)
 
     async def send(
@@ -299,6 +306,21 @@ class AsyncAccount:
         Of all transactions of the account with one `idempotency_key`, at most one succeeds. A repeated call returns the
         original receipt, even in another process. `valid_until` is the last height at which the transaction can be
         committed. `co_signers` are the keys of the sponsor and of other accounts that act in the transaction.
+
+        Raises a `QuorateError` of one of these classes. Repeat the call only if the error's `retry_safe` is true, which it
+        always is with an idempotency key.
+
+        - `InvalidInput`: an argument is invalid, or the transaction needs a later protocol version than the chain has.
+        - `SignerFailed`: a signer failed.
+        - `NotFound`: the sending account does not exist.
+        - `Rejected`: a node rejected the transaction, or the simulation for its gas estimate failed. `reason` gives the cause.
+        - `Unavailable`: no node gave a valid response, or other processes used each nonce first until the timeout.
+        - `Unverified`: a response could not be verified against the genesis document.
+        - `TransactionFailed`: the transaction was committed, but a step failed, so none took effect. `reason` gives the cause.
+        - `NeverCommitted`: the transaction has expired.
+        - `OutcomeUnknown`: the transaction may have been committed, or may still be. Pass the error's `transaction` to `Client.status`.
+        - `IdempotencyConflict`: the idempotency key was already used for other steps.
+        - `AlreadyExecuted`: a payment with the idempotency key was already made, but no node returned its receipt.
         """
         payment = Payment(steps, idempotency_key=idempotency_key, valid_until=valid_until, sponsor=sponsor)
         return AsyncReceipt(self._client, await self._run("send", vars(payment), co_signers))
@@ -313,7 +335,10 @@ class AsyncAccount:
         idempotency_key: str | None = None,
         valid_until: int | None = None,
     ) -> AsyncReceipt:
-        """Calls a function of a contract, as `send` does. If the contract reverts, the error's `revert` has the reason."""
+        """Calls a function of a contract, as `send` does. If the contract reverts, the error's `revert` has the reason.
+
+        Raises the errors of `send`, and `InvalidInput` if the name or the arguments do not match the contract's ABI.
+        """
         step = contract.step(name, *arguments, value=value, gas=gas)
         return await self._send_call(contract, Payment([step], idempotency_key=idempotency_key, valid_until=valid_until))
 
@@ -327,7 +352,10 @@ class AsyncAccount:
         idempotency_key: str | None = None,
         valid_until: int | None = None,
     ) -> tuple[AsyncContract, AsyncReceipt]:
-        """Deploys an artifact of Hardhat or Foundry through the CREATE2 factory, which is the constructor's `msg.sender`."""
+        """Deploys an artifact of Hardhat or Foundry through the CREATE2 factory, which is the constructor's `msg.sender`.
+
+        Raises the errors of `send`, and `InvalidInput` if the artifact or the constructor's arguments are invalid.
+        """
         contract, step = self._client.deployment(artifact, *arguments, salt=salt, value=value, gas=gas)
         return contract, await self._send_call(contract, Payment([step], idempotency_key=idempotency_key, valid_until=valid_until))
 
@@ -335,7 +363,11 @@ class AsyncAccount:
         return AsyncReceipt(self._client, succeeded(await self._run("send_call", {**vars(payment), "abi": contract.abi})))
 
     async def send_many(self, payments: Iterable[Payment], *, co_signers: Sequence[Signer] = ()) -> list[AsyncReceipt | QuorateError]:
-        """Sends many transactions much faster than `send`, and returns the receipt or the error of each, in the same order."""
+        """Sends many transactions much faster than `send`, and returns the receipt or the error of each, in the same order.
+
+        Raises an error only before anything is sent, such as `InvalidInput` if one transaction has too many steps. The errors
+        in the result are those of `send`.
+        """
         keys = [one.public_key for one in co_signers]
         results = await self._run("send_many", {"transactions": [{**vars(one), "co_signers": keys} for one in payments]}, co_signers)
         return [from_core(result["error"]) if "error" in result else AsyncReceipt(self._client, result) for result in results]
@@ -348,7 +380,11 @@ class AsyncAccount:
         valid_until: int | None = None,
         sponsor: AddressLike | None = None,
     ) -> TransactionFile:
-        """Signs a transaction for others to sign too. It becomes void if the account sends anything else before it."""
+        """Signs a transaction for others to sign too. It becomes void if the account sends anything else before it.
+
+        Raises `InvalidInput`, `SignerFailed`, `NotFound`, `Rejected`, `Unavailable` or `Unverified`, as `send` does. Nothing is
+        submitted, so it is safe to repeat the call.
+        """
         payment = Payment(steps, idempotency_key=idempotency_key, valid_until=valid_until, sponsor=sponsor)
         return TransactionFile((await self._run("prepare", vars(payment)))["text"])
 
@@ -357,5 +393,9 @@ class AsyncAccount:
         return await self._client.api.payment_status(self, idempotency_key)
 
     async def skip_nonce(self, nonce: int) -> bool:
-        """Uses up a nonce with an empty transaction. Returns `False` if another transaction used it first."""
+        """Uses up a nonce with an empty transaction. Returns `False` if another transaction used it first.
+
+        Raises `OutcomeUnknown` if the nonce is still unused at the timeout, for example because an earlier one is unused. It can
+        also fail with `InvalidInput`, `SignerFailed`, `NotFound`, `Rejected`, `Unavailable` or `Unverified`, as `send` does.
+        """
         return cast("bool", await self._run("skip_nonce", {"nonce": nonce}))

@@ -75,6 +75,8 @@ class Collection:
 
         Each call creates another record. To commit a record exactly once in spite of crashes, store the step that `put`
         returns, and send it with an idempotency key.
+
+        Raises the errors of `Account.send` once the record is stored. If `put` fails, nothing reaches the chain.
         """
         stored = self.put(fields, actor=account.address, replaces=replaces)
         return stored.commitment, account.send([stored.step])
