@@ -1,7 +1,7 @@
 """Writes the reference pages of the Python and TypeScript SDKs into `docs/reference`.
 
 With `--check`, it changes nothing, and fails if a page is out of date. Griffe reads the Python sources, and TypeDoc the
-TypeScript sources. Both are installed where `tests/sdk/check.sh` installs them, if they are missing.
+TypeScript sources. `tests/sdk/install.sh` installs both.
 """
 
 from __future__ import annotations
@@ -268,23 +268,13 @@ def typescript_pages() -> dict[str, str]:
     return {TYPESCRIPT_PAGE: paragraphs(TYPESCRIPT_INTRODUCTION, package, *namespaces), TYPES_PAGE: paragraphs(TYPES_INTRODUCTION, *types)}
 
 
-def install_tools() -> None:
-    """Installs the pinned tools, and restarts this script in the virtual environment unless it already runs there."""
-    if not (SDK / "typescript/node_modules/typedoc").exists():
-        subprocess.run(["npm", "ci", "--silent", "--ignore-scripts"], cwd=SDK / "typescript", check=True)
-    if Path(sys.prefix).resolve() != VENV.resolve():
-        if not (VENV / "bin/pip").exists():
-            subprocess.run([sys.executable, "-m", "venv", VENV], check=True)
-        requirements = ["--requirement", str(ROOT / "tests/sdk/requirements.txt")]
-        subprocess.run([VENV / "bin/pip", "install", "--quiet", "--disable-pip-version-check", *requirements], check=True)
-        os.execv(VENV / "bin/python", [str(VENV / "bin/python"), __file__, *sys.argv[1:]])
-
-
 def main() -> int:
     """Writes or checks the pages, and returns the exit status."""
     if sys.argv[1:] not in ([], ["--check"]):
         sys.exit("usage: rpc/sdk/reference.py [--check]")
-    install_tools()
+    if Path(sys.prefix).resolve() != VENV.resolve():
+        subprocess.run([ROOT / "tests/sdk/install.sh"], check=True)
+        os.execv(VENV / "bin/python", [str(VENV / "bin/python"), __file__, *sys.argv[1:]])
     status = 0
     for name, text in {PYTHON_PAGE: PythonPage().text(), **typescript_pages()}.items():
         anchors = [anchor(heading) for heading in re.findall(r"(?m)^#+ (.*)", text)]

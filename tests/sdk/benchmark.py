@@ -20,7 +20,7 @@ from pathlib import Path
 
 from quorate import Client, Payment, Signer, steps
 
-from network import PROGRAM, TYPESCRIPT, WORK, Devnet, run
+from network import EXAMPLES, TYPESCRIPT, WORK, Devnet, run
 
 BATCHES, BATCH, READS = 9, 1000, 1000
 
@@ -49,7 +49,7 @@ def main(validators):
     with tempfile.TemporaryDirectory() as directory, Devnet(Path(directory), validators) as devnet:
         run("npm", "install", "--prefix", directory, next(WORK.resolve().glob("packages/*.tgz")))
         workers = {
-            "Rust": [PROGRAM.parent / "examples/benchmark"],
+            "Rust": [EXAMPLES / "benchmark"],
             "Python": [sys.executable, __file__, "worker"],
             "Node.js": ["node", shutil.copy(TYPESCRIPT / "test/benchmark.js", f"{directory}/benchmark.mjs")],
         }

@@ -33,6 +33,12 @@ def node_project(tmp_path_factory):
     return directory
 
 
+def pytest_collection_modifyitems(items):
+    """Runs the tests of the shared devnet last, because it uses CPU time for an empty block each second once it has started."""
+    # A module can override the fixture with a devnet of its own.
+    items.sort(key=lambda item: "devnet" in item.fixturenames and not hasattr(item.module, "devnet"))
+
+
 def pytest_terminal_summary(terminalreporter):
     """Prints the skipped tests in the form that `tests/run` reports."""
     for report in terminalreporter.stats.get("skipped", []):

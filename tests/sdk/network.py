@@ -21,6 +21,8 @@ from quorate import Client, Signer
 
 ROOT = Path(__file__).resolve().parents[2]
 PROGRAM = Path(os.environ["QUORATE_PROGRAM"])
+#: The directory of the Rust SDK's compiled examples.
+EXAMPLES = Path(os.environ.get("QUORATE_SDK_EXAMPLES", PROGRAM.parent / "examples"))
 WORK = Path(os.environ["QUORATE_SDK_WORK"])
 TYPESCRIPT = ROOT / "rpc/sdk/typescript"
 VAULT = ROOT / "tests/sdk/contracts/Vault.json"
@@ -61,6 +63,21 @@ def run(*command, check=True, timeout=300, **options):
     done = subprocess.run(list(map(str, command)), capture_output=True, text=True, timeout=timeout, start_new_session=True, check=False, **options)
     assert not check or done.returncode == 0, f"{command}\n{done.stdout[-4000:]}\n{done.stderr[-4000:]}"
     return done
+
+
+def link_package(project, name, version):
+    """Adds a third-party npm package to a project. It is installed only once for each version of Node.js, and kept between runs."""
+    node = Path(shutil.which("node")).resolve()
+    home = WORK / "npm" / f"{name}-{version}-node-{run(node, '--version').stdout.strip()}"
+    if not (home / "installed").exists():
+        shutil.rmtree(home, ignore_errors=True)
+        home.mkdir(parents=True)
+        (home / "package.json").write_text("{}")
+        # An add-on is compiled against the headers of the installed Node.js, so that nothing else is downloaded.
+        variables = {**os.environ, "npm_config_nodedir": str(node.parents[1])}
+        run("npm", "install", "--no-audit", "--no-fund", f"{name}@{version}", cwd=home, env=variables)
+        (home / "installed").touch()
+    (project / "node_modules" / name).symlink_to(home / "node_modules" / name)
 
 
 class Devnet:

@@ -6,7 +6,7 @@ import shutil
 import pytest
 from quorate import Signer
 
-from network import PROGRAM, TYPESCRIPT, needs, run
+from network import EXAMPLES, TYPESCRIPT, needs, run
 
 #: OpenSSL's name for the curve of each kind of ECDSA key.
 CURVES = {"secp256k1": "secp256k1", "p256": "prime256v1"}
@@ -33,6 +33,6 @@ def pay_from_everywhere(devnet, node_project, path, **variables):
             devnet.cli("tx", "transfer", "--key", path, "--to", devnet.other.address, "--amount", 2, "--wait", **variables)
         worker = shutil.copy(TYPESCRIPT / "test/pay.js", node_project)
         run("node", worker, devnet.genesis, path, devnet.other.address, devnet.urls[0], input="1\n", env=devnet.environment(**variables))
-        run(PROGRAM.parent / "examples/pay_many", devnet.genesis, path, devnet.other.address, devnet.urls[0], input="2\n", env=devnet.environment(**variables))
+        run(EXAMPLES / "pay_many", devnet.genesis, path, devnet.other.address, devnet.urls[0], input="2\n", env=devnet.environment(**variables))
         height = devnet.rest("/v1/status")["height"]
         assert client.api.account(address, min_height=height)["balances"][0]["amount"] == "93"

@@ -15,7 +15,7 @@ from urllib.parse import quote
 import pytest
 from quorate import Signer
 
-from network import PROGRAM, TYPESCRIPT, Devnet, Proxy
+from network import EXAMPLES, TYPESCRIPT, Devnet, Proxy
 
 PAYMENTS = int(os.environ.get("QUORATE_PAYMENTS", "200"))
 KILLS = int(os.environ.get("QUORATE_KILLS", "3"))
@@ -40,8 +40,9 @@ def memos(devnet, url, receiver):
 @pytest.mark.parametrize("sdk", ["python blocking", "python async", "typescript", "rust"])
 def test_every_payment_is_made_exactly_once(sdk, tmp_path, node_project):
     command = {
-        "typescript": ["node", shutil.copy(TYPESCRIPT / "test/pay.js", node_project)],
-        "rust": [PROGRAM.parent / "examples/pay_many"],
+        # Optimising the WebAssembly core would double the CPU time of a process that lives so briefly.
+        "typescript": ["node", "--liftoff-only", shutil.copy(TYPESCRIPT / "test/pay.js", node_project)],
+        "rust": [EXAMPLES / "pay_many"],
     }.get(sdk, [sys.executable, Path(__file__).with_name("pay.py"), sdk.split()[-1]])
     draw, lost, receiver = random.Random(1), Counter(), Signer.generate().address
 

@@ -12,7 +12,7 @@ from urllib.parse import unquote
 import pytest
 
 from guides import blocks, expected_output
-from network import PROGRAM, ROOT, TYPESCRIPT, Devnet, free_ports, needs, run, until
+from network import EXAMPLES, ROOT, TYPESCRIPT, Devnet, free_ports, needs, run, until
 
 
 @pytest.fixture(scope="module")
@@ -51,7 +51,7 @@ def test_the_rust_guide_is_the_example_and_runs(fresh):
     code = blocks("first-transaction-rust.md", "rust")[0]
     assert code in (ROOT / "rpc/sdk/rust/examples/first_transfer.rs").read_text()
     assert len([line for line in code.split("async fn main", 1)[1].splitlines()[1:-1] if line]) <= 10
-    printed = run(PROGRAM.parent / "examples/first_transfer", cwd=fresh.directory, env=fresh.environment()).stdout
+    printed = run(EXAMPLES / "first_transfer", cwd=fresh.directory, env=fresh.environment()).stdout
     assert expected_output("first-transaction-rust.md").search(printed), printed
 
 

@@ -9,7 +9,7 @@ import pytest
 from quorate import Assertion, CallbackSigner, Signer, TransactionFile, encoding, errors, steps
 
 from browser import browser_with_passkeys
-from network import TYPESCRIPT, needs, run
+from network import TYPESCRIPT, link_package, needs, run
 from signing import CURVES, openssl_key, pay_from_everywhere
 
 
@@ -102,7 +102,7 @@ def test_the_api_assembles_each_kind_and_a_node_rejects_a_p256_signature_as_a_pa
 
 
 def test_the_typescript_signers_pay(devnet, node_project):
-    run("npm", "install", "--no-audit", "--no-fund", "ethers@6.15.0", cwd=node_project)
+    link_package(node_project, "ethers", "6.15.0")
     program = shutil.copy(TYPESCRIPT / "test/key-kinds.js", node_project)
     assert "4 signers paid" in run("node", program, devnet.home, devnet.urls[0], env=devnet.environment()).stdout
 

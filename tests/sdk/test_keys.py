@@ -1,13 +1,11 @@
 """Encrypted keys, imported keys, HSMs and external commands, in the command line and in the SDKs."""
 
 import json
-import os
-import shutil
 
 import pytest
 from quorate import Signer, errors
 
-from network import needs, run
+from network import link_package, needs, run
 from signing import CURVES, pay_from_everywhere
 
 SOFTHSM = "/usr/lib/softhsm/libsofthsm2.so"
@@ -57,9 +55,9 @@ def test_a_key_that_cannot_leave_softhsm_signs_everywhere(devnet, node_project, 
     link = ["keys", "pkcs11", "--module", SOFTHSM, "--token-label", "bank", "--key-label", "treasury", "--out", path := tmp_path / "hsm.json"]
     assert "PIN is wrong" in devnet.cli(*link, check=False, QUORATE_PIN="0000").stderr
     devnet.cli(*link, QUORATE_PIN="1234")
-    # The add-on is compiled against the headers of the installed Node.js, so that nothing else is downloaded.
-    node_home = os.path.dirname(os.path.dirname(os.path.realpath(shutil.which("node"))))
-    run("npm", "install", "--no-audit", "--no-fund", "pkcs11js@2.1.7", cwd=node_project, env={**os.environ, "npm_config_nodedir": node_home})
+    link_package(node_project, "pkcs11js", "2.1.7")
+    # This fails unless the SDK's range for the peer dependency includes that version.
+    run("npm", "ls", "pkcs11js", cwd=node_project)
     pay_from_everywhere(devnet, node_project, path, QUORATE_PIN="1234")
     for kind in CURVES:
         link = ["keys", "pkcs11", "--module", SOFTHSM, "--token-label", "bank", "--key-label", kind, "--out", path := tmp_path / f"{kind}.json"]

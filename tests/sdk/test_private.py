@@ -11,7 +11,7 @@ import pytest
 from quorate import AsyncClient, PrivateRecord, Proof, Signer, UnexaminedRecord, errors, steps
 
 from guides import blocks
-from network import PROGRAM, ROOT, TYPESCRIPT, Devnet, Proxy, free_ports, needs, run
+from network import EXAMPLES, ROOT, TYPESCRIPT, Devnet, Proxy, free_ports, needs, run
 
 sys.path.append(str(ROOT / "docs/examples/private"))
 
@@ -207,7 +207,7 @@ def test_the_guide_runs(devnet, node_project, language, expected):
     [code] = blocks("private-data.md", language, devnet)
     if language == "rust":
         assert code in (ROOT / "rpc/sdk/rust/examples/private_record.rs").read_text()
-        command = [PROGRAM.parent / "examples/private_record"]
+        command = [EXAMPLES / "private_record"]
     else:
         needs(*(["curl", "jq"] if language == "sh" else []))
         (node_project / f"private-guide.{language}").write_text(code)

@@ -8,7 +8,7 @@ from types import SimpleNamespace
 import pytest
 from quorate import AsyncClient, Client, Proof, errors, steps
 
-from network import PROGRAM, Proxy, run
+from network import EXAMPLES, Proxy, run
 
 
 @pytest.fixture(scope="module")
@@ -107,7 +107,7 @@ def test_an_incomplete_or_endless_list_ends_with_an_error(books, change, error):
 
 
 def test_the_rust_example_prints_a_statement_and_a_list(devnet, books):
-    printed = run(PROGRAM.parent / "examples/statement", books.me, cwd=devnet.directory, env=devnet.environment()).stdout
+    printed = run(EXAMPLES / "statement", books.me, cwd=devnet.directory, env=devnet.environment()).stdout
     assert "received 1000, balance 1000" in printed
     assert "not proven: " in printed
     assert all(receipt.id in printed for receipt in books.receipts)

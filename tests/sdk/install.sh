@@ -1,0 +1,24 @@
+#!/usr/bin/env bash
+# Installs the pinned tools that build, lint, document and test the SDKs. The Python tools go into `sdk/venv` in Cargo's target
+# directory, and the others into the TypeScript package's `node_modules`.
+#
+# Exits with 77 if Python or Node.js cannot be used.
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+venv=${CARGO_TARGET_DIR:-target}/sdk/venv
+skip() { echo "skipped: $1"; exit 77; }
+
+python3 -c 'import sys; sys.exit(sys.version_info < (3, 10))' || skip "the Python SDK needs Python 3.10 or later"
+command -v npm >/dev/null 2>&1 || skip "the TypeScript SDK needs Node.js 20 or later with npm"
+
+[ -x "$venv/bin/pip" ] || python3 -m venv "$venv" || skip "python3 has no venv (Debian: apt-get install python3-venv)"
+if ! cmp -s tests/sdk/requirements.txt "$venv/installed.txt"; then
+    "$venv/bin/pip" install --quiet --disable-pip-version-check --requirement tests/sdk/requirements.txt
+    cp tests/sdk/requirements.txt "$venv/installed.txt"
+fi
+
+cd rpc/sdk/typescript
+if ! cmp -s package-lock.json node_modules/installed.json; then
+    npm ci --silent --ignore-scripts
+    cp package-lock.json node_modules/installed.json
+fi
