@@ -3,22 +3,23 @@
 //! The JSON form is meant for people. The chain id is the hash of the borsh encoding of the parsed content.
 //! White space and the order of fields therefore do not affect the id, and every other difference does.
 
+use crate::account::GenesisAccount;
 use crate::error::GenesisError;
 use crate::names;
 use crate::predecessor::Predecessor;
 use crate::unknown_fields;
 use borsh::BorshSerialize;
 use quorate_input::FileKind;
-use quorate_types::codec::{List, Text};
+use quorate_types::codec::Text;
 #[cfg(feature = "v0_5")]
 use quorate_types::contracts::ContractSettings;
-use quorate_types::crypto::{Domain, check_registrable, hash};
+use quorate_types::crypto::{Domain, hash};
 use quorate_types::execution::{RULES_LATEST, check_parameters};
 use quorate_types::parameters::Parameters;
 use quorate_types::proof::LightClient;
-use quorate_types::state::{ACCOUNT_KEYS_MAX, AccountKey, Roles, check_keys};
+use quorate_types::state::Roles;
 use quorate_types::validator::{Card, NAME_BYTES_MAX};
-use quorate_types::{AccountId, Amount, ChainId, OrganisationId, PublicKey, TimestampMs, ValidatorSet};
+use quorate_types::{ChainId, OrganisationId, TimestampMs, ValidatorSet};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::net::SocketAddr;
@@ -47,93 +48,6 @@ pub const ACCOUNTS_MAX: usize = 50_000;
 /// Maximum size of a genesis document's JSON, in bytes.
 pub const DOCUMENT_BYTES_MAX: usize = 32 * 1024 * 1024;
 const _: () = assert!(DOCUMENT_BYTES_MAX == FileKind::GENESIS.bytes_max());
-
-/// An account that the chain starts with.
-#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct GenesisAccount {
-    /// A label for people. It has no effect on the chain's state.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub name: Option<Text<NAME_BYTES_MAX>>,
-    /// The account's address, which is its first public key.
-    pub address: AccountId,
-    /// The account's initial balance of the native asset.
-    pub balance: Amount,
-    /// The member organisation that the account belongs to.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub organisation: Option<OrganisationId>,
-    /// The roles that determine what the account may do.
-    #[serde(default = "member", skip_serializing_if = "is_member")]
-    pub roles: Roles,
-    /// The keys that can sign for the account, in ascending order. If the list is empty, the address is the
-    /// only key.
-    #[serde(default, skip_serializing_if = "no_keys")]
-    pub keys: List<AccountKey, 0, ACCOUNT_KEYS_MAX>,
-    /// The total weight of keys that a transaction's signatures must reach.
-    #[serde(default = "one", skip_serializing_if = "is_one")]
-    pub threshold: u16,
-}
-
-const fn member() -> Roles {
-    Roles::MEMBER
-}
-
-fn is_member(roles: &Roles) -> bool {
-    *roles == Roles::MEMBER
-}
-
-fn no_keys(keys: &[AccountKey]) -> bool {
-    keys.is_empty()
-}
-
-const fn one() -> u16 {
-    1
-}
-
-const fn is_one(threshold: &u16) -> bool {
-    *threshold == 1
-}
-
-impl GenesisAccount {
-    /// Creates an account with the member role and no organisation, whose only key is its address.
-    #[must_use]
-    pub fn member(address: AccountId, balance: Amount) -> Self {
-        Self {
-            name: None,
-            address,
-            balance,
-            organisation: None,
-            roles: Roles::MEMBER,
-            keys: List::default(),
-            threshold: 1,
-        }
-    }
-
-    #[cfg_attr(not(feature = "v0_5"), allow(unused_variables))]
-    fn check(&self, rules: u16) -> Result<(), GenesisError> {
-        let (address, check_name): (_, fn(_) -> _) = (self.address, check_registrable);
-        #[cfg(feature = "v0_5")]
-        let check_name = if rules >= 3 { quorate_types::crypto::check_key_name } else { check_name };
-        #[cfg(feature = "v0_5")]
-        self.check_wallet_and_roles(rules)?;
-        let unsound = |source| GenesisError::Address { address, source };
-        check_name(PublicKey(address.0)).map_err(unsound)?;
-        self.keys.iter().try_for_each(|key| check_name(key.key)).map_err(unsound)?;
-        check_keys(&self.keys, self.threshold).map_err(|_| GenesisError::Keys { address })
-    }
-
-    #[cfg(feature = "v0_5")]
-    fn check_wallet_and_roles(&self, rules: u16) -> Result<(), GenesisError> {
-        let what = if rules < 3 && self.roles.has(Roles::DEPLOYER) {
-            "the role deployer requires protocol version 3"
-        } else if rules >= 3 && self.address.wallet_address().is_some() && !self.keys.is_empty() {
-            "only the key of its Ethereum address can act for a wallet account, so it cannot have other keys"
-        } else {
-            return Ok(());
-        };
-        Err(GenesisError::NotExact { place: format!("the account {}", self.address), what: what.to_owned() })
-    }
-}
 
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

@@ -1,8 +1,8 @@
 use super::*;
-use quorate_types::AssetId;
 use quorate_types::crypto::SecretKey;
 use quorate_types::state::{StateKey, StateValue};
 use quorate_types::validator::{Validator, ValidatorError};
+use quorate_types::{AccountId, Amount, AssetId};
 use serde_json::{Value, json};
 
 fn key(kind: u8, index: u8) -> SecretKey {

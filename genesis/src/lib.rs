@@ -7,7 +7,7 @@
 //! | `hot_keys.rs` | a node's consensus and network keys, and their replacements |
 //! | `vote_record.rs` `record_id.rs` | the marker that ties a consensus key to its vote log (R47) |
 //! | `member.rs` | creates a member's three keys, vote log and signed validator descriptor |
-//! | `document.rs` | the genesis document, its validation and its hash (the chain id) |
+//! | `document.rs` `account.rs` | the genesis document, its accounts, its validation and its hash (the chain id) |
 //! | `state.rs` | the state at height 0 |
 //! | `predecessor.rs` `inheritance.rs` | the previous chain and its last state, after disaster recovery |
 //! | `names.rs` | rejects names that look alike or have invisible characters |
@@ -25,6 +25,7 @@
 //!                     accounts  ──┘
 //! ```
 
+mod account;
 mod document;
 #[cfg(feature = "files")]
 mod erasure;
@@ -53,7 +54,8 @@ mod unknown_fields;
 #[cfg(feature = "files")]
 pub mod vote_record;
 
-pub use document::{ACCOUNTS_MAX, DOCUMENT_BYTES_MAX, Genesis, GenesisAccount, VERSION, is_host_port};
+pub use account::GenesisAccount;
+pub use document::{ACCOUNTS_MAX, DOCUMENT_BYTES_MAX, Genesis, VERSION, is_host_port};
 #[cfg(feature = "files")]
 pub use erasure::SecretFile;
 pub use error::GenesisError;
