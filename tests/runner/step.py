@@ -27,6 +27,7 @@ RELEASES = {"0.1.0": "8c8dc32", "0.4.0": "994d5b9", "0.5.0": "e858b2a"}
 #: The placeholders in a step's command and environment, each with its value and the step that builds it.
 ARTIFACTS = {
     "debug": (TARGET / "debug/quorate", "build"),
+    "examples": (TARGET / "debug/examples", "build"),
     "sim": (TARGET / "debug/sim", "build"),
     "optimised": (TARGET / "optimised/quorate", "optimised"),
     "release": (TARGET / "fully/optimised/quorate", "release"),

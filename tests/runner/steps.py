@@ -47,7 +47,7 @@ FULL_STEPS = {
     "sdk": Step(
         "full",
         "the SDKs: packages, linters, guides, keys and payments under faults",
-        "tests/sdk/check.sh {debug} -m 'not outside'",
+        "tests/sdk/check.sh --examples {examples} {optimised} -m 'not outside'",
         lanes=("scripts", "clusters", "sdk"),
         packages=SDK_PACKAGES,
     ),
