@@ -981,7 +981,7 @@ export type Roles = Array<"admin" | "issuer" | "member" | "auditor" | "deployer"
 
 /** A public key that can sign for an account, with its weight. */
 export interface AccountKey {
-  /** The Ed25519 public key. */
+  /** The Ed25519 public key or, from protocol version 3, the 32-byte name of an ECDSA key or a passkey. */
   key: PublicKey;
   /** The weight that the key's signature contributes to the account's threshold. It must not be zero. */
   weight: number;

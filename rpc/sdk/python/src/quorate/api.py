@@ -1048,7 +1048,7 @@ class AccountKey(TypedDict):
     """A public key that can sign for an account, with its weight."""
 
     key: PublicKey
-    """The Ed25519 public key."""
+    """The Ed25519 public key or, from protocol version 3, the 32-byte name of an ECDSA key or a passkey."""
     weight: int
     """The weight that the key's signature contributes to the account's threshold. It must not be zero."""
 
