@@ -25,6 +25,8 @@ use tokio::sync::mpsc;
 
 /// How long validators may take to stop before they are killed.
 const STOP_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long a stopping devnet tries to find its primary.
+const LOOKUP_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long a restart request waits for the validator's old process to exit.
 const DYING_TIMEOUT: Duration = Duration::from_secs(2);
 
@@ -240,7 +242,8 @@ impl<'a> Supervisor<'a> {
         // A primary that still sees the others would start a view change that nobody joins. After a restart,
         // it could then not vote until the next view change.
         let plan = self.plan;
-        let primary = tokio::task::spawn_blocking(move || readiness::primary(plan)).await.ok().flatten();
+        let lookup = tokio::task::spawn_blocking(move || readiness::primary(plan));
+        let primary = tokio::time::timeout(LOOKUP_TIMEOUT, lookup).await.ok().and_then(Result::ok).flatten();
         self.stop_all_except(primary).await;
         self.stop_all_except(None).await;
     }
