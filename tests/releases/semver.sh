@@ -7,6 +7,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 git cat-file -e "$1" || { echo "skipped: this checkout lacks the commit $1. Run git fetch --unshallow."; exit 77; }
+command -v jq >/dev/null 2>&1 || { echo "skipped: jq is needed (Debian: apt-get install jq)"; exit 77; }
 tool=$(tests/runner/cargo-tool.sh cargo-semver-checks 0.51.0)
 CARGO_BUILD_BUILD_DIR=$(realpath -m "${CARGO_TARGET_DIR:-target}")
 export CARGO_BUILD_BUILD_DIR
@@ -36,15 +37,25 @@ compare() {
     return $status
 }
 
+# Lists the features of each crate in the current directory, and those that are enabled by default.
+features() {
+    cargo metadata --no-deps --format-version 1 |
+        jq -r '.packages[] | "\(.name)/\(.features | keys[])", "\(.name)/\(.features.default[]?) by default"' | sort
+}
+
 # Cargo merges the features of the crates that it builds together, so crates that enable `v0_5` are left out of this list.
 without_v0_5=()
 tree() { (cd "$work/release" && cargo tree --locked --prefix none --edges normal "$@"); }
-for package in $(tree --workspace --depth 0 | cut -d ' ' -f 1); do
-    features=$(tree --package "$package" --format '{f}')
-    [[ $features == *v0_5* ]] || without_v0_5+=(--package "$package")
+packages=$(tree --workspace --exclude quorate-shim --depth 0 | cut -d ' ' -f 1)
+for package in $packages; do
+    enabled=$(tree --package "$package" --format '{f}')
+    [[ $enabled == *v0_5* ]] || without_v0_5+=(--package "$package")
 done
 
 failed=0
-compare all-features --workspace --all-features || failed=1
-compare default-features "${without_v0_5[@]}" || failed=1
+# Rustdoc's files do not list the features.
+(cd "$work/release" && features) >"$work/features"
+features | comm -23 "$work/features" - | sed 's/^/FAILED: this feature is gone: /' | grep . && failed=1
+compare all-features --workspace --exclude quorate-shim --all-features || failed=1
+compare default-features "${without_v0_5[@]:?}" || failed=1
 exit $failed

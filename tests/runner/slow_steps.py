@@ -8,9 +8,18 @@ HOURS = 3600
 DOCKER = "debootstrap docker-compose docker.io"
 
 
-def compiling(summary: str, command: str, environment: dict[str, str] | None = None) -> Step:
+def compiling(summary: str, command: str, environment: dict[str, str] | None = None, packages: str = "") -> Step:
     """Returns a step that mostly compiles. Such steps take turns, and yield the cores to tests with timeouts."""
-    return Step("all", summary, command, lanes=("cargo",), nice=10, deadline_seconds=3 * HOURS, environment=environment or {})
+    return Step(
+        "all",
+        summary,
+        command,
+        lanes=("cargo",),
+        packages=packages,
+        nice=10,
+        deadline_seconds=3 * HOURS,
+        environment=environment or {},
+    )
 
 
 def upgrade_steps(version: str, commit: str) -> dict[str, Step]:
@@ -64,6 +73,7 @@ SLOW_STEPS = {
         "the public Rust items, compared with the last release",
         f"tests/releases/semver.sh {[*RELEASES.values()][-1]}",
         LINTED,
+        packages="jq",
     ),
     "platforms": compiling("compilation for macOS and ARM Linux", "tests/platforms/check.sh"),
     "package": Step(
