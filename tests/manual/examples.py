@@ -23,7 +23,7 @@ from pathlib import Path
 from transcript import Example, parse
 
 ROOT = Path(__file__).resolve().parents[2]
-BASE_PORT = int(os.environ.get("QUORATE_TEST_PORT", "20000"))
+BASE_PORT = int(os.environ.get("QUORATE_TEST_PORT", "11000"))
 #: These commands keep running, so they are started in the background and their output is read up to `ready`.
 DEVNET_COMMANDS = ("quorate devnet", "quorate devnet --private", "cargo run -- devnet")
 COMMAND_SECONDS = 90

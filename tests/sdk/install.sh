@@ -12,10 +12,7 @@ python3 -c 'import sys; sys.exit(sys.version_info < (3, 10))' || skip "the Pytho
 command -v npm >/dev/null 2>&1 || skip "the TypeScript SDK needs Node.js 20 or later with npm"
 
 [ -x "$venv/bin/pip" ] || python3 -m venv "$venv" || skip "python3 has no venv (Debian: apt-get install python3-venv)"
-if ! cmp -s tests/sdk/requirements.txt "$venv/installed.txt"; then
-    "$venv/bin/pip" install --quiet --disable-pip-version-check --requirement tests/sdk/requirements.txt
-    cp tests/sdk/requirements.txt "$venv/installed.txt"
-fi
+"$venv/bin/pip" install --quiet --disable-pip-version-check --requirement tests/sdk/requirements.txt
 
 cd rpc/sdk/typescript
 if ! cmp -s package-lock.json node_modules/installed.json; then

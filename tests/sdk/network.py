@@ -69,15 +69,15 @@ def link_package(project, name, version):
     """Adds a third-party npm package to a project. It is installed only once for each version of Node.js, and kept between runs."""
     node = Path(shutil.which("node")).resolve()
     home = WORK / "npm" / f"{name}-{version}-node-{run(node, '--version').stdout.strip()}"
-    if not (home / "installed").exists():
+    package = home / "node_modules" / name
+    if run(node, "--eval", "require(process.argv[1])", package, check=False).returncode != 0:
         shutil.rmtree(home, ignore_errors=True)
         home.mkdir(parents=True)
         (home / "package.json").write_text("{}")
         # An add-on is compiled against the headers of the installed Node.js, so that nothing else is downloaded.
         variables = {**os.environ, "npm_config_nodedir": str(node.parents[1])}
         run("npm", "install", "--no-audit", "--no-fund", f"{name}@{version}", cwd=home, env=variables)
-        (home / "installed").touch()
-    (project / "node_modules" / name).symlink_to(home / "node_modules" / name)
+    (project / "node_modules" / name).symlink_to(package)
 
 
 class Devnet:
