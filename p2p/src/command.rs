@@ -43,7 +43,7 @@ pub(crate) enum Command {
         peer: NetworkKey,
         why: &'static str,
     },
-    Stop(oneshot::Sender<()>),
+    Stop,
 }
 
 impl std::fmt::Debug for Command {

@@ -374,9 +374,7 @@ impl Network {
 
     /// Closes all connections, the listener and the event channel. Returns once the port is free.
     pub async fn shutdown(&self) {
-        let (done, stopped) = oneshot::channel();
-        if self.commands.send(Command::Stop(done)).await.is_ok() {
-            let _ = stopped.await;
-        }
+        let _ = self.commands.send(Command::Stop).await;
+        self.commands.closed().await;
     }
 }

@@ -74,20 +74,18 @@ pub(crate) struct Task {
 }
 
 impl Task {
-    pub(crate) async fn run(mut self, commands: mpsc::Receiver<Command>) {
-        let stopped = self.serve(commands).await;
+    pub(crate) async fn run(mut self, mut commands: mpsc::Receiver<Command>) {
+        self.serve(&mut commands).await;
         self.peers.clear();
         self.sessions.clear();
         self.connected.send_replace(Vec::new());
-        // Close the sockets first, so that the caller of `shutdown` can reuse the port.
+        // `shutdown` waits until the channel closes, and its caller may then reuse the port.
         drop(self);
-        if let Some(stopped) = stopped {
-            let _ = stopped.send(());
-        }
+        drop(commands);
     }
 
     /// Runs the swarm until it is shut down, all handles are dropped, or the event receiver is dropped.
-    async fn serve(&mut self, mut commands: mpsc::Receiver<Command>) -> Option<oneshot::Sender<()>> {
+    async fn serve(&mut self, commands: &mut mpsc::Receiver<Command>) {
         let mut look = tokio::time::interval(LOOK_EVERY);
         look.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         let events = self.events.clone();
@@ -95,22 +93,21 @@ impl Task {
             tokio::select! {
                 permit = events.reserve(), if !self.behind.is_empty() => match (permit, self.behind.pop()) {
                     (Ok(permit), Some(event)) => permit.send(event),
-                    _ => return None,
+                    _ => return,
                 },
                 event = self.swarm.select_next_some() => self.on_swarm(event),
                 command = commands.recv() => match command {
-                    Some(Command::Stop(done)) => return Some(done),
+                    Some(Command::Stop) | None => return,
                     Some(Command::ChangeKey { secret, answer }) => {
                         let _ = answer.send(self.change_key(secret).await);
                     }
                     Some(command) => self.on_command(command),
-                    None => return None,
                 },
                 changed = self.wanted.changed() => match changed {
                     Ok(()) => self.set_peers(),
-                    Err(_) => return None,
+                    Err(_) => return,
                 },
-                () = events.closed() => return None,
+                () = events.closed() => return,
                 _ = look.tick() => {
                     self.dial();
                     self.hear_again();
@@ -201,7 +198,7 @@ impl Task {
             }
             Command::Ready { key, session } => self.on_ready(key, session),
             Command::Refuse { peer, why } => self.refuse(peer, why),
-            Command::Stop(_) | Command::ChangeKey { .. } => unreachable!(
+            Command::Stop | Command::ChangeKey { .. } => unreachable!(
                 "internal error: the network task's main loop must handle Stop and ChangeKey commands"
             ),
         }

@@ -139,3 +139,14 @@ async fn a_network_that_was_shut_down_says_so() {
     assert!(alone.network.connected().is_empty());
     assert!(alone.events.recv().await.is_none(), "the events end");
 }
+
+/// A network whose event receiver is dropped stops by itself, while `shutdown` is being called.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_port_is_free_after_a_shutdown_of_a_network_that_was_already_stopping() {
+    for _ in 0..500 {
+        let (network, events) = crate::start(config(1, CHAIN, vec![])).await.unwrap();
+        drop(events);
+        network.shutdown().await;
+        std::net::TcpListener::bind(network.local_address()).unwrap();
+    }
+}
