@@ -54,8 +54,10 @@ done
 
 failed=0
 # Rustdoc's files do not list the features.
-(cd "$work/release" && features) >"$work/features"
-features | comm -23 "$work/features" - | sed 's/^/FAILED: this feature is gone: /' | grep . && failed=1
+(cd "$work/release" && features) >"$work/old-features"
+features >"$work/new-features"
+gone=$(comm -23 "$work/old-features" "$work/new-features")
+[ -z "$gone" ] || { echo "FAILED: these features are gone: $gone"; failed=1; }
 compare all-features --workspace --exclude quorate-shim --all-features || failed=1
 compare default-features "${without_v0_5[@]:?}" || failed=1
 exit $failed
