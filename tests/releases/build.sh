@@ -8,12 +8,11 @@ version=$1 commit=$2
 releases=$(realpath -m "${CARGO_TARGET_DIR:-target}/releases")
 program=$releases/$version/quorate
 [ ! -x "$program" ] || exit 0
-git cat-file -e "$commit" || { echo "skipped: this checkout lacks the commit $commit. Run git fetch --unshallow."; exit 77; }
 
 sources=$(mktemp -d)
 trap 'rm -rf "$sources"' EXIT
-# The releases share their compiled dependencies. New modification times make Cargo compile their own crates again.
-git archive "$commit" | tar --extract --touch --directory "$sources"
+tests/releases/unpack.sh "$commit" "$sources"
+# The releases share their compiled dependencies.
 (cd "$sources" && QUORATE_COMMIT=$commit CARGO_PROFILE_DEV_DEBUG=false cargo build --locked --target-dir "$releases/build")
 install -D "$releases/build/debug/quorate" "$program.new"
 mv "$program.new" "$program"

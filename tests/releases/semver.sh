@@ -6,7 +6,6 @@
 # The tool gets finished rustdoc files. By itself, it would build each crate separately and ignore Cargo.lock, which takes hours.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-git cat-file -e "$1" || { echo "skipped: this checkout lacks the commit $1. Run git fetch --unshallow."; exit 77; }
 command -v jq >/dev/null 2>&1 || { echo "skipped: jq is needed (Debian: apt-get install jq)"; exit 77; }
 tool=$(tests/runner/cargo-tool.sh cargo-semver-checks 0.51.0)
 CARGO_BUILD_BUILD_DIR=$(realpath -m "${CARGO_TARGET_DIR:-target}")
@@ -14,7 +13,7 @@ export CARGO_BUILD_BUILD_DIR
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-git archive --prefix release/ "$1" | tar --extract --touch --directory "$work"
+tests/releases/unpack.sh "$1" "$work/release"
 # JSON output is unstable. Only rustdoc gets RUSTC_BOOTSTRAP, because the dependencies would otherwise be compiled again.
 cat >"$work/rustdoc" <<'END'
 #!/bin/sh
