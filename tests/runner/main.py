@@ -86,13 +86,14 @@ class Run:
         os.environ["QUORATE_TEST_SHIM"] = build.artifacts["quorate_shim"]
         jobs = [self._test_job(name, test) for name in steps for test in self._select_tests(name, build)]
         if steps and not jobs:
-            self.report.add(steps[0], Verdict(steps[0], "failed", "no Rust test was selected"))
+            reason = "no Rust test of this tier matches. An id has the form DIRECTORY:PROGRAM:TEST, and #[ignore] can change the tier."
+            self.report.add(steps[0], Verdict(steps[0], "failed", reason))
         self._add(jobs)
 
     def _select_tests(self, step: str, build: Build) -> list[RustTest]:
         for pattern in STEPS[step].tests + (tiers.PATTERNS if step == "test" else ()):
             if not any(tiers.matches(test, [pattern]) for test in build.tests):
-                self.report.add(step, Verdict(pattern, "failed", "the runner names a test that does not exist"))
+                self.report.add(step, Verdict(pattern, "failed", "no test matches this pattern from tiers.py or a list of steps"))
         tests = [test for test in build.tests if tiers.matches(test, STEPS[step].tests)]
         tests = [test for test in tests if any(text in test.id for text in self.selection.filters or [""])]
         if step != "test":
@@ -178,6 +179,8 @@ def main() -> int:
     run.execute()
     run.report.write_times(logs / "times.tsv")
     if run.scheduler.interrupted:
+        for one in run.scheduler.stopped:
+            print(f"stopped after {one.wall_seconds:.0f} s: {one.job.name}. Its log is in {one.log}.")
         print("The run was interrupted. To continue it, repeat the command with --resume.")
         return 130
     return 0 if run.report.summarize(selection.coverage + progress.note()) else 1

@@ -9,7 +9,7 @@ from pathlib import Path
 
 
 def checkout_state() -> str:
-    """Returns the commit, followed by a digest of the uncommitted changes if there are any."""
+    """Returns the commit, and a digest of the uncommitted changes if there are any."""
     if not shutil.which("git"):
         return "an unknown commit"
 
@@ -20,7 +20,7 @@ def checkout_state() -> str:
     changes = git("diff", "HEAD")
     if untracked := git("ls-files", "-z", "--others", "--exclude-standard").split("\0")[:-1]:
         changes += f"{untracked} {git('hash-object', '--', *untracked)}"
-    return f"{commit}+{hashlib.sha256(changes.encode()).hexdigest()[:7]}" if changes else commit
+    return f"{commit} (uncommitted changes {hashlib.sha256(changes.encode()).hexdigest()[:7]})" if changes else commit
 
 
 class Progress:
@@ -50,5 +50,5 @@ class Progress:
             return ""
         text = f" It took {len(self.reused)} of its results from earlier runs"
         if others := sorted({self.earlier[name] for name in self.reused} - {self.state}):
-            return f"{text}. THE CHECKOUT OR THE SEED HAS CHANGED since some of them ran at {', '.join(others)}."
+            return f"{text}.\nWARNING: some of those results are from {', '.join(others)}, but this run is of {self.state}."
         return f"{text} of the same checkout."

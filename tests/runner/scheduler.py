@@ -128,6 +128,8 @@ class Scheduler:
         self.logs = logs
         self.pending: list[Job] = []
         self.running: list[Running] = []
+        #: The jobs that were still running when the run was interrupted.
+        self.stopped: list[Finished] = []
         self.started_count = 0
         self.interrupted = False
 
@@ -161,7 +163,7 @@ class Scheduler:
                 running.stop()
             while self.running:
                 time.sleep(POLL_SECONDS)
-                self._collect()
+                self.stopped += self._collect()
 
     def _collect(self) -> list[Finished]:
         polled = [(running, running.poll()) for running in self.running]

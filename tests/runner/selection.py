@@ -52,9 +52,9 @@ def parser() -> argparse.ArgumentParser:
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
     add = result.add_argument
-    add("steps", nargs="*", metavar="full | all | STEP", help="a tier, or single steps with their prerequisites")
+    add("steps", nargs="*", metavar="quick | full | all | STEP", help="a tier, or single steps with their prerequisites")
     add("--except", action="append", default=[], dest="left_out", metavar="STEP", help="leave out a step, and those that need it")
-    add("--filter", action="append", default=[], metavar="TEXT", help="run only Rust tests whose id contains TEXT")
+    add("--filter", action="append", default=[], metavar="TEXT", help="run only Rust tests whose id contains TEXT (repeatable)")
     add("--strict", action="store_true", help="fail on a skip that tests/runner/skips.tsv does not list, as `all` always does")
     add("--resume", action="store_true", help="continue the last run of this tier or of named steps, without the steps and tests that have passed")
     return result
@@ -73,7 +73,10 @@ def parse_arguments(arguments: list[str]) -> Selection:
         parser().error(f"there is no step named {', '.join(sorted(unknown))}. --help lists the steps.")
     tier = max(set(options.steps) & set(TIERS), key=TIERS.index, default="named" if named else "quick")
     included = () if tier == "named" else TIERS[: TIERS.index(tier) + 1]
-    steps = with_prerequisites(named | {name for name, step in STEPS.items() if step.tier in included})
+    steps_of_tier = {name for name, step in STEPS.items() if step.tier in included}
+    if repeated := ", ".join(sorted(named & steps_of_tier)):
+        parser().error(f"`{tier}` already includes {repeated}. To run only that, leave out `{tier}`.")
+    steps = with_prerequisites(named | steps_of_tier)
     if options.filter and not any(STEPS[step].tests for step in steps):
         parser().error("--filter selects Rust tests, so it needs the step `test` or a whole tier")
 

@@ -146,7 +146,13 @@ class WholeRuns(unittest.TestCase):
         self.assertFalse(self.execute({"a": self.step("false"), "b": self.step("false")})[0])
         passed, output = self.execute({"a": self.step("false"), "b": self.step("true")}, state="two")
         self.assertTrue(passed)
-        self.assertIn("HAS CHANGED", output)
+        self.assertIn("\nWARNING: some of those results are from one, but this run is of two.", output)
+
+    def test_an_interrupted_run_names_the_jobs_that_it_stopped_and_their_logs(self) -> None:
+        scheduler = Scheduler({}, self.logs)
+        scheduler.add([shell("sleep 600", "hanging")])
+        scheduler.run(lambda _: self.fail("the job has ended by itself"), scheduler.interrupt)
+        self.assertEqual([(one.job.name, one.log.exists()) for one in scheduler.stopped], [("hanging", True)])
 
 
 class Selecting(unittest.TestCase):
@@ -161,6 +167,12 @@ class Selecting(unittest.TestCase):
         self.assertEqual((quick.test_tiers, full.test_tiers), ({Tier.QUICK}, {Tier.QUICK, Tier.FULL}))
         self.assertEqual(quick.packages, [])
         self.assertTrue(everything.is_strict)
+
+    def test_a_tier_is_not_narrowed_by_naming_one_of_its_steps(self) -> None:
+        with self.assertRaises(SystemExit), contextlib.redirect_stderr(io.StringIO()) as output:
+            parse_arguments(["full", "test"])
+        self.assertIn("already includes test", output.getvalue())
+        self.assertIn("semver", parse_arguments(["full", "semver"]).steps)
 
     def test_a_named_step_brings_its_builds_and_packages(self) -> None:
         selection = parse_arguments(["books"])

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import signal
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from pathlib import Path
@@ -81,4 +82,6 @@ def _skip_reason(output: str) -> str | None:
 def _failure(finished: Finished) -> Verdict:
     if finished.timed_out:
         return Verdict(finished.job.name, "failed", f"did not end within {finished.job.deadline_seconds:g} s")
+    if finished.status < 0:
+        return Verdict(finished.job.name, "failed", f"ended by signal {-finished.status} ({signal.strsignal(-finished.status)})")
     return Verdict(finished.job.name, "failed", f"exit status {finished.status}")
