@@ -7,13 +7,13 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 command -v jq >/dev/null 2>&1 || { echo "skipped: jq is needed (Debian: apt-get install jq)"; exit 77; }
-tool=$(tests/runner/cargo-tool.sh cargo-semver-checks 0.51.0)
 CARGO_BUILD_BUILD_DIR=$(realpath -m "${CARGO_TARGET_DIR:-target}")
 export CARGO_BUILD_BUILD_DIR
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 tests/releases/unpack.sh "$1" "$work/release"
+tool=$(tests/runner/cargo-tool.sh cargo-semver-checks 0.51.0)
 # JSON output is unstable. Only rustdoc gets RUSTC_BOOTSTRAP, because the dependencies would otherwise be compiled again.
 cat >"$work/rustdoc" <<'END'
 #!/bin/sh

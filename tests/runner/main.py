@@ -86,7 +86,7 @@ class Run:
         os.environ["QUORATE_TEST_SHIM"] = build.artifacts["quorate_shim"]
         jobs = [self._test_job(name, test) for name in steps for test in self._select_tests(name, build)]
         if steps and not jobs:
-            reason = "no Rust test of this tier matches. An id has the form DIRECTORY:PROGRAM:TEST, and #[ignore] can change the tier."
+            reason = "no Rust test of this run matches. An id has the form DIRECTORY:PROGRAM:TEST, and #[ignore] can change the tier."
             self.report.add(steps[0], Verdict(steps[0], "failed", reason))
         self._add(jobs)
 

@@ -5,8 +5,7 @@ from __future__ import annotations
 import contextlib
 import socket
 
-#: The Rust tests use ports from 12,000 and from 26,000, and a default devnet uses 26,600. Scripts that are started by hand
-#: have their own defaults, such as 11,000.
+#: The Rust tests use ports from 12,000 and from 26,000, and a default devnet uses 26,600.
 PORTS = range(20_000, 26_000)
 PORTS_PER_SCRIPT = 500
 

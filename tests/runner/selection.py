@@ -75,7 +75,7 @@ def parse_arguments(arguments: list[str]) -> Selection:
     included = () if tier == "named" else TIERS[: TIERS.index(tier) + 1]
     steps_of_tier = {name for name, step in STEPS.items() if step.tier in included}
     if repeated := ", ".join(sorted(named & steps_of_tier)):
-        parser().error(f"`{tier}` already includes {repeated}. To run only that, leave out `{tier}`.")
+        parser().error(f"`{tier}` already includes {repeated}. Name either the tier or the step.")
     steps = with_prerequisites(named | steps_of_tier)
     if options.filter and not any(STEPS[step].tests for step in steps):
         parser().error("--filter selects Rust tests, so it needs the step `test` or a whole tier")

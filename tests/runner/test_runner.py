@@ -148,7 +148,7 @@ class WholeRuns(unittest.TestCase):
         self.assertTrue(passed)
         self.assertIn("\nWARNING: some of those results are from one, but this run is of two.", output)
 
-    def test_an_interrupted_run_names_the_jobs_that_it_stopped_and_their_logs(self) -> None:
+    def test_an_interrupted_scheduler_lists_the_jobs_that_it_stopped(self) -> None:
         scheduler = Scheduler({}, self.logs)
         scheduler.add([shell("sleep 600", "hanging")])
         scheduler.run(lambda _: self.fail("the job has ended by itself"), scheduler.interrupt)
