@@ -174,6 +174,19 @@ impl LedgerError {
         source.get_ref()?.downcast_ref::<NoRoomToMigrate>().map(|error| error.needed)
     }
 
+    /// Returns whether a lookup failed because it needs a damaged index file, which the ledger is rebuilding. The
+    /// ledger keeps running although [`Self::is_fatal`] is true of every I/O error, so repeat the lookup later.
+    #[must_use]
+    pub fn is_index_rebuilding(&self) -> bool {
+        let Self::Io { source, .. } = self else { return false };
+        source.get_ref().is_some_and(|cause| cause.is::<IndexRebuilding>())
+    }
+
+    pub(crate) fn index_rebuilding(path: PathBuf, what: String) -> Self {
+        let source = std::io::Error::new(std::io::ErrorKind::ResourceBusy, IndexRebuilding(what));
+        Self::Io { path, source }
+    }
+
     /// Returns whether rebuilding the state store from the journal may repair this error.
     pub(super) const fn is_of_store(&self) -> bool {
         matches!(self, Self::Store(_) | Self::State(_) | Self::Damaged { .. })
@@ -188,6 +201,11 @@ pub(crate) struct NoRoomToMigrate {
     pub(crate) needed: u64,
     pub(crate) free: u64,
 }
+
+/// The cause of a failed lookup in an index file that is being rebuilt, with a description of the damage.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}. The node is rebuilding it, so retry later or query another node")]
+struct IndexRebuilding(String);
 
 /// A failure of the state store, or a damaged value in it.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -128,8 +128,8 @@ pub(super) fn run_entries(
     receipts: &[Receipt],
     level: IndexLevel,
 ) -> Vec<(RunKey, RunValue)> {
-    let (height, hash) = (block.header.height, RunKey::new(Index::Hashes, &hash.0));
-    let mut entries = vec![(hash, encode(&height).into_iter().collect())];
+    let height = block.header.height;
+    let mut entries = vec![hash_entry(hash, height)];
     if level == IndexLevel::None {
         return entries;
     }
@@ -150,6 +150,11 @@ pub(super) fn run_entries(
     }
     entries.sort_unstable_by(|one, other| one.0.cmp(&other.0));
     entries
+}
+
+/// Returns a block's entry in [`Index::Hashes`].
+pub(super) fn hash_entry(hash: BlockHash, height: Height) -> (RunKey, RunValue) {
+    (RunKey::new(Index::Hashes, &hash.0), encode(&height).into_iter().collect())
 }
 
 /// Builds a key of the index of accounts' transaction histories from an account, a height and an index in the

@@ -1,4 +1,7 @@
-//! Writes committed blocks (the tail) into the state store in the background, in small slices.
+//! Writes committed blocks (the tail) into the state store in the background, in small slices. Between
+//! slices, it merges index files and rebuilds damaged ones.
+
+mod index_repair;
 
 use crate::error::{LedgerError, StoreError};
 use crate::index_runs::Writer;
@@ -6,10 +9,11 @@ use crate::locks::{Mutex, Rank};
 use crate::shared::Shared;
 use crate::store::{Table, TreeFile, guarded};
 use crate::tail::{Batch, Cursor, Slice};
+use index_repair::IndexRepair;
 use quorate_types::Height;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// The size of one step of writing commits to the state store, which takes about a millisecond.
 const SLICE: Slice = Slice { rows: 128, run_entries: 2_048 };
@@ -19,6 +23,10 @@ const PAUSE: Duration = Duration::from_millis(1);
 /// The time for which a batch waits for more commits before it is written to the state store. Larger batches
 /// write a frequently changed entry only once, and create fewer index files to merge.
 const LINGER: Duration = Duration::from_secs(2);
+/// The shortest time between two searches for a damaged index file that can be rebuilt.
+const REPAIR_POLL: Duration = Duration::from_secs(1);
+/// While commits wait to be written, they get this multiple of the time that the rebuild of an index file gets.
+const REPAIR_PAUSE_FACTOR: u32 = 4;
 /// Number of blocks after which a checkpoint (a sync) of the state store is due.
 pub(super) const CHECKPOINT_HEIGHTS: u64 = 2_000;
 /// Journal bytes after which a checkpoint (a sync) of the state store is due.
@@ -42,6 +50,7 @@ enum Work {
 struct WriteState {
     at: Cursor,
     runs: Writer,
+    repair: IndexRepair,
     /// Height and journal bytes of the state store's last checkpoint.
     checkpointed: (u64, u64),
     /// The count of committed journal bytes when the Merkle tree was last saved.
@@ -66,15 +75,39 @@ impl WriteBehind {
         let merging = AtomicBool::new(runs.is_busy());
         let write_state = Mutex::new(
             Rank::WriteState,
-            WriteState { at: Cursor::Start, runs, checkpointed: (0, 0), tree_at: None },
+            WriteState {
+                at: Cursor::Start,
+                runs,
+                repair: IndexRepair::default(),
+                checkpointed: (0, 0),
+                tree_at: None,
+            },
         );
         Self { write_state, shared, merging, closing: AtomicBool::new(false) }
     }
 
-    /// Writes at most `max` pending entries into the store, and advances the merges of index files. Returns
-    /// whether work remains.
+    /// Writes at most `max` pending entries into the store, and advances the merges and rebuilds of index
+    /// files. Returns whether work remains.
     pub(super) fn write_slice(&self, max: usize) -> Result<bool, LedgerError> {
-        self.write(Slice { rows: max, run_entries: max })
+        let is_writing = self.write(Slice { rows: max, run_entries: max })?;
+        let is_repairing = self.repair(max)?;
+        Ok(is_writing || is_repairing)
+    }
+
+    /// Advances the rebuild of a damaged index file by about `max` entries. Returns `false` if none could advance.
+    fn repair(&self, max: usize) -> Result<bool, LedgerError> {
+        self.shared.check()?;
+        let mut write_state = self.write_state.lock();
+        let stepped = guarded::<_, StoreError>(|| {
+            let WriteState { runs, repair, .. } = &mut *write_state;
+            repair.step(&self.shared, runs, max)
+        });
+        let has_advanced = stepped.inspect_err(|error| self.shared.fail(&error.to_string()))?;
+        if has_advanced {
+            // This publishes a finished file.
+            self.merge(&mut write_state, 0)?;
+        }
+        Ok(has_advanced)
     }
 
     fn write(&self, slice: Slice) -> Result<bool, LedgerError> {
@@ -191,20 +224,21 @@ impl WriteBehind {
         }
     }
 
-    /// Waits for the next task. Returns `None` when the ledger closes or fails.
-    fn wait_for_work(&self) -> Option<Work> {
+    /// Waits for the next task. Returns `None` when the ledger closes or fails. There is a task at least
+    /// every [`LINGER`], so that an idle ledger also rebuilds its damaged index files.
+    fn wait_for_work(&self, is_repairing: bool) -> Option<Work> {
         let mut inner = self.shared.inner();
         while !self.closing.load(Ordering::Relaxed) && self.shared.failure().is_none() {
             if inner.sealed.is_some() || inner.is_full(&self.shared.options) {
                 return Some(Work::Write);
             }
-            if self.merging.load(Ordering::Relaxed) {
+            if is_repairing || self.merging.load(Ordering::Relaxed) {
                 return Some(Work::Merge);
             }
             let (next, is_over) = inner.wait_timeout(&self.shared.work, LINGER);
             inner = next;
-            if is_over && inner.active.is_some() && !self.closing.load(Ordering::Relaxed) {
-                return Some(Work::Write);
+            if is_over && !self.closing.load(Ordering::Relaxed) {
+                return Some(if inner.active.is_some() { Work::Write } else { Work::Merge });
             }
         }
         None
@@ -222,13 +256,26 @@ impl WriteBehind {
 
     /// Writes commits to the state store until the ledger closes or fails.
     pub(super) fn run(&self) {
-        while let Some(work) = self.wait_for_work() {
+        let mut is_repairing = self.shared.runs().damaged().next().is_some();
+        let mut repair_at = Instant::now();
+        while let Some(work) = self.wait_for_work(is_repairing) {
             let done = match work {
                 Work::Write => self.write(SLICE),
                 Work::Merge => self.merge(&mut self.write_state.lock(), SLICE.run_entries),
             };
             // The failed call has already recorded the error and stopped the ledger.
             let Ok(_) = done else { break };
+            let began = Instant::now();
+            if began >= repair_at {
+                let Ok(has_advanced) = self.repair(SLICE.run_entries) else { break };
+                is_repairing = has_advanced;
+                let pause = match work {
+                    _ if !is_repairing => REPAIR_POLL,
+                    Work::Write => began.elapsed() * REPAIR_PAUSE_FACTOR,
+                    Work::Merge => Duration::ZERO,
+                };
+                repair_at = Instant::now() + pause;
+            }
             if !self.shared.inner().is_full(&self.shared.options) {
                 std::thread::sleep(PAUSE);
             }

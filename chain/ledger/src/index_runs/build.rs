@@ -15,7 +15,7 @@ const SYNC_PAGES: u64 = 256 * WRITE_PAGES;
 
 /// A complete index run (a sorted set of index entries), and its file if it has entries. The file is not
 /// durable yet.
-pub(super) type Built = (Run, Option<Arc<RunFile>>);
+pub(crate) type Built = (Run, Option<Arc<RunFile>>);
 
 /// An index run (a file of sorted index entries) that is being written. Its block heights are known from the
 /// start. Dropping it removes the unfinished file.

@@ -33,5 +33,5 @@ pub fn decode_store_files(bytes: &[u8]) -> Result<(), StoreError> {
     let searched = file.latest((&[], &highest), 1_000, &mut Vec::new()).and(file.get(&highest));
     let mut cursor = Cursor::new(file);
     while cursor.advance()? {}
-    searched.map(drop)
+    searched.map(drop).map_err(StoreError::from)
 }

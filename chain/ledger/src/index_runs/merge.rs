@@ -2,11 +2,9 @@
 //! blocks.
 
 use super::build::Build;
-use super::file::Cursor;
+use super::file::{Cursor, RunError, RunFile};
 use super::page::Decoder;
-use super::set::RunSet;
 use super::space::Need;
-use crate::error::StoreError;
 use crate::store::{Index, Run, RunDirectory};
 use std::sync::Arc;
 
@@ -22,17 +20,17 @@ pub(super) struct Merge {
 }
 
 impl Merge {
-    /// Starts to merge the index runs `inputs` into `output`. Entries below the first height of `output` are
-    /// dropped.
+    /// Starts to merge the index runs `inputs`, whose entries are in `files`, into `output`. Entries below the
+    /// first height of `output` are dropped.
     pub(super) fn new(
         directory: &RunDirectory,
-        runs: &RunSet,
+        files: &[Arc<RunFile>],
         inputs: Vec<Run>,
         output: Run,
         need: Need,
-    ) -> Result<Self, StoreError> {
+    ) -> Result<Self, RunError> {
         let mut cursors = Vec::new();
-        for file in inputs.iter().filter_map(|run| runs.files.get(run)) {
+        for file in files {
             let mut cursor = Cursor::new(Arc::clone(file));
             if cursor.advance()? {
                 cursors.push(cursor);
@@ -47,7 +45,7 @@ impl Merge {
     }
 
     /// Merges at most `max` entries, and returns whether none are left.
-    pub(super) fn step(&mut self, max: usize) -> Result<bool, StoreError> {
+    pub(super) fn step(&mut self, max: usize) -> Result<bool, RunError> {
         let Run { index, first, .. } = *self.output.run();
         for _ in 0..max {
             let lowest = self.cursors.iter_mut().enumerate().min_by(|(_, one), (_, other)| {

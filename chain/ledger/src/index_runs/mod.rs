@@ -10,7 +10,8 @@
 //! A run holds the entries that the blocks of consecutive heights have added to one index. Its file is a
 //! B-tree of checksummed pages, of which only the root stays in memory. The store's
 //! [`Manifest`](crate::store::Manifest) lists the runs, so a lost page or file is an error, and a key that is
-//! not found never existed or belongs to a pruned block.
+//! not found never existed or belongs to a pruned block. The read that meets such an error marks the run as
+//! damaged, and that run alone is then rebuilt.
 //!
 //! | file | content |
 //! | --- | --- |
@@ -19,6 +20,7 @@
 //! | `set.rs` | [`RunSet`]: the runs that a reader searches |
 //! | `build.rs` | writing one run file |
 //! | `merge.rs` | merging runs in slices, without the entries of pruned blocks |
+//! | `rebuild.rs` | [`Rebuild`]: sorting the entries of a damaged run into a new file |
 //! | `space.rs` | the free disk space that merges need |
 //! | `walk.rs` | reading all entries of a run, for the tools |
 //! | `writer.rs` | [`Writer`]: runs of batches, merges, checkpoints and the removal of replaced files |
@@ -33,6 +35,7 @@ pub(super) mod fuzzing;
 pub(super) mod legacy;
 mod merge;
 mod page;
+mod rebuild;
 mod set;
 mod space;
 #[cfg(test)]
@@ -40,6 +43,8 @@ mod tests;
 mod walk;
 mod writer;
 
+pub(super) use file::RunError;
+pub(super) use rebuild::Rebuild;
 pub(super) use set::RunSet;
 pub(super) use walk::walk;
 pub(super) use writer::Writer;

@@ -12,7 +12,7 @@ const CHECKSUM_BYTES: usize = 4;
 const HEADER_BYTES: usize = CHECKSUM_BYTES + 3;
 /// Size in bytes of the largest entry of an index page, which is a key of the account history index with a
 /// page number.
-const ENTRY_BYTES: usize = 52;
+pub(super) const ENTRY_BYTES: usize = 52;
 
 /// The position of a page in the index files, which its checksum covers so that a page in the wrong place is
 /// detected.

@@ -1,8 +1,7 @@
 //! The index runs (immutable, sorted sets of index entries) that exist at one moment, with their open files.
 
-use super::file::RunFile;
+use super::file::{RunError, RunFile};
 use super::page::PAGE_BYTES;
-use crate::error::StoreError;
 use crate::store::{Index, Manifest, Run};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -23,22 +22,39 @@ impl RunSet {
     /// Returns the value that an index has at a key.
     ///
     /// # Errors
-    /// Fails if a page cannot be read or is damaged.
-    pub(crate) fn get(&self, index: Index, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
-        self.newest_first(index).find_map(|file| file.get(key).transpose()).transpose()
+    /// Fails if a page cannot be read, or if a damaged page may hold the key and no other run does.
+    pub(crate) fn get(&self, index: Index, key: &[u8]) -> Result<Option<Vec<u8>>, RunError> {
+        let mut not_found = Ok(None);
+        for file in self.newest_first(index) {
+            match file.get(key) {
+                Ok(None) => {}
+                Err(error @ RunError::Damaged { .. }) => not_found = Err(error),
+                decided => return decided,
+            }
+        }
+        not_found
     }
 
     /// Returns at most `max` keys of one account in [`Index::History`], from `last` down to `first`, both included.
     ///
     /// # Errors
     /// Fails if a page cannot be read or is damaged.
-    pub(crate) fn latest(&self, first: &[u8], last: &[u8], max: usize) -> Result<Vec<Vec<u8>>, StoreError> {
+    pub(crate) fn latest(&self, first: &[u8], last: &[u8], max: usize) -> Result<Vec<Vec<u8>>, RunError> {
         let mut keys = Vec::new();
         // An account's keys ascend by height, as the runs do.
         for file in self.newest_first(Index::History) {
             file.latest((first, last), max, &mut keys)?;
         }
         Ok(keys)
+    }
+
+    /// Returns the runs in which a read has met damage, each with a description of it.
+    pub(crate) fn damaged(&self) -> impl Iterator<Item = (Run, &str)> {
+        self.files.values().filter_map(|file| Some((file.run, file.damage()?)))
+    }
+
+    pub(super) fn is_damaged(&self, run: &Run) -> bool {
+        self.files.get(run).is_some_and(|file| file.damage().is_some())
     }
 
     /// Returns the number of open files.

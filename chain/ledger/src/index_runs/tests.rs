@@ -1,6 +1,8 @@
 //! Tests that index runs (files of sorted index entries) return exactly what was written, across batches,
 //! merges, pruning, crashes and the migration.
 
+mod rebuilds;
+
 use super::*;
 use crate::options::IndexLevel;
 use crate::store::{Applied, Index, Manifest, MemoryStore, RunDirectory, Store, StoreBug, Table};

@@ -4,8 +4,9 @@
 //! without it is durable, and when no reader has it open.
 
 use super::build::{Build, Built};
-use super::file::RunFile;
+use super::file::{RunError, RunFile};
 use super::merge::Merge;
+use super::rebuild::Rebuild;
 use super::set::RunSet;
 use super::space::{Need, Postponed, free_bytes};
 use super::{MERGED_RUNS, RUNS_A_LEVEL_MAX};
@@ -42,16 +43,17 @@ pub(crate) struct Writer {
 
 impl Writer {
     /// Creates a writer of index files that continues from a store checkpoint's manifest (its list of those
-    /// files), with the same or fewer indexes. Removes all files that the manifest does not list.
+    /// files), with the same or fewer indexes. Removes all files that the manifest does not list, and marks the
+    /// runs whose files are missing or have no valid root as damaged.
     ///
     /// # Errors
-    /// Fails if a file is missing, damaged or cannot be read.
+    /// Fails if a file cannot be accessed.
     pub(crate) fn new(store: &dyn Store, durable: Manifest, level: IndexLevel) -> Result<Self, StoreError> {
         let directory = RunDirectory::of(store)?;
         directory.keep_only(&durable)?;
         let mut manifest = durable.clone();
         let retired = manifest.lower(level).into_iter().map(|run| (run, Weak::new())).collect();
-        let files = manifest.stored().map(|run| Ok((*run, RunFile::open(&directory, *run)?)));
+        let files = manifest.stored().map(|run| Ok((*run, RunFile::open_or_mark(&directory, *run)?)));
         let files = files.collect::<Result<_, StoreError>>()?;
         let mut writer = Self {
             directory,
@@ -100,7 +102,7 @@ impl Writer {
     /// Ends a batch of blocks, which adds one run (a sorted file) to each index that `level` keeps.
     ///
     /// # Errors
-    /// Fails if a file cannot be written, or if a file that is merged is damaged.
+    /// Fails if a file cannot be read or written.
     pub(crate) fn seal(&mut self, level: IndexLevel, last: Height) -> Result<(), StoreError> {
         for index in Index::ALL {
             // While one index is rebuilt, the others already cover this height.
@@ -145,7 +147,7 @@ impl Writer {
 
     /// Schedules the removal of the index files whose blocks are all pruned, and starts the merges that are
     /// due, at most one for each level. A merge that has no room is considered again after the next batch,
-    /// merge or pruning.
+    /// merge or pruning. A damaged run is left out, and the runs on either side of it are merged separately.
     fn plan(&mut self) -> Result<(), StoreError> {
         for index in Index::ALL {
             let is_merged = |run: &Run| self.merges.iter().any(|merge| merge.inputs.contains(run));
@@ -155,8 +157,9 @@ impl Writer {
                 self.retire_up_to(index, last);
             }
             let runs: Vec<Run> = self.runs.manifest.retained(index).copied().collect();
-            for level in runs.chunk_by(|one, other| one.level == other.level) {
-                if self.merges.iter().any(|merge| merge.is_of(&level[0])) {
+            let levels: Vec<_> = runs.split(|run| self.runs.is_damaged(run)).flat_map(levels).collect();
+            for level in levels {
+                if self.merges.iter().flat_map(|merge| &merge.inputs).any(|run| level.contains(run)) {
                     continue;
                 }
                 // Only the oldest run can lose heights without leaving a gap in the manifest.
@@ -175,8 +178,8 @@ impl Writer {
     /// Starts a merge of index files if the disk has room for it beside the running merges, and returns
     /// whether it has started.
     fn start(&mut self, inputs: &[Run], output: Run, is_urgent: bool) -> Result<bool, StoreError> {
-        let files = inputs.iter().filter_map(|run| self.runs.files.get(run));
-        let need = Need::new(files.map(|file| file.disk_bytes()).sum(), is_urgent);
+        let files: Vec<_> = inputs.iter().filter_map(|run| self.runs.files.get(run)).cloned().collect();
+        let need = Need::new(files.iter().map(|file| file.disk_bytes()).sum(), is_urgent);
         let running = self.merges.iter().map(|merge| merge.need.remaining(merge.output.written_bytes()));
         // An urgent merge is finished, and its inputs are retired, before the others continue.
         let needed = need.to_start() + if is_urgent { 0 } else { running.sum() };
@@ -185,7 +188,11 @@ impl Writer {
             self.postponed.insert(&inputs[0], needed, free);
             return Ok(false);
         }
-        self.merges.push(Merge::new(&self.directory, &self.runs, inputs.to_vec(), output, need)?);
+        match Merge::new(&self.directory, &files, inputs.to_vec(), output, need) {
+            Ok(merge) => self.merges.push(merge),
+            Err(RunError::Damaged { .. }) => return Ok(false),
+            Err(RunError::Failed(error)) => return Err(error),
+        }
         Ok(true)
     }
 
@@ -208,29 +215,67 @@ impl Writer {
         self.merges.clear();
     }
 
-    /// Advances one merge of index files by at most `max` entries, and returns whether its output has
-    /// replaced the inputs.
+    /// Advances one merge of index files by at most `max` entries, and returns whether it has ended. Its output
+    /// has then replaced the inputs, unless one of them turned out to be damaged.
     fn step(&mut self, at: usize, max: usize) -> Result<bool, StoreError> {
-        if !self.merges[at].step(max).inspect_err(|_| self.abandon_merges())? {
-            return Ok(false);
+        match self.merges[at].step(max) {
+            Ok(true) => {}
+            Ok(false) => return Ok(false),
+            Err(RunError::Damaged { .. }) => {
+                self.merges.swap_remove(at);
+                return Ok(true);
+            }
+            Err(RunError::Failed(error)) => {
+                self.abandon_merges();
+                return Err(error);
+            }
         }
         let Merge { inputs, output, .. } = self.merges.swap_remove(at);
         let (run, file) = output.finish()?;
         if run.level > inputs[0].level {
             self.postponed.remove(&inputs[0]);
         }
-        self.retire(&inputs);
-        if run.first > inputs[0].first {
+        self.replace(&inputs, (run, file));
+        Ok(true)
+    }
+
+    /// Puts a new run in the place of consecutive old ones. If it begins later, all blocks before it are pruned.
+    fn replace(&mut self, old: &[Run], (run, file): Built) {
+        self.retire(old);
+        if run.first > old[0].first {
             self.retire_up_to(run.index, run.first.previous());
         }
         self.add((run, file));
-        Ok(true)
+    }
+
+    /// Prepares the rebuild of a damaged run, and abandons the merge that reads it.
+    pub(crate) fn begin_rebuild(&mut self, damaged: Run) -> Rebuild {
+        self.merges.retain(|merge| !merge.inputs.contains(&damaged));
+        Rebuild::new(&self.directory, damaged)
+    }
+
+    /// Replaces a damaged run with the result of its rebuild.
+    ///
+    /// # Errors
+    /// Fails if the new file cannot be synced.
+    pub(crate) fn finish_rebuild(&mut self, damaged: Run, (run, file): Built) -> Result<(), StoreError> {
+        // R64: the last checkpoint may already list this name, so the next one would not sync it.
+        file.as_ref().map_or(Ok(()), |file| file.sync())?;
+        self.directory.sync()?;
+        let has_same_name = file.is_some() && run.first == damaged.first;
+        self.replace(&[damaged], (run, file));
+        if has_same_name {
+            self.retired.remove(&damaged);
+        }
+        // Older runs may have turned out to be pruned.
+        self.merges.retain(|merge| merge.inputs.iter().all(|input| self.runs.manifest.has(input)));
+        self.plan()
     }
 
     /// Starts to drop the index entries of the blocks below `first`.
     ///
     /// # Errors
-    /// Fails if a file that must be rewritten is damaged.
+    /// Fails if a file that must be rewritten cannot be read.
     pub(crate) fn prune(&mut self, first: Height) -> Result<(), StoreError> {
         self.first_kept = first;
         self.plan()
@@ -275,7 +320,7 @@ impl Writer {
     /// number of entries that batches add in the same time.
     ///
     /// # Errors
-    /// Fails if a file is damaged or cannot be written.
+    /// Fails if a file cannot be read or written.
     pub(crate) fn work(&mut self, max: usize, publish: impl FnOnce(&Arc<RunSet>)) -> Result<(), StoreError> {
         self.abandon_merges_without_room();
         let mut is_any_done = false;
@@ -308,6 +353,19 @@ impl Writer {
     }
 }
 
+/// Divides consecutive index runs into their merge levels, the oldest first. A run that newer ones have
+/// overtaken while it was damaged counts as one of their level.
+fn levels(mut runs: &[Run]) -> Vec<&[Run]> {
+    let mut levels = Vec::new();
+    while let Some(newest) = runs.last() {
+        let start = runs.iter().rposition(|run| run.level > newest.level).map_or(0, |at| at + 1);
+        let (older, level) = runs.split_at(start);
+        levels.insert(0, level);
+        runs = older;
+    }
+    levels
+}
+
 /// Returns the inputs and the output of each merge that is due among the index runs (sorted index files) of
 /// one merge level, the preferred one first. The oldest run alone is rewritten if enough of its heights lie
 /// below `first_kept`. `level` must not be empty.
@@ -315,7 +373,8 @@ fn due_merges(level: &[Run], first_kept: Height) -> impl Iterator<Item = (&[Run]
     let oldest = level[0];
     let first = oldest.first.max(first_kept);
     let merge = level.get(..MERGED_RUNS).map(|inputs| {
-        (inputs, Run { first, last: inputs[MERGED_RUNS - 1].last, level: oldest.level + 1, ..oldest })
+        let highest = inputs.iter().map(|run| run.level).fold(0, u8::max);
+        (inputs, Run { first, last: inputs[MERGED_RUNS - 1].last, level: highest + 1, ..oldest })
     });
     let pruned_heights = first.0 - oldest.first.0;
     let rewrite = (pruned_heights.saturating_mul(PRUNED_SHARE) > oldest.last.0 - oldest.first.0)

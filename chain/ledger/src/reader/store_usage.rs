@@ -16,6 +16,8 @@ pub struct StoreUsage {
     pub index_files: u64,
     /// Bytes of memory that the open index files take.
     pub index_memory_bytes: u64,
+    /// Number of index files that are known to be missing or damaged. The ledger rebuilds them in the background.
+    pub damaged_index_files: u64,
 }
 
 impl Reader {
@@ -29,6 +31,7 @@ impl Reader {
             index_live_bytes: runs.live_bytes(),
             index_files: runs.file_count() as u64,
             index_memory_bytes: runs.memory_bytes(),
+            damaged_index_files: runs.damaged().count() as u64,
         }
     }
 }

@@ -7,7 +7,7 @@
 
 use super::Shared;
 use crate::error::{LedgerError, StoreError};
-use crate::index_runs::RunSet;
+use crate::index_runs::{RunError, RunSet};
 use crate::options::IndexLevel;
 use crate::state_and_index_updates::{BlockPlace, EpochStart, IndexKey, RunKey, TransactionPlace, decoded};
 use crate::store::{Index, Table};
@@ -16,7 +16,7 @@ use std::sync::Arc;
 
 impl Shared {
     /// Returns the value at a key of an index table, including unwritten updates.
-    fn indexed(&self, key: &IndexKey) -> Result<Option<Vec<u8>>, LedgerError> {
+    pub(crate) fn indexed(&self, key: &IndexKey) -> Result<Option<Vec<u8>>, LedgerError> {
         if let Some(value) = self.inner().unwritten_index(key) {
             return Ok(value.clone());
         }
@@ -56,13 +56,16 @@ impl Shared {
         }
     }
 
-    /// Searches the current index files, none of which is removed until `read` returns. An error stops the
-    /// ledger.
+    /// Searches the current index files, none of which is removed until `read` returns. A damaged file fails only
+    /// this search, and is then rebuilt. Any other error stops the ledger.
     pub(crate) fn read_runs<T>(
         &self,
-        read: impl FnOnce(&RunSet) -> Result<T, StoreError>,
+        read: impl FnOnce(&RunSet) -> Result<T, RunError>,
     ) -> Result<T, LedgerError> {
-        read(&self.runs()).map_err(|error| self.unreadable(error))
+        read(&self.runs()).map_err(|error| match error {
+            RunError::Damaged { path, what } => LedgerError::index_rebuilding(path, what),
+            RunError::Failed(error) => self.unreadable(error),
+        })
     }
 
     /// Returns the value at a key of an index that is stored in sorted files (runs), including unwritten

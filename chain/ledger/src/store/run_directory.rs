@@ -69,10 +69,7 @@ impl RunDirectory {
     /// Converts an I/O error about `subject` into a store error, and remembers it if it is a resource
     /// shortage.
     pub(crate) fn failed(&self, subject: &dyn Display, error: io::Error) -> StoreError {
-        let message = match error.kind() {
-            ErrorKind::NotFound => format!("the file of {subject} is missing"),
-            _ => format!("cannot access {subject}: {error}"),
-        };
+        let message = format!("cannot access {subject}: {error}");
         self.refused.remember(error);
         StoreError::Failed(message)
     }
@@ -81,8 +78,12 @@ impl RunDirectory {
         self.disk.create(&self.path_of(run), 0).map_err(|error| self.failed(run, error))
     }
 
-    pub(crate) fn open(&self, run: &Run) -> Result<Arc<dyn DiskFile>, StoreError> {
-        self.disk.open(&self.path_of(run)).map_err(|error| self.failed(run, error))
+    /// Opens the file of an index run (a sorted set of index entries), or returns `None` if it is missing.
+    pub(crate) fn open(&self, run: &Run) -> Result<Option<Arc<dyn DiskFile>>, StoreError> {
+        match self.disk.open(&self.path_of(run)) {
+            Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+            opened => opened.map(Some).map_err(|error| self.failed(run, error)),
+        }
     }
 
     /// Removes the file of an index run (a sorted set of index entries), if it has one.

@@ -11,6 +11,7 @@ pub(crate) struct StoreMetrics {
     index: Gauge,
     index_live: Gauge,
     index_files: Gauge,
+    damaged_index_files: Gauge,
 }
 
 impl StoreMetrics {
@@ -23,6 +24,9 @@ impl StoreMetrics {
         registry.register_with_unit("store_index_live", live, Unit::Bytes, self.index_live.clone());
         let files = "Number of open index files of blocks and transactions";
         registry.register("store_index_files", files, self.index_files.clone());
+        let damaged =
+            "Number of missing or damaged index files of blocks and transactions that await their rebuild";
+        registry.register("store_damaged_index_files", damaged, self.damaged_index_files.clone());
     }
 
     /// Records the current size of the store's parts.
@@ -31,5 +35,6 @@ impl StoreMetrics {
         self.index.set(usage.index_bytes.cast_signed());
         self.index_live.set(usage.index_live_bytes.cast_signed());
         self.index_files.set(usage.index_files.cast_signed());
+        self.damaged_index_files.set(usage.damaged_index_files.cast_signed());
     }
 }

@@ -4,7 +4,7 @@ use super::folder::{Folder, read_votes, votes};
 use super::harm::Harm;
 use crate::damage::story::{Failure, Plan, Story};
 use crate::damage::truth::Trouble;
-use quorate_ledger::LedgerOptions;
+use quorate_ledger::{Ledger, LedgerOptions};
 use quorate_types::Height;
 use std::any::Any;
 use std::fmt;
@@ -22,8 +22,8 @@ const MORE: u64 = 6;
 pub enum Verdict {
     /// All reads are correct, because the damaged bytes are not in use.
     Harmless,
-    /// Opening the ledger detected the damage, rebuilt the state store and reported that. All reads are
-    /// correct.
+    /// The ledger detected the damage, rebuilt the state store or an index file, and reported that. All reads
+    /// are then correct.
     Repaired,
     /// Opening treated the damage as a partially written journal tail and reported that. The ledger is
     /// correct at an earlier height. This is permitted only for corruption that leaves no trace of the
@@ -188,7 +188,7 @@ impl Probe {
         if shortened && opened.report.torn_tail.is_none() {
             return Err(Trouble::Wrong(format!("height {height} and no word of it")));
         }
-        self.story.truth.check(&opened.ledger)?;
+        let has_rebuilt_index = self.check_rebuilding_indexes(&opened.ledger)?;
         self.story.tell_rest(&mut opened.ledger)?;
         if opened.ledger.tip().height != self.story.truth.height() {
             return Err(Trouble::Wrong("it did not go on to the end".into()));
@@ -196,7 +196,25 @@ impl Probe {
         self.story.truth.check(&opened.ledger)?;
         while opened.ledger.scrub()? {}
         opened.ledger.checkpoint()?;
-        Ok(Outcome::Opened { rebuilt: opened.report.rebuilt.is_some(), shortened })
+        Ok(Outcome::Opened { rebuilt: has_rebuilt_index || opened.report.rebuilt.is_some(), shortened })
+    }
+
+    /// Reads everything, and lets the ledger rebuild the index files that it finds damaged. Returns whether it did.
+    fn check_rebuilding_indexes(&self, ledger: &Ledger) -> Result<bool, Trouble> {
+        let is_damaged = || ledger.reader().store_usage().damaged_index_files > 0;
+        let mut has_rebuilt = false;
+        loop {
+            match self.story.truth.check(ledger) {
+                Err(Trouble::Refused(why)) if is_damaged() => {
+                    while ledger.write_behind(1_000)? {}
+                    if is_damaged() {
+                        return Err(Trouble::Refused(why));
+                    }
+                    has_rebuilt = true;
+                }
+                checked => return checked.map(|()| has_rebuilt),
+            }
+        }
     }
 
     fn copy(&self, number: u64, folder: &Folder) -> Result<PathBuf, Failure> {
