@@ -32,6 +32,22 @@ pub(super) fn journal_directory(data: &Path) -> PathBuf {
     data.join("journal/chain")
 }
 
+/// Returns the total size of all files below a directory in bytes, or 0 if the directory does not exist.
+pub(super) fn directory_bytes(directory: &Path) -> Result<u64, LedgerError> {
+    let failed = |source| LedgerError::Io { path: directory.to_path_buf(), source };
+    let entries = match fs::read_dir(directory) {
+        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(0),
+        entries => entries.map_err(failed)?,
+    };
+    let mut bytes = 0;
+    for entry in entries {
+        let entry = entry.map_err(failed)?;
+        let metadata = entry.metadata().map_err(failed)?;
+        bytes += if metadata.is_dir() { directory_bytes(&entry.path())? } else { metadata.len() };
+    }
+    Ok(bytes)
+}
+
 fn text(chain: ChainId, format: u32) -> String {
     format!("{chain} format {format}\n")
 }

@@ -11,6 +11,7 @@ mod manifest;
 mod memory;
 mod refusal;
 mod run_directory;
+mod set_aside;
 mod sled_store;
 mod tree_file;
 
@@ -23,6 +24,7 @@ pub(super) use injected_bugs::StoreBug;
 pub use manifest::{Index, Manifest, Run};
 pub use memory::MemoryStore;
 pub use run_directory::RunDirectory;
+pub(super) use set_aside::make_room_for_store;
 pub use sled_store::SledStore;
 pub(super) use sled_store::Unopened;
 #[cfg(feature = "mistakes")]

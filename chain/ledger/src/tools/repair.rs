@@ -18,7 +18,8 @@ use std::path::{Path, PathBuf};
 pub struct Repaired {
     /// The height of the ledger's last block after the repair.
     pub tip: Height,
-    /// The path to which the old store was moved, or `None` if there was none. It is safe to delete.
+    /// The path to which the old store was moved, which is safe to delete. It is `None` if there was no store,
+    /// or if the disk had no room to keep it.
     pub aside: Option<PathBuf>,
     /// The report from opening the ledger, which performed the rebuild.
     pub report: OpenReport,
@@ -71,5 +72,5 @@ pub fn repair_index(
     let opened = open_watched(data, genesis, &LedgerOptions::default().with_native_executor(), &mut watch);
     let opened = opened.map_err(ToolError::of_long_work)?;
     let tip = opened.ledger.tip().height;
-    Ok(Repaired { tip, aside, report: opened.report })
+    Ok(Repaired { tip, aside: aside.filter(|aside| aside.exists()), report: opened.report })
 }

@@ -3,7 +3,7 @@
 use super::error::ToolError;
 use super::pages::Pages;
 use super::{Progress, Stage, store_directory, survey, tell};
-use crate::error::LedgerError;
+use crate::data_directory::directory_bytes;
 use crate::index_runs::walk;
 use crate::journal_records::{self, CommitRecord, front, length, read_body};
 use crate::snapshot::Shelf;
@@ -245,20 +245,4 @@ fn tables(stats: &mut Stats, store: &dyn Store, progress: &mut dyn Progress) -> 
 fn kind(key: &StateKey) -> String {
     let name = format!("{key:?}");
     name.chars().take_while(char::is_ascii_alphanumeric).collect::<String>().to_ascii_lowercase()
-}
-
-/// Returns the total size of all files below a directory in bytes, or 0 if the directory does not exist.
-fn directory_bytes(directory: &Path) -> Result<u64, ToolError> {
-    let failed = |source| ToolError::from(LedgerError::Io { path: directory.to_path_buf(), source });
-    let entries = match std::fs::read_dir(directory) {
-        Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(0),
-        entries => entries.map_err(failed)?,
-    };
-    let mut bytes = 0;
-    for entry in entries {
-        let entry = entry.map_err(failed)?;
-        let metadata = entry.metadata().map_err(failed)?;
-        bytes += if metadata.is_dir() { directory_bytes(&entry.path())? } else { metadata.len() };
-    }
-    Ok(bytes)
 }
