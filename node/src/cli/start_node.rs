@@ -8,6 +8,8 @@ use quorate_engine::Options;
 use quorate_engine::process::run_until;
 use quorate_logging::Log;
 use quorate_platform::ErrorContext;
+use quorate_platform::leftovers::remove_abandoned;
+use quorate_platform::ownership::OwnerGuard;
 use quorate_platform::signals::{LEFT_OVER_TIMEOUT, stop_signals};
 use quorate_types::proof::Pin;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
@@ -176,6 +178,10 @@ pub(crate) struct NodeArgs {
 /// The number of file descriptors that are reserved for the journals, the state store, the log and the async
 /// runtimes.
 const LEDGER_FILES_MAX: usize = 96;
+/// The number of file descriptors that are reserved for index files, all of which stay open. Each of the ledger's three
+/// indexes has about eight per merge level, and reaches eight levels after a year of constant load. A rebuild of one
+/// takes up to 32. The index of lists and history has up to 64, and a few more that are being written.
+const INDEX_FILES: usize = 3 * 8 * 8 + 32 + 72;
 /// The number of connections that are reserved per peer, because a peer may reconnect before its old
 /// connection is closed.
 const CONNECTIONS_PER_PEER: usize = 2;
@@ -195,7 +201,7 @@ fn macos_file_limit(limit: Rlimit) -> Option<u64> {
 }
 
 /// Raises the limit on open files as far as the system allows, and returns the resulting limit.
-fn raise_file_limit() -> usize {
+pub(super) fn raise_file_limit() -> usize {
     let limit = getrlimit(Resource::Nofile);
     let wanted = if cfg!(target_os = "macos") { macos_file_limit(limit) } else { limit.maximum };
     // If this fails, the node runs with the lower limit.
@@ -204,10 +210,10 @@ fn raise_file_limit() -> usize {
     files.and_then(|files| usize::try_from(files).ok()).unwrap_or(usize::MAX)
 }
 
-/// Returns how many of `files` file descriptors are left for client connections after the ledger and the
-/// peers.
+/// Returns how many of `files` file descriptors are left for client connections after the ledger, the
+/// indexes and the peers.
 fn clients_share(files: usize, peers: usize) -> usize {
-    let left = files.saturating_sub(LEDGER_FILES_MAX + CONNECTIONS_PER_PEER * peers);
+    let left = files.saturating_sub(LEDGER_FILES_MAX + INDEX_FILES + CONNECTIONS_PER_PEER * peers);
     if left < CLIENTS_MIN {
         tracing::warn!(
             files,
@@ -290,6 +296,8 @@ pub(crate) fn run(args: NodeArgs) -> Result<(), CliError> {
     let settings = ConfigFile::load(&configured_in)?.overridden_by(flags(args));
     let (log, _written) = Log::start(&settings)?;
     warn_of_misspelt_variables();
+    let _owner = OwnerGuard::new(home.join("data"));
+    remove_abandoned(&home.join("data"));
     let mut config = NodeConfig::load(&home, clean.as_deref(), &settings)?;
     if !config.memory.huge_pages {
         quorate_platform::memory::avoid_huge_pages();
@@ -365,7 +373,7 @@ mod tests {
 
     #[test]
     fn clients_have_what_ledger_and_peers_leave() {
-        assert_eq!(clients_share(256, 4), 152);
+        assert_eq!(clients_share(1_024, 4), 624);
         assert_eq!(clients_share(64, 100), CLIENTS_MIN);
         assert!(clients_share(usize::MAX, 4) > 1 << 20);
     }
