@@ -1,8 +1,12 @@
-//! Limits the time that closing a connection can take.
+//! Closes a connection within a time limit, and silently if it was never used.
 //!
 //! A multiplexer flushes its buffered data before it closes. If the peer has died silently and the
 //! data exceeds the socket's buffer, this takes until TCP times out, which is about 15 minutes.
 //! During that time, the swarm would count the connection and use it for gossip and requests.
+//!
+//! A dial that finds another key than it expects is closed unused. Its proposal of the multiplexer is still
+//! buffered then, because negotiation is lazy. If that were flushed, the other node would take the new
+//! connection for a sign that this node has restarted, and drop their working one.
 
 use libp2p::core::muxing::{StreamMuxer, StreamMuxerEvent};
 use std::pin::Pin;
@@ -17,13 +21,20 @@ const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 #[derive(Debug)]
 pub(crate) struct Closing<M> {
     muxer: M,
+    /// Whether the swarm has accepted the connection and polled it.
+    is_used: bool,
     /// The timer for `CLOSE_TIMEOUT`, which starts at the first attempt to close.
     patience: Option<Pin<Box<Sleep>>>,
 }
 
-impl<M> Closing<M> {
+impl<M: Unpin> Closing<M> {
     pub(crate) const fn new(muxer: M) -> Self {
-        Self { muxer, patience: None }
+        Self { muxer, is_used: false, patience: None }
+    }
+
+    fn used(&mut self) -> Pin<&mut M> {
+        self.is_used = true;
+        Pin::new(&mut self.muxer)
     }
 }
 
@@ -32,14 +43,17 @@ impl<M: StreamMuxer + Unpin> StreamMuxer for Closing<M> {
     type Error = M::Error;
 
     fn poll_inbound(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Result<M::Substream, M::Error>> {
-        Pin::new(&mut self.muxer).poll_inbound(cx)
+        self.used().poll_inbound(cx)
     }
 
     fn poll_outbound(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Result<M::Substream, M::Error>> {
-        Pin::new(&mut self.muxer).poll_outbound(cx)
+        self.used().poll_outbound(cx)
     }
 
     fn poll_close(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Result<(), M::Error>> {
+        if !self.is_used {
+            return Poll::Ready(Ok(()));
+        }
         if let closed @ Poll::Ready(_) = Pin::new(&mut self.muxer).poll_close(cx) {
             return closed;
         }
@@ -48,6 +62,6 @@ impl<M: StreamMuxer + Unpin> StreamMuxer for Closing<M> {
     }
 
     fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Result<StreamMuxerEvent, M::Error>> {
-        Pin::new(&mut self.muxer).poll(cx)
+        self.used().poll(cx)
     }
 }

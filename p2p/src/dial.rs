@@ -36,8 +36,6 @@ const OTHER_SIDE_FIRST: Duration = Duration::from_secs(3);
 /// The time after startup at which a node dials once even if it has the larger key. Peers that
 /// started with it have dialled by then, but those that have backed off may not dial for seconds.
 const AFTER_START: Duration = Duration::from_millis(200);
-/// The time for which an address is not dialled if a connected peer with another key has answered there.
-const OCCUPIED_FOR: Duration = Duration::from_secs(30);
 /// Maximum time to resolve a host name. The system queries its second DNS server after five
 /// seconds, and a third after ten.
 const RESOLVE_TIMEOUT: Duration = Duration::from_secs(15);
@@ -55,9 +53,6 @@ struct Target {
     early: Option<Instant>,
     /// Whether a lookup of the peer's host name is in progress.
     looked_up: bool,
-    /// Another key that was last known at this address, and when. Its node would take a dial for a sign that this node has
-    /// restarted, and drop their working connection. During a key rotation, it needs that connection before it changes keys.
-    occupant: Option<(NetworkKey, Instant)>,
 }
 
 /// The schedule for dialling disconnected peers.
@@ -83,15 +78,11 @@ impl Dialer {
     /// Replaces the set of peers to dial. A peer that is new or has a new address starts without any backoff.
     pub(crate) fn set_peers(&mut self, now: Instant, peers: &[PeerAddress]) {
         let mut targets = BTreeMap::new();
-        let previous: BTreeMap<_, _> =
-            self.targets.iter().map(|(key, old)| (old.address.clone(), *key)).collect();
         for peer in peers {
             let Some(address) = peer.address.clone() else { continue };
             let target = match self.targets.remove(&peer.key) {
                 Some(target) if target.address == address => target,
-                // Only a new key can be a rotation. A known key that moves must not be held back by another's claim.
-                known => Target {
-                    occupant: previous.get(&address).filter(|_| known.is_none()).map(|key| (*key, now)),
+                _ => Target {
                     address,
                     pause: PAUSE_MIN,
                     quick: QUICK_DIALS,
@@ -124,13 +115,6 @@ impl Dialer {
         }
     }
 
-    /// Records that the node with the network key `occupant` has answered a dial that was meant for `key`.
-    pub(crate) fn answered_by(&mut self, now: Instant, key: NetworkKey, occupant: NetworkKey) {
-        if let Some(target) = self.targets.get_mut(&key) {
-            target.occupant = Some((occupant, now));
-        }
-    }
-
     /// Records that the lookup of a peer's host name has finished.
     pub(crate) fn found(&mut self, key: NetworkKey) {
         if let Some(target) = self.targets.get_mut(&key) {
@@ -147,11 +131,6 @@ impl Dialer {
     ) -> Vec<(NetworkKey, String)> {
         let mut due = Vec::new();
         for (key, target) in &mut self.targets {
-            let is_occupied =
-                |(other, since): (NetworkKey, Instant)| now < since + OCCUPIED_FOR && connected(other);
-            if target.occupant.is_some_and(is_occupied) {
-                continue;
-            }
             let is_early = target.early.take_if(|early| *early <= now).is_some();
             if !(is_early || target.due <= now) || target.looked_up || connected(*key) {
                 continue;
@@ -299,35 +278,6 @@ mod tests {
         }
         dialer.set_peers(&[PeerAddress { key: LARGE, address: Some("localhost:2".into()) }]);
         assert_eq!(dialer.due(false), [(LARGE, "localhost:2".to_owned())]);
-    }
-
-    #[test]
-    fn an_address_is_not_dialled_while_its_previous_key_is_connected() {
-        const NEW: NetworkKey = NetworkKey([3; 32]);
-        let Clocked(mut dialer, now) = Clocked::new(SMALL, LARGE);
-        dialer.set_peers(now, &[PeerAddress { key: NEW, address: Some("localhost:1".into()) }]);
-        assert!(dialer.due(now, |key| key == LARGE).is_empty());
-        assert_eq!(dialer.due(now, |_| false).len(), 1, "the old key has gone");
-        dialer.found(NEW);
-
-        let later = now + OCCUPIED_FOR;
-        dialer.answered_by(later, NEW, LARGE);
-        assert!(dialer.due(later, |key| key == LARGE).is_empty());
-        assert_eq!(
-            dialer.due(later + OCCUPIED_FOR, |key| key == LARGE).len(),
-            1,
-            "the address may have moved"
-        );
-    }
-
-    #[test]
-    fn a_known_key_is_dialled_at_an_address_that_a_connected_key_claims() {
-        const MOVED: NetworkKey = NetworkKey([3; 32]);
-        let peer = |key, address: &str| PeerAddress { key, address: Some(address.into()) };
-        let Clocked(mut dialer, now) = Clocked::new(SMALL, LARGE);
-        dialer.set_peers(now, &[peer(LARGE, "localhost:1"), peer(MOVED, "localhost:2")]);
-        dialer.set_peers(now, &[peer(LARGE, "localhost:1"), peer(MOVED, "localhost:1")]);
-        assert_eq!(dialer.due(now, |key| key == LARGE), [(MOVED, "localhost:1".to_owned())]);
     }
 
     /// An unresponsive DNS server makes each lookup slow, so lookups must not pile up.

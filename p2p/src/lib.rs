@@ -22,7 +22,7 @@
 //! | `direct_messages.rs` | Ordered streams of frames between two peers |
 //! | `link/` | Measuring each connection, and pacing bulk data so that votes do not wait behind it |
 //! | `send_queue.rs` | The queue of outgoing frames for each peer |
-//! | `closing.rs` | A time limit on closing a dead connection |
+//! | `closing.rs` | Closing a dead or unused connection |
 //! | `codec.rs` | The wire format of requests and responses |
 //! | `session.rs` | Tracking a peer's connections, and choosing which to keep |
 //! | `peers.rs` | The allowlist and the send queues, shared by all tasks |

@@ -204,7 +204,7 @@ impl Network {
     /// # Errors
     /// Returns [`Error::Setup`] if the key is invalid, in which case nothing changes. Returns
     /// [`Error::Listen`] if another process took the port meanwhile, in which case no peer can
-    /// connect to this node. Returns [`Error::Stopped`] if the network has shut down.
+    /// dial this node, but it still dials them with the new key. Returns [`Error::Stopped`] if the network has shut down.
     pub async fn change_key(&self, secret: [u8; 32]) -> Result<(), Error> {
         let (answer, answered) = oneshot::channel();
         let command = Command::ChangeKey { secret: Zeroizing::new(secret), answer };

@@ -24,8 +24,8 @@ use crate::stats::{Counters, add, count};
 use bytes::Bytes;
 use futures::StreamExt;
 use libp2p::request_response::OutboundRequestId;
+use libp2p::swarm::SwarmEvent;
 use libp2p::swarm::dial_opts::DialOpts;
-use libp2p::swarm::{DialError, SwarmEvent};
 use libp2p::{PeerId, Swarm, gossipsub, identify, ping};
 use libp2p_stream::Control;
 use std::collections::{BTreeMap, HashMap, HashSet};
@@ -151,8 +151,10 @@ impl Task {
         self.accept()?;
         (self.local, self.dialer) = (local, Dialer::new(local));
         self.shown_local.send_replace(local);
-        listen(&mut self.swarm, self.address).await?;
+        let listening = listen(&mut self.swarm, self.address).await;
+        // Without a listener, the node can still reach its peers by dialling them.
         self.set_peers();
+        listening?;
         tracing::info!(key = %local, "switched to a different network key. Reconnecting to all peers");
         Ok(())
     }
@@ -217,7 +219,7 @@ impl Task {
                 if let Some(key) = self.peers.key(&peer_id)
                     && self.sessions.leave(key, connection_id)
                 {
-                    // A peer that dials this address for another key closes at once. That must not postpone dials to it.
+                    // An older release that dials this address for another key closes at once. That must not postpone dials to it.
                     if self.peers.is_connected(key) {
                         self.dialer.disconnected(Instant::now(), key);
                     }
@@ -229,11 +231,6 @@ impl Task {
                 if let Some(key) =
                     peer_id.and_then(|peer| self.peers.key(&peer)).filter(|key| !self.sessions.contains(*key))
                 {
-                    if let DialError::WrongPeerId { obtained, .. } = &error
-                        && let Some(occupant) = self.peers.key(obtained)
-                    {
-                        self.dialer.answered_by(Instant::now(), key, occupant);
-                    }
                     self.failed(key, &reason(&error));
                 }
             }

@@ -8,6 +8,7 @@ mod gossip;
 mod membership;
 mod raw;
 mod requests;
+mod rotation;
 
 use crate::{Config, Event, Network, NetworkKey, PeerAddress, start};
 use bytes::Bytes;
