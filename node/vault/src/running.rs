@@ -9,6 +9,7 @@ use crate::shared::Shared;
 use crate::transport::Transport;
 use crate::vault::Vault;
 use crate::{repair, status};
+use quorate_types::{ChainId, OrganisationId, PublicKey};
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
@@ -26,24 +27,47 @@ pub struct RunningVault {
     tasks: JoinSet<()>,
     connections: Option<Arc<Connections>>,
     /// A channel that closes once the vault's database thread has released the database and the node's
-    /// ledger.
+    /// ledger. Dropping it ends that thread after its current round.
     keeper_ended: Option<oneshot::Receiver<()>>,
+}
+
+/// A vault whose files are open, but which has no transport yet.
+struct Opened {
+    keeper: Keeper,
+    chain: ChainId,
+    organisation: OrganisationId,
+    key: PublicKey,
+    signals: Signals,
+}
+
+impl Opened {
+    fn new(settings: Settings, host: Arc<dyn Host>) -> Result<Self> {
+        let (chain, organisation, key) = (host.chain(), settings.organisation, settings.key.public());
+        let signals = Signals::default();
+        let keeper = Keeper::open(settings, host, signals.clone())?;
+        Ok(Self { keeper, chain, organisation, key, signals })
+    }
 }
 
 impl RunningVault {
     /// Opens the vault's files and listens for other vaults. The tasks run on the current tokio runtime.
     ///
     /// # Errors
-    /// Returns [`VaultError::Start`] if the files cannot be opened or the address cannot be used.
+    /// Returns [`VaultError::Start`] if the files cannot be opened or the address cannot be used. The port and
+    /// the files are then released.
     pub async fn start(settings: Settings, host: Arc<dyn Host>, listen: SocketAddr) -> Result<Self> {
         let failed = |error: &dyn std::fmt::Display| VaultError::Start(error.to_string());
-        let (connections, events) = Connections::listen(&settings.key, host.chain(), listen).await?;
+        let (key, chain) = (settings.key.clone(), host.chain());
+        let opening = tokio::task::spawn_blocking(move || Opened::new(settings, host));
+        let opened = opening.await.map_err(|error| failed(&error))??;
+        let (connections, events) = Connections::listen(&key, chain, listen).await?;
         let connections = Arc::new(connections);
-        let transport = Arc::clone(&connections);
-        let opening = tokio::task::spawn_blocking(move || Self::open(settings, host, transport));
-        let (mut running, keeper) = opening.await.map_err(|error| failed(&error))??;
+        let (mut running, keeper) = Self::assemble(opened, connections.clone());
         let thread = std::thread::Builder::new().name("vault".into());
-        thread.spawn(|| futures::executor::block_on(keeper)).map_err(|error| failed(&error))?;
+        if let Err(error) = thread.spawn(|| futures::executor::block_on(keeper)) {
+            connections.network.shutdown().await;
+            return Err(failed(&error));
+        }
 
         let vault = running.vault();
         let answer = move |from, request| {
@@ -62,28 +86,26 @@ impl RunningVault {
     /// # Errors
     /// Returns [`VaultError::Start`] if the files cannot be opened.
     pub fn start_on(settings: Settings, host: Arc<dyn Host>, transport: Arc<dyn Transport>) -> Result<Self> {
-        let (mut running, keeper) = Self::open(settings, host, transport)?;
+        let (mut running, keeper) = Self::assemble(Opened::new(settings, host)?, transport);
         running.tasks.spawn(keeper);
         running.spawn_tasks();
         Ok(running)
     }
 
-    fn open(
-        settings: Settings,
-        host: Arc<dyn Host>,
+    /// Returns the vault's owner, and the keeper's main loop, which the caller must run.
+    fn assemble(
+        opened: Opened,
         transport: Arc<dyn Transport>,
-    ) -> Result<(Self, impl Future<Output = ()> + Send + 'static)> {
-        let (chain, organisation, key) = (host.chain(), settings.organisation, settings.key.public());
-        let signals = Signals::default();
-        let keeper = Keeper::open(settings, host, signals.clone())?;
+    ) -> (Self, impl Future<Output = ()> + Send + 'static) {
+        let Opened { keeper, chain, organisation, key, signals } = opened;
         let (messages, received) = mpsc::channel(QUEUE_JOBS);
         let (ended, keeper_ended) = oneshot::channel::<()>();
         let run = async move {
-            keeper.run(received).await;
+            keeper.run(received, &ended).await;
             drop(ended);
         };
         let vault = Vault::new(Shared { chain, organisation, key, messages, signals, transport });
-        Ok((Self { vault, tasks: JoinSet::new(), connections: None, keeper_ended: Some(keeper_ended) }, run))
+        (Self { vault, tasks: JoinSet::new(), connections: None, keeper_ended: Some(keeper_ended) }, run)
     }
 
     fn spawn_tasks(&mut self) {
@@ -113,9 +135,9 @@ impl RunningVault {
 
     /// Stops the vault. It returns when the port, the files and the host are released.
     pub async fn stop(mut self) {
-        if self.vault.0.shared.messages.send(Message::Stop).await.is_ok()
-            && let Some(ended) = self.keeper_ended.take()
-        {
+        // A keeper that is ending closes its queue before its files, so wait for it in either case.
+        let _ = self.vault.0.shared.messages.send(Message::Stop).await;
+        if let Some(ended) = self.keeper_ended.take() {
             let _ = ended.await;
         }
         self.tasks.shutdown().await;
@@ -127,7 +149,8 @@ impl RunningVault {
 
 impl Drop for RunningVault {
     fn drop(&mut self) {
-        // If the queue is full, the keeper ends once the last handle is dropped.
+        // The message only wakes the keeper, which is not needed if the queue is full.
+        self.keeper_ended = None;
         let _ = self.vault.0.shared.messages.try_send(Message::Stop);
     }
 }

@@ -50,11 +50,11 @@ impl Job {
 }
 
 impl Keeper {
-    /// Runs the main loop of the vault's database thread (the keeper) until it receives a stop message. It
-    /// blocks on the disk, so a node gives it a thread of its own.
-    pub(crate) async fn run(mut self, mut messages: mpsc::Receiver<Message>) {
+    /// Runs the main loop of the vault's database thread (the keeper) until it receives a stop message, or the
+    /// receiver of `owner` is dropped. It blocks on the disk, so a node gives it a thread of its own.
+    pub(crate) async fn run(mut self, mut messages: mpsc::Receiver<Message>, owner: &oneshot::Sender<()>) {
         let mut has_more = true;
-        loop {
+        while !owner.is_closed() {
             let mut batch = Vec::new();
             if has_more {
                 batch.extend(std::iter::from_fn(|| messages.try_recv().ok()).take(ROUND_JOBS_MAX));

@@ -4,15 +4,18 @@ use crate::world::node::Node;
 use crate::world::{
     World, account, descriptor, fields, identity, organisation, scratch_directory, terms, vault_key,
 };
-use quorate_rpc_types::private::{PrivateGet, PrivatePut, PrivatePutView};
+use futures::FutureExt;
+use quorate_rpc_types::private::{PrivateGet, PrivatePut, PrivatePutView, PrivateStatus};
 use quorate_types::codec::{List, Text};
 use quorate_types::private::VaultAddress;
 use quorate_types::{CollectionId, Instruction};
 use quorate_vault::protocol::PART_BYTES_MAX;
 use quorate_vault::{RunningVault, Settings, VaultError};
-use std::net::{SocketAddr, TcpListener};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr, TcpListener};
 use std::path::Path;
 use std::time::Duration;
+
+const ANY_PORT: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 0);
 
 /// Returns three free addresses whose ports the system does not assign to outgoing connections.
 fn free_addresses() -> Vec<SocketAddr> {
@@ -35,9 +38,18 @@ fn chain_with(addresses: &[SocketAddr]) -> World {
     world
 }
 
-async fn start(world: &World, index: usize, directory: &Path, address: SocketAddr) -> RunningVault {
+async fn try_start(
+    world: &World,
+    index: usize,
+    directory: &Path,
+    address: SocketAddr,
+) -> Result<RunningVault, VaultError> {
     let settings = Settings::new(directory, organisation(index), vault_key(index));
-    Box::pin(RunningVault::start(settings, Node::new(&world.chain), address)).await.unwrap()
+    Box::pin(RunningVault::start(settings, Node::new(&world.chain), address)).await
+}
+
+async fn start(world: &World, index: usize, directory: &Path, address: SocketAddr) -> RunningVault {
+    try_start(world, index, directory, address).await.unwrap()
 }
 
 async fn eventually<T>(what: &str, attempt: impl AsyncFn() -> Option<T>) -> T {
@@ -66,6 +78,10 @@ async fn p16_members_exchange_records_over_tcp_and_refuse_a_strangers_connection
     // The stranger's own copy of the chain has a collection with the first member, so its vault keeps dialling.
     let (world, fork) = (chain_with(&addresses), chain_with(&addresses));
     let (id, strangers) = (world.create(terms(0..2, 2)), fork.create(terms([0, 2], 2)));
+    // A failed start releases its port at once.
+    std::fs::write(path("no directory"), "").unwrap();
+    assert!(try_start(&world, 0, &path("no directory"), addresses[0]).await.is_err());
+    drop(TcpListener::bind(addresses[0]).unwrap());
     let writer = start(&world, 0, &path("writer"), addresses[0]).await;
     let member = start(&world, 1, &path("member"), addresses[1]).await;
     let stranger = start(&fork, 2, &path("stranger"), addresses[2]).await;
@@ -94,4 +110,41 @@ async fn p16_members_exchange_records_over_tcp_and_refuse_a_strangers_connection
     for running in [writer, member, stranger] {
         running.stop().await;
     }
+}
+
+#[tokio::test]
+async fn a_vault_whose_port_is_taken_releases_its_files() {
+    let (world, directory) = (World::new(0), scratch_directory());
+    let taken = TcpListener::bind(ANY_PORT).unwrap();
+    assert!(try_start(&world, 0, directory.path(), taken.local_addr().unwrap()).await.is_err());
+    start(&world, 0, directory.path(), ANY_PORT).await.stop().await;
+}
+
+#[tokio::test]
+async fn a_vault_that_is_dropped_with_a_full_queue_releases_its_files_although_a_handle_remains() {
+    let published = TcpListener::bind(ANY_PORT).unwrap();
+    let (world, directory) = (chain_with(&[published.local_addr().unwrap()]), scratch_directory());
+    world.create(terms(0..1, 1));
+    let running = start(&world, 0, directory.path(), ANY_PORT).await;
+    let vault = running.vault();
+    let status = async || vault.status(PrivateStatus::default(), |_| true).await.ok()?.collections.pop();
+    eventually("the search for collections", status).await;
+
+    // The filter of a status request runs on the vault's thread, and holds it up until the queue is full.
+    let (entered, has_entered) = std::sync::mpsc::channel();
+    let (release, released) = std::sync::mpsc::channel::<()>();
+    let block = move |_| entered.send(()).is_ok() && released.recv().is_ok();
+    let fill = async {
+        drop(vault.status(PrivateStatus::default(), block).now_or_never());
+        has_entered.recv().unwrap();
+        for _ in 0..2_000 {
+            drop(vault.status(PrivateStatus::default(), |_| false).now_or_never());
+        }
+    };
+    tokio::task::unconstrained(fill).await;
+    drop(running);
+    drop(release);
+    let restart = async || try_start(&world, 0, directory.path(), ANY_PORT).await.ok();
+    eventually("the next start", restart).await.stop().await;
+    assert!(!vault.figures().ready);
 }
