@@ -76,7 +76,7 @@ impl Keeper {
         view.commitment = commitment;
         if let Some(record) = record {
             (view.state, view.writer) = (self.state_of(record), Some(record.writer));
-            view.retained = record.erasure == Erasure::Retained && record.slot.is_some();
+            view.retained = record.erasure == Erasure::Retained && record.has_contents();
             view.erasure_signers =
                 self.consents(id, record)?.iter().map(|signed| signed.organisation).collect();
         }

@@ -7,7 +7,7 @@ use crate::error::{Result, VaultError};
 use crate::figures::Figures;
 use crate::host::{CollectionScan, Host, Position};
 use crate::settings::Settings;
-use crate::store::{Erasure, Record, Store};
+use crate::store::{Erasure, Record, Store, charged_bytes};
 use crate::transport::Peer;
 use quorate_rpc_types::private::RecordState;
 use quorate_types::private::CollectionHead;
@@ -137,26 +137,30 @@ impl Keeper {
         match record {
             _ if record.erasure != Erasure::None => RecordState::Erased,
             _ if record.is_expired(self.tip.time_ms) => RecordState::Expired,
-            Record { slot: Some(_), number: Some(_), .. } => RecordState::Available,
-            Record { slot: Some(_), .. } => RecordState::Pending,
+            Record { number: Some(_), .. } if record.has_contents() => RecordState::Available,
+            _ if record.has_contents() => RecordState::Pending,
             Record { number: None, .. } => RecordState::Unknown,
             Record { wanted: true, .. } => RecordState::NotFetched,
             _ => RecordState::NotReadable,
         }
     }
 
-    /// Reads a record's encoded contents. Damaged contents are dropped, so that the vault fetches them again (P20).
+    /// Reads a record's encoded contents. If they are damaged, the vault fetches them again (P20). It keeps the
+    /// damaged ones until then, because they become readable if the operator restores their key.
     pub(super) fn read(&self, record: &mut Record) -> Result<Option<Zeroizing<Vec<u8>>>> {
         let contents = self.store.contents(record)?;
-        if contents.is_none() && record.slot.is_some() {
+        if contents.is_some() == record.has_contents() {
+            return Ok(contents);
+        }
+        record.bytes = contents.as_ref().map_or(0, |contents| charged_bytes(contents.len()));
+        let collection = self.directory.collections.values().find(|one| one.row == record.collection);
+        record.wanted = collection.is_some_and(|collection| self.wants(collection, record));
+        self.store.save(record)?;
+        if contents.is_none() {
             tracing::warn!(
                 record = %record.commitment,
                 "a private record in the vault is damaged, and will be fetched from the other members. Check the disk"
             );
-            self.store.destroy_contents(std::slice::from_mut(record))?;
-            let collection = self.directory.collections.values().find(|one| one.row == record.collection);
-            record.wanted = collection.is_some_and(|collection| self.wants(collection, record));
-            self.store.save(record)?;
             self.signals.count(|figures| figures.damaged_total += 1);
             self.signals.wanted.notify_one();
         }
@@ -166,7 +170,7 @@ impl Keeper {
     /// Returns whether the vault should fetch a record.
     pub(super) fn wants(&self, collection: &Collection, record: &Record) -> bool {
         record.number.is_some()
-            && record.slot.is_none()
+            && !record.has_contents()
             && record.erasure == Erasure::None
             && !record.is_expired(self.settled_time())
             && record.time_ms.is_some_and(|time| collection.terms.may_read(self.directory.own, time))

@@ -25,6 +25,9 @@ impl Keeper {
                 keeper.store.set_position(keeper.height, keeper.applied_ms)
             })?;
         }
+        if is_second_over {
+            self.store.empty_stale_log();
+        }
         // One unreadable page must not keep the vault from serving, exporting and deleting all other records.
         if is_second_over && let Err(error) = self.transact(false, Self::scrub) {
             tracing::error!(%error, "the scrub of the vault cannot read some records");

@@ -3,7 +3,7 @@
 use super::database::{Store, integer};
 use super::records::Record;
 use crate::checked::Checked;
-use crate::error::{Result, VaultError};
+use crate::error::Result;
 use rusqlite::params;
 use zeroize::Zeroizing;
 
@@ -16,14 +16,15 @@ pub(crate) const fn charged_bytes(contents: usize) -> u64 {
 }
 
 impl Store {
-    /// Stores the contents of a record that has none, and saves the record.
+    /// Stores the contents of a record that has none or damaged ones, and saves the record.
     pub(crate) fn save_with_contents(&self, record: &mut Record, contents: &Checked) -> Result<()> {
-        let slot = self.take_slot()?;
+        let slot = record.slot.map_or_else(|| self.take_slot(), Ok)?;
+        self.needs_stamp.set(true);
         let sealed = self.keys.seal(slot, &contents.commitment().0, contents.encoded())?;
         (record.slot, record.bytes, record.wanted) =
             (Some(slot), charged_bytes(contents.encoded().len()), false);
         self.save(record)?;
-        self.execute("INSERT INTO contents VALUES (?, ?, ?)", params![slot, record.row, sealed])
+        self.execute("REPLACE INTO contents VALUES (?, ?, ?)", params![slot, record.row, sealed])
     }
 
     /// Allocates a slot in the key file. Every slot up to the highest one is either in use or in
@@ -36,30 +37,8 @@ impl Store {
         Ok(self.last_slot()?.map_or(0, |last| last + 1))
     }
 
-    fn last_slot(&self) -> Result<Option<i64>> {
+    pub(super) fn last_slot(&self) -> Result<Option<i64>> {
         Ok(self.first("SELECT max(slot) FROM contents", [], |row| Ok(row.get(0)?))?.flatten())
-    }
-
-    /// Checks that the file of per-record encryption keys belongs to the database, and replaces all unused
-    /// keys. A transaction that failed may have left contents in the database's log under one of those keys.
-    pub(crate) fn prepare_keys(&self) -> Result<()> {
-        let last_slot = self.last_slot()?;
-        if let Some(slot) = last_slot {
-            let expected: Option<[u8; 32]> =
-                self.first("SELECT id FROM key_file", [], |row| Ok(row.get(0)?))?;
-            if expected.is_none() || self.keys.id(slot)? != expected {
-                let problem = "the file `record-keys` is missing, truncated or from another vault. Restore it together \
-                               with `records.sqlite`";
-                return Err(VaultError::Storage(problem.into()));
-            }
-        } else {
-            self.execute("DELETE FROM key_file", [])?;
-            self.execute("INSERT INTO key_file VALUES (?)", [self.keys.new_id()?])?;
-        }
-        let sql = "SELECT slot FROM free_slots WHERE slot < ?";
-        let free: Vec<i64> = self.all(sql, [last_slot.unwrap_or(0)], |row| Ok(row.get(0)?))?;
-        self.keys.replace(&free)?;
-        self.keys.replace_from(last_slot.map_or(0, |last| last + 1))
     }
 
     /// Returns a record's encoded contents, or `None` if they are absent or damaged.
@@ -78,6 +57,7 @@ impl Store {
         let slots: Vec<i64> = records.iter().filter_map(|record| record.slot).collect();
         if !slots.is_empty() {
             self.keys.replace(&slots)?;
+            self.has_stale_log.set(true);
         }
         for slot in &slots {
             self.execute("DELETE FROM contents WHERE slot = ?", [slot])?;

@@ -1,17 +1,22 @@
 //! Opens a vault's files, and runs transactions and queries.
 
-use super::keys::KeyFile;
+use super::keys::{ID_BYTES, KeyFile};
 use crate::error::{Result, VaultError};
 use borsh::BorshDeserialize;
 use quorate_types::codec::decode;
 use rusqlite::{Connection, ErrorCode, Params, Row};
+use std::cell::Cell;
 use std::fs::{self, File, OpenOptions, Permissions};
+use std::io::ErrorKind;
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
 use std::path::Path;
 use std::time::Duration;
 
 /// The version of the database's format.
 const FORMAT: i64 = 1;
+
+/// The name of the file with which an operator lets the vault start once with files that are not in step.
+pub(super) const ACCEPT_MISMATCH: &str = "accept-mismatch";
 
 /// The SQLite settings. The exclusive lock keeps other processes out. Temporary data stays in memory, and the
 /// page cache has 16 MiB.
@@ -26,6 +31,27 @@ pub(crate) struct Store {
     directory: File,
     /// Whether a commit currently syncs the database's log.
     is_durable: bool,
+    /// Whether the current transaction has added keys, or found the two files with different stamps.
+    pub(super) needs_stamp: Cell<bool>,
+    /// Whether the operator has created [`ACCEPT_MISMATCH`], and the files have not been checked since.
+    pub(super) accepts_mismatch: Cell<bool>,
+    /// Whether the database's log may still contain the encrypted contents of a deleted record.
+    pub(super) has_stale_log: Cell<bool>,
+}
+
+/// Fails if the database is missing or empty, although other files show that it has existed. SQLite would delete
+/// the log of a new database, and the vault would reuse all keys.
+fn check_database_is_present(directory: &Path) -> Result<()> {
+    let size = |name: &str| match fs::metadata(directory.join(name)) {
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(0),
+        found => found.map(|file| file.len()),
+    };
+    if size("records.sqlite")? == 0 && (size("records.sqlite-wal")? > 0 || size("record-keys")? > ID_BYTES) {
+        let problem = "`records.sqlite` is missing or empty, but other files of the vault exist. Put it back, or move \
+                       the vault's directory away so that the vault fetches its records from the other members";
+        return Err(VaultError::Storage(problem.into()));
+    }
+    Ok(())
 }
 
 impl Store {
@@ -35,6 +61,7 @@ impl Store {
         if fs::metadata(path)?.permissions().mode() & 0o077 != 0 {
             fs::set_permissions(path, Permissions::from_mode(0o700))?;
         }
+        check_database_is_present(path)?;
         let file = path.join("records.sqlite");
         if !file.try_exists()? {
             // SQLite gives its log the permissions of the database.
@@ -61,23 +88,47 @@ impl Store {
             }
         }
         let keys = KeyFile::open(&path.join("record-keys"))?;
+        let accepts_mismatch = fs::remove_file(path.join(ACCEPT_MISMATCH)).is_ok();
         let directory = File::open(path)?;
         directory.sync_all()?;
         File::open(path.join(".."))?.sync_all()?;
-        Ok(Self { database, keys, directory, is_durable: true })
+        Ok(Self {
+            database,
+            keys,
+            directory,
+            is_durable: true,
+            needs_stamp: Cell::new(false),
+            accepts_mismatch: Cell::new(accepts_mismatch),
+            has_stale_log: Cell::new(true),
+        })
     }
 
     /// Starts a transaction. A power loss can undo the last ones that are not `durable`, but only whole and in order.
+    /// A transaction that stores contents must be `durable`, or the key file could get too far ahead of the database.
     pub(crate) fn begin(&mut self, durable: bool) -> Result<()> {
         if durable != self.is_durable {
             self.database.pragma_update(None, "synchronous", if durable { "FULL" } else { "NORMAL" })?;
             self.is_durable = durable;
         }
+        self.needs_stamp.set(false);
         self.execute("BEGIN", [])
     }
 
     pub(crate) fn commit(&self) -> Result<()> {
+        if self.needs_stamp.get() {
+            debug_assert!(self.is_durable, "a transaction that adds keys must be durable");
+            return self.commit_with_stamp();
+        }
         self.execute("COMMIT", [])
+    }
+
+    /// Empties the database's log if it may contain deleted contents, so that a copy of their keys is of no use.
+    /// Call it outside a transaction. After a failure, as on a full disk, the next call tries again.
+    pub(crate) fn empty_stale_log(&self) {
+        if self.has_stale_log.get() {
+            let is_blocked = self.first("PRAGMA wal_checkpoint(TRUNCATE)", [], |row| Ok(row.get(0)?));
+            self.has_stale_log.set(is_blocked != Ok(Some(false)));
+        }
     }
 
     pub(crate) fn roll_back(&self) {

@@ -1,7 +1,9 @@
-//! The file of encryption keys, one for each stored private record. It starts with a random id of 32 bytes,
+//! The file of encryption keys, one for each stored private record. It starts with a [`FileId`] of 32 bytes,
 //! and the key of slot n follows at offset 32 (n + 1).
 
 use crate::error::{Result, VaultError};
+use borsh::{BorshDeserialize, BorshSerialize};
+use quorate_types::codec::{decode, encode};
 use ring::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use std::fs::{File, OpenOptions};
 use std::os::unix::fs::{FileExt, OpenOptionsExt};
@@ -9,14 +11,28 @@ use std::path::Path;
 use zeroize::Zeroizing;
 
 const KEY_BYTES: u64 = 32;
-/// The number of bytes by which the file grows.
-const GROWTH_BYTES: usize = 64 * 1024;
+/// The size of the [`FileId`], and so of a file without keys.
+pub(super) const ID_BYTES: u64 = 32;
+/// The number of bytes of unused keys that one write overwrites.
+const OVERWRITE_BYTES: usize = 64 * 1024;
+
+/// The start of the key file, of which the database has a copy. It identifies the vault, and the last
+/// transaction that added keys.
+#[derive(Clone, Copy, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(super) struct FileId {
+    /// A random value that stays the same for as long as the file has keys.
+    pub(super) vault: [u8; 16],
+    /// The stamp that the database has until the last transaction that added keys is committed.
+    pub(super) previous_stamp: [u8; 8],
+    /// A random value that is chosen by each transaction that adds keys.
+    pub(super) stamp: [u8; 8],
+}
 
 /// The open file of encryption keys, which has one slot for each stored private record.
 pub(super) struct KeyFile(File);
 
 fn offset(slot: i64) -> u64 {
-    slot.cast_unsigned().saturating_add(1).saturating_mul(KEY_BYTES)
+    slot.cast_unsigned().saturating_mul(KEY_BYTES).saturating_add(ID_BYTES)
 }
 
 fn unusable(_: ring::error::Unspecified) -> VaultError {
@@ -31,28 +47,37 @@ impl KeyFile {
         ))
     }
 
-    /// Returns the file's id, or `None` if the file is too short to contain the key of `last_slot`.
-    pub(super) fn id(&self, last_slot: i64) -> Result<Option<[u8; 32]>> {
-        let mut id = [0; 32];
-        let is_whole = self.0.metadata()?.len() >= offset(last_slot + 1);
-        Ok(is_whole.then(|| self.0.read_exact_at(&mut id, 0).map(|()| id)).transpose()?)
+    /// Returns the file's id, or `None` if the file is too short to have one.
+    pub(super) fn id(&self) -> Result<Option<FileId>> {
+        if self.0.metadata()?.len() < ID_BYTES {
+            return Ok(None);
+        }
+        let mut bytes = [0; ID_BYTES as usize];
+        self.0.read_exact_at(&mut bytes, 0)?;
+        Ok(decode(&bytes).ok())
     }
 
-    /// Gives the file a new id, which is durable after the next sync.
-    pub(super) fn new_id(&self) -> Result<[u8; 32]> {
-        let mut id = [0; 32];
-        getrandom::fill(&mut id)?;
-        self.0.write_all_at(&id, 0)?;
-        Ok(id)
+    /// Replaces the file's id, which is durable after the next sync.
+    pub(super) fn set_id(&self, id: FileId) -> Result<()> {
+        Ok(self.0.write_all_at(&encode(&id), 0)?)
+    }
+
+    /// Returns whether the file is long enough to contain the key of a slot.
+    pub(super) fn has_slot(&self, slot: i64) -> Result<bool> {
+        Ok(self.0.metadata()?.len() >= offset(slot).saturating_add(KEY_BYTES))
+    }
+
+    pub(super) fn sync(&self) -> Result<()> {
+        Ok(self.0.sync_data()?)
     }
 
     /// Overwrites the keys from `first_slot` to the end of the file, and syncs it.
     pub(super) fn replace_from(&self, first_slot: i64) -> Result<()> {
         let length = self.0.metadata()?.len();
-        for at in (offset(first_slot)..length).step_by(GROWTH_BYTES) {
+        for at in (offset(first_slot)..length).step_by(OVERWRITE_BYTES) {
             self.write_random(
                 at,
-                usize::try_from(length - at).map_or(GROWTH_BYTES, |rest| rest.min(GROWTH_BYTES)),
+                usize::try_from(length - at).map_or(OVERWRITE_BYTES, |rest| rest.min(OVERWRITE_BYTES)),
             )?;
         }
         Ok(self.0.sync_all()?)
@@ -73,27 +98,14 @@ impl KeyFile {
     /// Overwrites the keys of these slots with new ones, after which nobody can decrypt what the old ones encrypted.
     pub(super) fn replace(&self, slots: &[i64]) -> Result<()> {
         slots.iter().try_for_each(|slot| self.write_random(offset(*slot), 32))?;
-        Ok(self.0.sync_data()?)
+        self.sync()
     }
 
-    /// Returns the durable key of a slot that is about to be used.
-    fn unused_key(&self, slot: i64) -> Result<Zeroizing<[u8; 32]>> {
-        let length = self.0.metadata()?.len();
-        if length < offset(slot + 1) {
-            let grown = self.write_random(offset(slot), GROWTH_BYTES).and_then(|()| Ok(self.0.sync_all()?));
-            // Keys that may not be on disk must not be found by the next call.
-            grown.inspect_err(|_| drop(self.0.set_len(length)))?;
-        }
-        // A power loss during the file's growth can leave zeros.
-        if *self.read(slot)? == [0; 32] {
-            self.replace(&[slot])?;
-        }
-        self.read(slot)
-    }
-
-    /// Encrypts contents with a slot's key and a random nonce. `label` is authenticated, but not stored.
+    /// Gives a slot a new key, which is durable after the next sync, and encrypts contents with it. `label` is
+    /// authenticated, but not stored.
     pub(super) fn seal(&self, slot: i64, label: &[u8], contents: &[u8]) -> Result<Vec<u8>> {
-        let key = UnboundKey::new(&CHACHA20_POLY1305, &*self.unused_key(slot)?).map_err(unusable)?;
+        self.write_random(offset(slot), 32)?;
+        let key = UnboundKey::new(&CHACHA20_POLY1305, &*self.read(slot)?).map_err(unusable)?;
         let mut nonce = [0; NONCE_LEN];
         getrandom::fill(&mut nonce)?;
         let mut sealed = Vec::with_capacity(contents.len() + CHACHA20_POLY1305.tag_len() + NONCE_LEN);

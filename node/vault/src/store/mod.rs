@@ -1,13 +1,14 @@
 //! A vault's files: an SQLite database, and a file with one encryption key per record (ADR 35).
 //!
 //! A database can leave copies of deleted rows in its log and in unused parts of pages. The contents are therefore
-//! encrypted, and erasing a record overwrites its key in place. Keys are written ahead of use, so storing a record needs
-//! only the database's sync.
+//! encrypted, and erasing a record overwrites its key in place. A key is created only when its record is stored, so no
+//! earlier copy of the file contains it. `pairing.rs` keeps the two files in step, and refuses files that are not.
 
 mod consents;
 mod contents;
 mod database;
 mod keys;
+mod pairing;
 mod progress;
 mod records;
 mod totals;

@@ -42,6 +42,12 @@ impl Record {
         Self { collection, commitment, writer, ..Self::default() }
     }
 
+    /// Returns whether the record has contents that are not known to be damaged. Damaged contents keep their
+    /// slot, but count no bytes.
+    pub(crate) const fn has_contents(&self) -> bool {
+        self.slot.is_some() && self.bytes > 0
+    }
+
     pub(crate) fn is_expired(&self, at: TimestampMs) -> bool {
         is_expired(self.expiry_ms, at)
     }

@@ -3,7 +3,7 @@
 -- One row. `height` is the last block that was applied, or NULL before the collections have been searched for.
 -- `time_ms` is the time of that block or an earlier one.
 CREATE TABLE vault (organisation BLOB NOT NULL, chain BLOB NOT NULL, height INTEGER, time_ms INTEGER NOT NULL);
--- One row, with the random id at the start of the key file that belongs to this database.
+-- One row, with the id at the start of the key file that belongs to this database. `pairing.rs` describes how it changes.
 CREATE TABLE key_file (id BLOB NOT NULL);
 
 -- The highest terms and descriptors that the vault has seen. `comparing` is 1 until all records were compared with the state.
@@ -29,7 +29,7 @@ CREATE TABLE records (
     wanted INTEGER NOT NULL DEFAULT 0,  -- 1: readable, but not stored
     due_ms INTEGER,                     -- the time from which the contents are deleted or no longer wanted
     slot INTEGER,                       -- the key and the row of the contents, or NULL
-    bytes INTEGER NOT NULL DEFAULT 0,
+    bytes INTEGER NOT NULL DEFAULT 0,   -- 0 if the contents are absent or damaged
     UNIQUE (collection, commitment)
 );
 CREATE INDEX records_in_order ON records (collection, number) WHERE number IS NOT NULL;

@@ -3,7 +3,8 @@
 use crate::world::faults::Fault;
 use crate::world::site::DiskImage;
 use crate::world::{
-    World, descriptor, fields, members, organisation, pass_seconds, settle, terms, vault_key,
+    World, descriptor, fields, members, organisation, pass_seconds, scratch_directory, settle, terms,
+    vault_key,
 };
 use quorate_rpc_types::private::{PrivateErase, PrivateEraseView, PrivateGet, PrivateStatus, RecordState};
 use quorate_types::private::{ErasureConsent, Terms, VaultStatement};
@@ -155,6 +156,43 @@ async fn p22_the_database_from_before_an_erasure_is_useless_with_the_keys_from_a
     };
     assert_eq!(readable(&mut world, &before).await, [true, true]);
     assert_eq!(readable(&mut world, &mixed).await, [false, true]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn p22_no_copy_from_before_a_record_was_written_has_its_key() {
+    let (world, id, first) = with_record(|_| ()).await;
+    let keys = || world.sites[1].image().remove(OsStr::new("record-keys")).unwrap();
+    let write_to_slot = async |slot: usize| {
+        let before = keys();
+        world.write(0, id, "later").await;
+        let key = keys()[32 * (slot + 1)..][..32].to_vec();
+        assert!(before.chunks(32).all(|old| old != key), "slot {slot}");
+    };
+    write_to_slot(1).await;
+    world.erase(0, id, first).await;
+    settle().await;
+    write_to_slot(0).await;
+}
+
+/// Earlier releases wrote keys ahead of use, so older copies of the key file can contain the keys of their records.
+#[tokio::test(start_paused = true)]
+async fn p22_the_encrypted_contents_of_an_erased_record_leave_the_log() {
+    let (world, id, record) = with_record(|_| ()).await;
+    let copy = scratch_directory();
+    world.sites[1]
+        .image()
+        .iter()
+        .for_each(|(name, bytes)| std::fs::write(copy.path().join(name), bytes).unwrap());
+    let database = rusqlite::Connection::open(copy.path().join("records.sqlite")).unwrap();
+    let sealed: Vec<u8> = database.query_row("SELECT sealed FROM contents", [], |row| row.get(0)).unwrap();
+    let is_on_disk = || {
+        let contains = |file: &Vec<u8>| file.windows(32).any(|some| some == &sealed[..32]);
+        world.sites[1].image().values().any(contains)
+    };
+    assert!(is_on_disk());
+    world.erase(0, id, record).await;
+    settle().await;
+    assert!(!is_on_disk());
 }
 
 #[tokio::test(start_paused = true)]
