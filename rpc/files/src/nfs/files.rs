@@ -1,5 +1,8 @@
 //! The file handles of NFS. The protocol has no `open`, so a handle stands for one version of a file and the changes made
 //! through it. It becomes stale when anyone else writes the file, and the client then looks the name up again.
+//!
+//! Clients share a handle, so a `COMMIT` cannot tell whose unstable writes it covers. Once any of them are dropped, every
+//! later `COMMIT` through that handle fails (RFC 1813, section 3.3.21).
 
 use crate::error::{FileError, Result};
 use crate::folder::Attributes;
@@ -25,8 +28,6 @@ pub(super) struct File {
     handle: Handle,
     /// The time of the file's last change that was not an append. The mutex is held during every change.
     rewritten: Mutex<Option<Instant>>,
-    /// The error of a background commit, which the client's next `COMMIT` returns.
-    failure: Mutex<Option<FileError>>,
 }
 
 #[derive(Debug)]
@@ -68,7 +69,8 @@ impl Files {
     /// Returns the file of an NFS handle, and fails if a newer version has superseded it.
     fn latest(&self, id: u64) -> Result<Arc<File>> {
         let file = self.get(id)?;
-        file.handle.is_latest()?.then_some(file).ok_or(FileError::NotFound)
+        let is_latest = !file.handle.has_lost_conflict() && file.handle.is_latest()?;
+        is_latest.then_some(file).ok_or(FileError::NotFound)
     }
 
     /// Returns the handle of an inode's latest version.
@@ -88,9 +90,7 @@ impl Files {
             return Ok(other);
         }
         table.latest.insert(number, id);
-        table
-            .all
-            .insert(id, Arc::new(File { handle, rewritten: Mutex::default(), failure: Mutex::default() }));
+        table.all.insert(id, Arc::new(File { handle, rewritten: Mutex::default() }));
         Ok(id)
     }
 
@@ -156,8 +156,7 @@ impl Files {
         if is_refused || file.handle.is_removed() {
             table.all.remove(&id);
         }
-        let earlier = lock(&file.failure).take();
-        earlier.map_or(synced, Err)
+        if file.handle.has_lost_conflict() { Err(FileError::Conflict) } else { synced }
     }
 
     /// Frees the buffered (NFS `UNSTABLE`) writes of files that have been removed or replaced through this
@@ -176,11 +175,11 @@ impl Files {
         self.drop_removed();
         let table = lock(&self.table);
         let idle = table.unstable.iter().filter(|(_, (_, at))| at.elapsed() >= LEFT_UNCOMMITTED);
-        let idle: Vec<_> = idle.map(|(id, (file, _))| (*id, Arc::clone(file))).collect();
+        let idle: Vec<_> = idle.map(|(id, _)| *id).collect();
         drop(table);
-        for (id, file) in idle {
-            let failure = self.commit(id).err();
-            *lock(&file.failure) = failure;
+        for id in idle {
+            // The handle keeps the outcome for the client's `COMMIT`.
+            let _ = self.commit(id);
         }
     }
 }
@@ -189,7 +188,7 @@ impl Files {
 mod tests {
     use super::*;
     use crate::folder::{Marks, Place};
-    use crate::tests::{empty, name, relay};
+    use crate::tests::{empty, name, put, relay};
 
     fn create(files: &Files, text: &str) -> u64 {
         let place = Place::new(InodeNumber::ROOT, &name(text));
@@ -204,6 +203,38 @@ mod tests {
         let filler = files.get(idle).unwrap();
         (0..HANDLES_MAX as u64).for_each(|id| drop(lock(&files.table).all.insert(id, Arc::clone(&filler))));
         assert_eq!((files.commit(idle), files.commit(written)), (Err(FileError::NotFound), Ok(())));
+    }
+
+    #[test]
+    fn every_commit_fails_after_a_conflict_has_dropped_unstable_writes() {
+        // The writes at offset 4 count as appends.
+        for offset in [0, 4] {
+            let store = empty();
+            let (files, other) = (Files::new(relay(&store)), relay(&store));
+            put(&other, InodeNumber::ROOT, "f", b"base").unwrap();
+            let number = files.relay.walk(&[name("f")]).unwrap();
+            let id = files.id(number, Kind::File).unwrap();
+            files.write(id, offset, b"one", false).unwrap();
+            files.write(id, offset + 3, b"two", false).unwrap();
+            put(&other, InodeNumber::ROOT, "f", b"another version").unwrap();
+            assert_eq!([files.commit(id), files.commit(id)], [const { Err(FileError::Conflict) }; 2]);
+
+            let current = files.id(number, Kind::File).unwrap();
+            files.write(current, 0, b"A", true).unwrap();
+            assert_eq!(files.read(current, 0, 99).unwrap().0, b"Another version");
+            assert_eq!(files.commit(id), Err(FileError::Conflict));
+        }
+    }
+
+    #[test]
+    fn a_commit_fails_after_the_relay_has_met_the_conflict_by_itself() {
+        let store = empty();
+        let files = Files::new(relay(&store));
+        let id = create(&files, "f");
+        files.write(id, 0, b"bytes", false).unwrap();
+        put(&relay(&store), InodeNumber::ROOT, "f", b"another version").unwrap();
+        files.relay.flush().unwrap();
+        assert_eq!(files.commit(id), Err(FileError::Conflict));
     }
 
     #[test]

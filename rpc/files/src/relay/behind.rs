@@ -22,6 +22,8 @@ struct Failed {
     place: Arc<Option<Place>>,
     error: FileError,
     rescue: Arc<Rescue>,
+    /// Whether the next `settle` reports the failure.
+    is_reported: bool,
 }
 
 #[derive(Default)]
@@ -31,10 +33,30 @@ struct State {
     uncommitted: Vec<Weak<Option<Place>>>,
     /// The failed changes whose data must still be saved. One thread saves them in order.
     unsaved: VecDeque<Failed>,
-    /// The first error that has not been reported to a caller yet.
+    /// The error that has not been reported to a caller yet. It is a conflict only if nothing else has failed
+    /// and no data is lost.
     error: Option<FileError>,
     /// The number of tries to save the data of a failed change that have timed out.
     stalls: u64,
+}
+
+impl State {
+    fn report(&mut self, error: FileError) {
+        if matches!(self.error, None | Some(FileError::Conflict)) {
+            self.error = Some(error);
+        }
+    }
+}
+
+/// Returns the error for data that could not be saved. It is never a conflict, which would promise a copy.
+fn loss(cause: FileError) -> FileError {
+    match cause {
+        FileError::Conflict => FileError::Node(
+            "another writer has changed a file, and the copy of this relay's version could not be stored"
+                .to_owned(),
+        ),
+        cause => cause,
+    }
 }
 
 #[derive(Default)]
@@ -69,10 +91,16 @@ impl Relay {
         let (relay, rescue) = (self.clone(), Arc::new(rescue));
         Durability::Behind(OnFailure(Arc::new(move |error: FileError| {
             let mut state = lock(&relay.shared.failures.state);
-            if relay.is_write_behind {
-                state.error.get_or_insert(error.clone());
+            let is_reported = relay.is_write_behind;
+            if is_reported {
+                state.report(error.clone());
             }
-            state.unsaved.push_back(Failed { place: Arc::clone(&place), error, rescue: rescue.clone() });
+            state.unsaved.push_back(Failed {
+                place: Arc::clone(&place),
+                error,
+                rescue: rescue.clone(),
+                is_reported,
+            });
             if state.unsaved.len() == 1 {
                 let relay = relay.clone();
                 apart(move || relay.rescue_all());
@@ -85,7 +113,7 @@ impl Relay {
     fn rescue_all(&self) {
         let Failures { state, changed } = &self.shared.failures;
         let mut next = lock(state).unsaved.front().cloned();
-        while let Some(Failed { place, error, rescue }) = &next {
+        while let Some(Failed { place, error, rescue, is_reported }) = &next {
             let path = (**place).as_ref().map(|place| self.path(place));
             match rescue(self) {
                 Ok(()) => tracing::warn!(path, %error, "a change that was already acknowledged has failed"),
@@ -100,7 +128,10 @@ impl Relay {
                     continue;
                 }
                 Err(cause) => {
-                    tracing::error!(path, %error, %cause, "a change that was already acknowledged is lost")
+                    tracing::error!(path, %error, %cause, "a change that was already acknowledged is lost");
+                    if *is_reported {
+                        lock(state).report(loss(cause));
+                    }
                 }
             }
             let mut state = lock(state);
@@ -137,18 +168,15 @@ impl Relay {
     /// A file that a program is still writing keeps its last version, and the new bytes are stored as an unfinished copy.
     ///
     /// # Errors
-    /// Fails if a change could not be committed, unless the cause is a conflict with another writer. The log
-    /// names the files.
+    /// Fails if a change could not be committed, unless it has lost a conflict with another writer and its
+    /// data is kept as a copy. The log names the files.
     pub fn flush(&self) -> Result<()> {
         let mut files = lock(&self.shared.files);
         let dirty: Vec<_> = files.dirty().cloned().collect();
         let handles: Vec<_> = dirty.iter().map(|file| self.handle(&mut files, file, false)).collect();
         drop(files);
-        // A conflict has left a copy, so nothing is lost.
-        let is_failure =
-            |outcome: &Result<()>| outcome.as_ref().is_err_and(|error| *error != FileError::Conflict);
         let save = |handle: &super::Handle| {
-            let failure = Some(handle.save_for_stop()).filter(is_failure)?;
+            let failure = loss(handle.save_for_stop().err()?);
             Some((failure, handle.file.draft().target.place.clone()))
         };
         let (mut failures, mut places): (Vec<_>, Vec<_>) = std::thread::scope(|threads| {
@@ -158,20 +186,21 @@ impl Relay {
                 .collect();
             let panicked = |_| {
                 vec![(
-                    Err(FileError::Node("the relay had an internal error while it saved a file".to_owned())),
+                    FileError::Node("the relay had an internal error while it saved a file".to_owned()),
                     None,
                 )]
             };
             all.into_iter().flat_map(|thread| thread.join().unwrap_or_else(panicked)).unzip()
         });
-        failures.extend(Some(self.settle()).filter(is_failure));
-        let Some(Err(error)) = failures.into_iter().next() else { return Ok(()) };
+        // A conflict has left a copy, so nothing is lost.
+        failures.extend(self.settle().err().filter(|error| *error != FileError::Conflict));
+        let Some(error) = failures.into_iter().next() else { return Ok(()) };
         let uncommitted = lock(&self.shared.failures.state).uncommitted.clone();
         places.extend(uncommitted.iter().filter_map(Weak::upgrade).map(|place| (*place).clone()));
         for path in places.iter().flatten().map(|place| self.path(place)).collect::<BTreeSet<_>>() {
             tracing::error!(path, "the relay is stopping, and a change to this file is not committed");
         }
-        let cause = if error.is_transient() {
+        let cause = if error.is_transient() && !matches!(error, FileError::Node(_)) {
             "the chain did not commit them in time".to_owned()
         } else {
             error.to_string()

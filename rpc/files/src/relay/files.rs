@@ -82,6 +82,8 @@ pub(super) struct Draft {
     /// Whether the file has lost a conflict with another writer, and its writes go to the conflict copy (a
     /// separate file beside it).
     pub(super) is_diverted: bool,
+    /// Whether any write through this open file, including an append, has lost a conflict with another writer.
+    pub(super) has_lost_conflict: bool,
     /// Whether the buffered writes replace a version that is newer than the one that this machine has read.
     pub(super) replaces_unseen: bool,
     /// Whether closing the file skips the wait for the commit, because a rename is expected to follow.
@@ -105,6 +107,7 @@ impl File {
             custody: Custody::Relay,
             is_removed: false,
             is_diverted: false,
+            has_lost_conflict: false,
             replaces_unseen: false,
             is_temporary: false,
             unsettled: Vec::new(),

@@ -379,6 +379,11 @@ impl Handle {
         self.file.draft().is_removed
     }
 
+    /// Checks whether any write to this version has lost a conflict, whichever handle or thread committed it.
+    pub(crate) fn has_lost_conflict(&self) -> bool {
+        self.file.draft().has_lost_conflict
+    }
+
     /// Returns the file's path, unless it has none.
     #[cfg(target_os = "linux")]
     pub(crate) fn path(&self) -> Option<String> {

@@ -115,6 +115,7 @@ impl Handle {
             self.publish_content(streamed.take(), is_behind, &mut tried)
         };
         let mut draft = self.file.draft_mut();
+        draft.has_lost_conflict |= outcome == Err(FileError::Conflict);
         let Some(error) = outcome.as_ref().err().filter(|_| self.file.is_dirty.get()) else {
             draft.unsettled.clear();
             return outcome;
@@ -135,7 +136,7 @@ impl Handle {
                 );
                 self.keep_trying();
             }
-        } else if *error != FileError::Conflict {
+        } else if *error != FileError::Conflict || draft.custody != Custody::Writer {
             draft.unsettled.clear();
             tracing::warn!(path, %error, "a write was refused");
         }
@@ -143,12 +144,16 @@ impl Handle {
     }
 
     /// Saves the file before the file relay stops. Changes that were acknowledged, appended or closed are
-    /// committed. Others may be half of a file, so they are stored as a copy.
+    /// committed. Others may be half of a file, so they are stored as a copy. A conflict is an error only if
+    /// it has left no copy.
     pub(super) fn save_for_stop(&self) -> Result<()> {
         let (turn, draft) = (lock(&self.file.turn), self.file.draft());
         if draft.only_appends || draft.infers_appends || draft.is_diverted || !draft.unsettled.is_empty() {
             drop((draft, turn));
-            return self.publish(false);
+            return match self.publish(false) {
+                Err(FileError::Conflict) if !self.file.is_dirty.get() => Ok(()),
+                outcome => outcome,
+            };
         }
         let has_bytes = self.file.is_dirty.get() && !draft.is_removed && draft.len() > 0;
         if has_bytes && !self.file.is_copied.get() {

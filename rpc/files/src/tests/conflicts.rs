@@ -222,3 +222,13 @@ fn a_conflict_copy_is_whole_up_to_a_megabyte_and_named_partial_above() {
         assert!(copies(&other, ROOT) == [bytes]);
     }
 }
+
+#[test]
+fn a_stop_fails_if_a_conflict_leaves_no_copy() {
+    let (_, own, other) = two_members(&noise(1, 1024 * 1024 + 1));
+    // No byte of this version is in memory, and the nodes drop it when it is replaced.
+    let writer = own.open_private(own.walk(&[name("f")]).unwrap(), true).unwrap();
+    writer.set_len(1024 * 1024).and_then(|()| put(&other, ROOT, "f", b"theirs")).unwrap();
+    assert!(own.flush().unwrap_err().to_string().contains("could not be stored"));
+    assert_eq!(other.list(ROOT).unwrap().len(), 1);
+}

@@ -130,7 +130,7 @@ fn noise(seed: u64, length: usize) -> Vec<u8> {
     bytes
 }
 
-fn put(relay: &Relay, directory: InodeNumber, text: &str, bytes: &[u8]) -> Result<()> {
+pub(crate) fn put(relay: &Relay, directory: InodeNumber, text: &str, bytes: &[u8]) -> Result<()> {
     let mut upload = relay.upload(directory, &name(text), false)?;
     upload.write(None, bytes)?;
     upload.finish().map(drop)

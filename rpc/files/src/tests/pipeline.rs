@@ -94,6 +94,23 @@ fn acknowledged_changes_that_lose_a_race_are_kept_and_the_barrier_reports_it() {
 }
 
 #[test]
+fn a_stop_after_a_conflict_succeeds_only_if_the_copy_is_stored() {
+    for copying in [Ok(()), Err(FileError::Quota)] {
+        let (store, (release, released)) = (empty(), mpsc::channel::<()>());
+        let (other, outcome) = (relay(&store), copying.clone());
+        let own = hooked(&store, move |count| {
+            let _ = released.recv();
+            if count == 0 { put(&other, ROOT, "f", b"theirs") } else { outcome.clone() }
+        });
+        let own = own.with_write_behind(true);
+        write_and_close(&own, ROOT, "f", b"own");
+        drop(release);
+        assert_eq!(own.flush().is_ok(), copying.is_ok());
+        assert_eq!(copies(&relay(&store), ROOT).len(), usize::from(copying.is_ok()));
+    }
+}
+
+#[test]
 fn a_large_file_is_uploaded_while_it_is_written_even_if_it_is_then_rewritten_or_cut() {
     for (rewrites, length) in
         [(false, 200 * CHUNK_BYTES), (true, 200 * CHUNK_BYTES), (false, 40 * CHUNK_BYTES + 1)]
