@@ -1,8 +1,10 @@
 //! The transactions of one account, by nonce.
 
+use super::claim::Claim;
 use super::eviction_order::{Amount, Share};
-use super::round_robin::Place;
-use quorate_types::ids::Nonce;
+use super::fair_order::{FairOrder, Position};
+use super::round_robin::{Place, Turns};
+use quorate_types::ids::{AccountId, Nonce};
 use quorate_types::transaction::Transaction;
 use std::collections::BTreeMap;
 
@@ -11,6 +13,8 @@ use std::collections::BTreeMap;
 pub(super) struct Waiting {
     pub(super) transaction: Transaction,
     pub(super) arrival: u64,
+    /// The claim is boxed, because even a queue of one transaction allocates room for eleven.
+    pub(super) claim: Option<Box<Claim>>,
 }
 
 impl Waiting {
@@ -33,6 +37,8 @@ pub(super) struct Queue {
     /// The account's position in the round robin that selects transactions for blocks, or `None` if no
     /// transaction has its next nonce.
     pub(super) place: Option<Place>,
+    /// The position and the claim with which the account is in the order by shares.
+    position: Option<(Position, Claim)>,
 }
 
 impl Queue {
@@ -42,6 +48,34 @@ impl Queue {
 
     pub(super) fn get(&self, nonce: Nonce) -> Option<&Transaction> {
         self.waiting.get(&nonce).map(|waiting| &waiting.transaction)
+    }
+
+    pub(super) fn claim(&self, nonce: Nonce) -> Option<&Claim> {
+        self.waiting.get(&nonce)?.claim.as_deref()
+    }
+
+    /// Moves the account to the back of the round robin, or of the deferred accounts if `aside` is set. It
+    /// leaves both if no transaction has its next nonce.
+    pub(super) fn line_up(
+        &mut self,
+        account: AccountId,
+        aside: bool,
+        turns: &mut Turns,
+        fair: &mut FairOrder,
+    ) {
+        if let Some(place) = self.place {
+            turns.leave(place);
+        }
+        if let Some((position, claim)) = self.position.take() {
+            fair.leave(position, &claim);
+        }
+        self.place = self.ready().map(|_| match aside {
+            true => turns.step_aside(account),
+            false => turns.queue_up(account, self.next_bytes()),
+        });
+        if let (Some(Place::Line(place)), Some(&claim)) = (self.place, self.claim(self.next)) {
+            self.position = Some((fair.join(account, place, &claim), claim));
+        }
     }
 
     pub(super) fn transactions(&self) -> impl Iterator<Item = &Transaction> {
@@ -72,8 +106,8 @@ impl Queue {
         self.waiting.get(&self.next).map_or(0, Waiting::bytes)
     }
 
-    /// Returns how much the account holds of each eviction rank (priority class). Its next transaction is not
-    /// counted, unless that cannot be included in a block at present.
+    /// Returns how much the account holds of each eviction rank (priority class). Its next transaction has no
+    /// rank, unless it cannot be included in a block at present.
     pub(super) fn share(&self) -> Share {
         // The ready transactions are all in memory, so their number fits into a `usize`.
         let ready = Amount {
@@ -83,10 +117,11 @@ impl Queue {
         let gapped =
             Amount { transactions: self.waiting.len() - ready.transactions, bytes: self.gapped_bytes };
         match self.place {
-            Some(Place::Aside(_)) => Share { behind: Amount::default(), aside: ready, gapped },
+            Some(Place::Aside(_)) => Share { aside: ready, gapped, ..Share::default() },
             Some(Place::Line(_)) => {
                 let next = Amount { transactions: 1, bytes: self.next_bytes() };
-                Share { behind: ready - next, aside: Amount::default(), gapped }
+                let group = self.position.and_then(|(_, claim)| claim.group);
+                Share { behind: ready - next, aside: Amount::default(), gapped, next, group }
             }
             None => Share { gapped, ..Share::default() },
         }

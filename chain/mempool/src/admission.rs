@@ -2,6 +2,8 @@
 
 use crate::Mempool;
 use crate::account_queue::{Queue, Waiting};
+use crate::claim::Claim;
+use crate::eviction::Victims;
 use crate::limits::Limits;
 use quorate_types::ids::{Height, Nonce, TimestampMs};
 use quorate_types::rejection::Rejection;
@@ -44,7 +46,7 @@ pub enum Refused {
         /// The nonce of the rejected transaction.
         found: Nonce,
     },
-    /// The mempool is full, or the account has used up its share of it.
+    /// The mempool is full, or the account or its organisation has used up its share of it.
     #[error("the mempool is full. Try again after more blocks have been committed")]
     Full,
 }
@@ -89,11 +91,38 @@ impl Mempool {
     /// Adds a validated transaction, and returns the transactions that were evicted to make room for it.
     /// `next` is the account's next nonce in the last committed state.
     ///
+    /// The transaction has no share of blocks. It takes turns with other such transactions, in the space that
+    /// those from [`Self::take_in_with`] leave.
+    ///
     /// # Errors
     /// Returns the reason for the rejection. No transaction is evicted in that case.
     pub fn take_in(
         &mut self,
         transaction: Transaction,
+        next: Nonce,
+        now: TimestampMs,
+    ) -> Result<Vec<Transaction>, Refused> {
+        self.add(transaction, None, next, now)
+    }
+
+    /// Adds a transaction like [`Self::take_in`], with a claim on its payer's share of blocks and of the mempool.
+    ///
+    /// # Errors
+    /// Returns the reason for the rejection. No transaction is evicted in that case.
+    pub fn take_in_with(
+        &mut self,
+        transaction: Transaction,
+        claim: Claim,
+        next: Nonce,
+        now: TimestampMs,
+    ) -> Result<Vec<Transaction>, Refused> {
+        self.add(transaction, Some(claim), next, now)
+    }
+
+    fn add(
+        &mut self,
+        transaction: Transaction,
+        claim: Option<Claim>,
         next: Nonce,
         now: TimestampMs,
     ) -> Result<Vec<Transaction>, Refused> {
@@ -105,8 +134,8 @@ impl Mempool {
         self.limits.check_nonce(next, nonce)?;
         let used = self.change(account, |queue| queue.advance(next));
         self.forget(used.unwrap_or_default());
-        let gapped = self.find_place(&transaction, next)?;
-        let displaced = self.make_room(account, transaction.bytes().len(), gapped);
+        let (gapped, victims) = self.find_place(&transaction, claim.as_ref(), next)?;
+        let displaced = self.make_room(account, transaction.bytes().len(), gapped, victims);
         self.bytes += transaction.bytes().len();
         self.ids.insert(id, (account, nonce));
         let arrival = self.arrivals.push(now, transaction.clone());
@@ -114,7 +143,8 @@ impl Mempool {
             self.expiries.insert((valid_until, arrival));
         }
         self.accounts.entry(account).or_insert_with(|| Queue::new(next));
-        self.change(account, |queue| queue.insert(nonce, Waiting { transaction, arrival }));
+        let waiting = Waiting { transaction, arrival, claim: claim.map(Box::new) };
+        self.change(account, |queue| queue.insert(nonce, waiting));
         Ok(displaced)
     }
 
@@ -124,11 +154,26 @@ impl Mempool {
     /// Returns the reason why the transaction would be rejected.
     pub fn check(&self, transaction: &Transaction, next: Nonce) -> Result<(), Refused> {
         self.limits.check_nonce(next, transaction.body().nonce)?;
-        self.find_place(transaction, next).map(drop)
+        self.find_place(transaction, None, next).map(drop)
     }
 
-    /// Checks that the nonce is free and that there is room. Returns whether an earlier nonce is missing.
-    fn find_place(&self, transaction: &Transaction, next: Nonce) -> Result<bool, Refused> {
+    /// Returns whether [`Self::take_in_with`] would accept the transaction, without changing the mempool.
+    ///
+    /// # Errors
+    /// Returns the reason why the transaction would be rejected.
+    pub fn check_with(&self, transaction: &Transaction, claim: Claim, next: Nonce) -> Result<(), Refused> {
+        self.limits.check_nonce(next, transaction.body().nonce)?;
+        self.find_place(transaction, Some(&claim), next).map(drop)
+    }
+
+    /// Checks that the nonce is free and that there is room. Returns whether an earlier nonce is missing, and
+    /// which transactions may be evicted.
+    fn find_place(
+        &self,
+        transaction: &Transaction,
+        claim: Option<&Claim>,
+        next: Nonce,
+    ) -> Result<(bool, Victims), Refused> {
         let (account, nonce) = (transaction.body().account, transaction.body().nonce);
         if let Some(waiting) = self.with_nonce(account, nonce) {
             let is_there = waiting.is_another_form_of(transaction);
@@ -136,10 +181,10 @@ impl Mempool {
         }
         let missing = self.accounts.get(&account).map_or(next, Queue::end);
         let gapped = nonce > missing;
-        match self.has_room(account, transaction.bytes().len(), gapped) {
-            true => Ok(gapped),
-            false if gapped => Err(Refused::Gapped { missing, found: nonce }),
-            false => Err(Refused::Full),
+        match self.find_room(account, transaction.bytes().len(), gapped, claim) {
+            Some(victims) => Ok((gapped, victims)),
+            None if gapped => Err(Refused::Gapped { missing, found: nonce }),
+            None => Err(Refused::Full),
         }
     }
 }

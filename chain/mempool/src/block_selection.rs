@@ -2,6 +2,7 @@
 
 use super::Mempool;
 use super::account_queue::Queue;
+use hashbrown::HashMap;
 use quorate_types::ids::{AccountId, Height, Nonce};
 use quorate_types::transaction::Transaction;
 
@@ -11,6 +12,9 @@ use quorate_types::transaction::Transaction;
 pub(super) const AGAIN_MAX: usize = 64;
 /// Number of unsuitable transactions after which block selection stops looking at further accounts.
 pub(super) const PASSED_MAX: usize = 1_024;
+/// The interval in blocks at which the longest-waiting account goes first, whatever its share is. Backups know
+/// nothing of shares, and stop excusing a primary that omits this account for 256 blocks (ADR 33).
+pub(super) const OLDEST_FIRST_EVERY: u64 = 16;
 
 /// Whether a pending transaction could be included in the next block.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -36,8 +40,11 @@ pub struct Upcoming {
 }
 
 impl Mempool {
-    /// Selects the transactions for the block at `height`. Accounts take turns, each contributing the
-    /// transaction with its next nonce, and the account that was served longest ago goes first.
+    /// Selects the transactions for the block at `height`.
+    ///
+    /// Transactions with a [`Claim`](crate::Claim) are selected by shares. Accounts then take turns to fill
+    /// the remaining space, starting with the one that was served longest ago. A block therefore never
+    /// has room for the longest-waiting transaction without including it (R38).
     ///
     /// `next_nonce` reads an account's next nonce in the parent block's state. `admit` is called in order for
     /// each transaction that fits, and one that it rejects uses no space. The cost grows with the size of the
@@ -48,30 +55,48 @@ impl Mempool {
         transactions_max: usize,
         bytes_max: usize,
         mut next_nonce: impl FnMut(AccountId) -> Option<Nonce>,
-        admit: impl FnMut(&Transaction) -> bool,
+        mut admit: impl FnMut(&Transaction) -> bool,
     ) -> Vec<Transaction> {
-        let mut batch =
-            Batch { height, transactions_max, bytes_max, bytes: 0, passed: 0, admit, chosen: Vec::new() };
-        let mut again = Vec::new();
-        for account in self.turns.line().chain(self.turns.aside().take(AGAIN_MAX)) {
-            if batch.is_full() || batch.passed >= PASSED_MAX {
-                break;
+        let mut batch = Batch {
+            height,
+            transactions_max,
+            bytes_max,
+            bytes: 0,
+            read_nonce: &mut next_nonce,
+            nonces: HashMap::new(),
+            passed: 0,
+            admit: &mut admit,
+            chosen: Vec::new(),
+        };
+        if !self.fair.groups.is_empty() {
+            // A few cheap transactions in each block must not keep out one that needs nearly all of a block.
+            if self.fair.had_room || height.0.is_multiple_of(OLDEST_FIRST_EVERY) {
+                self.select_in_turn(&mut batch, 1);
             }
-            if let Some(nonce) = next_nonce(account)
-                && let Some(queue) = self.accounts.get(&account)
-                && batch.take(queue, nonce)
-            {
-                again.push((queue, nonce.next()));
-            }
+            self.select_by_shares(&mut batch);
         }
+        let mut again = self.select_in_turn(&mut batch, usize::MAX);
         while !again.is_empty() && !batch.is_full() {
-            again.retain_mut(|(queue, nonce)| {
-                let taken = batch.take(queue, *nonce);
-                *nonce = nonce.next();
-                taken
-            });
+            again.retain(|(account, queue)| batch.take_next(*account, queue));
         }
         batch.chosen
+    }
+
+    /// Adds one transaction each of up to `count` accounts to a batch, in the order of the round robin, and
+    /// returns those accounts.
+    fn select_in_turn(&self, batch: &mut Batch<'_>, count: usize) -> Vec<(AccountId, &Queue)> {
+        let (mut served, passed_before) = (Vec::new(), batch.passed);
+        for account in self.turns.line().chain(self.turns.aside().take(AGAIN_MAX)) {
+            if served.len() == count || batch.is_full() || batch.passed - passed_before >= PASSED_MAX {
+                break;
+            }
+            if let Some(queue) = self.accounts.get(&account)
+                && batch.take_next(account, queue)
+            {
+                served.push((account, queue));
+            }
+        }
+        served
     }
 
     /// Returns each account's next transaction, if it is still valid at `height` and `admitted` accepts it.
@@ -146,13 +171,8 @@ impl Mempool {
     /// (whose next transaction cannot be included at present) if `aside` is set.
     fn stand(&mut self, account: AccountId, aside: bool) {
         let Some(queue) = self.accounts.get_mut(&account) else { return };
-        let Some(place) = queue.place else { return };
         let share = queue.share();
-        self.turns.leave(place);
-        queue.place = Some(match aside {
-            true => self.turns.step_aside(account),
-            false => self.turns.queue_up(account, queue.next_bytes()),
-        });
+        queue.line_up(account, aside, &mut self.turns, &mut self.fair);
         self.shares.change(account, &share, &queue.share());
     }
 }
@@ -163,26 +183,35 @@ fn is_valid_at(transaction: &Transaction, height: Height) -> bool {
 }
 
 /// The transactions selected for a block so far, and the block's limits.
-struct Batch<A> {
+pub(super) struct Batch<'a> {
     height: Height,
     transactions_max: usize,
     bytes_max: usize,
     bytes: usize,
+    read_nonce: &'a mut dyn FnMut(AccountId) -> Option<Nonce>,
+    /// The next nonces after the selected transactions, of the accounts that have been examined.
+    nonces: HashMap<AccountId, Option<Nonce>>,
     /// Number of transactions that were examined but not selected.
     passed: usize,
-    admit: A,
+    admit: &'a mut dyn FnMut(&Transaction) -> bool,
     chosen: Vec<Transaction>,
 }
 
-impl<A: FnMut(&Transaction) -> bool> Batch<A> {
-    const fn is_full(&self) -> bool {
+impl Batch<'_> {
+    pub(super) const fn is_full(&self) -> bool {
         self.chosen.len() >= self.transactions_max || self.bytes >= self.bytes_max
     }
 
-    /// Selects the queue's transaction with this nonce if it exists, is valid and fits. Returns whether it
-    /// did.
-    fn take(&mut self, queue: &Queue, nonce: Nonce) -> bool {
-        let Some(transaction) = queue.get(nonce) else { return false };
+    /// Returns the nonce that the account's next transaction in this block must have.
+    pub(super) fn next_nonce(&mut self, account: AccountId) -> Option<Nonce> {
+        *self.nonces.entry(account).or_insert_with(|| (self.read_nonce)(account))
+    }
+
+    /// Selects the account's next transaction if it exists, is valid and fits. Returns whether it did.
+    pub(super) fn take_next(&mut self, account: AccountId, queue: &Queue) -> bool {
+        let Some(transaction) = self.next_nonce(account).and_then(|nonce| queue.get(nonce)) else {
+            return false;
+        };
         let bytes = self.bytes + transaction.bytes().len();
         let fits = self.chosen.len() < self.transactions_max && bytes <= self.bytes_max;
         if !fits || !is_valid_at(transaction, self.height) || !(self.admit)(transaction) {
@@ -190,6 +219,7 @@ impl<A: FnMut(&Transaction) -> bool> Batch<A> {
             return false;
         }
         self.bytes = bytes;
+        self.nonces.insert(account, Some(transaction.body().nonce.next()));
         self.chosen.push(transaction.clone());
         true
     }

@@ -1,16 +1,34 @@
 //! Makes room in a full mempool. `eviction_order.rs` decides whose transactions are evicted first.
 
 use super::account_queue::Queue;
+use super::claim::{Claim, Group};
 use super::eviction_order::{Amount, Rank, Share};
 use super::round_robin::Place;
 use super::{Mempool, SHORT_BYTES_MAX};
 use quorate_types::ids::AccountId;
 use quorate_types::transaction::Transaction;
 
+/// The includable transactions that may be evicted for a new one. Those that cannot be included go before them.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Victims {
+    /// The group that loses the transactions that follow its accounts' next ones.
+    group: Group,
+    /// Whether the group then loses costly next transactions.
+    costly: bool,
+    /// Whether the group finally loses cheap next transactions.
+    cheap: bool,
+}
+
 impl Mempool {
-    /// Checks whether a transaction of this account and length fits, if necessary by evicting others. `gapped` states
-    /// whether it would wait behind a missing nonce.
-    pub(super) fn has_room(&self, account: AccountId, bytes: usize, gapped: bool) -> bool {
+    /// Checks whether a transaction of this account and length fits, and returns which others may be evicted
+    /// for it. `gapped` states whether it would wait behind a missing nonce.
+    pub(super) fn find_room(
+        &self,
+        account: AccountId,
+        bytes: usize,
+        gapped: bool,
+        claim: Option<&Claim>,
+    ) -> Option<Victims> {
         let queue = self.accounts.get(&account);
         let (own, share) = queue.map_or((0, Share::default()), |queue| (queue.bytes(), queue.share()));
         let rank = match queue.and_then(|queue| queue.place) {
@@ -23,28 +41,72 @@ impl Mempool {
         let behind_it = if gapped { 0 } else { share.gapped.bytes };
         let own_max = self.limits.account_bytes_max();
         if (own + bytes).saturating_sub(own_max) > behind_it {
-            return false;
+            return None;
         }
+        let own_group = match claim.filter(|_| rank.is_none()) {
+            Some(next) => Victims { group: next.group, costly: next.is_cheap(), cheap: next.is_freeze },
+            None => Victims { group: share.group, costly: false, cheap: false },
+        };
         let excess = self.excess(bytes, gapped);
-        excess == 0
-            || match rank {
-                Some(rank) => self.shares.yield_to(rank, share.of(rank).bytes, bytes, excess),
-                None => self.shares.total().all().bytes >= excess || self.may_displace_long(bytes),
-            }
+        if excess == 0 {
+            return Some(own_group);
+        }
+        let is_includable = matches!(rank, None | Some(Rank::Behind));
+        let fullest = self.shares.fuller_than(own_group.group, bytes).filter(|_| is_includable);
+        let fullest = fullest.map(|group| Victims { group, costly: true, cheap: true });
+        if fullest.is_some_and(|victims| self.can_free(victims, excess)) {
+            return fullest;
+        }
+        let fits = match rank {
+            Some(rank) => self.shares.yield_to(rank, &share, bytes, excess),
+            None => self.can_free(own_group, excess) || self.may_displace_long(bytes),
+        };
+        fits.then_some(own_group)
     }
 
-    /// Evicts transactions until one that has passed [`Self::has_room`] fits, and returns them.
-    pub(super) fn make_room(&mut self, account: AccountId, bytes: usize, gapped: bool) -> Vec<Transaction> {
+    /// Evicts transactions until one that has passed [`Self::find_room`] fits, and returns them.
+    pub(super) fn make_room(
+        &mut self,
+        account: AccountId,
+        bytes: usize,
+        gapped: bool,
+        victims: Victims,
+    ) -> Vec<Transaction> {
         let mut left = Vec::new();
         while self.accounts.get(&account).map_or(0, Queue::bytes) + bytes > self.limits.account_bytes_max() {
             left.extend(self.displace_last(account));
         }
         while self.excess(bytes, gapped) > 0
-            && let Some(first) = self.shares.first_to_go().or_else(|| self.turns.last_long())
+            && let Some(first) = self.first_to_go(victims)
         {
             left.extend(self.displace_last(first));
         }
         left
+    }
+
+    /// Returns the account from which the next transaction is evicted.
+    fn first_to_go(&self, victims: Victims) -> Option<AccountId> {
+        let includable = || self.evictable(victims).next().map(|(account, _)| account);
+        self.shares.furthest().or_else(includable).or_else(|| self.turns.last_long())
+    }
+
+    /// Returns the accounts that lose includable transactions, in order, with the bytes that each can lose.
+    fn evictable(&self, victims: Victims) -> impl Iterator<Item = (AccountId, usize)> {
+        let order = self.fair.groups.get(&victims.group);
+        let costly = order.filter(|_| victims.costly).map(|order| &order.costly);
+        let cheap = order.filter(|_| victims.cheap).map(|order| &order.cheap);
+        let next = costly.into_iter().chain(cheap).flat_map(|senders| senders.values().rev());
+        let next = next.map(|account| (*account, self.accounts.get(account).map_or(0, Queue::next_bytes)));
+        self.shares.fullest_accounts(Rank::Behind, victims.group).chain(next)
+    }
+
+    fn can_free(&self, victims: Victims, excess: usize) -> bool {
+        let mut freed = self.shares.total().gapped.bytes + self.shares.total().aside.bytes;
+        freed >= excess
+            || self.evictable(victims).any(|(_, bytes)| {
+                freed += bytes;
+                freed >= excess
+            })
     }
 
     /// Returns by how many bytes a new transaction of this size would exceed the mempool's limits. The result

@@ -1,16 +1,28 @@
-//! Tracks how much each account holds in the mempool besides the transaction with its next nonce. A full
-//! mempool evicts the transactions that are furthest from inclusion, from the account that holds the most of
-//! them.
+//! Tracks how much each group and each account holds in the mempool. A full mempool first evicts the
+//! transactions that cannot be included, and then those of the group that holds the most. Among these, the
+//! account that holds the most loses its last transaction.
 
+use super::claim::Group;
+use hashbrown::HashMap;
 use quorate_types::ids::AccountId;
 use std::collections::BTreeSet;
 use std::ops::{Add, Sub};
+
+/// The bytes that each transaction counts for in addition to its size, when groups are compared. The limits
+/// on the number and the size of transactions have about this ratio.
+const SLOT_BYTES: usize = 640;
 
 /// A number of transactions and their total size in bytes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Amount {
     pub(super) transactions: usize,
     pub(super) bytes: usize,
+}
+
+impl Amount {
+    const fn weight(self) -> usize {
+        self.bytes + SLOT_BYTES * self.transactions
+    }
 }
 
 impl Add for Amount {
@@ -47,6 +59,10 @@ pub(super) struct Share {
     pub(super) behind: Amount,
     pub(super) aside: Amount,
     pub(super) gapped: Amount,
+    /// The account's next transaction, if it can be included. It has no eviction rank.
+    pub(super) next: Amount,
+    /// The group that pays for the account's next transaction. All of `next` and `behind` counts for it.
+    pub(super) group: Group,
 }
 
 impl Share {
@@ -63,8 +79,15 @@ impl Share {
     }
 
     /// Returns the number and size of an account's evictable transactions, summed over all eviction ranks.
+    #[cfg(test)]
     pub(super) fn all(&self) -> Amount {
         self.behind + self.aside + self.gapped
+    }
+
+    /// Returns the group in which the account competes for room in a rank. Transactions that cannot be
+    /// included only occupy unused space, so they are not divided into groups.
+    fn group_in(&self, rank: Rank) -> Group {
+        self.group.filter(|_| rank == Rank::Behind)
     }
 
     fn exchange(&self, before: &Self, after: &Self) -> Self {
@@ -72,6 +95,7 @@ impl Share {
             behind: self.behind + after.behind - before.behind,
             aside: self.aside + after.aside - before.aside,
             gapped: self.gapped + after.gapped - before.gapped,
+            ..Self::default()
         }
     }
 }
@@ -80,9 +104,12 @@ impl Share {
 #[derive(Debug, Default)]
 pub(super) struct Shares {
     total: Share,
-    /// The accounts, ordered by eviction rank (distance from inclusion in a block) and then by their bytes in
-    /// that rank. Eviction starts at the last entry.
-    accounts: BTreeSet<(Rank, usize, AccountId)>,
+    /// The accounts, ordered by eviction rank (distance from inclusion in a block), group, and their bytes in
+    /// that rank.
+    accounts: BTreeSet<(Rank, Group, usize, AccountId)>,
+    /// The weight of each group's includable transactions.
+    weights: HashMap<Group, usize>,
+    by_weight: BTreeSet<(usize, Group)>,
 }
 
 impl Shares {
@@ -95,34 +122,74 @@ impl Shares {
             return;
         }
         self.total = self.total.exchange(before, after);
-        for ((rank, before), (_, after)) in before.ranks().into_iter().zip(after.ranks()) {
-            if before.bytes != after.bytes {
-                self.accounts.remove(&(rank, before.bytes, account));
-                if after.bytes > 0 {
-                    self.accounts.insert((rank, after.bytes, account));
+        for (rank, _) in before.ranks() {
+            let [old, new] =
+                [before, after].map(|share| (rank, share.group_in(rank), share.of(rank).bytes, account));
+            if old != new {
+                self.accounts.remove(&old);
+                if after.of(rank).bytes > 0 {
+                    self.accounts.insert(new);
                 }
             }
         }
+        let [old, new] = [before, after].map(|share| (share.next + share.behind).weight());
+        if before.group == after.group {
+            self.reweigh(after.group, old, new);
+        } else {
+            self.reweigh(before.group, old, 0);
+            self.reweigh(after.group, 0, new);
+        }
     }
 
-    /// Returns the account from which the next transaction is evicted.
-    pub(super) fn first_to_go(&self) -> Option<AccountId> {
-        self.accounts.last().map(|(.., account)| *account)
+    /// Replaces the part `old` of a group's weight with `new`.
+    fn reweigh(&mut self, group: Group, old: usize, new: usize) {
+        if old == new {
+            return;
+        }
+        let before = self.weights.remove(&group).unwrap_or(0);
+        self.by_weight.remove(&(before, group));
+        let after = before + new - old;
+        if after > 0 {
+            self.weights.insert(group, after);
+            self.by_weight.insert((after, group));
+        }
+    }
+
+    /// Returns the account whose last transaction is evicted first, of those that cannot be included.
+    pub(super) fn furthest(&self) -> Option<AccountId> {
+        self.accounts.last().filter(|(rank, ..)| *rank > Rank::Behind).map(|(.., account)| *account)
+    }
+
+    /// Returns a group's accounts with their bytes in a rank, starting with the one that holds the most.
+    pub(super) fn fullest_accounts(
+        &self,
+        rank: Rank,
+        group: Group,
+    ) -> impl Iterator<Item = (AccountId, usize)> {
+        let (first, last) = (AccountId([0; 32]), AccountId([u8::MAX; 32]));
+        let accounts = self.accounts.range((rank, group, 0, first)..=(rank, group, usize::MAX, last));
+        accounts.rev().map(|(.., bytes, account)| (*account, *bytes))
+    }
+
+    /// Returns the group that holds the most, if it would still hold more than `group` after making room for
+    /// one of that group's transactions of size `bytes`.
+    pub(super) fn fuller_than(&self, group: Group, bytes: usize) -> Option<Group> {
+        let own = self.weights.get(&group).copied().unwrap_or(0);
+        let (most, fullest) = self.by_weight.last()?;
+        (*most > own + 2 * Amount { transactions: 1, bytes }.weight()).then_some(*fullest)
     }
 
     /// Checks whether other transactions may be evicted for a new one of size `bytes` in the eviction class
-    /// `rank`. `excess` is the number of bytes to free, and `own` is what the sender already holds in that
-    /// rank.
+    /// `rank`. `excess` is the number of bytes to free, and `own` is what the sender already holds.
     ///
-    /// Transactions of a higher rank may always be evicted. Those of the same rank may be evicted only if
-    /// their account would still hold more than the sender.
-    pub(super) fn yield_to(&self, rank: Rank, own: usize, bytes: usize, excess: usize) -> bool {
+    /// Transactions of a higher rank may always be evicted. Those of the same rank and group may be evicted
+    /// only if their account would still hold more than the sender.
+    pub(super) fn yield_to(&self, rank: Rank, own: &Share, bytes: usize, excess: usize) -> bool {
         let further = self.total.ranks().into_iter().filter(|(other, _)| *other > rank);
         if further.map(|(_, amount)| amount.bytes).sum::<usize>() >= excess {
             return true;
         }
-        let last = (rank, usize::MAX, AccountId([u8::MAX; 32]));
-        let fullest = self.accounts.range(..=last).next_back().filter(|(other, ..)| *other == rank);
-        fullest.is_some_and(|(_, most, _)| *most > own + 2 * bytes)
+        let fullest = self.fullest_accounts(rank, own.group_in(rank)).next();
+        fullest.is_some_and(|(_, most)| most > own.of(rank).bytes + 2 * bytes)
     }
 }

@@ -1,5 +1,8 @@
-//! The mempool, which holds pending transactions in one nonce-ordered queue per account and serves the
-//! accounts fairly.
+//! The mempool, which holds pending transactions in one nonce-ordered queue per account.
+//!
+//! Blocks are shared equally among *groups*, and a group's share among the accounts that pay for its
+//! transactions. A group is an organisation, or all accounts without one. A transaction's [`Claim`] names its
+//! group, its payer and its cost.
 //!
 //! The caller has already checked each transaction's form, authorisation and signatures. The number and the
 //! size of transactions are limited in total, per account, and for those that wait behind a missing nonce.
@@ -9,31 +12,34 @@
 //! can remove a transaction that has become invalid.
 //!
 //! A full mempool evicts the transactions that are furthest from inclusion. First come those behind a nonce
-//! gap, then those of accounts whose next transaction cannot be included at present, then those that follow
-//! another of their account. Within each class, the account that holds the most loses its last transaction.
-//! An account's next transaction is therefore accepted however much others have queued behind theirs. It
-//! lacks room only if the mempool is full of next transactions, or the account has used up its own share.
+//! gap, then those of accounts whose next transaction cannot be included at present. Includable ones are taken
+//! from the group that holds the most, starting with those that follow another of their account. Within each
+//! class, the account that holds the most loses its last transaction. An account's next transaction is
+//! therefore accepted however much others have queued behind theirs. It lacks room only if its group's share
+//! is full of next transactions, or the account has used up its own share.
 //!
 //! - An attacker who spends nothing can only occupy unused space, because transactions that cannot execute
 //!   are evicted.
-//! - An attacker with many accounts can fill the mempool with their next transactions, but these execute in
-//!   turn and each must be paid for. Long transactions cannot keep short ones out of the last quarter of the
-//!   mempool, because a short one evicts the newest long one.
+//! - An attacker with many accounts can fill its group's share with their next transactions, but each must be
+//!   paid for. A cheap transaction of that group still evicts a costly one, and an admin's freeze evicts any.
+//!   Long transactions cannot keep short ones out of the last quarter of the mempool.
 //!
-//! The includable transaction that has been its account's next for the longest time is therefore never
-//! evicted (R38). Mempools differ, so a primary may have had no room for a transaction that another node
-//! holds. Such a primary is not suspected of censorship: its mempool is full of includable transactions, so
-//! its blocks are full, and a full block never raises suspicion. Once its blocks have room, so has its
-//! mempool, and the nodes that still hold the transaction send it again.
+//! Of a group's next transactions, those that would be selected last are evicted first. Mempools differ, so a
+//! primary may have had no room for a transaction that another node holds. Such a primary is not suspected of
+//! censorship (R38): its mempool is full of includable transactions, so its blocks are full, and a full block
+//! never raises suspicion. Once its blocks have room, so has its mempool, and the nodes that still hold the
+//! transaction send it again.
 //!
 //! | file | content |
 //! | --- | --- |
 //! | `admission.rs` `limits.rs` | which transactions are accepted, and how many |
 //! | `account_queue.rs` | the transactions of one account |
-//! | `round_robin.rs` | the order in which accounts with a ready transaction are served |
-//! | `eviction_order.rs` | how much each account holds besides its next transaction |
+//! | `claim.rs` | the cost of a transaction, and whose share pays for it |
+//! | `fair_order.rs` `usage.rs` | the order of the accounts by shares, and the block space that each has received |
+//! | `round_robin.rs` | the order of the accounts by the time for which they have waited |
+//! | `eviction_order.rs` | how much each group and each account holds |
 //! | `eviction.rs` | eviction from a full mempool |
-//! | `block_selection.rs` | the selection of transactions for a block |
+//! | `block_selection.rs` `shared_selection.rs` | the selection of transactions for a block |
 //! | `dropped.rs` | the transactions that recently left without being committed |
 //! | `arrival_order.rs` | all transactions in order of arrival |
 
@@ -41,22 +47,28 @@ mod account_queue;
 mod admission;
 mod arrival_order;
 mod block_selection;
+mod claim;
 mod dropped;
 mod eviction;
 mod eviction_order;
+mod fair_order;
 mod limits;
 mod round_robin;
+mod shared_selection;
 #[cfg(test)]
 mod tests;
+mod usage;
 
 pub use admission::Refused;
 pub use block_selection::{Chance, Upcoming};
+pub use claim::Claim;
 pub use limits::Limits;
 
 use account_queue::{Queue, Waiting};
 use arrival_order::Arrivals;
 use dropped::Dropped;
 use eviction_order::Shares;
+use fair_order::FairOrder;
 use hashbrown::{HashMap, HashSet};
 use quorate_types::ids::{AccountId, Height, Nonce, TimestampMs, TransactionId};
 use quorate_types::transaction::Transaction;
@@ -70,6 +82,7 @@ pub struct Mempool {
     accounts: HashMap<AccountId, Queue>,
     ids: HashMap<TransactionId, (AccountId, Nonce)>,
     turns: Turns,
+    fair: FairOrder,
     shares: Shares,
     arrivals: Arrivals,
     /// The transactions whose omission does not make this node suspect the primary of censorship (R40).
@@ -101,6 +114,7 @@ impl Mempool {
             accounts: HashMap::new(),
             ids: HashMap::new(),
             turns: Turns::default(),
+            fair: FairOrder::default(),
             shares: Shares::default(),
             arrivals: Arrivals::default(),
             excused: HashSet::new(),
@@ -187,10 +201,7 @@ impl Mempool {
         let (ready, end, share) = (queue.ready(), queue.end(), queue.share());
         let changed = change(queue);
         if queue.ready() != ready {
-            if let Some(place) = queue.place.take() {
-                self.turns.leave(place);
-            }
-            queue.place = queue.ready().map(|_| self.turns.queue_up(account, queue.next_bytes()));
+            queue.line_up(account, false, &mut self.turns, &mut self.fair);
         }
         self.shares.change(account, &share, &queue.share());
         let is_ready = queue.end() > end;
@@ -205,7 +216,7 @@ impl Mempool {
 
     /// Removes transactions that have left their account's queue from the mempool's other indexes.
     fn forget(&mut self, left: impl IntoIterator<Item = Waiting>) {
-        for Waiting { transaction, arrival } in left {
+        for Waiting { transaction, arrival, .. } in left {
             self.ids.remove(&transaction.id());
             self.excused.remove(&transaction.id());
             self.arrivals.remove(arrival);
@@ -304,6 +315,9 @@ impl Mempool {
     pub fn committed(&mut self, height: Height, transactions: &[Transaction]) {
         for transaction in transactions {
             let body = transaction.body();
+            if let Some(claim) = self.accounts.get(&body.account).and_then(|queue| queue.claim(body.nonce)) {
+                self.fair.charge(claim);
+            }
             let used = self.change(body.account, |queue| queue.advance(body.nonce.next()));
             let used = used.unwrap_or_default();
             for lost in used.iter().filter(|waiting| waiting.transaction.id() != transaction.id()) {
@@ -318,6 +332,7 @@ impl Mempool {
             let expired = self.arrivals.get(arrival).map(Transaction::id);
             expired.and_then(|id| self.remove(id));
         }
+        self.fair.end_block();
     }
 
     /// Removes and returns the transactions that are older than `age_max_ms`, at most 4,096 per call.

@@ -1,6 +1,8 @@
-//! Tests of the mempool's ordering and limits. `fairness.rs` tests eviction.
+//! Tests of the mempool's ordering and limits. `fairness.rs` tests eviction, and `shares.rs` the shares of
+//! organisations and payers.
 
 mod fairness;
+mod shares;
 
 use super::*;
 use quorate_types::codec::Bytes;
