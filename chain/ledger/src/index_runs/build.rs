@@ -1,17 +1,11 @@
 //! Writing one index run (an immutable file of sorted index entries) from its entries in ascending order.
 
 use super::file::RunFile;
-use super::page::{Address, Encoder, PAGE_BYTES};
+use super::page::{Address, Encoder};
 use crate::error::StoreError;
+use crate::sorted_runs::NewFile;
 use crate::store::{Run, RunDirectory};
-use quorate_journal::{DiskFile, write_all_at};
 use std::sync::Arc;
-
-/// Number of pages that are written at once.
-const WRITE_PAGES: u64 = 16;
-/// Number of pages after which a long index file is synced, so that little is left to sync for the store
-/// checkpoint that first lists it.
-const SYNC_PAGES: u64 = 256 * WRITE_PAGES;
 
 /// A complete index run (a sorted set of index entries), and its file if it has entries. The file is not
 /// durable yet.
@@ -23,12 +17,9 @@ pub(crate) type Built = (Run, Option<Arc<RunFile>>);
 pub(super) struct Build {
     run: Run,
     directory: RunDirectory,
-    /// The output file, which the first write creates.
-    file: Option<Arc<dyn DiskFile>>,
+    output: NewFile,
     /// The unfinished page of each B-tree depth, starting with the leaf.
     open_pages: Vec<Encoder>,
-    /// Finished pages that are not written yet.
-    buffer: Vec<u8>,
     /// Number of finished pages.
     pages: u64,
 }
@@ -38,9 +29,8 @@ impl Build {
         Self {
             run: Run { entries: 0, ..run },
             directory: directory.clone(),
-            file: None,
-            open_pages: vec![Encoder::new()],
-            buffer: Vec::new(),
+            output: directory.create(&run),
+            open_pages: vec![Encoder::new(run.index, 0)],
             pages: 0,
         }
     }
@@ -51,7 +41,7 @@ impl Build {
 
     /// Returns the size of the file so far.
     pub(super) const fn written_bytes(&self) -> u64 {
-        self.pages * PAGE_BYTES as u64 - self.buffer.len() as u64
+        self.output.written_bytes()
     }
 
     /// Adds the next entry, and fails if its key does not follow the previous one.
@@ -69,7 +59,7 @@ impl Build {
 
     fn push_at(&mut self, depth: usize, key: &[u8], value: &[u8]) -> Result<(), StoreError> {
         if depth == self.open_pages.len() {
-            self.open_pages.push(Encoder::new());
+            self.open_pages.push(Encoder::new(self.run.index, depth as u8));
         }
         while !self.open_pages[depth].push(key, value) {
             self.finish_child(depth)?;
@@ -87,44 +77,25 @@ impl Build {
 
     fn finish_page(&mut self, depth: usize, is_root: bool) -> Result<(), StoreError> {
         let address = Address { run: &self.run, number: self.pages, is_root };
-        self.open_pages[depth].finish(address, depth as u8, &mut self.buffer);
+        let page = self.open_pages[depth].finish(address);
         self.pages += 1;
-        if is_root || self.pages.is_multiple_of(WRITE_PAGES) { self.write() } else { Ok(()) }
-    }
-
-    fn write(&mut self) -> Result<(), StoreError> {
-        let offset = self.written_bytes();
-        let file = match &self.file {
-            Some(file) => file,
-            None => self.file.insert(self.directory.create(&self.run)?),
-        };
-        let failed = |error| self.directory.failed(&self.run, error);
-        write_all_at(file.as_ref(), offset, &self.buffer).map_err(|(_, error)| failed(error))?;
-        self.buffer.clear();
-        if self.pages.is_multiple_of(SYNC_PAGES) { file.sync_data().map_err(failed) } else { Ok(()) }
+        self.output.append(&page).map_err(|error| self.directory.failed(&self.run, error))
     }
 
     /// Writes the remaining pages of the index file's B-tree, with the root last.
     pub(super) fn finish(mut self) -> Result<Built, StoreError> {
-        if self.run.entries > 0 {
-            let mut depth = 0;
-            while depth + 1 < self.open_pages.len() {
-                self.finish_child(depth)?;
-                depth += 1;
-            }
-            self.finish_page(depth, true)?;
+        if self.run.entries == 0 {
+            return Ok((self.run, None));
         }
-        let file = self.file.clone().map(|file| RunFile::new(&self.directory, self.run, file)).transpose()?;
-        self.file = None;
-        Ok((self.run, file))
-    }
-}
-
-impl Drop for Build {
-    fn drop(&mut self) {
-        if self.file.take().is_some() {
-            // If this fails, the next opening removes the file.
-            let _ = self.directory.remove(&self.run);
+        let mut depth = 0;
+        while depth + 1 < self.open_pages.len() {
+            self.finish_child(depth)?;
+            depth += 1;
         }
+        self.finish_page(depth, true)?;
+        let file = self.output.flush().map_err(|error| self.directory.failed(&self.run, error))?;
+        let file = RunFile::new(&self.directory, self.run, file)?;
+        self.output.keep();
+        Ok((self.run, Some(file)))
     }
 }

@@ -1,7 +1,7 @@
 //! Tests of one index run (a file of sorted index entries): its bytes, searches in it, and damage to it.
 
 use super::build::Build;
-use super::file::{Cursor, RunFile};
+use super::file::RunFile;
 use super::page::{Address, PAGE_BYTES};
 use crate::error::StoreError;
 use crate::store::{Index, MemoryStore, Run, RunDirectory};
@@ -27,11 +27,11 @@ fn built(count: u32) -> (MemoryStore, RunDirectory, Arc<RunFile>) {
 }
 
 fn walked(file: Arc<RunFile>) -> Result<u64, StoreError> {
-    let mut cursor = Cursor::new(file);
     let mut count = 0;
-    while cursor.advance()? {
+    file.walk(&mut |_, _| {
         count += 1;
-    }
+        Ok(())
+    })?;
     Ok(count)
 }
 
@@ -85,7 +85,7 @@ fn a_truncated_file_or_that_of_another_run_does_not_open() {
     let (store, directory, file) = built(300);
     let intact = store.disk.contents(&directory.path_of(&file.run)).unwrap();
     let opens = |run: Run, bytes: &[u8]| {
-        directory.create(&run).unwrap().write_at(0, bytes).unwrap();
+        directory.disk().create(&directory.path_of(&run), 0).unwrap().write_at(0, bytes).unwrap();
         RunFile::open(&directory, run).is_ok()
     };
     assert!(opens(file.run, &intact));

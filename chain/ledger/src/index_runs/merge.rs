@@ -2,9 +2,9 @@
 //! blocks.
 
 use super::build::Build;
-use super::file::{Cursor, RunError, RunFile};
-use super::page::Decoder;
+use super::file::{RunError, RunFile};
 use super::space::Need;
+use crate::sorted_runs::{ForwardCursor, Merged};
 use crate::store::{Index, Run, RunDirectory};
 use std::sync::Arc;
 
@@ -15,8 +15,8 @@ pub(super) struct Merge {
     pub(super) inputs: Vec<Run>,
     pub(super) output: Build,
     pub(super) need: Need,
-    /// One cursor for each input file that has entries left.
-    cursors: Vec<Cursor>,
+    /// The entries that are still to be merged.
+    entries: Merged<ForwardCursor<Arc<RunFile>>>,
 }
 
 impl Merge {
@@ -29,14 +29,9 @@ impl Merge {
         output: Run,
         need: Need,
     ) -> Result<Self, RunError> {
-        let mut cursors = Vec::new();
-        for file in files {
-            let mut cursor = Cursor::new(Arc::clone(file));
-            if cursor.advance()? {
-                cursors.push(cursor);
-            }
-        }
-        Ok(Self { inputs, output: Build::new(directory, output), need, cursors })
+        let cursors = files.iter().map(|file| ForwardCursor::seek(Arc::clone(file), &[]));
+        let entries = Merged::new(cursors.collect::<Result<_, _>>()?, false)?;
+        Ok(Self { inputs, output: Build::new(directory, output), need, entries })
     }
 
     /// Checks whether this merge's inputs belong to the same index and merge level as `run`.
@@ -48,27 +43,22 @@ impl Merge {
     pub(super) fn step(&mut self, max: usize) -> Result<bool, RunError> {
         let Run { index, first, .. } = *self.output.run();
         for _ in 0..max {
-            let lowest = self.cursors.iter_mut().enumerate().min_by(|(_, one), (_, other)| {
-                let by_prefix = one.entry.key_prefix().cmp(&other.entry.key_prefix());
-                by_prefix.then_with(|| one.entry.key().cmp(other.entry.key()))
-            });
-            let Some((at, lowest)) = lowest else { break };
-            if height_of(index, &lowest.entry) >= first.0 {
-                self.output.push(lowest.entry.key(), lowest.entry.value())?;
+            let Some((key, value)) = self.entries.entry() else { break };
+            let value = value.unwrap_or_default();
+            if height_of(index, key, value) >= first.0 {
+                self.output.push(key, value)?;
             }
-            if !lowest.advance()? {
-                self.cursors.swap_remove(at);
-            }
+            self.entries.advance()?;
         }
-        Ok(self.cursors.is_empty())
+        Ok(self.entries.entry().is_none())
     }
 }
 
 /// Returns the height of the block that added an entry (see `state_and_index_updates.rs`).
-fn height_of(index: Index, entry: &Decoder) -> u64 {
+fn height_of(index: Index, key: &[u8], value: &[u8]) -> u64 {
     let height = match index {
-        Index::Hashes | Index::Transactions => entry.value().first_chunk().copied().map(u64::from_le_bytes),
-        Index::History => entry.key()[32..].first_chunk().copied().map(u64::from_be_bytes),
+        Index::Hashes | Index::Transactions => value.first_chunk().copied().map(u64::from_le_bytes),
+        Index::History => key[32..].first_chunk().copied().map(u64::from_be_bytes),
     };
     height.unwrap_or(u64::MAX)
 }

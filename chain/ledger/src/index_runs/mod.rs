@@ -15,8 +15,8 @@
 //!
 //! | file | content |
 //! | --- | --- |
-//! | `page.rs` | the encoding of a page |
-//! | `file.rs` | searching and walking one run file |
+//! | `page.rs` | the header and the checksum of a page |
+//! | `file.rs` | the B-tree of one run file, which the cursors of `sorted_runs/` read |
 //! | `set.rs` | [`RunSet`]: the runs that a reader searches |
 //! | `build.rs` | writing one run file |
 //! | `merge.rs` | merging runs in slices, without the entries of pruned blocks |

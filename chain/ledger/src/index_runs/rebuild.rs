@@ -11,13 +11,14 @@ use super::MERGED_RUNS;
 use super::build::{Build, Built};
 use super::file::RunFile;
 use super::merge::Merge;
-use super::page::ENTRY_BYTES;
 use super::space::{Need, free_bytes};
 use crate::error::StoreError;
 use crate::store::{Run, RunDirectory};
 use quorate_types::ids::Height;
 use std::sync::Arc;
 
+/// Size in bytes of the largest key with its value.
+const ENTRY_BYTES: usize = 44;
 /// Number of entries that are sorted in memory and then written as one piece. Tests use small pieces, so that
 /// short chains need several merges.
 const PIECE_ENTRIES: usize = if cfg!(test) { 16 } else { 65_536 };

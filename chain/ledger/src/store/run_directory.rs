@@ -3,6 +3,7 @@
 use super::refusal::Refusal;
 use super::{Manifest, Run, Store};
 use crate::error::{LedgerError, StoreError};
+use crate::sorted_runs::{NewFile, remove_unlisted};
 use quorate_journal::{Disk, DiskFile};
 use std::collections::BTreeSet;
 use std::fmt::Display;
@@ -13,8 +14,6 @@ use std::sync::Arc;
 /// The name of the directory of index files inside a store's directory, or inside the journal's for a store
 /// that has none.
 pub(super) const RUNS: &str = "runs";
-/// The extension of an index run's file.
-const EXTENSION: &str = ".run";
 
 /// The directory with a store's index runs, which are immutable files of sorted index entries. The ledger
 /// creates it and manages its content.
@@ -26,7 +25,7 @@ pub struct RunDirectory {
 }
 
 fn file_name(run: &Run) -> String {
-    format!("{}-{}-{}-{}{EXTENSION}", run.index.name(), run.first.0, run.last.0, run.level)
+    format!("{}-{}-{}-{}.run", run.index.name(), run.first.0, run.last.0, run.level)
 }
 
 impl RunDirectory {
@@ -74,8 +73,8 @@ impl RunDirectory {
         StoreError::Failed(message)
     }
 
-    pub(crate) fn create(&self, run: &Run) -> Result<Arc<dyn DiskFile>, StoreError> {
-        self.disk.create(&self.path_of(run), 0).map_err(|error| self.failed(run, error))
+    pub(crate) fn create(&self, run: &Run) -> NewFile {
+        NewFile::new(Arc::clone(&self.disk), self.path_of(run))
     }
 
     /// Opens the file of an index run (a sorted set of index entries), or returns `None` if it is missing.
@@ -102,13 +101,8 @@ impl RunDirectory {
     /// Creates the directory if necessary, and removes the index files that `manifest` does not list.
     pub(crate) fn keep_only(&self, manifest: &Manifest) -> Result<(), StoreError> {
         let listed: BTreeSet<_> = manifest.stored().map(file_name).collect();
-        let remove_orphans = || {
-            self.disk.create_dir_all(&self.path)?;
-            let names = self.disk.list(&self.path)?;
-            let mut orphans =
-                names.iter().filter(|name| name.ends_with(EXTENSION) && !listed.contains(*name));
-            orphans.try_for_each(|name| self.disk.remove(&self.path.join(name)))
-        };
-        remove_orphans().map_err(|error| self.failed(&self.path.display(), error))
+        let failed = |error| self.failed(&self.path.display(), error);
+        self.disk.create_dir_all(&self.path).map_err(failed)?;
+        remove_unlisted(self.disk(), &self.path, &listed).map_err(failed)
     }
 }

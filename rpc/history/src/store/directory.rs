@@ -9,10 +9,9 @@
 //! therefore read in *sections* through a cache, and only the last key of each section stays in memory.
 
 use super::cache::Cache;
-use std::fs::File;
-use std::io::{self, BufReader, ErrorKind, Read, Seek, SeekFrom};
+use quorate_ledger::journal::{DiskFile, read_exact_at};
+use std::io::{self, BufRead, BufReader, ErrorKind, Read};
 use std::ops::Range;
-use std::os::unix::fs::FileExt;
 use std::sync::Arc;
 
 /// The number of pages in a section, which is the part of an index file's page directory that is loaded and
@@ -70,8 +69,26 @@ pub(super) struct Directory {
 }
 
 /// Encodes a page's item in the page directory, which is its last key and its end offset.
-pub(super) fn write_item(output: &mut impl io::Write, last_key: &[u8], end: u64) -> io::Result<()> {
-    borsh::to_writer(output, &(last_key, end))
+pub(super) fn item(last_key: &[u8], end: u64) -> io::Result<Vec<u8>> {
+    borsh::to_vec(&(last_key, end))
+}
+
+/// The unread rest of a range of a file.
+struct FileRange<'a>(&'a dyn DiskFile, Range<u64>);
+
+impl Read for FileRange<'_> {
+    fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
+        let Self(file, range) = self;
+        let length = (range.end - range.start).min(into.len() as u64) as usize;
+        let count = file.read_at(range.start, &mut into[..length])?;
+        range.start += count as u64;
+        Ok(count)
+    }
+}
+
+/// Reads a range of a file from its start to its end.
+pub(super) fn read_range(file: &dyn DiskFile, range: Range<u64>) -> impl BufRead {
+    BufReader::with_capacity(64 * 1024, FileRange(file, range))
 }
 
 fn read_array<const N: usize>(input: &mut impl Read) -> io::Result<[u8; N]> {
@@ -83,13 +100,12 @@ impl Directory {
     /// Reads and verifies the directory in `range` of a run's file. Damage causes [`ErrorKind::InvalidData`] or
     /// [`ErrorKind::UnexpectedEof`].
     pub(super) fn open(
-        mut file: &File,
+        file: &dyn DiskFile,
         range: Range<u64>,
         run: u64,
         cache: Arc<SectionCache>,
     ) -> io::Result<Self> {
-        file.seek(SeekFrom::Start(range.start))?;
-        let mut input = BufReader::with_capacity(64 * 1024, file.take(range.end - range.start));
+        let mut input = read_range(file, range.clone());
         let count = read_array(&mut input)?;
         let pages = u32::from_le_bytes(count) as usize;
         let mut whole = crc32fast::Hasher::new();
@@ -129,13 +145,13 @@ impl Directory {
         Ok(Self { run, pages, memory_bytes, summaries, cache })
     }
 
-    fn section(&self, file: &File, number: usize) -> Option<Arc<Section>> {
+    fn section(&self, file: &dyn DiskFile, number: usize) -> Option<Arc<Section>> {
         if let Some(section) = self.cache.get(&(self.run, number)) {
             return Some(section);
         }
         let summary = self.summaries.get(number)?;
         let mut bytes = vec![0; summary.length as usize];
-        file.read_exact_at(&mut bytes, summary.offset).ok()?;
+        read_exact_at(file, summary.offset, &mut bytes).ok()?;
         if crc32fast::hash(&bytes) != summary.checksum {
             return None;
         }
@@ -146,7 +162,7 @@ impl Directory {
     }
 
     /// Returns the number of the first page whose last key is not below `key`, or the number of pages if there is none.
-    pub(super) fn page_of(&self, file: &File, key: &[u8]) -> Option<usize> {
+    pub(super) fn page_of(&self, file: &dyn DiskFile, key: &[u8]) -> Option<usize> {
         let number = self.summaries.partition_point(|summary| *summary.last_key < *key);
         if number == self.summaries.len() {
             return Some(self.pages);
@@ -157,7 +173,7 @@ impl Directory {
     }
 
     /// Returns the range of a page in the file.
-    pub(super) fn range_of(&self, file: &File, page: usize) -> Option<Range<u64>> {
+    pub(super) fn range_of(&self, file: &dyn DiskFile, page: usize) -> Option<Range<u64>> {
         let (number, at) = (page / SECTION_PAGES, page % SECTION_PAGES);
         let pages = &self.section(file, number)?.pages;
         let end = pages.get(at)?.1;

@@ -1,13 +1,14 @@
 //! The manifest, which names the runs (sorted files) that make up the index. Replacing it is the only commit
 //! point.
 
-use super::page::{seal, unseal};
+use super::checksum::{seal, unseal};
 use super::run::RunId;
 use crate::error::{HistoryError, Result};
 use borsh::{BorshDeserialize, BorshSerialize};
+use quorate_ledger::journal::{Disk, read_exact_at, write_all_at};
+use quorate_ledger::sorted_runs::remove_unlisted;
 use quorate_types::{BlockHash, ChainId, Height};
-use std::fs::{self, File};
-use std::io::{ErrorKind, Write};
+use std::io::ErrorKind;
 use std::path::Path;
 
 /// The version of the files and of `keys.rs`. An index with another version is rebuilt.
@@ -29,39 +30,44 @@ pub(crate) struct Coverage {
     pub(crate) block: Option<BlockHash>,
 }
 
-pub(super) fn read(directory: &Path) -> Result<(Coverage, Vec<RunId>)> {
-    let bytes = match fs::read(directory.join(NAME)) {
+impl Coverage {
+    /// Returns the coverage of the runs before `run`, if indexing can continue from them. That needs history, because
+    /// only its state roots show that the shortened index fits the ledger. The lists alone are quicker to rebuild anyway.
+    pub(super) fn before(self, run: RunId) -> Option<Self> {
+        let can_continue = self.history && self.durable.is_some() && run.first_height > self.floor.0;
+        can_continue.then(|| Self { durable: Some(Height(run.first_height - 1)), block: None, ..self })
+    }
+}
+
+pub(super) fn read(disk: &dyn Disk, directory: &Path) -> Result<(Coverage, Vec<RunId>)> {
+    let file = match disk.open(&directory.join(NAME)) {
         Err(error) if error.kind() == ErrorKind::NotFound => {
             return Err(HistoryError::Unusable("it does not exist yet".to_owned()));
         }
-        bytes => bytes?,
+        file => file?,
     };
+    let mut bytes = vec![0; file.len()? as usize];
+    read_exact_at(file.as_ref(), 0, &mut bytes)?;
     match unseal(&bytes).and_then(|bytes| <(u32, Coverage, Vec<RunId>)>::try_from_slice(bytes).ok()) {
         Some((FORMAT, coverage, runs)) => Ok((coverage, runs)),
         _ => Err(HistoryError::Unusable("its manifest is damaged or from another release".to_owned())),
     }
 }
 
-pub(super) fn write(directory: &Path, coverage: Coverage, runs: &[RunId]) -> Result<()> {
+pub(super) fn write(disk: &dyn Disk, directory: &Path, coverage: Coverage, runs: &[RunId]) -> Result<()> {
     let mut bytes = borsh::to_vec(&(FORMAT, coverage, runs))?;
     seal(&mut bytes);
     let temporary = directory.join("manifest.new");
-    let mut file = File::create(&temporary)?;
-    file.write_all(&bytes)?;
+    let file = disk.create(&temporary, 0)?;
+    write_all_at(file.as_ref(), 0, &bytes).map_err(|(_, error)| error)?;
     file.sync_all()?;
-    fs::rename(temporary, directory.join(NAME))?;
-    Ok(File::open(directory)?.sync_all()?)
+    disk.rename(&temporary, &directory.join(NAME))?;
+    Ok(disk.sync_dir(directory)?)
 }
 
-/// Removes the runs (sorted index files) that are not in `keep`. Other files stay, because the directory may
-/// be a mount point.
-pub(super) fn remove_runs(directory: &Path, keep: &[RunId]) -> Result<()> {
-    for entry in fs::read_dir(directory)? {
-        let path = entry?.path();
-        let is_run = path.extension().is_some_and(|extension| extension == "run");
-        if is_run && !keep.iter().any(|run| run.path(directory) == path) {
-            fs::remove_file(path)?;
-        }
-    }
-    Ok(())
+/// Removes the runs (sorted index files) that are not in `keep`.
+pub(super) fn remove_runs(disk: &dyn Disk, directory: &Path, keep: &[RunId]) -> Result<()> {
+    // R64: a killed process may have replaced the manifest without making that durable.
+    disk.sync_dir(directory)?;
+    Ok(remove_unlisted(disk, directory, &keep.iter().map(|run| run.name()).collect())?)
 }

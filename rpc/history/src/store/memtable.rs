@@ -4,10 +4,10 @@
 //! are collected in a [`Batch`] and sorted once. The [`Memtable`] keeps sorted batches as *levels*, and merges small
 //! levels so that a reader has few to search.
 
-use super::cursor::Cursor;
-use crate::error::Result;
+use crate::error::{HistoryError, Result};
 use crate::keys::Table;
 use borsh::BorshSerialize;
+use quorate_ledger::sorted_runs::Cursor;
 use quorate_types::Height;
 use quorate_types::codec::encode_into;
 use std::cmp::Ordering;
@@ -281,6 +281,8 @@ pub(super) struct LevelCursor<'a> {
 }
 
 impl Cursor for LevelCursor<'_> {
+    type Error = HistoryError;
+
     fn key(&self) -> Option<&[u8]> {
         Some(self.current?.key(self.buffer))
     }

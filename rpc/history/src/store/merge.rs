@@ -1,12 +1,12 @@
 //! Merges runs (sorted index files) of similar size so that their number stays logarithmic, and rewrites old
 //! runs to drop pruned history.
 
-use super::cursor::Merged;
-use super::run::{ForwardCursor, Run, RunId};
+use super::run::Run;
 use super::run_writer::RunWriter;
 use super::{RUNS_MAX, Store, read};
 use crate::error::Result;
 use crate::keys::Pruner;
+use quorate_ledger::sorted_runs::{ForwardCursor, Merged};
 use quorate_types::Height;
 use std::ops::Range;
 use std::sync::Arc;
@@ -91,9 +91,9 @@ impl Store {
         let inputs = &runs[chosen.clone()];
         let is_oldest = chosen.start == 0;
         let first_height = inputs[0].id.first_height.max(if is_oldest { floor.0 } else { 0 });
-        let mut writer =
-            RunWriter::create(&self.directory, RunId { number: self.next_number(), first_height })?;
-        let cursors = inputs.iter().map(|run| ForwardCursor::seek(run, &[])).collect::<Result<_>>()?;
+        let mut writer = RunWriter::new(self, first_height);
+        let cursors =
+            inputs.iter().map(|run| ForwardCursor::seek(run.as_ref(), &[])).collect::<Result<_>>()?;
         let mut entries = Merged::new(cursors, false)?;
         let mut pruner = Pruner::new(floor, is_oldest);
         let mut count = 0_u64;
@@ -110,13 +110,13 @@ impl Store {
                 return Ok(false);
             }
         }
-        let merged = Arc::new(writer.finish(&self.sections)?);
+        let merged = Arc::new(writer.finish()?);
         self.commit(|coverage, runs| {
             coverage.floor = coverage.floor.max(floor);
             runs.splice(chosen, [merged]);
         })?;
         for run in inputs {
-            std::fs::remove_file(run.id.path(&self.directory))?;
+            self.disk.remove(&run.id.path(&self.directory))?;
         }
         Ok(true)
     }

@@ -1,15 +1,16 @@
 //! An ordered key-value store, made of a memtable and sorted runs on disk.
 //!
 //! It has no log of its own, because the blocks since the last flush are replayed from the ledger's journal. One thread
-//! writes and flushes, another merges, and any number read.
+//! writes and flushes, another merges, and any number read. The runs are written, searched and merged by the ledger's
+//! `sorted_runs`, and this module adds their layout, their manifest and the choice of merges.
 
 mod cache;
-mod cursor;
+mod checksum;
 mod directory;
 mod manifest;
 mod memtable;
 mod merge;
-mod page;
+mod opening;
 mod run;
 mod run_writer;
 #[cfg(test)]
@@ -21,14 +22,14 @@ pub(crate) use memtable::Batch;
 
 use crate::error::{HistoryError, Result};
 use crate::memory::MemoryLimit;
-use cache::Cache;
-use cursor::{Cursor, Merged};
 use directory::SectionCache;
 use memtable::Memtable;
+use quorate_ledger::journal::Disk;
+use quorate_ledger::sorted_runs::{Cursor, ForwardCursor, Merged, ReverseCursor};
 use quorate_types::{BlockHash, Height};
-use run::{ForwardCursor, ReverseCursor, Run, RunId};
+use run::Run;
 use run_writer::RunWriter;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 
@@ -40,6 +41,7 @@ pub(crate) type Entry = (Vec<u8>, Option<Vec<u8>>);
 
 #[derive(Debug)]
 pub(crate) struct Store {
+    disk: Arc<dyn Disk>,
     directory: PathBuf,
     /// The free disk space that the store leaves to the ledger.
     reserve_bytes: u64,
@@ -73,44 +75,6 @@ fn free_bytes_needed(reserve: u64, size: u64, bytes: u64) -> u64 {
 }
 
 impl Store {
-    /// Opens an existing store, and removes the files that an interrupted flush or merge has left.
-    pub(crate) fn open(directory: &Path, reserve_bytes: u64, memory_limit: MemoryLimit) -> Result<Self> {
-        let (coverage, ids) = manifest::read(directory)?;
-        manifest::remove_runs(directory, &ids)?;
-        let sections = Arc::new(Cache::new(memory_limit.page_keys()));
-        let open = |id: &RunId| Run::open(&id.path(directory), *id, &sections).map(Arc::new);
-        let runs = ids.iter().map(open).collect::<Result<_>>()?;
-        Ok(Self {
-            directory: directory.to_owned(),
-            reserve_bytes,
-            memory_limit,
-            indexer_bytes: AtomicUsize::new(0),
-            memtable: RwLock::new(Memtable::new(memory_limit.memtable(0) / 4 * 5)),
-            committed: RwLock::new((coverage, runs)),
-            committing: Mutex::new(()),
-            numbers: AtomicU64::new(ids.iter().map(|id| id.number.saturating_add(1)).max().unwrap_or(0)),
-            damage: OnceLock::new(),
-            sections,
-            newest: Cache::new(memory_limit.versions()),
-        })
-    }
-
-    /// Creates an empty store in place of whatever `directory` holds.
-    pub(crate) fn create(
-        directory: &Path,
-        reserve_bytes: u64,
-        memory_limit: MemoryLimit,
-        coverage: Coverage,
-    ) -> Result<Self> {
-        match std::fs::create_dir(directory) {
-            Err(error) if error.kind() == std::io::ErrorKind::AlreadyExists => {}
-            created => created?,
-        }
-        manifest::remove_runs(directory, &[])?;
-        manifest::write(directory, coverage, &[])?;
-        Self::open(directory, reserve_bytes, memory_limit)
-    }
-
     pub(crate) fn coverage(&self) -> Coverage {
         read(&self.committed).0
     }
@@ -180,20 +144,16 @@ impl Store {
         let mut run = None;
         if !memtable.is_empty() {
             if !self.has_room(memtable.bytes() as u64)? {
-                return Err(
-                    std::io::Error::other("too little disk space is free above disk_reserve_bytes").into()
-                );
+                return Err(std::io::Error::from(std::io::ErrorKind::StorageFull).into());
             }
             let Coverage { floor, durable, .. } = self.coverage();
-            let first_height = durable.map_or(floor, Height::next).0;
-            let id = RunId { number: self.next_number(), first_height };
-            let mut writer = RunWriter::create(&self.directory, id)?;
+            let mut writer = RunWriter::new(self, durable.map_or(floor, Height::next).0);
             let mut entries = Merged::new(memtable.seek(&[], false, Height(u64::MAX)).collect(), false)?;
             while let Some((key, value)) = entries.entry() {
                 writer.push(key, value)?;
                 entries.advance()?;
             }
-            run = Some(Arc::new(writer.finish(&self.sections)?));
+            run = Some(Arc::new(writer.finish()?));
         }
         drop(memtable);
         self.commit(|coverage, runs| {
@@ -210,7 +170,8 @@ impl Store {
         let mut coverage = self.coverage();
         let mut runs = self.runs().to_vec();
         change(&mut coverage, &mut runs);
-        manifest::write(&self.directory, coverage, &runs.iter().map(|run| run.id).collect::<Vec<_>>())?;
+        let ids: Vec<_> = runs.iter().map(|run| run.id).collect();
+        manifest::write(self.disk.as_ref(), &self.directory, coverage, &ids)?;
         *write(&self.committed) = (coverage, runs.into());
         Ok(())
     }
@@ -220,9 +181,8 @@ impl Store {
     }
 
     fn has_room(&self, bytes: u64) -> Result<bool> {
-        let disk = rustix::fs::statvfs(&self.directory).map_err(std::io::Error::from)?;
         let needed = free_bytes_needed(self.reserve_bytes, self.disk_bytes(), bytes);
-        Ok(disk.f_bavail.saturating_mul(disk.f_frsize) >= needed)
+        Ok(self.disk.free_bytes(&self.directory)? >= needed)
     }
 
     /// Returns the value of the first key at or after `key` that shares its first `shared` bytes, in the
@@ -250,7 +210,7 @@ impl Store {
         let runs = self.runs();
         drop(memtable);
         for run in runs.iter().rev().filter(|run| run.id.first_height <= height.0) {
-            let cursor = self.note_damage(ForwardCursor::seek(run, key))?;
+            let cursor = self.note_damage(ForwardCursor::seek(run.as_ref(), key))?;
             if let Some(found) = cursor.key().filter(matches) {
                 return Ok(cursor.value().map(|value| convert(found, value)));
             }
@@ -272,9 +232,9 @@ impl Store {
         drop(memtable);
 
         entries.extend(self.note_damage(if reverse {
-            scan.collect(runs.iter().map(|run| ReverseCursor::seek(run, start)))
+            scan.collect(runs.iter().map(|run| ReverseCursor::seek(run.as_ref(), start)))
         } else {
-            scan.collect(runs.iter().map(|run| ForwardCursor::seek(run, start)))
+            scan.collect(runs.iter().map(|run| ForwardCursor::seek(run.as_ref(), start)))
         })?);
         // The sort is stable, so an entry from memory stays before the stored one that it replaces.
         entries.sort_by(|one, other| if reverse { other.0.cmp(&one.0) } else { one.0.cmp(&other.0) });
@@ -294,7 +254,10 @@ struct Scan<'a> {
 
 impl Scan<'_> {
     /// Returns the entries of cursors that are at the start of the range and are ordered from oldest to newest.
-    fn collect<C: Cursor>(&self, cursors: impl Iterator<Item = Result<C>>) -> Result<Vec<Entry>> {
+    fn collect<C>(&self, cursors: impl Iterator<Item = Result<C>>) -> Result<Vec<Entry>>
+    where
+        C: Cursor<Error = HistoryError>,
+    {
         let mut merged = Merged::new(cursors.collect::<Result<_>>()?, self.reverse)?;
         let mut entries = Vec::new();
         while entries.len() < self.limit

@@ -1,20 +1,20 @@
-//! Runs, which are immutable files of entries in ascending order of key.
+//! The layout of a run, which is an immutable file of entries in ascending order of key.
 //!
 //! ```text
-//! run = page… directory length     `length` is the size of the directory (u64)
+//! run  = page… directory length     `length` is the size of the directory (u64)
+//! page = entry… crc32               the entries have `Encoding::Variable`
 //! ```
 
-use super::cursor::Cursor;
+use super::checksum::unseal;
 use super::directory::{Directory, SectionCache};
-use super::page::PageReader;
 use crate::error::{HistoryError, Result};
 use borsh::{BorshDeserialize, BorshSerialize};
-use std::fs::File;
+use quorate_ledger::journal::{Disk, DiskFile, read_exact_at};
+use quorate_ledger::sorted_runs::{Encoding, PageReader, Pages};
 use std::io::{self, ErrorKind};
-use std::ops::Range;
-use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 /// The manifest's description of a run (sorted index file).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
@@ -25,8 +25,12 @@ pub(super) struct RunId {
 }
 
 impl RunId {
+    pub(super) fn name(self) -> String {
+        format!("{:010}.run", self.number)
+    }
+
     pub(super) fn path(self, directory: &Path) -> PathBuf {
-        directory.join(format!("{:010}.run", self.number))
+        directory.join(self.name())
     }
 }
 
@@ -34,21 +38,22 @@ impl RunId {
 pub(super) struct Run {
     pub(super) id: RunId,
     pub(super) bytes: u64,
-    file: File,
+    file: Arc<dyn DiskFile>,
     directory: Directory,
+    is_damaged: AtomicBool,
 }
 
 impl Run {
-    pub(super) fn open(path: &Path, id: RunId, cache: &Arc<SectionCache>) -> Result<Self> {
+    pub(super) fn open(disk: &dyn Disk, path: &Path, id: RunId, cache: &Arc<SectionCache>) -> Result<Self> {
         let open = || -> io::Result<Self> {
-            let file = File::open(path)?;
-            let bytes = file.metadata()?.len();
+            let file = disk.open(path)?;
+            let bytes = file.len()?;
             let end = bytes.checked_sub(8).ok_or(ErrorKind::InvalidData)?;
             let mut length = [0; 8];
-            file.read_exact_at(&mut length, end)?;
+            read_exact_at(file.as_ref(), end, &mut length)?;
             let start = end.checked_sub(u64::from_le_bytes(length)).ok_or(ErrorKind::InvalidData)?;
-            let directory = Directory::open(&file, start..end, id.number, Arc::clone(cache))?;
-            Ok(Self { id, bytes, file, directory })
+            let directory = Directory::open(file.as_ref(), start..end, id.number, Arc::clone(cache))?;
+            Ok(Self { id, bytes, file, directory, is_damaged: AtomicBool::new(false) })
         };
         open().map_err(|error| match error.kind() {
             ErrorKind::NotFound | ErrorKind::InvalidData | ErrorKind::UnexpectedEof => {
@@ -62,122 +67,44 @@ impl Run {
         self.directory.memory_bytes
     }
 
-    /// Turns the `None` of a failed read into an error.
-    #[inline]
-    fn intact<T>(&self, read: Option<T>) -> Result<T> {
-        read.ok_or_else(|| HistoryError::Unusable(format!("a page of the run {} is damaged", self.id.number)))
+    /// Returns whether a read has met damage.
+    pub(super) fn is_damaged(&self) -> bool {
+        self.is_damaged.load(Ordering::Relaxed)
     }
 
-    fn load(&self, number: usize, page: &mut PageReader) -> Option<()> {
-        let range = self.directory.range_of(&self.file, number).filter(|range| range.end <= self.bytes)?;
-        let length = usize::try_from(range.end.checked_sub(range.start)?).ok()?;
-        page.load(length, |bytes| self.file.read_exact_at(bytes, range.start).ok())
-    }
-}
-
-/// A position in a run that moves towards higher keys.
-pub(super) struct ForwardCursor<'a> {
-    run: &'a Run,
-    /// The number of the current page. It equals the number of pages after the last entry.
-    number: usize,
-    page: PageReader,
-}
-
-impl<'a> ForwardCursor<'a> {
-    /// Starts at the first entry at or after `key`.
-    pub(super) fn seek(run: &'a Run, key: &[u8]) -> Result<Self> {
-        let number = run.intact(run.directory.page_of(&run.file, key))?;
-        let mut page = PageReader::default();
-        if number < run.directory.pages {
-            run.intact(run.load(number, &mut page).and_then(|()| page.seek(key)))?;
-        }
-        Ok(Self { run, number, page })
-    }
-}
-
-impl Cursor for ForwardCursor<'_> {
-    #[inline]
-    fn key(&self) -> Option<&[u8]> {
-        (self.number < self.run.directory.pages).then_some(&self.page.key)
-    }
-
-    #[inline]
-    fn value(&self) -> Option<&[u8]> {
-        self.page.value.clone().map(|range| self.page.bytes(range))
-    }
-
-    #[inline]
-    fn advance(&mut self) -> Result<()> {
-        if !self.page.has_next() {
-            self.number += 1;
-            if self.number == self.run.directory.pages {
-                return Ok(());
-            }
-            self.run.intact(self.run.load(self.number, &mut self.page))?;
-        }
-        self.run.intact(self.page.advance())
-    }
-}
-
-/// A position in a run that moves towards lower keys. A page can only be decoded forwards, so this keeps its keys.
-pub(super) struct ReverseCursor<'a> {
-    run: &'a Run,
-    number: usize,
-    page: PageReader,
-    keys: Vec<u8>,
-    /// The start of each remaining key in `keys`, and the range of its value on the page. The current entry is the last.
-    entries: Vec<(usize, Option<Range<usize>>)>,
-}
-
-impl<'a> ReverseCursor<'a> {
-    /// Starts at the last entry at or before `key`.
-    pub(super) fn seek(run: &'a Run, key: &[u8]) -> Result<Self> {
-        let number = run.intact(run.directory.page_of(&run.file, key))?;
-        let (keys, entries) = (Vec::with_capacity(16 * 1024), Vec::with_capacity(512));
-        let mut cursor = Self { run, number, page: PageReader::default(), keys, entries };
-        if number < run.directory.pages {
-            run.intact(cursor.decode(Some(key)))?;
-        }
-        cursor.leave_exhausted_page()?;
-        Ok(cursor)
-    }
-
-    /// Reads the entries of the current page, up to the key `last` if one is given.
-    fn decode(&mut self, last: Option<&[u8]>) -> Option<()> {
-        self.run.load(self.number, &mut self.page)?;
-        while self.page.has_next() {
-            self.page.advance()?;
-            if last.is_some_and(|last| *self.page.key > *last) {
-                break;
-            }
-            self.entries.push((self.keys.len(), self.page.value.clone()));
-            self.keys.extend_from_slice(&self.page.key);
-        }
+    /// Reads a page, or returns `None` if it is damaged or unreadable.
+    fn read(&self, number: usize, page: &mut PageReader) -> Option<()> {
+        let file = self.file.as_ref();
+        let range = self.directory.range_of(file, number).filter(|range| range.end <= self.bytes)?;
+        let bytes = page.buffer(usize::try_from(range.end.checked_sub(range.start)?).ok()?);
+        read_exact_at(file, range.start, bytes).ok()?;
+        let length = unseal(bytes)?.len();
+        page.start(Encoding::Variable, 0..length, usize::MAX);
         Some(())
     }
-
-    fn leave_exhausted_page(&mut self) -> Result<()> {
-        if self.entries.is_empty() && self.number > 0 {
-            self.number -= 1;
-            self.run.intact(self.decode(None))?;
-        }
-        Ok(())
-    }
 }
 
-impl Cursor for ReverseCursor<'_> {
-    fn key(&self) -> Option<&[u8]> {
-        Some(&self.keys[self.entries.last()?.0..])
+impl Pages for Run {
+    type Error = HistoryError;
+
+    fn count(&self) -> u64 {
+        self.directory.pages as u64
     }
 
-    fn value(&self) -> Option<&[u8]> {
-        self.entries.last()?.1.clone().map(|range| self.page.bytes(range))
+    fn load(&self, number: u64, page: &mut PageReader) -> Result<()> {
+        self.read(number as usize, page).ok_or_else(|| self.malformed())
     }
 
-    fn advance(&mut self) -> Result<()> {
-        if let Some((start, _)) = self.entries.pop() {
-            self.keys.truncate(start);
+    fn find(&self, key: &[u8], page: &mut PageReader) -> Result<u64> {
+        let number = self.directory.page_of(self.file.as_ref(), key).ok_or_else(|| self.malformed())? as u64;
+        if number < self.count() {
+            self.load(number, page)?;
         }
-        self.leave_exhausted_page()
+        Ok(number)
+    }
+
+    fn malformed(&self) -> HistoryError {
+        self.is_damaged.store(true, Ordering::Relaxed);
+        HistoryError::Unusable(format!("a page of the run {} is damaged", self.id.number))
     }
 }

@@ -1,5 +1,7 @@
 //! Tests of the store against a map, and of its size on disk and in memory.
 
+mod recovery;
+
 use super::*;
 use crate::keys::{Position, Table, inverted};
 use rand::rngs::StdRng;
@@ -82,9 +84,9 @@ fn the_layout_of_a_run_is_that_of_format_3() {
         add(batch, &[7, 9], None);
     });
     let mut page = vec![0, 3, 1, 7, 8, 2, 9, 2, 1, 9, 0];
-    page::seal(&mut page);
+    checksum::seal(&mut page);
     let mut items = borsh::to_vec(&vec![(vec![1_u8, 7, 9], page.len() as u64)]).unwrap();
-    page::seal(&mut items);
+    checksum::seal(&mut items);
     let length = (items.len() as u64).to_le_bytes().to_vec();
     let path = directory.path().join("0000000000.run");
     let bytes = std::fs::read(&path).unwrap();
@@ -161,6 +163,9 @@ fn the_store_leaves_the_reserve_to_the_ledger() {
     let mut batch = Batch::default();
     add(&mut batch, &[], Some(&[]));
     store.write(Height(1), &mut batch);
-    assert!(store.flush(Some(Height(1)), None).unwrap_err().to_string().contains("disk_reserve_bytes"));
+    let refused = store.flush(Some(Height(1)), None);
+    assert!(
+        matches!(refused, Err(HistoryError::Io(error)) if error.kind() == std::io::ErrorKind::StorageFull)
+    );
     assert_eq!((store.coverage().durable, store.disk_bytes()), (None, 0));
 }

@@ -1,28 +1,18 @@
-//! Cursors over sorted entries, and [`Merged`], which reads several of them as one.
+//! [`Merged`], which reads several cursors as one.
 
-use crate::error::Result;
+use super::cursor::Cursor;
 use std::cmp::Ordering;
 
-/// A position in a sorted sequence of entries that moves in one direction.
-pub(super) trait Cursor {
-    /// Returns the current key, or `None` after the last entry.
-    fn key(&self) -> Option<&[u8]>;
-
-    /// Returns the current value, or `None` for a deletion. There must be a current key.
-    fn value(&self) -> Option<&[u8]>;
-
-    /// Moves to the next entry. There must be a current key.
-    fn advance(&mut self) -> Result<()>;
-}
-
 /// Returns the first 16 bytes of a key, padded with zeros. Keys with different prefixes are ordered like their prefixes.
+#[inline]
 fn prefix(key: &[u8]) -> u128 {
     let padded = || std::array::from_fn(|at| key.get(at).copied().unwrap_or(0));
     u128::from_be_bytes(key.first_chunk().copied().unwrap_or_else(padded))
 }
 
 /// The entries of several cursors in key order. Of equal keys, only the entry of the newest cursor is returned.
-pub(super) struct Merged<C> {
+#[derive(Debug)]
+pub struct Merged<C> {
     /// The cursors, oldest first.
     cursors: Vec<C>,
     reverse: bool,
@@ -32,25 +22,26 @@ pub(super) struct Merged<C> {
 
 impl<C: Cursor> Merged<C> {
     /// Combines cursors that are ordered from oldest to newest, and that all move in the given direction.
-    pub(super) fn new(cursors: Vec<C>, reverse: bool) -> Result<Self> {
+    pub fn new(cursors: Vec<C>, reverse: bool) -> Result<Self, C::Error> {
         let mut merged = Self { queue: Vec::with_capacity(cursors.len()), cursors, reverse };
         (0..merged.cursors.len()).try_for_each(|index| merged.enqueue(index))?;
         Ok(merged)
     }
 
     /// Returns the current key and value, or `None` after the last entry.
-    pub(super) fn entry(&self) -> Option<(&[u8], Option<&[u8]>)> {
+    pub fn entry(&self) -> Option<(&[u8], Option<&[u8]>)> {
         let cursor = &self.cursors[self.queue.last()?.1];
         Some((cursor.key()?, cursor.value()))
     }
 
-    pub(super) fn advance(&mut self) -> Result<()> {
+    /// Moves to the next entry, if there is a current one.
+    pub fn advance(&mut self) -> Result<(), C::Error> {
         let Some((_, index)) = self.queue.pop() else { return Ok(()) };
         self.cursors[index].advance()?;
         self.enqueue(index)
     }
 
-    fn enqueue(&mut self, mut index: usize) -> Result<()> {
+    fn enqueue(&mut self, mut index: usize) -> Result<(), C::Error> {
         while let Some(key) = self.cursors[index].key() {
             let prefix = prefix(key);
             let compare = |(other_prefix, other): &(u128, usize)| {

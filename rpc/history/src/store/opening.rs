@@ -1,0 +1,84 @@
+//! Opens or creates a store, and shortens one whose newer runs are damaged.
+
+use super::cache::Cache;
+use super::memtable::Memtable;
+use super::run::Run;
+use super::{Coverage, Store, manifest, read};
+use crate::error::{HistoryError, Result};
+use crate::memory::MemoryLimit;
+use quorate_ledger::journal::{Disk, FsDisk};
+use quorate_types::Height;
+use std::path::Path;
+use std::sync::atomic::{AtomicU64, AtomicUsize};
+use std::sync::{Arc, Mutex, OnceLock, RwLock};
+
+impl Store {
+    /// Opens an existing store, and removes the files that an interrupted flush or merge has left. If a run is
+    /// missing or damaged and indexing can continue from the older ones, the store ends before that run.
+    pub(crate) fn open(directory: &Path, reserve_bytes: u64, memory_limit: MemoryLimit) -> Result<Self> {
+        Self::open_on(Arc::new(FsDisk), directory, reserve_bytes, memory_limit)
+    }
+
+    pub(super) fn open_on(
+        disk: Arc<dyn Disk>,
+        directory: &Path,
+        reserve_bytes: u64,
+        memory_limit: MemoryLimit,
+    ) -> Result<Self> {
+        let (coverage, ids) = manifest::read(disk.as_ref(), directory)?;
+        manifest::remove_runs(disk.as_ref(), directory, &ids)?;
+        let sections = Arc::new(Cache::new(memory_limit.page_keys()));
+        let mut runs = Vec::new();
+        for id in &ids {
+            match (Run::open(disk.as_ref(), &id.path(directory), *id, &sections), coverage.before(*id)) {
+                (Err(HistoryError::Unusable(reason)), Some(shorter)) => {
+                    tracing::warn!(
+                        reason,
+                        from = id.first_height,
+                        "indexing lists and history again from a block"
+                    );
+                    manifest::write(disk.as_ref(), directory, shorter, &ids[..runs.len()])?;
+                    return Self::open_on(disk, directory, reserve_bytes, memory_limit);
+                }
+                (run, _) => runs.push(Arc::new(run?)),
+            }
+        }
+        Ok(Self {
+            disk,
+            directory: directory.to_owned(),
+            reserve_bytes,
+            memory_limit,
+            indexer_bytes: AtomicUsize::new(0),
+            memtable: RwLock::new(Memtable::new(memory_limit.memtable(0) / 4 * 5)),
+            committed: RwLock::new((coverage, runs.into())),
+            committing: Mutex::new(()),
+            numbers: AtomicU64::new(ids.iter().map(|id| id.number.saturating_add(1)).max().unwrap_or(0)),
+            damage: OnceLock::new(),
+            sections,
+            newest: Cache::new(memory_limit.versions()),
+        })
+    }
+
+    /// Creates an empty store in place of whatever `directory` holds.
+    pub(crate) fn create(
+        directory: &Path,
+        reserve_bytes: u64,
+        memory_limit: MemoryLimit,
+        coverage: Coverage,
+    ) -> Result<Self> {
+        FsDisk.create_dir_all(directory)?;
+        manifest::remove_runs(&FsDisk, directory, &[])?;
+        manifest::write(&FsDisk, directory, coverage, &[])?;
+        Self::open(directory, reserve_bytes, memory_limit)
+    }
+
+    /// Removes the oldest run in which a read has met damage, if indexing can continue from the runs before it with
+    /// the blocks from `first_block` on. Returns whether it did. The next opening then ends the store before that run.
+    pub(crate) fn remove_damaged_run(&self, first_block: Height) -> bool {
+        let (coverage, runs) = read(&self.committed).clone();
+        let Some(run) = runs.iter().find(|run| run.is_damaged()) else { return false };
+        coverage.before(run.id).is_some()
+            && run.id.first_height >= first_block.0
+            && self.disk.remove(&run.id.path(&self.directory)).is_ok()
+    }
+}
