@@ -119,7 +119,8 @@ pub(crate) fn capabilities(chain: &Chain) -> Result<Value> {
         Err(quorate_ledger::LedgerError::Pruned { first, .. }) if !chain.has_history() => first,
         _ => first_block(chain),
     };
-    let is_indexed = chain.reader.ethereum_transaction(Word::ZERO).is_ok();
+    let lookup = chain.reader.ethereum_transaction(Word::ZERO);
+    let is_indexed = !matches!(lookup, Err(quorate_ledger::LedgerError::NotIndexed { .. }));
     Ok(json!({
         "head": { "number": Quantity(head.number()), "hash": chain.block_hash(head, head.height)? },
         "state": from(oldest_state),

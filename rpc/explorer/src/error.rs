@@ -66,6 +66,10 @@ impl From<LedgerError> for ExplorerError {
                 status: StatusCode::GONE,
                 message: format!("this node stores the requested data only for heights {first} to {last}"),
             },
+            error if error.is_index_rebuilding() => Self::Other {
+                status: StatusCode::SERVICE_UNAVAILABLE,
+                message: "the node is rebuilding a damaged index file. Retry later".to_owned(),
+            },
             error => {
                 tracing::error!(%error, "cannot read the ledger for an explorer page");
                 Self::Internal
