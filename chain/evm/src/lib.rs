@@ -26,6 +26,8 @@ mod conversions;
 mod database;
 mod effects;
 mod frames;
+mod local_panics;
+mod precompiles;
 mod replay;
 mod trace;
 mod transact;
@@ -58,9 +60,19 @@ pub fn engine_faults() -> u64 {
 }
 
 /// The executor for native instructions and contracts. It caches analysed contract code, so keep one instance.
-#[derive(Debug, Default)]
+///
+/// Every call fails with [`StateError::Store`] if the EVM crashes because this machine lacks a resource.
+#[derive(Debug)]
 pub struct EvmExecutor {
     code: CodeCache,
+}
+
+impl Default for EvmExecutor {
+    fn default() -> Self {
+        // If a library cannot be initialised, the node must fail when it starts, and not in a block.
+        precompiles::osaka();
+        Self { code: CodeCache::default() }
+    }
 }
 
 impl EvmExecutor {
@@ -113,7 +125,7 @@ impl EvmExecutor {
     }
 
     /// Runs an EVM transaction and catches panics. A block cannot be withdrawn once PBFT has prepared it, so
-    /// a panic fails only the call (C29).
+    /// a panic fails only the call, unless this machine has caused it (C29).
     fn guarded<T>(
         &self,
         state: &dyn StateReader,
@@ -126,6 +138,12 @@ impl EvmExecutor {
         let caught = catch_unwind(AssertUnwindSafe(|| transact::transact(&reads, request).map(finish)));
         // A failed read is this node's own problem, and must never become a receipt.
         reads.into_result()?;
+        if let Some(cause) = caught.as_ref().err().and_then(|panic| local_panics::local_cause(&**panic)) {
+            return Err(StateError::Store(format!(
+                "the contract engine lacks a resource on this machine: {cause}. Check the node's limits on threads, \
+                 memory and open files, and start it again"
+            )));
+        }
         Ok(match caught {
             Ok(Ok(finished)) => finished,
             Ok(Err(Aborted::Refused(result))) => without_state(Run::new(0, 0, result)),

@@ -2,6 +2,7 @@
 
 use crate::database::{Database, ReadFailed, Reads};
 use crate::frames::PermissionedEvm;
+use crate::precompiles;
 use crate::trace::Recorder;
 use quorate_types::contracts::ContractMode;
 use quorate_types::execution::{Call, Environment, EvmAccount, RunResult};
@@ -11,7 +12,7 @@ use revm::context::transaction::AccessListItem;
 use revm::context::{BlockEnv, Evm, FrameStack, JournalTr, TxEnv};
 use revm::context_interface::block::BlobExcessGasAndPrice;
 use revm::handler::instructions::EthInstructions;
-use revm::handler::{EthPrecompiles, Handler, MainnetContext, MainnetHandler};
+use revm::handler::{Handler, MainnetContext, MainnetHandler};
 use revm::inspector::InspectorHandler;
 use revm::primitives::hardfork::SpecId;
 use revm::primitives::{Address, AddressMap, Bytes, TxKind, U256};
@@ -111,7 +112,7 @@ pub(crate) fn transact<'a>(reads: &'a Reads<'a>, request: Request<'_>) -> Result
         ctx: context,
         inspector: Recorder::default(),
         instruction: EthInstructions::new_mainnet_with_spec(FORK),
-        precompiles: EthPrecompiles::new(FORK),
+        precompiles: precompiles::osaka(),
         frame_stack: FrameStack::new(),
     };
     let mut evm = PermissionedEvm { inner, may_deploy, open: environment.open };

@@ -12,6 +12,7 @@ mod execution;
 mod hostile;
 mod limits;
 mod puppet;
+mod resources;
 mod token;
 mod traces;
 mod witnesses;
