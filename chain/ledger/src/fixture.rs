@@ -71,3 +71,20 @@ pub fn commit(
     let certificate = commit_certificate(ledger.chain, commit_vote(&block.header, result), signers);
     ledger.commit(block.hash(), List::default(), certificate)
 }
+
+/// Returns how many bytes the current thread reads from files while it runs `work`.
+///
+/// # Panics
+/// Panics if the kernel does not report this in `/proc`.
+#[cfg(target_os = "linux")]
+#[allow(clippy::expect_used)]
+pub fn bytes_read_by(work: impl FnOnce()) -> usize {
+    let report = || std::fs::read_to_string("/proc/thread-self/io").expect("the kernel's I/O accounting");
+    let total = |report: &str| -> usize {
+        report.split_whitespace().nth(1).and_then(|bytes| bytes.parse().ok()).expect("the field rchar")
+    };
+    let before = report();
+    work();
+    // Reading the first report counts too.
+    total(&report()) - total(&before) - before.len()
+}

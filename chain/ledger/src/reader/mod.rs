@@ -3,6 +3,10 @@
 //! | file | content |
 //! | --- | --- |
 //! | `blocks.rs` | committed blocks, and the cache of recent ones |
+//! | `transactions.rs` | finds and proves one transaction by its id |
+//! | `outline.rs` | reads one transaction of a block without the others |
+//! | `merkle_paths.rs` | [`MerklePaths`]: the Merkle proofs of many transactions in a block |
+//! | `block_cache.rs` | [`BlockCache`]: a cache for data that is derived from a block |
 //! | `stream.rs` | [`BlockWithChanges`]: durable blocks with their state changes, for indexers |
 //! | `consumers.rs` | [`Consumers`]: registering as a consumer of those blocks, and acknowledging them |
 //! | `audit.rs` | verifies the stored data against genesis and the certificates |
@@ -10,25 +14,33 @@
 //! | `pruned_blocks.rs` | the headers and epoch ends that remain after pruning |
 //! | `snapshot_entries.rs` | the entries of a state snapshot |
 //! | `state_at.rs` | [`StateAt`]: the state at one height |
+//! | `journal_damage.rs` | reports the damage that has been found in the journal |
 //! | `memory.rs` | reporting and limiting the ledger's memory |
 //! | `nonce_lookup.rs` | finds a transaction by account and nonce |
 //! | `state_proofs.rs` | [`Recorded`]: reads the state, and proves every entry that was read |
 
 mod audit;
 mod audit_changes;
+mod block_cache;
 pub(super) mod blocks;
 mod consumers;
+mod journal_damage;
 mod memory;
+mod merkle_paths;
 mod nonce_lookup;
+mod outline;
 mod pruned_blocks;
 mod snapshot_entries;
 mod state_at;
 mod state_proofs;
 mod store_usage;
 mod stream;
+mod transactions;
 
+pub use block_cache::BlockCache;
 pub use blocks::{CommittedBlock, TransactionRecord};
 pub use consumers::Consumers;
+pub use merkle_paths::MerklePaths;
 pub use state_at::{AccountRecord, StateAt, StateProof};
 pub use state_proofs::Recorded;
 pub use store_usage::StoreUsage;
@@ -43,11 +55,12 @@ use crate::shared::Shared;
 use crate::state_and_index_updates::{history_key, history_place};
 use crate::tip::Tip;
 use blocks::RecentBlocks;
-use quorate_types::ids::{AccountId, BlockHash, ChainId, Epoch, Height, TransactionId};
+use quorate_types::ids::{AccountId, BlockHash, ChainId, Epoch, Height};
 use quorate_types::state::{StateError, StateKey, StateReader, StateValue};
 use quorate_types::validator::ValidatorSet;
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use transactions::LookupCaches;
 
 /// Maximum number of attempts to read at the tip. A read is repeated if its height stops being retained while
 /// it runs.
@@ -60,6 +73,7 @@ pub const HISTORY_PAGE_MAX: usize = 1_000;
 pub struct Reader {
     shared: Arc<Shared>,
     recent: Arc<RecentBlocks>,
+    lookups: Arc<LookupCaches>,
     scrub: Arc<Scrub>,
     executor: Arc<dyn BlockExecutor>,
 }
@@ -78,7 +92,7 @@ impl Reader {
     }
 
     pub(super) fn new(shared: Arc<Shared>, scrub: Arc<Scrub>, executor: Arc<dyn BlockExecutor>) -> Self {
-        Self { shared, recent: Arc::new(RecentBlocks::new()), scrub, executor }
+        Self { shared, recent: Arc::new(RecentBlocks::new()), lookups: Arc::default(), scrub, executor }
     }
 
     /// Adds a newly committed block to the in-memory cache.
@@ -182,48 +196,6 @@ impl Reader {
             Some(next) => self.block(next.first.previous()),
             None => Ok(None),
         }
-    }
-
-    /// Returns the committed transaction with this id.
-    ///
-    /// # Errors
-    /// Returns `NotIndexed` if this node keeps no transaction index, and otherwise fails if the journal or
-    /// the store cannot be read.
-    pub fn transaction(&self, id: TransactionId) -> Result<Option<TransactionRecord>, LedgerError> {
-        Ok(self.indexed_transaction(id)?.filter(|found| found.transaction.id() == id))
-    }
-
-    /// Returns the committed native transaction that wraps the Ethereum transaction with this Keccak-256
-    /// hash.
-    ///
-    /// # Errors
-    /// Returns `NotIndexed` if this node keeps no transaction index, and otherwise fails if the journal or
-    /// the store cannot be read.
-    #[cfg(feature = "v0_5")]
-    pub fn ethereum_transaction(
-        &self,
-        hash: quorate_types::Word,
-    ) -> Result<Option<TransactionRecord>, LedgerError> {
-        let key = TransactionId(hash.0);
-        Ok(self.indexed_transaction(key)?.filter(|found| found.transaction.id() != key))
-    }
-
-    /// Looks up a key of the transaction index, which is a transaction id or an Ethereum transaction's hash.
-    fn indexed_transaction(&self, id: TransactionId) -> Result<Option<TransactionRecord>, LedgerError> {
-        let Some(place) = self.shared.transaction_place(id)? else { return Ok(None) };
-        let Some(committed) = self.block(place.height)? else { return Ok(None) };
-        let found = committed.transaction(place.index).filter(|found| {
-            #[cfg(feature = "v0_5")]
-            if found.transaction.ethereum_raw().is_some_and(|raw| quorate_types::Word::keccak(raw).0 == id.0)
-            {
-                return true;
-            }
-            found.transaction.id() == id
-        });
-        found.map(Some).ok_or_else(|| {
-            let what = format!("the index entry for the transaction {id} points to a different transaction");
-            LedgerError::Damaged { height: place.height, what }
-        })
     }
 
     /// The state at a committed height.

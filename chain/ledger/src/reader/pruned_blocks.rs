@@ -52,6 +52,9 @@ impl Reader {
     /// # Errors
     /// Fails if the journal or the store cannot be read.
     pub fn header(&self, height: Height) -> Result<Option<Header>, LedgerError> {
+        if let Some(header) = self.cached_header(height).filter(|_| height <= self.tip().height) {
+            return Ok(Some(header));
+        }
         let kept = self.shared.read_block(height, |place| {
             let header: Header = front(&self.shared.journal.read(place.body)?.1, place.body)?;
             if header.hash() == place.hash { Ok(header) } else { Err(another_block(height, place.hash)) }
@@ -86,9 +89,11 @@ impl Reader {
     /// damaged.
     pub fn end_of(&self, epoch: Epoch) -> Result<Option<EpochEnd>, LedgerError> {
         let Some(next) = self.shared.epoch_start(epoch.next())? else { return Ok(None) };
-        let last = match self.block(next.first.previous())? {
-            Some(block) => block.certified(),
-            None => self.shelf().needed_end(epoch)?.0,
+        let last = match self.block(next.first.previous()) {
+            Ok(Some(block)) => block.certified(),
+            Ok(None) => self.shelf().needed_end(epoch)?.0,
+            // The state snapshots keep a second copy, with which a node can start while it repairs the block.
+            Err(error) => self.shelf().end(epoch)?.filter(|(_, set)| *set == next.validators).ok_or(error)?.0,
         };
         Ok(Some(EpochEnd { last, validators: next.validators }))
     }

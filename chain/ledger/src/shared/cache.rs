@@ -14,7 +14,7 @@ const ENTRY_BYTES: usize = 48;
 const EVICTIONS_PER_STEP: usize = 1_024;
 
 /// A cacheable value that contains its own key.
-pub(super) trait Keyed {
+pub(crate) trait Keyed {
     type Key: Hash + Eq;
     /// The memory of an entry in addition to the size that the caller states, in bytes.
     const OVERHEAD_BYTES: usize = ENTRY_BYTES;
@@ -40,7 +40,7 @@ impl Keyed for (Digest, Arc<[Pair]>) {
 
 /// A size-limited cache of values by key. Eviction is deterministic, because it does not depend on the hash
 /// table's order.
-pub(super) struct Cache<V> {
+pub(crate) struct Cache<V> {
     /// The indexes into `slots`, under a randomly seeded hash that an attacker cannot predict.
     places: HashTable<usize>,
     hashes: DefaultHashBuilder,
@@ -58,7 +58,7 @@ struct Slot<V> {
 }
 
 impl<V: Keyed> Cache<V> {
-    pub(super) fn new(bytes_max: usize) -> Self {
+    pub(crate) fn new(bytes_max: usize) -> Self {
         let (places, hashes) = (HashTable::new(), DefaultHashBuilder::default());
         Self { places, hashes, slots: Slots::new(), hand: 0, bytes: 0, bytes_max }
     }
@@ -68,7 +68,7 @@ impl<V: Keyed> Cache<V> {
         self.places.find(hash, |at| is_it(&self.slots[*at])).copied()
     }
 
-    pub(super) fn get(&mut self, key: &V::Key) -> Option<&V> {
+    pub(crate) fn get(&mut self, key: &V::Key) -> Option<&V> {
         let slot = self.place(self.hashes.hash_one(key), key)?;
         let slot = &mut self.slots[slot];
         slot.used = true;
@@ -76,7 +76,7 @@ impl<V: Keyed> Cache<V> {
     }
 
     /// Inserts a value of size `bytes`, replacing any value with the same key.
-    pub(super) fn insert(&mut self, value: V, bytes: usize) {
+    pub(crate) fn insert(&mut self, value: V, bytes: usize) {
         let (hash, bytes) = (self.hashes.hash_one(value.key()), bytes + V::OVERHEAD_BYTES);
         if let Some(at) = self.place(hash, value.key()) {
             self.put(at, Slot { hash, value, bytes, used: true });
@@ -116,7 +116,7 @@ impl<V: Keyed> Cache<V> {
     }
 
     /// Removes the value with this key, if it is cached.
-    pub(super) fn remove(&mut self, key: &V::Key) {
+    pub(crate) fn remove(&mut self, key: &V::Key) {
         if let Some(at) = self.place(self.hashes.hash_one(key), key) {
             self.take(at);
         }

@@ -21,20 +21,23 @@
 //! | `slots.rs` | the chunked list that holds a cache's entries |
 //! | `memory.rs` | measuring the memory of these parts, and resizing the caches |
 //! | `change_counter.rs` | the size of the recent blocks' state changes |
+//! | `repair_status.rs` | the reported state of the journal's repair |
 //! | `leaves.rs` | reading the Merkle tree's leaves at a height |
 //! | `version_reader.rs` | reading the state after an executed block |
 //! | `index_lookup.rs` | index lookups, and the detection of lost entries |
 
-mod cache;
+pub(super) mod cache;
 pub(super) mod change_counter;
 pub(super) mod history;
 pub(super) mod index_lookup;
 pub(super) mod leaves;
 mod memory;
+mod repair_status;
 mod slots;
 mod version_reader;
 
 pub use memory::LedgerMemory;
+pub use repair_status::JournalDamage;
 pub use version_reader::VersionReader;
 
 use crate::consumers::Registry;
@@ -76,6 +79,8 @@ pub(super) struct Shared {
     leaves: Mutex<Cache<(Digest, Arc<[Pair]>)>>,
     /// The current set of index runs (files of sorted index entries).
     runs: RwLock<Arc<RunSet>>,
+    /// The outcome of the last attempt to repair the journal. The journal itself counts its damaged segments.
+    pub(super) repair: Mutex<JournalDamage>,
     failure: OnceLock<String>,
 }
 
@@ -144,6 +149,7 @@ impl Shared {
             tip: RwLock::new(Rank::Tip, tip),
             leaves: Mutex::new(Rank::Leaves, Cache::new(leaf_bytes)),
             runs: RwLock::new(Rank::Runs, runs),
+            repair: Mutex::new(Rank::Progress, JournalDamage::default()),
             failure: OnceLock::new(),
         }
     }

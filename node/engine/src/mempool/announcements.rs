@@ -121,7 +121,7 @@ impl Sources {
         }
         let reader = self.reader.clone();
         let uncommitted =
-            move || ids.into_iter().filter(|id| !matches!(reader.transaction(*id), Ok(Some(_)))).collect();
+            move || ids.into_iter().filter(|id| !matches!(reader.has_transaction(*id), Ok(true))).collect();
         Ids::new(tokio::task::spawn_blocking(uncommitted).await.ok()?).ok()
     }
 }

@@ -1,18 +1,18 @@
 //! Collects the evidence with which an account statement can be verified offline.
 
 use super::Query;
-use super::merkle_paths::MerklePaths;
 use crate::error::{HistoryError, Result};
 use crate::keys::{Position, damaged};
 use crate::terms::{Postings, Term};
+use quorate_ledger::MerklePaths;
 use quorate_rpc_types::movements::TransactionRow;
 use quorate_rpc_types::statement::{
     BlockEvidence, Boundary, Counters, Evidence, PROVEN_TRANSACTIONS_MAX, Statement, StatementAnswer,
     StatementOf, balance_of,
 };
 use quorate_types::codec::encode;
-use quorate_types::proof::{Content, Hexed, Proof, TransactionProof};
-use quorate_types::receipt::{Receipt, receipts_root};
+use quorate_types::proof::{Content, Proof};
+use quorate_types::receipt::receipts_root;
 use quorate_types::state::{StateKey, StateReader};
 use quorate_types::{BlockResult, CertifiedHeader, Epoch, Height};
 use std::collections::BTreeSet;
@@ -24,6 +24,7 @@ const EVIDENCE_BYTES_MAX: usize = 10 * 1024 * 1024;
 /// The time limit for collecting the proofs of an account statement. It is below the time limit of a request.
 const EVIDENCE_TIME: Duration = Duration::from_secs(15);
 
+/// Returns the error for a proof that exceeds a limit. Clients recognise it by the words "too large to be proven".
 fn too_large() -> HistoryError {
     HistoryError::Invalid(format!(
         "the statement is too large to be proven in one file, which holds at most {PROVEN_TRANSACTIONS_MAX} \
@@ -119,17 +120,8 @@ impl Query<'_> {
             let committed = self.reader.block(positions[0].height())?.ok_or_else(|| self.pruned(None))?;
             let mut evidence = BlockEvidence::new(committed.certified(), Vec::new());
             bytes += encode(&evidence.block).len();
-            let mut ids = MerklePaths::new(committed.block.transactions.iter().map(|one| one.id().0));
-            let mut receipts = MerklePaths::new(committed.receipts.iter().map(Receipt::hash));
-            let mut prove = |index| {
-                let record = committed.transaction(index)?;
-                Some(TransactionProof {
-                    transaction: Hexed(record.transaction),
-                    receipt: Hexed(record.receipt),
-                    transaction_path: ids.prove(index)?,
-                    receipt_path: receipts.prove(index)?,
-                })
-            };
+            let mut paths = MerklePaths::new(&committed);
+            let mut prove = |index| paths.prove(committed.transaction(index)?);
             for position in positions {
                 let proof = store.note_damage(prove(position.index()).ok_or_else(mismatch))?;
                 let (transaction, receipt) = (&proof.transaction.0, &proof.receipt.0);
