@@ -62,9 +62,9 @@ fn with_committed<T>(
     hash: Word,
     read: impl FnOnce(InBlock, &Shown<'_>) -> Result<T>,
 ) -> Result<Option<T>> {
-    let Some((head, block, position)) = chain.find(hash)? else { return Ok(None) };
-    let one = shown(&block).find(|one| one.position == position);
-    one.map(|one| read(InBlock::new(head, &block.block.header), &one)).transpose()
+    let Some((head, record)) = chain.find(hash)? else { return Ok(None) };
+    let Some(one) = chain.show(head, &record)? else { return Ok(None) };
+    read(InBlock::new(head, &chain.header(head, record.height)?), &one).map(Some)
 }
 
 pub(crate) fn receipt(chain: &Chain, hash: Word) -> Result<Option<ReceiptObject>> {
@@ -83,5 +83,82 @@ pub(crate) async fn transaction(context: &Arc<Context>, hash: Word) -> Result<Op
         Some(pending) => Ok(Some(json(&TransactionObject::pending(pending)?)?)),
         // The transaction may have moved from the mempool to the ledger between the two lookups.
         None => committed().await,
+    }
+}
+
+#[cfg(all(test, target_os = "linux"))]
+mod tests {
+    use super::*;
+    use quorate_ledger::fixture::{block_by, bytes_read_by, commit, next_block};
+    use quorate_ledger::{GenesisState, Ledger, Opened};
+    use quorate_types::codec::{Bytes, Text};
+    use quorate_types::crypto::SecretKey;
+    use quorate_types::parameters::Parameters;
+    use quorate_types::state::{Account, AssetRules, Roles, StateKey, StateValue};
+    use quorate_types::validator::fixture::validator_set;
+    use quorate_types::{
+        AccountId, Amount, AssetId, ChainId, Height, Instruction, Nonce, TimestampMs, Transaction,
+        TransactionBody,
+    };
+    use std::path::Path;
+
+    const CHAIN: ChainId = ChainId([7; 32]);
+
+    /// Opens a ledger in whose first block the account of `key` creates an asset.
+    fn open_with_asset(directory: &Path, key: &SecretKey) -> (Opened, AssetId) {
+        let issuer: AccountId = key.public().into();
+        let account = Account { balance: Amount(10_000), ..Account::new(None, Roles::ALL) };
+        let entries = [(StateKey::Account(issuer), StateValue::Account(account))].into();
+        let genesis =
+            GenesisState::new(CHAIN, TimestampMs(1), validator_set(4), Parameters::default(), entries);
+        let mut opened = Ledger::open(directory, &genesis).unwrap();
+        let create = Instruction::CreateAsset {
+            symbol: Text::new("EUR").unwrap(),
+            decimals: 2,
+            rules: AssetRules { mint: false, burn: false, freeze: false },
+            supply_max: None,
+            supply: Amount(10_000),
+        };
+        let block = block_by(&opened.ledger, key, create);
+        commit(&mut opened.ledger, &block, &[0, 1, 2]).unwrap();
+        let balances = opened.reader.account(issuer).unwrap().unwrap().balances;
+        let asset = balances.iter().map(|(asset, _)| *asset).find(|asset| *asset != AssetId::NATIVE);
+        (opened, asset.unwrap())
+    }
+
+    #[test]
+    fn a_receipt_from_a_large_block_reads_at_most_twice_as_much_as_from_a_block_of_one() {
+        let (directory, key) = (tempfile::tempdir().unwrap(), SecretKey::from_seed(&[1; 32]));
+        let (mut opened, asset) = open_with_asset(directory.path(), &key);
+        // Transfers of the native asset have no log, so the API does not show them.
+        let transfer = |nonce: u64| {
+            let asset = if nonce.is_multiple_of(3) { AssetId::NATIVE } else { asset };
+            let to = key.public().into();
+            let step = Instruction::Transfer { to, asset, amount: Amount(1), memo: Bytes::default() };
+            let body = TransactionBody::new(CHAIN, to, Nonce(nonce), vec![step]).unwrap();
+            Transaction::sign(body, CHAIN, &[&key]).unwrap()
+        };
+        let mut commit_block = |transactions| {
+            let block = next_block(&opened.ledger, transactions);
+            commit(&mut opened.ledger, &block, &[0, 1, 2]).unwrap();
+        };
+        commit_block(vec![transfer(1)]);
+        commit_block((2..2_002).map(transfer).collect());
+        while opened.reader.recent_block(Height(3)).is_some() {
+            commit_block(Vec::new());
+        }
+
+        let chain = Chain::new(opened.reader.clone(), None, TimestampMs(1));
+        let find = |nonce| receipt(&chain, hash_of(&transfer(nonce))).unwrap();
+        let in_block = block_receipts(&chain, BlockId::Number(3)).unwrap().unwrap();
+        // The first lookup in a block reads all of it.
+        assert!(find(1).is_some() && find(3).is_none());
+        let in_small = bytes_read_by(|| assert!(find(1).is_some()));
+        for (nonce, index) in [(2, 0), (4, 1), (2_000, 1_332)] {
+            let in_large = bytes_read_by(|| {
+                assert_eq!(json(&find(nonce)).unwrap().get(), json(&in_block[index]).unwrap().get());
+            });
+            assert!(in_small > 0 && in_large <= 2 * in_small, "{in_large} bytes instead of {in_small}");
+        }
     }
 }

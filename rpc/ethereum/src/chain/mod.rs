@@ -12,11 +12,12 @@ use crate::error::{Error, Result};
 use crate::params::BlockId;
 use blocks::Summaries;
 use quorate_history::{History, Query};
-use quorate_ledger::{CommittedBlock, Reader, StateAt};
+use quorate_ledger::{BlockCache, CommittedBlock, Reader, StateAt, TransactionRecord};
 use quorate_rpc::ApiError;
 use quorate_types::state::{ContractReader, StateReader};
-use quorate_types::{BlockHash, Height, ResultHash, TimestampMs, TransactionId, Word};
+use quorate_types::{BlockHash, Header, Height, ResultHash, TimestampMs, TransactionId, Word};
 use std::sync::Arc;
+use transactions::{Preceding, Shown, shown};
 
 /// The number of attempts to read the latest state. An attempt fails if newer states replace that state
 /// during the read.
@@ -29,6 +30,8 @@ pub(crate) struct Chain {
     history: Option<History>,
     genesis_time: TimestampMs,
     summaries: Summaries,
+    /// For each shown transaction of a block, its position and the sums from which its indexes follow.
+    numberings: BlockCache<Box<[(usize, Preceding)]>>,
 }
 
 /// The latest height, and the offset between Quorate's heights and EVM block numbers, which is 0 until a
@@ -71,7 +74,13 @@ pub(crate) struct StateView<'a> {
 impl Chain {
     pub(crate) fn new(reader: Reader, history: Option<History>, genesis_time: TimestampMs) -> Self {
         let history = history.filter(History::has_history);
-        Self { reader, history, genesis_time, summaries: Summaries::default() }
+        Self {
+            reader,
+            history,
+            genesis_time,
+            summaries: Summaries::default(),
+            numberings: BlockCache::default(),
+        }
     }
 
     pub(crate) const fn has_history(&self) -> bool {
@@ -133,6 +142,10 @@ impl Chain {
         self.reader.block(height)?.map(Some).ok_or_else(|| self.pruned_block(head))
     }
 
+    pub(crate) fn header(&self, head: Head, height: Height) -> Result<Header> {
+        self.reader.header(height)?.ok_or_else(|| self.pruned_block(head))
+    }
+
     fn pruned_block(&self, head: Head) -> Error {
         let first = head.number_of(self.reader.first_block());
         Error::pruned(format_args!("this node has only the blocks from {first} on"))
@@ -143,7 +156,7 @@ impl Chain {
         match self.reader.at(height) {
             Ok(state) => Ok(Word(state.tip().block.0)),
             Err(_) if height == Height::ZERO => Ok(Word(self.reader.chain().genesis_block().0)),
-            Err(_) => Ok(Word(self.reader.header(height)?.ok_or_else(|| self.pruned_block(head))?.hash().0)),
+            Err(_) => Ok(Word(self.header(head, height)?.hash().0)),
         }
     }
 
@@ -160,16 +173,32 @@ impl Chain {
         Ok(header.ok_or_else(|| Error::pruned("this node no longer has that block"))?.parent_result)
     }
 
-    /// Returns the block and the position in it of the transaction with this Keccak-256 hash or id.
-    pub(crate) fn find(&self, hash: Word) -> Result<Option<(Head, Arc<CommittedBlock>, usize)>> {
+    /// Returns the committed transaction with this Keccak-256 hash or id.
+    pub(crate) fn find(&self, hash: Word) -> Result<Option<(Head, TransactionRecord)>> {
         let record = match self.reader.ethereum_transaction(hash)? {
             None => self.reader.transaction(TransactionId(hash.0))?,
             found => found,
         };
         let Some(record) = record else { return Ok(None) };
         let head = self.head()?;
-        let block = if record.height <= head.height { self.block(head, record.height)? } else { None };
-        Ok(block.map(|block| (head, block, record.index as usize)))
+        Ok((record.height <= head.height).then_some((head, record)))
+    }
+
+    /// Returns a committed transaction with its indexes, or `None` if the API does not show it. Only the first call
+    /// for a block reads the whole block.
+    pub(crate) fn show<'a>(&self, head: Head, record: &'a TransactionRecord) -> Result<Option<Shown<'a>>> {
+        let numbering = match self.numberings.get(record.height) {
+            Some(numbering) => numbering,
+            None => {
+                let Some(block) = self.block(head, record.height)? else { return Ok(None) };
+                let numbering: Box<[_]> = shown(&block).map(|one| (one.position, one.preceding())).collect();
+                let bytes = size_of_val(&*numbering);
+                self.numberings.insert(record.height, numbering, bytes)
+            }
+        };
+        let position = record.index as usize;
+        let found = numbering.binary_search_by_key(&position, |(position, _)| *position).ok();
+        Ok(found.and_then(|at| Shown::new(&record.transaction, &record.receipt, position, numbering[at].1)))
     }
 
     /// Reads the state after a block. It is never the state of another block.

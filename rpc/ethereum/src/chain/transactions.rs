@@ -23,7 +23,48 @@ pub(crate) struct Shown<'a> {
     pub(crate) cumulative_gas_used: u64,
 }
 
+/// The sums over the shown transactions that precede one in its block.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Preceding {
+    transactions: usize,
+    logs: usize,
+    gas_used: u64,
+}
+
 impl<'a> Shown<'a> {
+    /// Returns `None` unless the transaction is an Ethereum transaction, or has a contract call or a log.
+    pub(crate) fn new(
+        transaction: &'a Transaction,
+        receipt: &'a Receipt,
+        position: usize,
+        preceding: Preceding,
+    ) -> Option<Self> {
+        let log_count = receipt.events.iter().map(logs::count).sum();
+        let steps = &transaction.body().instructions;
+        if log_count == 0 && steps.iter().all(|step| step.instruction.gas_limit().is_none()) {
+            return None;
+        }
+        let gas_used = receipt.events.iter().map(gas_used).sum();
+        Some(Self {
+            transaction,
+            receipt,
+            position,
+            index: preceding.transactions,
+            first_log_index: preceding.logs,
+            log_count,
+            gas_used,
+            cumulative_gas_used: preceding.gas_used + gas_used,
+        })
+    }
+
+    pub(crate) const fn preceding(&self) -> Preceding {
+        Preceding {
+            transactions: self.index,
+            logs: self.first_log_index,
+            gas_used: self.cumulative_gas_used - self.gas_used,
+        }
+    }
+
     pub(crate) fn logs(&self) -> impl Iterator<Item = Cow<'a, Log>> + use<'a> {
         logs::of_receipt(self.receipt)
     }
@@ -36,30 +77,14 @@ pub(crate) fn hash_of(transaction: &Transaction) -> Word {
 
 /// Returns the Ethereum transactions of a block, and the native ones that have a contract call or a log.
 pub(crate) fn shown(block: &CommittedBlock) -> impl Iterator<Item = Shown<'_>> {
-    let (mut count, mut logs, mut gas) = (0, 0, 0);
+    let mut preceding = Preceding::default();
     let all = block.block.transactions.iter().zip(&block.receipts).enumerate();
     all.filter_map(move |(position, (transaction, receipt))| {
-        let events = || receipt.events.iter();
-        let log_count = events().map(logs::count).sum();
-        let steps = &transaction.body().instructions;
-        if log_count == 0 && steps.iter().all(|step| step.instruction.gas_limit().is_none()) {
-            return None;
-        }
-        let (index, first_log_index, gas_used) = (count, logs, events().map(gas_used).sum());
-        count += 1;
-        logs += log_count;
-        gas += gas_used;
-        let cumulative_gas_used = gas;
-        Some(Shown {
-            transaction,
-            receipt,
-            position,
-            index,
-            first_log_index,
-            log_count,
-            gas_used,
-            cumulative_gas_used,
-        })
+        let one = Shown::new(transaction, receipt, position, preceding)?;
+        preceding.transactions += 1;
+        preceding.logs += one.log_count;
+        preceding.gas_used += one.gas_used;
+        Some(one)
     })
 }
 
