@@ -47,7 +47,8 @@ pub struct ServerConfig {
     /// statement downloads and the explorer's live updates all count.
     pub subscriptions_max: usize,
     /// The rate limit per IP address in requests per second, which is also the burst size. 0 disables the
-    /// limit.
+    /// limit. Excess HTTP requests are rejected. Calls in batches and on WebSocket connections are counted
+    /// separately, and the excess is delayed.
     pub requests_per_second: u32,
     /// The accepted names in the `Host` header. IP addresses and localhost are always accepted.
     pub hosts: Vec<String>,

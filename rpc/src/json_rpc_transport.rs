@@ -1,6 +1,7 @@
 //! Processes JSON-RPC 2.0 requests and batches, for both HTTP and WebSocket.
 
 use crate::body::{is_json, read_error};
+use crate::call_rate::CallRate;
 use crate::config::ServerConfig;
 use crate::connections::{Connection, Held};
 use crate::errors::ApiError;
@@ -10,6 +11,7 @@ use crate::openapi::Documents;
 use crate::permission::{Allowed, Scope};
 use crate::route_table::{Calls, Params};
 use crate::service::{JsonRpcService, ServiceResult};
+use crate::time_limit::TimeLimit;
 use axum::Extension;
 use axum::body::Bytes;
 use axum::extract::State;
@@ -25,6 +27,7 @@ use serde_json::value::RawValue;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::net::IpAddr;
+use std::num::NonZeroU32;
 use std::sync::Arc;
 
 /// Maximum number of submissions of one batch that are in progress together.
@@ -37,11 +40,12 @@ pub(crate) enum Methods {
     Service(Arc<dyn JsonRpcService>),
 }
 
-/// The JSON-RPC dispatcher with its methods and size limits. Clones share the methods.
+/// The JSON-RPC dispatcher with its methods and limits. Clones share the methods and the rate limit.
 #[derive(Clone, Debug)]
 pub(crate) struct JsonRpc {
     pub(crate) api: Api,
     pub(crate) methods: Methods,
+    pub(crate) rate: Option<Arc<CallRate>>,
     body_bytes_max: usize,
     batch_max: usize,
     response_bytes_max: usize,
@@ -140,10 +144,11 @@ impl JsonRpc {
         Self::with_methods(config, api, Methods::Native(calls, documents))
     }
 
-    pub(crate) const fn with_methods(config: &ServerConfig, api: Api, methods: Methods) -> Self {
+    pub(crate) fn with_methods(config: &ServerConfig, api: Api, methods: Methods) -> Self {
         Self {
             api,
             methods,
+            rate: NonZeroU32::new(config.requests_per_second).map(|rate| Arc::new(CallRate::new(rate))),
             body_bytes_max: config.body_bytes_max,
             batch_max: config.batch_max,
             response_bytes_max: config.response_bytes_max,
@@ -229,6 +234,11 @@ impl JsonRpc {
         }
     }
 
+    /// Returns the number of calls for which a request or batch counts towards the rate limit.
+    pub(crate) fn count_calls(&self, text: &str) -> usize {
+        if is_batch(text) { self.calls(text).map_or(1, |calls| calls.len()) } else { 1 }
+    }
+
     /// Executes the calls of a batch in order and joins their responses. Calls that already have a response
     /// in `answered` are not executed again.
     pub(crate) async fn batch(
@@ -296,6 +306,7 @@ pub(crate) async fn handle(
     State(mut json_rpc): State<JsonRpc>,
     Extension(grant): Extension<Grant>,
     Extension(connection): Extension<Arc<Connection>>,
+    Extension(time_limit): Extension<TimeLimit>,
     headers: HeaderMap,
     body: Result<Bytes, BytesRejection>,
 ) -> Response {
@@ -319,6 +330,16 @@ pub(crate) async fn handle(
     let allowed = grant.allowed;
     json_rpc.api = json_rpc.api.granted(&grant);
     if is_batch(text) {
+        if let Some(rate) = &json_rpc.rate {
+            let delay = rate.delay_batch(connection.address, json_rpc.count_calls(text));
+            let delayed = tokio::select! {
+                delayed = time_limit.suspend_during(delay) => delayed,
+                () = grant.withdrawn() => Err(ApiError::Unauthenticated),
+            };
+            if let Err(error) = delayed {
+                return refuse(&error);
+            }
+        }
         return match json_rpc.batch(text, allowed, &connection, BTreeMap::new()).await {
             Ok(Some((answers, held))) => {
                 let mut answer = answer(StatusCode::OK, answers);

@@ -21,6 +21,7 @@
 //! | `schemas.rs` | rewrites JSON Schemas into the forms that client generators support |
 //! | `handlers/` | one function per call |
 //! | `json_rpc_transport.rs` `websocket.rs` `rest_transport.rs` `events.rs` | JSON-RPC, WebSocket, REST and server-sent events |
+//! | `call_rate.rs` `time_limit.rs` | the rate limit for calls in batches and on WebSockets, and a request's time limit |
 //! | `explorer_backend.rs` | supplies data to the explorer, whose pages are in the crate `quorate-explorer` |
 //! | `statement_download.rs` | streams statements as CSV and JSON files |
 //! | `saved_proof.rs` | builds the proof files that the explorer offers for download |
@@ -40,6 +41,7 @@
 
 mod admin_server;
 mod body;
+mod call_rate;
 mod config;
 mod connections;
 mod diagnosis;
@@ -72,6 +74,7 @@ mod service;
 mod statement_download;
 #[cfg(test)]
 mod test_chain;
+mod time_limit;
 mod tls;
 mod tokens;
 #[cfg(feature = "v0_5")]

@@ -10,6 +10,7 @@ use crate::permission::Scope;
 use crate::private_access::is_confidential;
 #[cfg(feature = "v0_5")]
 use crate::private_requests::{self, LargeBodies, PRIVATE_BODY_BYTES_MAX, WRITE_TIME};
+use crate::time_limit::TimeLimit;
 use crate::tokens;
 use crate::{json_rpc_transport, probes};
 use axum::body::{HttpBody, to_bytes};
@@ -25,7 +26,6 @@ use std::num::NonZeroU32;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::Semaphore;
-use tokio::time::timeout;
 use tower_http::cors::{AllowOrigin, Any as AnyOf, CorsLayer};
 
 /// The remote address of a connection.
@@ -171,6 +171,8 @@ impl Guard {
 
     /// Runs a request within its limits on size and time.
     async fn run(&self, mut request: Request, next: Next) -> Result<Response, ApiError> {
+        let time_limit = TimeLimit::default();
+        request.extensions_mut().insert(time_limit.clone());
         #[cfg(feature = "v0_5")]
         if request.extensions().get().is_some_and(|grant| self.may_write_records(&request, grant)) {
             let run = async {
@@ -180,10 +182,10 @@ impl Guard {
                 DefaultBodyLimit::max(limit).apply(&mut request);
                 Ok(next.run(request).await)
             };
-            return timeout(self.timeout + WRITE_TIME, run).await.unwrap_or(Err(ApiError::Timeout));
+            return time_limit.enforce(self.timeout + WRITE_TIME, run).await?;
         }
         DefaultBodyLimit::max(self.body_bytes_max).apply(&mut request);
-        timeout(self.timeout, next.run(request)).await.map_err(|_| ApiError::Timeout)
+        time_limit.enforce(self.timeout, next.run(request)).await
     }
 
     fn check(&self, request: &Request) -> Result<Grant, ApiError> {

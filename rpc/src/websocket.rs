@@ -20,7 +20,7 @@ use crate::route_table::bad_parameters;
 use axum::Extension;
 use axum::extract::State;
 use axum::extract::ws::rejection::WebSocketUpgradeRejection;
-use axum::extract::ws::{CloseFrame, Message, WebSocket, WebSocketUpgrade, close_code};
+use axum::extract::ws::{CloseFrame, Message, Utf8Bytes, WebSocket, WebSocketUpgrade, close_code};
 use axum::response::Response;
 use quorate_rpc_types::search::Cursor;
 use serde::Deserialize;
@@ -101,6 +101,8 @@ struct Session {
     allowed: Allowed,
     /// The connection's slot, through which unsent messages count towards the memory budget.
     connection: Arc<Connection>,
+    /// The task in which the latest message waits for the rate limit. No other message is read meanwhile.
+    delayed: JoinSet<Utf8Bytes>,
     /// The tasks of the calls in progress and of the subscriptions.
     tasks: JoinSet<()>,
     subscriptions: BTreeMap<u64, AbortHandle>,
@@ -137,6 +139,7 @@ impl Session {
             door,
             allowed,
             connection,
+            delayed: JoinSet::new(),
             tasks,
             subscriptions,
             next: 1,
@@ -153,7 +156,7 @@ impl Session {
         // A plain interval would ping at once, which is pointless for a client that has just connected.
         let mut ping = tokio::time::interval_at(heard + self.door.slow, self.door.slow);
         let reason = loop {
-            let busy = self.tasks.len() >= CALLS_MAX + self.subscriptions.len();
+            let busy = !self.delayed.is_empty() || self.tasks.len() >= CALLS_MAX + self.subscriptions.len();
             tokio::select! {
                 // Other clients need this connection's slot, or the memory of its unread messages.
                 () = self.connection.ended() => return,
@@ -167,15 +170,16 @@ impl Session {
                     }
                 }
                 Some(_) = self.tasks.join_next() => {}
-                message = socket.recv(), if !busy => match message {
-                    Some(Ok(Message::Text(text))) => {
-                        heard = Instant::now();
-                        if let Some(reply) = self.take(text.as_str())
-                            && let Err(reason) = self.send(&mut socket, Message::Text(reply.into())).await
-                        {
-                            break reason;
-                        }
+                Some(Ok(text)) = self.delayed.join_next() => {
+                    heard = Instant::now();
+                    if let Some(reply) = self.take(text.as_str())
+                        && let Err(reason) = self.send(&mut socket, Message::Text(reply.into())).await
+                    {
+                        break reason;
                     }
+                }
+                message = socket.recv(), if !busy => match message {
+                    Some(Ok(Message::Text(text))) => self.delay(text),
                     Some(Ok(Message::Binary(_))) => {
                         break (close_code::UNSUPPORTED, "binary messages are not supported. Send JSON-RPC as text");
                     }
@@ -191,7 +195,7 @@ impl Session {
                     Some(Err(_)) | None => return,
                 },
                 _ = ping.tick() => {
-                    if heard.elapsed() > 3 * self.door.slow {
+                    if self.delayed.is_empty() && heard.elapsed() > 3 * self.door.slow {
                         break (close_code::AGAIN, "the client did not respond to pings. Reconnect and \
                             subscribe from your last cursor");
                     }
@@ -220,6 +224,17 @@ impl Session {
                 "the client is too slow to read messages. Reconnect and subscribe from your last cursor",
             )),
         }
+    }
+
+    /// Holds back an incoming request or batch until the rate limit allows its calls.
+    fn delay(&mut self, text: Utf8Bytes) {
+        let (json_rpc, client) = (self.door.json_rpc.clone(), self.connection.address);
+        self.delayed.spawn(async move {
+            if let Some(rate) = &json_rpc.rate {
+                rate.delay(client, json_rpc.count_calls(text.as_str())).await;
+            }
+            text
+        });
     }
 
     /// Handles one incoming request or batch. Subscription changes take effect at once, together with their

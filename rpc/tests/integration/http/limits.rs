@@ -1,6 +1,7 @@
 //! Tests of the server's limits, with oversized, excessive and malformed requests.
 
 use crate::http::client::{PATIENCE, call, get, post, post_json, raw, reason};
+use crate::http::events::Socket;
 use crate::http::node::{Node, payment};
 use quorate_rpc::{Token, Tokens};
 use quorate_rpc_client::{Access, Client};
@@ -8,6 +9,7 @@ use serde_json::{Value, json};
 use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::time::{Duration, Instant};
+use tungstenite::Message;
 
 /// A timeout that no test waits for.
 const NEVER: Duration = Duration::from_hours(1);
@@ -312,6 +314,34 @@ fn an_address_may_ask_so_often() {
     let refused = answers.iter().find(|answer| answer.status == 429).expect("a refusal");
     assert_eq!((refused.refusal().1.as_str(), refused.header("retry-after")), ("rate_limited", "1"));
     assert_eq!(answers[0].status, 200);
+}
+
+fn batch_of(calls: usize) -> String {
+    json!(vec![json!({ "jsonrpc": "2.0", "id": 1, "method": "health" }); calls]).to_string()
+}
+
+#[test]
+fn batches_beyond_the_rate_limit_are_delayed_and_not_rejected() {
+    let node = Node::with(|config| config.requests_per_second = 50);
+    let started = Instant::now();
+    for calls in [60, 15] {
+        let answers = post_json(&node, &batch_of(calls)).json();
+        assert_eq!(answers.as_array().unwrap().iter().filter(|one| one["result"].is_object()).count(), calls);
+    }
+    assert!(started.elapsed() >= Duration::from_millis(500), "25 calls exceed the burst");
+}
+
+#[test]
+fn websockets_from_one_address_share_the_rate_limit() {
+    let node = Node::with(|config| config.requests_per_second = 50);
+    let (mut first, mut second) = (Socket::open(&node), Socket::open(&node));
+    let started = Instant::now();
+    first.0.send(Message::text(batch_of(50))).unwrap();
+    for _ in 0..25 {
+        assert!(second.ask("health", &json!({}))["result"].is_object());
+    }
+    assert_eq!(first.next().as_array().unwrap().len(), 50);
+    assert!(started.elapsed() >= Duration::from_millis(500), "25 calls exceed the burst");
 }
 
 #[test]
