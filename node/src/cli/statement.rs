@@ -12,15 +12,15 @@ use clap::Args;
 use quorate_platform::output::Output;
 use quorate_rpc_client::types::Call;
 use quorate_rpc_client::types::statement::{STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf};
-use quorate_rpc_client::{Client, SavedProof};
+use quorate_rpc_client::{Client, SavedProof, VerifyingClient};
 use serde::Deserialize;
 use serde_json::json;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// Print an account statement for one asset and period.
 ///
 /// A statement has the opening balance, every movement and the closing balance. The node must have `history` turned on.
-/// With --genesis or --proof, the period can have at most 5,000 transactions.
+/// With --genesis or --proof, a period that is too large for one proof is proven in several parts.
 #[derive(Debug, Args)]
 pub(crate) struct StatementArgs {
     /// The account's address.
@@ -33,6 +33,7 @@ pub(crate) struct StatementArgs {
     #[command(flatten)]
     export: Export,
     /// Also save the statement with its proofs to this file, which `quorate proof verify` checks offline.
+    /// Several parts are saved as FILE.part1, FILE.part2 and so on.
     #[arg(long, value_name = "FILE")]
     proof: Option<PathBuf>,
     #[command(flatten)]
@@ -59,26 +60,80 @@ fn export(args: &StatementArgs, output: Output) -> Result<(), CliError> {
         return stream(args, &client, call, output);
     }
 
-    let verifying = args.trust.client(&args.node)?;
-    let saved = client.save_proof(StatementOf::METHOD, json!(call))?;
-    let (statement, assurance) = match verifying {
-        None => (unverified(&saved)?, Assurance::Node),
-        Some(mut verifying) => {
-            let mut trusted = verifying.trusted().clone();
-            let verified = args.trust.ask(&mut verifying, |_| Ok(saved.verify_learning(&mut trusted)?))?;
-            let proven = verified_statement(&verified.value)?;
-            args.asset.iter().try_for_each(|asset| asset.check_symbol(&proven.0.symbol))?;
-            proven
+    let mut verifying = args.trust.client(&args.node)?;
+    let mut whole = None;
+    for (number, saved) in (1..).zip(client.statement_proofs(&call)) {
+        let saved = saved?;
+        let part = read_proof(args, verifying.as_mut(), &saved)?;
+        whole = Some(match whole {
+            None => part,
+            Some(earlier) => join(earlier, part)?,
+        });
+        if let Some(path) = &args.proof {
+            let is_only_part = number == 1 && saved.params["to"] == json!(call.to);
+            let path = if is_only_part { path.clone() } else { new_part_path(path, number)? };
+            output.progress(&save_to(&path, &saved)?);
         }
-    };
-    if let Some(path) = &args.proof {
-        output.progress(&save_to(path, &saved)?);
     }
+    let (statement, assurance) = whole.ok_or_else(|| bad_response("it has no proof"))?;
     args.export.write(statement, || Ok(None), &assurance, output)
 }
 
-fn unverified(saved: &SavedProof) -> Result<Statement, CliError> {
-    Statement::deserialize(&json!(saved)["result"]).map_err(bad_response)
+/// Returns the statement in a proof. It is verified if the user has given a genesis document.
+fn read_proof(
+    args: &StatementArgs,
+    verifying: Option<&mut VerifyingClient>,
+    saved: &SavedProof,
+) -> Result<(Statement, Assurance), CliError> {
+    let Some(verifying) = verifying else {
+        let statement = Statement::deserialize(&json!(saved)["result"]).map_err(bad_response)?;
+        return Ok((statement, Assurance::Node));
+    };
+    let mut trusted = verifying.trusted().clone();
+    let verified = args.trust.ask(verifying, |_| Ok(saved.verify_learning(&mut trusted)?))?;
+    let (statement, assurance) = verified_statement(&verified.value)?;
+    args.asset.iter().try_for_each(|asset| asset.check_symbol(&statement.symbol))?;
+    Ok((statement, assurance))
+}
+
+/// Joins the statements of two consecutive periods. The limits of both proofs apply to the result.
+fn join(
+    (mut statement, mut assurance): (Statement, Assurance),
+    (later, later_assurance): (Statement, Assurance),
+) -> Result<(Statement, Assurance), CliError> {
+    if statement.closing != later.opening {
+        return Err(bad_response("a part of the statement does not start where the previous one ends"));
+    }
+    statement.to_ms = later.to_ms;
+    statement.period_ended = later.period_ended;
+    statement.closing = later.closing;
+    statement.movements.extend(later.movements);
+    if let (Assurance::Verified(limits), Assurance::Verified(mut more)) = (&mut assurance, later_assurance) {
+        more.retain(|limit| !limits.contains(limit));
+        limits.extend(more);
+    }
+    Ok((statement, assurance))
+}
+
+/// Returns the file for one part of a proof. It fails if a file of an earlier run could be mistaken for this proof or
+/// for one of its parts.
+fn new_part_path(path: &Path, number: usize) -> Result<PathBuf, CliError> {
+    let part = |number: usize| {
+        let mut name = path.as_os_str().to_owned();
+        name.push(format!(".part{number}"));
+        PathBuf::from(name)
+    };
+    match [path.to_owned(), part(number), part(number + 1)]
+        .iter()
+        .find(|file| file.symlink_metadata().is_ok())
+    {
+        Some(file) => Err(CliError::in_file(
+            file,
+            "the proof needs several files, and this earlier file could be mistaken for one of them. Move it, or give \
+             --proof another name",
+        )),
+        None => Ok(part(number)),
+    }
 }
 
 /// Writes the account statement one page at a time, so that its length does not affect the memory use.

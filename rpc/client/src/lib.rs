@@ -101,6 +101,7 @@ mod header_chain;
 mod light_client;
 mod proof_files;
 mod resolver;
+mod statement_proofs;
 mod trust_file;
 
 pub use access::Access;

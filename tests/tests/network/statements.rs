@@ -2,7 +2,8 @@
 
 use crate::command_checks::{command_line, rpc};
 use crate::devnet::Devnet;
-use crate::program::{assert_says, fail, run, succeed, wait_until};
+use crate::evm::EthereumWallet;
+use crate::program::{assert_says, fail, program, run, succeed, wait_until};
 use quorate_rpc_client::types::sync::SyncOf;
 use quorate_types::Height;
 use quorate_types::crypto::SecretKey;
@@ -165,6 +166,36 @@ fn a_statement_is_the_same_in_every_format_and_a_changed_proof_is_rejected() {
     assert_says(&rejection(&|result| result["decimals"] = Value::Null), &["result.decimals at line 1"]);
     assert_says(&rejection(&|result| remove(&mut result["evidence"]["blocks"])), &["omitted"]);
     assert_says(&rejection(&|result| repeat(&mut result["evidence"]["blocks"])), &["repeated"]);
+}
+
+#[test]
+fn a_statement_that_is_too_large_for_one_proof_is_proven_in_parts() {
+    let devnet = Devnet::start_with(program(), 1, "--ethereum-port PORT");
+    let (chain, mut wallet) = (devnet.chain(), EthereumWallet::funded(&devnet, 0));
+    let payer = devnet.manifest().accounts[0].address.bech32m();
+    let books = Books { devnet, payer, payee: wallet.account().bech32m() };
+    // PUSH3 1,200,000 PUSH0 LOG0. A proof holds the receipts of eight calls.
+    let logger = wallet.deploy(&chain, "62124f805fa0");
+    for call in 0..9 {
+        if call % 3 == 0 {
+            books.send(1, &format!("transfer --to {} --amount 1", books.payee));
+        }
+        chain.commit(0, &wallet.sign(Some(logger), 16_000_000, &[]));
+    }
+
+    let statement = format!("statement {}", books.payee);
+    let mut proven = books.json(&format!("{statement} {GENESIS} --proof @all.proof"));
+    assert_eq!(proven["verified"], true);
+    let limits = proven.as_object_mut().unwrap().remove("unproven").unwrap();
+    assert!(limits.as_array().unwrap().len() == 1 && limits.to_string().contains("provisional"), "{limits}");
+    proven["verified"] = json!(false);
+    assert_eq!(proven, books.json(&statement));
+
+    assert_says(&succeed(&books.verify("all.proof.part1", "")), &["Verified against the genesis document."]);
+    let exists = |file| books.devnet.beside(file).exists();
+    assert_eq!(["all.proof", "all.proof.part2", "all.proof.part3"].map(exists), [false, true, false]);
+    fs::write(books.devnet.beside("stale.proof"), books.read("all.proof.part1")).unwrap();
+    assert_says(&fail(&books.online(&format!("{statement} --proof @stale.proof"))), &["could be mistaken"]);
 }
 
 #[test]

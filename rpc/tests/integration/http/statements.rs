@@ -5,6 +5,8 @@ use crate::http::client::get;
 use crate::http::node::{Node, alice, bob, payment};
 use quorate_ledger::fixture::{commit, next_block};
 use quorate_rpc::{ServerConfig, Tokens};
+use quorate_rpc_client::Client;
+use quorate_rpc_types::statement::{PROVEN_TRANSACTIONS_MAX, StatementOf};
 use serde_json::{Value, json};
 
 /// Starts a node on which Alice has paid Bob 600 times, in 40 blocks. That makes three pages of a statement
@@ -47,6 +49,31 @@ fn a_download_joins_all_pages_and_a_past_state_has_a_proof() {
     let absent = get(&node, &format!("/v1/accounts/{}?height=0", bob()));
     assert_eq!(absent.refusal(), (404, "not_found".into()));
     assert!(get(&node, "/metrics").text.contains("\nquorate_index_lag_blocks 0\n"));
+}
+
+#[test]
+fn a_statement_is_proven_up_to_a_block_that_is_too_large_for_a_proof() {
+    let node = Node::indexed(
+        true,
+        |_| {},
+        |ledger| {
+            let too_many = PROVEN_TRANSACTIONS_MAX as u64 + 1;
+            for nonces in [0..1, 1..1 + too_many, 0..0, 0..0] {
+                let block = next_block(ledger, nonces.map(|nonce| payment(nonce, 1)).collect());
+                commit(ledger, &block, &[0, 1, 2]).unwrap();
+            }
+        },
+    );
+    let mut call = StatementOf::default();
+    call.address = alice();
+    let client = Client::new(&node.url("")).unwrap();
+    let mut proofs = client.statement_proofs(&call);
+
+    let first = proofs.next().unwrap().unwrap();
+    assert_eq!(json!(first)["result"]["closing"]["height"], 1);
+    let error = proofs.next().unwrap().unwrap_err().to_string();
+    assert!(error.contains("in block 2 are too large"), "{error}");
+    assert!(proofs.next().is_none());
 }
 
 #[test]
