@@ -146,7 +146,7 @@ impl Backend for ApiBackend {
         pending(self.api.reads.run(move |reader| {
             let missing = || not_found(reader, format!("committed transaction {id}"));
             let record = by_id_or_hash(reader, id)?.ok_or_else(missing)?;
-            let time = reader.block(record.height)?.map(|committed| committed.block.header.timestamp_ms);
+            let time = reader.header(record.height)?.map(|header| header.timestamp_ms);
             Ok((record, time))
         }))
     }

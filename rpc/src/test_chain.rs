@@ -4,7 +4,8 @@ use crate::config::ServerConfig;
 use crate::handlers::Api;
 use crate::view::{MoreMetrics, NodeStatus, NodeView, Recoveries};
 use quorate_ledger::fixture::{commit, next_block};
-use quorate_ledger::{GenesisState, Ledger};
+use quorate_ledger::journal::Options;
+use quorate_ledger::{GenesisState, Ledger, LedgerOptions, Upkeep, UpkeepOptions};
 use quorate_types::crypto::SecretKey;
 use quorate_types::ids::Signature;
 use quorate_types::parameters::Parameters;
@@ -15,6 +16,8 @@ use quorate_types::{
 };
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
+use std::ops::ControlFlow;
+use std::sync::Arc;
 use tempfile::TempDir;
 use tokio::sync::{mpsc, watch};
 
@@ -24,18 +27,41 @@ const CHAIN: ChainId = ChainId([7; 32]);
 pub(crate) struct TestChain {
     pub(crate) api: Api,
     pub(crate) config: ServerConfig,
-    ledger: Ledger,
+    pub(crate) ledger: Ledger,
+    genesis: Arc<GenesisState>,
     sender: PublicKey,
     nonce: u64,
     committed: watch::Sender<Height>,
     _status: watch::Sender<NodeStatus>,
     _stopping: watch::Sender<bool>,
-    _directory: TempDir,
+    pub(crate) directory: TempDir,
 }
 
 impl TestChain {
     /// Creates a chain without blocks.
     pub(crate) fn new() -> Self {
+        Self::with(LedgerOptions::default())
+    }
+
+    /// Creates a chain whose first blocks are pruned.
+    pub(crate) fn pruned() -> Self {
+        let segments = Options { segment_bytes: 8 * 1024, record_bytes_max: 7 * 1024 };
+        let mut chain = Self::with(LedgerOptions { segments, background: false, ..LedgerOptions::default() });
+        let mut options = UpkeepOptions::default();
+        options.retain_blocks = Some(1);
+        options.distance_bytes = 8 * 1024;
+        let mut upkeep = Upkeep::new(&chain.ledger, Arc::clone(&chain.genesis), options);
+        for _ in 0..40 {
+            chain.commit(5);
+            chain.ledger.checkpoint().unwrap();
+            while upkeep.step(&mut || ControlFlow::Continue(())).unwrap() {}
+        }
+        assert!(chain.api.view.reader.first_block() > Height(1));
+        chain
+    }
+
+    /// Creates a chain without blocks, with the given settings of its ledger.
+    pub(crate) fn with(options: LedgerOptions) -> Self {
         let sender = SecretKey::from_seed(&[1; 32]).public();
         let entries = BTreeMap::from([
             (StateKey::Parameters, StateValue::Parameters(Parameters::default())),
@@ -49,7 +75,7 @@ impl TestChain {
             entries,
         };
         let directory = tempfile::tempdir().unwrap();
-        let opened = Ledger::open(directory.path(), &genesis).unwrap();
+        let opened = options.open(directory.path(), &genesis).unwrap();
         let committed = watch::Sender::new(Height::ZERO);
         let status = watch::Sender::new(NodeStatus::default());
         let stopping = watch::Sender::new(false);
@@ -72,12 +98,13 @@ impl TestChain {
             api,
             config,
             ledger: opened.ledger,
+            genesis: Arc::new(genesis),
             sender,
             nonce: 0,
             committed,
             _status: status,
             _stopping: stopping,
-            _directory: directory,
+            directory,
         }
     }
 
@@ -89,9 +116,22 @@ impl TestChain {
     /// Commits a block with `count` successful transactions and a certificate from the given validators.
     pub(crate) fn commit_signed_by(&mut self, count: usize, validators: &[u16]) {
         let transactions = (0..count).map(|_| self.next_transaction()).collect();
+        self.commit_transactions(transactions, validators);
+    }
+
+    /// Commits a block with these transactions and a certificate from the given validators.
+    pub(crate) fn commit_transactions(&mut self, transactions: Vec<Transaction>, validators: &[u16]) {
         let block = next_block(&self.ledger, transactions);
         commit(&mut self.ledger, &block, validators).unwrap();
         self.committed.send_replace(block.header.height);
+    }
+
+    /// Commits empty blocks until no block with transactions is in memory.
+    pub(crate) fn evict_recent_blocks(&mut self) {
+        let last = self.ledger.tip().height;
+        while self.api.view.reader.recent_block(last).is_some() {
+            self.commit(0);
+        }
     }
 
     /// Builds a cheap transaction. Its signature is a placeholder, because the ledger does not verify signatures.

@@ -64,7 +64,7 @@ impl Client {
     /// does not arrive in that time.
     ///
     /// # Errors
-    /// Fails in the same cases as [`Self::call`].
+    /// Fails in the same cases as [`Self::call`]. The reason is `pruned` if the node no longer stores block `from`.
     pub fn outcomes(&self, from: Height, wait: Duration) -> Result<Vec<BlockOutcomes>, ClientError> {
         let url = self.path(&format!("v1/outcomes?from={from}&wait_ms={}", wait.as_millis()));
         let (status, body) = self.read(self.authorised(self.agent.get(&url)).call())?;

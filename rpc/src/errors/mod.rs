@@ -202,7 +202,8 @@ pub enum Fate {
     /// The transaction is still pending in the mempool.
     Pending,
     /// The transaction is not committed, and submitting it again failed. It has probably left this node's
-    /// mempool, but the node may only have been too busy to confirm it.
+    /// mempool, but the node may only have been too busy to confirm it. This is also the status if the nonce is used,
+    /// but the node cannot tell whether this payment used it.
     Unseen,
     /// The transaction can never be committed, because another one has used its nonce. The variant carries a
     /// proof of the sender's account if one is available. That proof shows that the nonce is used, but not by
@@ -394,6 +395,7 @@ impl From<LedgerError> for ApiError {
         match error {
             LedgerError::NotIndexed { .. } => Self::NotIndexed(error.to_string()),
             LedgerError::Pruned { first, last } => Self::Pruned { first, last },
+            error if error.is_index_rebuilding() => Rejection::Busy.into(),
             error => {
                 tracing::error!(%error, "cannot read the ledger for an API request");
                 Self::Internal

@@ -106,7 +106,7 @@ impl Api {
 }
 
 /// Builds a response about a block, with a proof if `wanted` is true.
-pub(super) fn prove<T>(
+fn prove<T>(
     block: &CommittedBlock,
     wanted: bool,
     value: T,
@@ -136,10 +136,11 @@ pub(crate) fn find_block(reader: &Reader, at: At) -> Result<Arc<CommittedBlock>,
     find(reader, at, Reader::block)
 }
 
-fn find<T>(
+/// Reads something of the block at a height, or fails like [`find_block`].
+pub(super) fn find<T>(
     reader: &Reader,
     at: At,
-    read: fn(&Reader, Height) -> Result<Option<T>, LedgerError>,
+    read: impl FnOnce(&Reader, Height) -> Result<Option<T>, LedgerError>,
 ) -> Result<T, ApiError> {
     let height = at.height().unwrap_or_else(|| reader.tip().height);
     if height == Height::ZERO {

@@ -1,9 +1,11 @@
 //! The calls for high throughput. One submits many transactions in a request, and the other returns the
 //! outcomes of all committed transactions block by block. Both use Borsh to save clients the cost of JSON.
 
+use super::blocks::find_block;
 use super::{Api, submission};
 use crate::errors::ApiError;
 use quorate_ledger::{CommittedBlock, Reader};
+use quorate_rpc_types::At;
 use quorate_types::codec::{Bytes, List, decode, encode};
 use quorate_types::receipt::ReceiptStatus;
 use quorate_types::rejection::Rejection;
@@ -94,7 +96,8 @@ impl Api {
     }
 
     /// Returns the encoded transaction outcomes of the blocks from height `from` on. It waits up to `wait`
-    /// for the first block, and returns an empty list if that is not committed by then.
+    /// for the first block, and returns an empty list if that is not committed by then. It fails if that block is
+    /// pruned.
     pub(crate) async fn outcomes(&self, from: Height, wait: Duration) -> Result<Vec<u8>, ApiError> {
         if from == Height::ZERO {
             return Err(ApiError::BadParameters(
@@ -129,8 +132,9 @@ fn outcomes_of(CommittedBlock { block, receipts, .. }: &CommittedBlock) -> Block
 }
 
 fn collect(reader: &Reader, from: Height) -> Result<Vec<BlockOutcomes>, ApiError> {
-    let mut blocks = Vec::new();
-    let (mut height, mut transactions) = (from, 0);
+    let first = find_block(reader, At::Height(from))?;
+    let mut blocks = vec![outcomes_of(&first)];
+    let (mut height, mut transactions) = (from.next(), first.block.transactions.len());
     while blocks.len() < OUTCOME_BLOCKS_MAX && transactions < OUTCOME_TRANSACTIONS_MAX {
         let Some(found) = reader.block(height)? else { break };
         transactions += found.block.transactions.len();
@@ -159,6 +163,18 @@ mod tests {
         };
         assert_eq!(sizes_from(1).await, [half, half - 1, 1]);
         assert_eq!(sizes_from(4).await, [2], "the next request returns the rest");
+    }
+
+    #[tokio::test]
+    async fn outcomes_of_a_pruned_block_are_an_error() {
+        let chain = TestChain::pruned();
+        let (first, last) = (chain.api.view.reader.first_block(), chain.api.height());
+        assert_eq!(
+            chain.api.outcomes(first.previous(), Duration::ZERO).await,
+            Err(ApiError::Pruned { first, last })
+        );
+        let kept = chain.api.outcomes(first, Duration::ZERO).await.unwrap();
+        assert_eq!(decode::<Vec<BlockOutcomes>>(&kept).unwrap()[0].0, first);
     }
 
     #[tokio::test(start_paused = true)]

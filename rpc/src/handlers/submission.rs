@@ -4,16 +4,19 @@
 use super::Api;
 use super::recent_submissions::find_form;
 use super::state::answer;
+use super::transaction_status::{user_of_nonce, user_of_nonce_in};
 use crate::errors::{ApiError, Fate};
 use crate::view::Submission;
-use quorate_ledger::{CommittedBlock, LedgerError, Reader};
+use quorate_ledger::{LedgerError, Reader, TransactionRecord};
 use quorate_rpc_types::block::CommittedView;
+use quorate_rpc_types::idempotency::is_same_payment;
 use quorate_rpc_types::state::{Account, StateCall};
 use quorate_rpc_types::submit::{BroadcastTxAsync, BroadcastTxCommit, BroadcastTxSync, SubmittedView};
 use quorate_types::execution::Rules;
 use quorate_types::rejection::Rejection;
 use quorate_types::transaction::{TRANSACTION_BYTES_BEFORE_V3, TRANSACTION_BYTES_MAX};
 use quorate_types::{AccountId, Height, Transaction};
+use std::ops::RangeInclusive;
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::oneshot;
 use tokio::time::{Instant, timeout_at};
@@ -118,16 +121,12 @@ impl Api {
         let Ok(_waiting) = self.waiting.try_acquire() else {
             return Err(Rejection::Busy.into());
         };
-        // A transaction that is accepted now can only be in a block above this height.
         let before = *self.view.committed.borrow();
         let checked = self.hand_over(transaction.clone())?;
         match self.checked(checked, Instant::now() + self.check_timeout).await {
-            Ok(()) => self.wait_for_commit(transaction, before).await,
-            Err(ApiError::Rejected(Rejection::Duplicate)) => match self.find(&transaction).await {
-                Ok(None) | Err(ApiError::NotIndexed(_)) => self.wait_for_commit(transaction, before).await,
-                Ok(Some(found)) => Ok(found),
-                Err(error) => Err(error),
-            },
+            Ok(()) | Err(ApiError::Rejected(Rejection::Duplicate)) => {
+                self.wait_for_commit(transaction, before).await
+            }
             Err(error) => self.committed_before(&transaction, &error).await?.ok_or(error),
         }
     }
@@ -204,7 +203,7 @@ impl Api {
         self.reads.run(read).await
     }
 
-    /// Waits for the commit of a transaction that is in no block up to height `seen`.
+    /// Waits for the commit of a transaction that was submitted when `seen` was the latest height.
     async fn wait_for_commit(
         &self,
         transaction: Transaction,
@@ -226,43 +225,64 @@ impl Api {
         }
     }
 
-    /// Searches the blocks that were committed since the last call for the awaited transaction.
+    /// Returns the awaited transaction's receipt if it is committed, even with other signatures.
     ///
     /// # Errors
-    /// Fails if the transaction has expired or another one has used its nonce.
+    /// Fails if the transaction has expired or its nonce is used. The status `never` tells a client to pay again, so it
+    /// is given only if a transaction with another body is known to have used the nonce.
     async fn look(&self, awaited: &mut Awaited) -> Result<Option<CommittedView>, ApiError> {
         let Awaited { transaction, seen } = awaited;
-        let (body, account) = (transaction.body(), transaction.body().account);
-        let (height, next) = self.committed_nonce(account)?;
-        while *seen < height {
-            *seen = seen.next();
-            let at = *seen;
-            let found = match self.view.reader.recent_block(at) {
-                Some(block) => in_block(&block, transaction),
-                // The block is not in memory. The index, if there is one, covers all heights up to the tip.
-                None => match self.find(transaction).await {
-                    Err(ApiError::NotIndexed(_)) => {
-                        let block = self.reads.run(move |reader| Ok(reader.block(at)?)).await?;
-                        block.and_then(|block| in_block(&block, transaction))
-                    }
-                    found => {
-                        *seen = height;
-                        found?
-                    }
-                },
+        let body = transaction.body();
+        let (height, next) = self.committed_nonce(body.account)?;
+        if next > Some(body.nonce) {
+            let known = match self.find_user_of_nonce(transaction, seen.next().0..=height.0).await? {
+                Some(found) if is_same_payment(&found.transaction, transaction) => {
+                    return Ok(Some(CommittedView::new(found.height, found.index, &found.receipt)));
+                }
+                Some(found) if found.transaction.body() != body => self.never(body.account).await,
+                Some(_) | None => Fate::Unseen,
             };
-            if found.is_some() {
-                return Ok(found);
-            }
+            return Err(ApiError::CommitTimeout { id: transaction.id(), known });
         }
+        *seen = height;
         let valid_until = body.valid_until;
         if valid_until != Height::ZERO && valid_until <= height {
             return Err(Rejection::Expired { valid_until, height: height.next() }.into());
         }
-        if next > Some(body.nonce) {
-            return Err(ApiError::CommitTimeout { id: transaction.id(), known: self.never(account).await });
-        }
         Ok(None)
+    }
+
+    /// Finds the committed transaction that has used this one's nonce. It is usually at one of `heights`, but can be
+    /// earlier, because the mempool learns of a commit after the API does.
+    async fn find_user_of_nonce(
+        &self,
+        transaction: &Transaction,
+        heights: RangeInclusive<u64>,
+    ) -> Result<Option<TransactionRecord>, ApiError> {
+        let mut in_memory =
+            heights.clone().filter_map(|height| self.view.reader.recent_block(Height(height)));
+        if let Some(found) = in_memory.find_map(|block| user_of_nonce_in(&block, transaction.body())) {
+            return Ok(Some(found));
+        }
+        let transaction = transaction.clone();
+        let read = move |reader: &Reader| {
+            let mut found = match user_of_nonce(reader, &transaction) {
+                // The error `busy` would tell the client that the transaction was not accepted.
+                Err(error) if error.is_index_rebuilding() => None,
+                found => found?,
+            };
+            // A node without an index has to read the blocks.
+            for height in heights {
+                if found.is_some() {
+                    break;
+                }
+                found = reader
+                    .block(Height(height))?
+                    .and_then(|block| user_of_nonce_in(&block, transaction.body()));
+            }
+            Ok(found)
+        };
+        self.reads.run(read).await
     }
 
     /// Determines the status of a transaction that was not committed in time. It does so by submitting the
@@ -291,7 +311,7 @@ impl Api {
     }
 }
 
-/// A transaction whose commit is awaited, and the height up to which blocks have been searched for it.
+/// A transaction whose commit is awaited, and the latest height at which it appeared to be pending.
 struct Awaited {
     transaction: Transaction,
     seen: Height,
@@ -308,17 +328,67 @@ impl Api {
     }
 }
 
-/// Returns the position and receipt of a transaction if this block contains it, even with a signature added
-/// or removed. A transaction that shares no signature with it does not count.
-fn in_block(block: &CommittedBlock, wanted: &Transaction) -> Option<CommittedView> {
-    let is_wanted = |one: &Transaction| one.id() == wanted.id() || one.is_another_form_of(wanted);
-    let index = block.block.transactions.iter().position(is_wanted)?;
-    let (height, receipt) = (block.block.header.height, block.receipts.get(index)?);
-    Some(CommittedView::new(height, u32::try_from(index).ok()?, receipt))
-}
-
 fn log_failure(rejection: &Rejection) {
     if let Rejection::Internal(what) = rejection {
         tracing::error!(what, "cannot check a submitted transaction because of an internal error");
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::test_chain::TestChain;
+    use quorate_ledger::{IndexLevel, LedgerOptions};
+    use quorate_types::{Instruction, Nonce, PublicKey, Signature, TransactionBody};
+
+    /// Returns a chain whose first block has one transaction, and that transaction.
+    fn chain_with(index: IndexLevel) -> (TestChain, Transaction) {
+        let mut chain = TestChain::with(LedgerOptions { index, ..LedgerOptions::default() });
+        chain.commit(1);
+        let committed = chain.api.view.reader.block(Height(1)).unwrap().unwrap();
+        (chain, committed.block.transactions[0].clone())
+    }
+
+    /// Returns the height at which a waiting client finds its transaction, or the status that it is told.
+    async fn outcome(chain: &TestChain, transaction: &Transaction, seen: u64) -> Result<Height, Fate> {
+        match chain.api.wait_for_commit(transaction.clone(), Height(seen)).await {
+            Ok(found) => Ok(found.height),
+            Err(ApiError::CommitTimeout { known, .. }) => Err(known),
+            Err(error) => panic!("{error}"),
+        }
+    }
+
+    #[tokio::test]
+    async fn a_committed_transaction_is_not_reported_as_never_without_an_index() {
+        let (mut chain, transaction) = chain_with(IndexLevel::None);
+        assert_eq!(outcome(&chain, &transaction, 1).await, Ok(Height(1)), "the mempool was a block behind");
+        chain.evict_recent_blocks();
+        assert_eq!(outcome(&chain, &transaction, 0).await, Ok(Height(1)));
+        assert_eq!(outcome(&chain, &transaction, 1).await, Err(Fate::Unseen));
+    }
+
+    #[tokio::test]
+    async fn only_a_transaction_with_another_body_causes_never() {
+        let (mut chain, first) = chain_with(IndexLevel::Tx);
+        // The test chain's own transactions have a marker that makes their bodies unique.
+        let marked = first.body();
+        let step = Instruction::RequireHeightBelow { height: Height(1_000) };
+        let plain = TransactionBody::new(chain.api.view.reader.chain(), marked.account, Nonce(1), vec![step])
+            .unwrap();
+        let sender = PublicKey(marked.account.0);
+        let signed = |body: &TransactionBody, signatures: &[(PublicKey, u8)]| {
+            let signatures = signatures.iter().map(|(key, byte)| (*key, Signature([*byte; 64]))).collect();
+            Transaction::with_signatures(body.clone(), signatures).unwrap()
+        };
+        chain.commit_transactions(vec![signed(&plain, &[(sender, 0)])], &[0, 1, 2]);
+        chain.evict_recent_blocks();
+
+        let with_surplus_signature = signed(&plain, &[(sender, 0), (PublicKey([9; 32]), 9)]);
+        assert_eq!(outcome(&chain, &with_surplus_signature, 0).await, Ok(Height(2)));
+        assert_eq!(outcome(&chain, &signed(marked, &[(sender, 1)]), 0).await, Ok(Height(1)));
+        let signed_again = signed(&plain, &[(sender, 1)]);
+        assert_eq!(outcome(&chain, &signed_again, 0).await, Err(Fate::Unseen), "it may be the same payment");
+        let other = signed(&TransactionBody { valid_until: Height(1_000), ..plain }, &[(sender, 0)]);
+        assert!(matches!(outcome(&chain, &other, 0).await, Err(Fate::Never(Some(_)))));
     }
 }

@@ -1,6 +1,6 @@
 //! Returns one committed transaction, by its id, its Ethereum hash, or its sender and nonce.
 
-use super::blocks::{find_block, prove};
+use super::blocks::find;
 use super::recent_submissions::find_form;
 use super::{Api, not_found};
 use crate::errors::ApiError;
@@ -9,7 +9,6 @@ use quorate_rpc_types::At;
 use quorate_rpc_types::block::{BlockAnswer, SentTx, TransactionAnswer, Tx};
 use quorate_rpc_types::status::{TxState, TxStatus};
 use quorate_types::TransactionId;
-use quorate_types::proof::Content;
 
 impl Api {
     pub(crate) async fn transaction(self, call: Tx) -> Result<BlockAnswer<TransactionAnswer>, ApiError> {
@@ -73,11 +72,39 @@ pub(super) fn show_transaction(
     found: &TransactionRecord,
     proven: bool,
 ) -> Result<BlockAnswer<TransactionAnswer>, ApiError> {
-    let block = find_block(reader, At::Height(found.height))?;
-    let header = &block.block.header;
-    let value = TransactionAnswer::new(header, found.index, &found.transaction, &found.receipt);
-    prove(&block, proven, value, || {
-        let one = block.prove_transaction(found.index).ok_or(ApiError::Internal)?;
-        Ok(Content::Transaction(Box::new(one)))
-    })
+    let at = At::Height(found.height);
+    let header = find(reader, at, Reader::header)?;
+    let value = TransactionAnswer::new(&header, found.index, &found.transaction, &found.receipt);
+    let prove = || find(reader, at, |reader, _| reader.prove_transaction(found));
+    Ok(BlockAnswer { value, proof: proven.then(prove).transpose()?.map(Box::new) })
+}
+
+#[cfg(all(test, target_os = "linux"))]
+mod tests {
+    use super::*;
+    use crate::test_chain::TestChain;
+    use quorate_ledger::fixture::bytes_read_by;
+    use quorate_types::Height;
+
+    #[test]
+    fn a_proven_answer_from_a_large_block_reads_at_most_twice_as_much_as_from_a_block_of_one() {
+        let mut chain = TestChain::new();
+        chain.commit(1);
+        chain.commit(2_000);
+        let reader = chain.api.view.reader.clone();
+        let [small, large] = [1, 2].map(|height| reader.block(Height(height)).unwrap().unwrap());
+        chain.evict_recent_blocks();
+        let cost = |transaction: &quorate_types::Transaction| {
+            bytes_read_by(|| {
+                let found = by_id_or_hash(&reader, transaction.id()).unwrap().unwrap();
+                let answer = show_transaction(&reader, &found, true).unwrap();
+                assert_eq!(answer.value.committed.id, transaction.id());
+                answer.proof.unwrap().verify_content().unwrap();
+            })
+        };
+        let (small, large) = (&small.block.transactions, &large.block.transactions);
+        // The first lookup in a block reads all of it.
+        let [_, _, in_small, in_large] = [&small[0], &large[0], &small[0], &large[1_500]].map(cost);
+        assert!(in_small > 0 && in_large <= 2 * in_small, "{in_large} bytes instead of {in_small}");
+    }
 }
