@@ -1,9 +1,9 @@
 //! The state that a journal's writer, readers, pruner and compressor share: its segments and their open files.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, PoisonError, RwLock};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock};
 
 use super::compressed::{FrameCache, SegmentFile};
 use super::disk::{Disk, DiskFile};
@@ -27,7 +27,9 @@ pub(super) struct Shared {
     pub(super) names: Mutex<()>,
     /// Set once the disk has turned out not to support [`Disk::rename`], without which nothing can be compressed.
     pub(super) cannot_rename: AtomicBool,
-    frames: Arc<FrameCache>,
+    /// The segments in which damage has been found, and not been repaired yet.
+    damaged: Mutex<BTreeSet<u64>>,
+    frames: Mutex<Arc<FrameCache>>,
     /// The open segment files by segment number, least recently used first.
     open_files: Mutex<Vec<(u64, Arc<dyn DiskFile>)>>,
 }
@@ -60,6 +62,9 @@ pub(super) enum Form {
     Compressed {
         bytes: u64,
     },
+    /// The file is missing, or has a damaged header or a wrong length. Its first sequence number is unknown, and
+    /// [`Segment::bytes`] is the length that can be read.
+    Broken,
 }
 
 /// The size of a journal's files.
@@ -82,6 +87,11 @@ impl Segment {
         Self { bytes: header.bytes, form, first_sequence: header.first_sequence, key: header.key() }
     }
 
+    /// Returns a segment of which nothing can be read.
+    pub(super) const fn missing() -> Self {
+        Self { bytes: 0, form: Form::Broken, first_sequence: 0, key: [0; 32] }
+    }
+
     /// Returns this segment with its form (plain or compressed) set to match `file`.
     pub(super) fn stored_in(self, file: &SegmentFile) -> Self {
         Self { form: file.compressed_bytes.map_or(Form::Plain, |bytes| Form::Compressed { bytes }), ..self }
@@ -94,7 +104,7 @@ impl Segment {
     pub(super) const fn disk_bytes(&self) -> u64 {
         match self.form {
             Form::Compressed { bytes } => bytes,
-            Form::Plain | Form::Skipped => self.bytes,
+            Form::Plain | Form::Skipped | Form::Broken => self.bytes,
         }
     }
 }
@@ -109,7 +119,8 @@ impl Shared {
             compressing: Mutex::new(()),
             names: Mutex::new(()),
             cannot_rename: AtomicBool::new(false),
-            frames: Arc::default(),
+            damaged: Mutex::default(),
+            frames: Mutex::default(),
             open_files: Mutex::new(Vec::new()),
         }
     }
@@ -147,7 +158,8 @@ impl Shared {
             Some(index) => files.remove(index).1,
             None => {
                 let path = segment_path(&self.dir, number);
-                match SegmentFile::open(self.disk.as_ref(), &path, &self.frames) {
+                let frames = Arc::clone(&self.frames.lock().unwrap_or_else(PoisonError::into_inner));
+                match SegmentFile::open(self.disk.as_ref(), &path, &frames) {
                     Ok(opened) => opened.file,
                     Err(error) => {
                         // The segment may have been pruned since the caller looked it up.
@@ -181,6 +193,30 @@ impl Shared {
         // Closing a replaced file frees its space, and readers must not wait for that.
         drop(files);
         drop(closed);
+    }
+
+    /// Returns the set of segments that are known to be damaged.
+    pub(super) fn damaged(&self) -> MutexGuard<'_, BTreeSet<u64>> {
+        self.damaged.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Records that a segment is damaged if this error from reading it says so.
+    pub(super) fn note(&self, number: u64, error: &Error) {
+        if error.is_damage() {
+            self.damaged().insert(number);
+        }
+    }
+
+    /// Makes readers use a segment's repaired file.
+    pub(super) fn replace(&self, number: u64, segment: Segment) {
+        let mut files = self.open_files.lock().unwrap_or_else(PoisonError::into_inner);
+        let closed = std::mem::take(&mut *files);
+        // Readers of the damaged file may still add its frames to the old cache.
+        *self.frames.lock().unwrap_or_else(PoisonError::into_inner) = Arc::default();
+        self.catalog.write().unwrap_or_else(PoisonError::into_inner).segments.insert(number, segment);
+        drop(files);
+        drop(closed);
+        self.damaged().remove(&number);
     }
 
     /// Removes the segments below `number` from the catalog, so that readers can no longer open them.

@@ -3,7 +3,7 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-use super::layout::{Position, VERSION};
+use super::layout::{Position, VERSION, segment_number};
 use super::owner::Owner;
 use super::resource_shortage::Lack;
 
@@ -158,4 +158,26 @@ impl Error {
     pub const fn is_corruption(&self) -> bool {
         matches!(self, Self::Corrupt { .. })
     }
+
+    /// Returns whether a segment has lost data. Unlike [`Self::is_corruption`], this includes a file that has
+    /// disappeared or has an unreadable sector.
+    #[must_use]
+    pub fn is_damage(&self) -> bool {
+        match self {
+            Self::Io { operation: "open" | "read", source, .. } => is_lost_data(source),
+            _ => self.is_corruption(),
+        }
+    }
+
+    /// Returns the number of the segment that is corrupt, if that is the error.
+    #[must_use]
+    pub fn corrupt_segment(&self) -> Option<u64> {
+        let Self::Corrupt { path, .. } = self else { return None };
+        segment_number(path.file_name()?.to_str()?)
+    }
+}
+
+/// Returns whether a read failed because of the file or the medium, and not because a resource is exhausted.
+pub(super) fn is_lost_data(error: &io::Error) -> bool {
+    Lack::of(error).is_none_or(|lack| lack == Lack::Disk)
 }

@@ -13,6 +13,8 @@ const RECORD_MARKER: [u8; 4] = *b"QREC";
 const RECORD_CHECKED_BYTES: usize = 28;
 const RECORD_HASHED_BYTES: usize = 32;
 pub(super) const CHECKSUM_BYTES: usize = 16;
+/// The smallest slack that the three bytes in a record's header cannot express.
+pub(super) const SLACK_BYTES_LIMIT: u64 = ALIGNMENT << 24;
 const KEY_CONTEXT: &str = "quorate journal segment key 2";
 
 const _: () = assert!(SEGMENT_ENCODED_BYTES as u64 <= SEGMENT_HEADER_BYTES);
@@ -87,7 +89,7 @@ impl SegmentHeader {
 }
 
 /// The header before each payload, with field sizes in bytes: marker (4), payload length (4), sequence (8),
-/// synced sequence (8), kind (1), zeros (3), keyed blake3 of these (4), keyed blake3 of all that and the
+/// synced sequence (8), kind (1), slack in units of 8 bytes (3), keyed blake3 of these (4), keyed blake3 of all that and the
 /// payload (16).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct RecordHeader {
@@ -97,6 +99,9 @@ pub(super) struct RecordHeader {
     /// Highest sequence number known durable when this record was appended.
     pub(super) synced: u64,
     pub(super) kind: u8,
+    /// Number of further zero bytes after the record, a multiple of 8 below [`SLACK_BYTES_LIMIT`]. Only a repair
+    /// writes slack, when a record is shorter than the one that it replaces.
+    pub(super) slack: u64,
 }
 
 impl RecordHeader {
@@ -107,20 +112,21 @@ impl RecordHeader {
         out.extend_from_slice(&self.length.to_le_bytes());
         out.extend_from_slice(&self.sequence.to_le_bytes());
         out.extend_from_slice(&self.synced.to_le_bytes());
-        out.extend_from_slice(&[self.kind, 0, 0, 0]);
+        out.push(self.kind);
+        out.extend_from_slice(&(self.slack / ALIGNMENT).to_le_bytes()[..3]);
         let check = header_check(key, &out[start..]);
         out.extend_from_slice(&check);
         let checksum = record_checksum(key, &out[start..], payload);
         out.extend_from_slice(&checksum);
         out.extend_from_slice(payload);
-        out.resize(start + record_bytes(payload.len() as u64) as usize, 0);
+        out.resize(start + (record_bytes(payload.len() as u64) + self.slack) as usize, 0);
     }
 
     /// Decodes a header from the first `RECORD_HEADER_BYTES` bytes. Returns `None` if they are not a valid
     /// header.
     pub(super) fn decode(key: &[u8; 32], bytes: &[u8]) -> Option<Self> {
         let checked = &bytes[..RECORD_CHECKED_BYTES];
-        if checked[..4] != RECORD_MARKER || checked[25..28] != [0; 3] {
+        if checked[..4] != RECORD_MARKER {
             return None;
         }
         if bytes[RECORD_CHECKED_BYTES..RECORD_HASHED_BYTES] != header_check(key, checked) {
@@ -131,12 +137,13 @@ impl RecordHeader {
             sequence: u64_at(bytes, 8),
             synced: u64_at(bytes, 16),
             kind: bytes[24],
+            slack: u64::from(u32::from_le_bytes([bytes[25], bytes[26], bytes[27], 0])) * ALIGNMENT,
         })
     }
 
     /// Bytes of the whole record, padding included.
     pub(super) fn record_bytes(&self) -> u64 {
-        record_bytes(u64::from(self.length))
+        record_bytes(u64::from(self.length)) + self.slack
     }
 
     /// Whether `record` (header, payload and padding, of which this is the decoded header) is undamaged.
@@ -181,15 +188,10 @@ pub(super) fn u64_at(bytes: &[u8], at: usize) -> u64 {
 
 /// The name of a compressed copy until it replaces the original segment file.
 pub(super) const TEMPORARY_NAME: &str = "compressing.tmp";
+/// The name of a repaired copy until it replaces the damaged segment file.
+pub(super) const REPAIR_NAME: &str = "repairing.tmp";
 
 /// Returns the path of the segment with this number.
 pub(super) fn segment_path(dir: &Path, number: u64) -> PathBuf {
     dir.join(format!("{number:010}.journal"))
-}
-
-/// Number of the segment with this file name.
-pub(super) fn segment_number(name: &str) -> Option<u64> {
-    let digits = name.strip_suffix(".journal")?;
-    let number = digits.parse().ok()?;
-    (format!("{number:010}") == digits && number > 0).then_some(number)
 }

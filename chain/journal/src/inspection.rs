@@ -9,11 +9,12 @@ use super::catalog::{Catalog, Segment, Shared};
 use super::compressed::SegmentFile;
 use super::disk::{Disk, DiskFile, DiskLock, read_exact_at};
 use super::error::{Corruption, Error};
-use super::format::{RecordHeader, SegmentHeader, is_zero, segment_number, segment_path};
-use super::layout::{ALIGNMENT, Position, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES};
+use super::format::{SegmentHeader, segment_path};
+use super::layout::{ALIGNMENT, Position, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES, segment_number};
 use super::owner::Owner;
 use super::reader::{Entry, Reader, SCAN_WINDOW_BYTES, Slot, Window, slot};
-use super::recovery::{Tail, TornTail};
+use super::recovery::{Tail, TornTail, lock};
+use super::remains::next_record;
 use super::segments::{is_unfinished, missing_successor, segment_header};
 
 /// One result of a [`Survey`], the read-only scan for damage through a journal.
@@ -75,11 +76,7 @@ impl Survey {
     /// # Errors
     /// Returns [`Error::Locked`] or [`Error::Version`], or [`Error::Io`] if the directory cannot be read.
     pub fn open(disk: Arc<dyn Disk>, dir: &Path, owner: Owner) -> Result<Self, Error> {
-        let lock = disk.lock(&dir.join("lock")).map_err(|source| match source.kind() {
-            std::io::ErrorKind::WouldBlock => Error::Locked { path: dir.to_path_buf() },
-            _ => Error::io("lock", dir)(source),
-        })?;
-        Self::holding(lock, disk, dir, owner)
+        Self::holding(lock(disk.as_ref(), dir)?, disk, dir, owner)
     }
 
     /// Opens a reader, without taking the lock, on a journal that another process may be writing. It reads up
@@ -195,7 +192,7 @@ impl Survey {
         let path = part.path.clone();
         if let Some((end, sequence)) = next {
             (self.offset, self.sequence) = (end, Some(sequence + 1));
-        } else if let Some(offset) =
+        } else if let Some((offset, _)) =
             next_record(file.as_ref(), &segment, at + ALIGNMENT).map_err(Error::io("read", &path))?
         {
             (self.offset, self.sequence) = (offset, None);
@@ -337,30 +334,4 @@ fn guessed(
         read_exact_at(file, 40, &mut identity).map_err(Error::io("read", path))?;
     }
     Ok(Segment::of(&SegmentHeader { number, bytes, first_sequence: 1, identity, owner }))
-}
-
-/// Returns the offset of the first intact record at or after `from`.
-fn next_record(file: &dyn DiskFile, segment: &Segment, from: u64) -> std::io::Result<Option<u64>> {
-    let header_bytes = RECORD_HEADER_BYTES as usize;
-    let mut at = from;
-    let mut buffer = vec![0; SCAN_WINDOW_BYTES];
-    while at + RECORD_HEADER_BYTES <= segment.bytes {
-        let count = (segment.bytes - at).min(SCAN_WINDOW_BYTES as u64) as usize;
-        let bytes = &mut buffer[..count];
-        read_exact_at(file, at, bytes)?;
-        let last_start = if is_zero(bytes) { 0 } else { count - header_bytes };
-        for start in (0..=last_start).step_by(ALIGNMENT as usize) {
-            if RecordHeader::decode(&segment.key, &bytes[start..start + header_bytes]).is_none() {
-                continue;
-            }
-            let offset = at + start as u64;
-            let mut window = Window::default();
-            if matches!(slot(&mut window, file, segment, offset, header_bytes)?, Slot::Record(..)) {
-                return Ok(Some(offset));
-            }
-        }
-        // The next window begins with the first offset that had no room for a header in this one.
-        at += (count - header_bytes) as u64 / ALIGNMENT * ALIGNMENT + ALIGNMENT;
-    }
-    Ok(None)
 }

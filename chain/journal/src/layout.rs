@@ -44,3 +44,10 @@ impl fmt::Display for Position {
         write!(f, "{}:{}", self.segment, self.offset)
     }
 }
+
+/// Number of the segment with this file name.
+pub(super) fn segment_number(name: &str) -> Option<u64> {
+    let digits = name.strip_suffix(".journal")?;
+    let number = digits.parse().ok()?;
+    (format!("{number:010}") == digits && number > 0).then_some(number)
+}

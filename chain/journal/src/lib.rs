@@ -19,12 +19,16 @@
 //! - `compressed`: a compressed segment, read as if it were the original file
 //! - `catalog`: which segments exist, their [`Size`] and their open files
 //! - `reader`: [`Reader`] and [`Scan`], usable from any thread beside the writer
+//! - `partial_read`: reading a part of a record
 //! - `segments`: creation and validation of segment files
+//! - `remains`: the intact records of a damaged segment file
 //! - `recovery`: crash recovery when a journal is opened
 //! - `pruner`: [`Pruner`], deletion of old segments
 //! - `durability`: [`PendingSync`], a sync that any thread can run
 //! - `writer`: [`Journal`], append and group commit, creation of segments
 //! - `compressor`: [`Compressor`], which replaces closed segments with compressed copies
+//! - `repair`: [`Repairer`], which replaces a damaged segment with a repaired copy
+//! - `set_aside`: [`AsideSegment`], a segment that was taken out of the journal
 //! - `inspection`: [`Survey`], a read-only scan of all files that continues past damage
 //!
 //! # Guarantees
@@ -44,6 +48,8 @@
 //!   header, which is durable before the first record is written.
 //! - Compressing a segment changes no position and no record. After a power loss, its file is either the
 //!   original or the complete copy (R67, R68).
+//! - Repairing a segment changes the position, kind and payload of no intact record. After a power loss, its file
+//!   is either the damaged one or the complete copy (R70).
 //! - The journal cannot detect the loss of the whole last synced batch, as when an older copy of the file is
 //!   restored. A sector of that batch that reads as zeros looks like a torn tail, and the records from there
 //!   on are discarded. A caller that must detect such losses needs evidence from elsewhere (R47).
@@ -65,11 +71,15 @@ mod inspection;
 mod layout;
 mod mem_disk;
 mod owner;
+mod partial_read;
 mod pruner;
 mod reader;
 mod recovery;
+mod remains;
+mod repair;
 mod resource_shortage;
 mod segments;
+mod set_aside;
 #[cfg(test)]
 mod tests;
 mod writer;
@@ -89,5 +99,7 @@ pub use owner::Owner;
 pub use pruner::Pruner;
 pub use reader::{Entry, Reader, SCAN_WINDOW_BYTES, Scan};
 pub use recovery::{Recovered, TornTail};
+pub use repair::{Repairer, SegmentRepair};
 pub use resource_shortage::Lack;
+pub use set_aside::AsideSegment;
 pub use writer::{BODIES_SEGMENT_BYTES, Journal, Options, RECORD_BYTES_MAX, VOTES_SEGMENT_BYTES};

@@ -4,10 +4,10 @@ use std::io;
 use std::path::PathBuf;
 use std::sync::{Arc, PoisonError};
 
-use super::catalog::{Segment, Shared, Size};
+use super::catalog::{Form, Segment, Shared, Size};
 use super::disk::{DiskFile, read_exact_at};
 use super::error::{Corruption, Error};
-use super::format::{RecordHeader, is_zero, segment_path};
+use super::format::{RecordHeader, SegmentHeader, is_zero, segment_path};
 use super::layout::{ALIGNMENT, Position, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES};
 
 /// Bytes a [`Scan`] reads at once.
@@ -116,6 +116,10 @@ impl Reader {
     /// Returns [`Error::Pruned`], [`Error::OutOfRange`], [`Error::Corrupt`], [`Error::Io`] or
     /// [`Error::Poisoned`]. A position that the journal never returned can also cause `Corrupt`.
     pub fn read(&self, position: Position) -> Result<(u8, Vec<u8>), Error> {
+        self.read_record(position).inspect_err(|error| self.shared.note(position.segment, error))
+    }
+
+    fn read_record(&self, position: Position) -> Result<(u8, Vec<u8>), Error> {
         self.shared.check_poison()?;
         let end = self.shared.end();
         let aligned = position.offset.is_multiple_of(ALIGNMENT) && position.offset >= SEGMENT_HEADER_BYTES;
@@ -123,11 +127,14 @@ impl Reader {
             return Err(Error::OutOfRange { position, end });
         }
         let (segment, _) = self.shared.segment(position)?;
+        let path = segment_path(&self.shared.dir, position.segment);
         if position.offset >= segment.bytes {
-            return Err(Error::OutOfRange { position, end });
+            return Err(match segment.form {
+                Form::Broken => Error::corrupt(&path, position.offset, Corruption::MissingRecord),
+                _ => Error::OutOfRange { position, end },
+            });
         }
         let file = self.shared.file(position.segment)?;
-        let path = segment_path(&self.shared.dir, position.segment);
         let mut window = Window::default();
         let found = slot(&mut window, file.as_ref(), &segment, position.offset, READ_WINDOW_BYTES)
             .map_err(Error::io("read", &path))?;
@@ -190,9 +197,65 @@ impl Reader {
     pub fn is_compressed(&self, position: Position) -> bool {
         self.shared.segment(position).is_ok_and(|(segment, _)| segment.is_compressed())
     }
+
+    /// Returns the segments in which opening, a read or a scan has found damage that is not repaired yet, in
+    /// ascending order. This call does no I/O.
+    #[must_use]
+    pub fn damaged_segments(&self) -> Vec<u64> {
+        let first = self.first().segment;
+        let mut damaged = self.shared.damaged();
+        damaged.retain(|number| *number >= first);
+        damaged.iter().copied().collect()
+    }
+
+    /// Declares that the journal should start at segment `first`. The absent segments from there on then count as
+    /// damaged, whereas the journal alone cannot tell them from pruned ones.
+    pub fn expect_from(&self, first: u64) {
+        let _names = self.shared.names.lock().unwrap_or_else(PoisonError::into_inner);
+        for number in (first.max(1)..self.first().segment).rev() {
+            self.shared.replace(number, Segment::missing());
+            self.shared.damaged().insert(number);
+        }
+    }
+
+    /// Opens a segment's file again, verifies its header and all its records, and updates
+    /// [`Self::damaged_segments`] with the outcome. Returns the sequence number that follows its last record.
+    ///
+    /// # Errors
+    /// Returns the first damage, or fails like [`Self::read`].
+    pub fn check_segment(&self, number: u64) -> Result<u64, Error> {
+        self.shared.close(number);
+        let checked = self.check_header(number).and_then(|first_sequence| {
+            let mut scan = self.scan(Position::start_of(number));
+            scan.end = scan.end.min(Position::start_of(number + 1));
+            scan.try_fold(first_sequence, |_, entry| entry.map(|entry| entry.sequence + 1))
+        });
+        match &checked {
+            Ok(_) => drop(self.shared.damaged().remove(&number)),
+            Err(error) => self.shared.note(number, error),
+        }
+        checked
+    }
+
+    /// Compares a segment's file with what opening found, and returns its first sequence number.
+    fn check_header(&self, number: u64) -> Result<u64, Error> {
+        let (segment, _) = self.shared.segment(Position::start_of(number))?;
+        let (file, path) = (self.shared.file(number)?, segment_path(&self.shared.dir, number));
+        let mut sector = [0; SEGMENT_HEADER_BYTES as usize];
+        let bytes = read_exact_at(file.as_ref(), 0, &mut sector).and_then(|()| file.len());
+        let bytes = bytes.map_err(Error::io("read", &path))?;
+        let found = SegmentHeader::decode(&path, &sector).map(|header| Segment::of(&header));
+        if found.ok() != Some(Segment { form: Form::Plain, ..segment }) {
+            return Err(Error::corrupt(&path, 0, Corruption::SegmentHeader));
+        }
+        if bytes != segment.bytes {
+            return Err(Error::corrupt(&path, bytes, Corruption::SegmentLength));
+        }
+        Ok(segment.first_sequence)
+    }
 }
 
-fn payload(header: &RecordHeader, record: &[u8]) -> Vec<u8> {
+pub(super) fn payload(header: &RecordHeader, record: &[u8]) -> Vec<u8> {
     record[RECORD_HEADER_BYTES as usize..][..header.length as usize].to_vec()
 }
 
@@ -245,7 +308,7 @@ impl Scan {
                 }
                 Slot::Record(..) => Corruption::Sequence,
                 Slot::Empty => match open.next {
-                    Some(next) if self.sequence == Some(next.first_sequence) => {
+                    Some(next) if self.sequence == Some(next.first_sequence) || next.form == Form::Broken => {
                         self.at = Position::start_of(self.at.segment + 1);
                         continue;
                     }
@@ -271,9 +334,15 @@ impl Scan {
             return Ok(open.clone());
         }
         let (segment, next) = self.shared.segment(self.at)?;
+        let path = segment_path(&self.shared.dir, self.at.segment);
+        if segment.form == Form::Broken {
+            let what =
+                if segment.bytes == 0 { Corruption::MissingSegment } else { Corruption::SegmentHeader };
+            return Err(Error::corrupt(&path, 0, what));
+        }
         let open = OpenSegment {
             number: self.at.segment,
-            path: segment_path(&self.shared.dir, self.at.segment),
+            path,
             file: self.shared.file(self.at.segment)?,
             segment,
             next,
@@ -298,7 +367,7 @@ impl Iterator for Scan {
         if self.failed {
             return None;
         }
-        let item = self.step().transpose();
+        let item = self.step().inspect_err(|error| self.shared.note(self.at.segment, error)).transpose();
         self.failed = matches!(item, None | Some(Err(_)));
         item
     }

@@ -1,17 +1,21 @@
 //! Crash recovery. Opening a journal distinguishes a torn tail from corruption, and clears the torn tail.
 
 use std::collections::{BTreeMap, VecDeque};
+use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use super::catalog::{Catalog, Segment, Shared};
+use super::catalog::{Catalog, Form, Segment, Shared};
 use super::compressed::SegmentFile;
 use super::disk::{Disk, DiskFile, DiskLock, read_exact_at, write_all_at};
 use super::error::{Corruption, Error};
-use super::format::{RecordHeader, SegmentHeader, TEMPORARY_NAME, is_zero, segment_number, segment_path};
-use super::layout::{ALIGNMENT, Position, RECORD_HEADER_BYTES, SECTOR_BYTES, SEGMENT_HEADER_BYTES};
+use super::format::{REPAIR_NAME, RecordHeader, SegmentHeader, TEMPORARY_NAME, is_zero, segment_path};
+use super::layout::{
+    ALIGNMENT, Position, RECORD_HEADER_BYTES, SECTOR_BYTES, SEGMENT_HEADER_BYTES, segment_number,
+};
 use super::owner::Owner;
 use super::reader::{SCAN_WINDOW_BYTES, Slot, Window, slot};
+use super::remains::{Remains, next_record};
 use super::segments::{is_unfinished, make_segment, missing_successor, segment_header};
 
 /// The state in which a journal was found when it was opened.
@@ -47,27 +51,46 @@ pub(super) struct Opened {
     pub(super) next_sequence: u64,
 }
 
+/// The reaction of opening a journal to damage.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum OnDamage {
+    Fail,
+    /// Record the damaged segments, and fail only if the journal's end cannot be found.
+    Note,
+}
+
+/// Takes the lock of a journal's directory.
+pub(super) fn lock(disk: &dyn Disk, dir: &Path) -> Result<DiskLock, Error> {
+    disk.lock(&dir.join("lock")).map_err(|source| match source.kind() {
+        std::io::ErrorKind::WouldBlock => Error::Locked { path: dir.to_path_buf() },
+        _ => Error::io("lock", dir)(source),
+    })
+}
+
 /// Locks the directory, checks all segment headers, and clears a torn tail.
 pub(super) fn open(
     disk: Arc<dyn Disk>,
     dir: &Path,
     owner: Owner,
     segment_bytes: u64,
+    on_damage: OnDamage,
 ) -> Result<(Opened, Recovered, DiskLock), Error> {
     disk.create_dir_all(dir).map_err(Error::io("create", dir))?;
-    let lock = disk.lock(&dir.join("lock")).map_err(|source| match source.kind() {
-        std::io::ErrorKind::WouldBlock => Error::Locked { path: dir.to_path_buf() },
-        _ => Error::io("lock", dir)(source),
-    })?;
+    let lock = lock(disk.as_ref(), dir)?;
+    let numbers = finished_segments(disk.as_ref(), dir)?;
     let mut segments = BTreeMap::new();
-    let header = match load_segments(disk.as_ref(), dir, owner, &mut segments)? {
+    let last = match on_damage {
+        OnDamage::Fail => load_segments(disk.as_ref(), dir, (owner, &numbers), &mut segments)?,
+        OnDamage::Note => load_remains(disk.as_ref(), dir, (owner, &numbers), &mut segments, segment_bytes)?,
+    };
+    let header = match last {
         Some(header) => header,
         None => first_segment(disk.as_ref(), dir, owner, segment_bytes)?,
     };
     let path = segment_path(dir, header.number);
     let file = disk.open(&path).map_err(Error::io("open", &path))?;
     let segment = Segment::of(&header);
-    let tail = Tail { path, file: file.as_ref(), segment }.recover()?;
+    let tail = Tail { path, file: file.as_ref(), segment }.recover(on_damage)?;
     // A killed process may have created the last segment without syncing its name.
     disk.sync_dir(dir).map_err(Error::io("sync", dir))?;
 
@@ -75,7 +98,12 @@ pub(super) fn open(
     let torn_tail = (tail.discarded > 0).then_some(TornTail { position: end, bytes: tail.discarded });
     segments.insert(header.number, segment);
     let first = segments.keys().next().map_or(end, |number| Position::start_of(*number));
+    // Only the next header shows whether a segment has lost its last records, so that segment is suspect too.
+    let broken = segments.iter().filter(|(_, segment)| segment.form == Form::Broken);
+    let mut damaged: Vec<_> = broken.flat_map(|(number, _)| [number - 1, *number]).collect();
+    damaged.extend(tail.is_damaged.then_some(header.number));
     let shared = Arc::new(Shared::new(disk, dir, Catalog { segments, end }));
+    shared.damaged().extend(damaged);
     let next_sequence = tail.next_sequence;
     let opened = Opened { shared, identity: header.identity, owner, file, segment, next_sequence };
     Ok((opened, Recovered { first, end, records: next_sequence - 1, torn_tail }, lock))
@@ -88,22 +116,39 @@ fn first_segment(disk: &dyn Disk, dir: &Path, owner: Owner, bytes: u64) -> Resul
     Ok(header)
 }
 
-/// Adds all segments to `segments`, and returns the last one's header. Files that a crash left unfinished are removed.
-fn load_segments(
-    disk: &dyn Disk,
-    dir: &Path,
-    owner: Owner,
-    segments: &mut BTreeMap<u64, Segment>,
-) -> Result<Option<SegmentHeader>, Error> {
+/// Removes the files that a crash left unfinished, and returns the numbers of the segments in ascending order.
+fn finished_segments(disk: &dyn Disk, dir: &Path) -> Result<Vec<u64>, Error> {
     let names = disk.list(dir).map_err(Error::io("list", dir))?;
-    if names.iter().any(|name| name == TEMPORARY_NAME) {
-        let path = dir.join(TEMPORARY_NAME);
+    for name in names.iter().filter(|name| [TEMPORARY_NAME, REPAIR_NAME].contains(&name.as_str())) {
+        let path = dir.join(name);
         disk.remove(&path).map_err(Error::io("remove", &path))?;
     }
     let mut numbers: Vec<u64> = names.iter().filter_map(|name| segment_number(name)).collect();
     numbers.sort_unstable();
+    // A segment is created only after its predecessor, so one that follows a gap is evidence of that gap.
+    let Some(last) = numbers.last().filter(|last| numbers.len() == 1 || numbers.contains(&(**last - 1)))
+    else {
+        return Ok(numbers);
+    };
+    let path = segment_path(dir, *last);
+    let opened = SegmentFile::open(disk, &path, &Arc::default()).map_err(Error::io("open", &path))?;
+    if is_unfinished(opened.file.as_ref(), &path)? {
+        disk.remove(&path).map_err(Error::io("remove", &path))?;
+        disk.sync_dir(dir).map_err(Error::io("sync", dir))?;
+        numbers.pop();
+    }
+    Ok(numbers)
+}
+
+/// Adds all segments to `segments`, and returns the last one's header.
+fn load_segments(
+    disk: &dyn Disk,
+    dir: &Path,
+    (owner, numbers): (Owner, &[u64]),
+    segments: &mut BTreeMap<u64, Segment>,
+) -> Result<Option<SegmentHeader>, Error> {
     let mut last: Option<SegmentHeader> = None;
-    for (index, number) in numbers.iter().enumerate() {
+    for number in numbers {
         let path = segment_path(dir, *number);
         if let Some(before) = &last
             && before.number + 1 != *number
@@ -112,12 +157,6 @@ fn load_segments(
             return Err(Error::corrupt(&missing, 0, Corruption::MissingSegment));
         }
         let opened = SegmentFile::open(disk, &path, &Arc::default()).map_err(Error::io("open", &path))?;
-        let is_last = index + 1 == numbers.len();
-        if is_last && is_unfinished(opened.file.as_ref(), &path)? {
-            disk.remove(&path).map_err(Error::io("remove", &path))?;
-            disk.sync_dir(dir).map_err(Error::io("sync", dir))?;
-            break;
-        }
         let header = segment_header(opened.file.as_ref(), &path, (owner, *number), last.as_ref())?;
         segments.insert(*number, Segment::of(&header).stored_in(&opened));
         last = Some(header);
@@ -126,6 +165,43 @@ fn load_segments(
         Some((number, segment)) if segment.is_compressed() => Err(missing_successor(dir, *number)),
         _ => Ok(last),
     }
+}
+
+/// Loads the segments like [`load_segments`], but only the last one must exist and have an intact header. If that
+/// one is compressed, its lost successor is replaced with an empty segment of `segment_bytes`.
+fn load_remains(
+    disk: &dyn Disk,
+    dir: &Path,
+    (owner, numbers): (Owner, &[u64]),
+    segments: &mut BTreeMap<u64, Segment>,
+    segment_bytes: u64,
+) -> Result<Option<SegmentHeader>, Error> {
+    let Some((first, last)) = numbers.first().zip(numbers.last()) else { return Ok(None) };
+    let path = segment_path(dir, *last);
+    let opened = SegmentFile::open(disk, &path, &Arc::default()).map_err(Error::io("open", &path))?;
+    let header = match segment_header(opened.file.as_ref(), &path, (owner, *last), None) {
+        // A flipped bit can look like another version.
+        Err(Error::Version { .. }) => return Err(Error::corrupt(&path, 0, Corruption::SegmentHeader)),
+        header => header?,
+    };
+    for number in *first..*last {
+        let remains =
+            Remains::open(disk, &segment_path(dir, number), (owner, number), Some(header.identity))?;
+        segments.insert(number, remains.segment);
+    }
+    let segment = Segment::of(&header).stored_in(&opened);
+    if !segment.is_compressed() {
+        return Ok(Some(header));
+    }
+    segments.insert(*last, segment);
+    let mut successor = SegmentHeader { number: last + 1, bytes: segment_bytes, ..header };
+    let walked = Remains::of(opened.file, segment).walk(&mut |_, record, _| {
+        successor.first_sequence = record.sequence + 1;
+        ControlFlow::Continue(())
+    });
+    walked.map_err(Error::io("read", &path))?;
+    make_segment(disk, dir, &successor)?;
+    Ok(Some(successor))
 }
 
 /// The last segment of a journal, during recovery or inspection.
@@ -149,22 +225,33 @@ struct CleanTail {
     offset: u64,
     next_sequence: u64,
     discarded: u64,
+    /// Whether damaged records were stepped over.
+    is_damaged: bool,
 }
 
 impl Tail<'_> {
-    fn recover(&self) -> Result<CleanTail, Error> {
-        let Examined { offset, next_sequence, doubtful } = self.examine()?;
+    fn recover(&self, on_damage: OnDamage) -> Result<CleanTail, Error> {
+        let mut examined = self.examine();
+        let is_damaged = examined.is_err();
+        while let (OnDamage::Note, Err(Error::Corrupt { offset, .. })) = (on_damage, &examined) {
+            let next = next_record(self.file, &self.segment, offset + ALIGNMENT);
+            let Some((offset, record)) = next.map_err(Error::io("read", &self.path))? else { break };
+            examined = self.examine_from(offset, record.sequence);
+        }
+        let Examined { offset, next_sequence, doubtful } = examined?;
         let discarded = self.erase(offset)?;
         // If not even the first record is proven to be synced, the segment's header may not be either.
         self.make_durable(if doubtful == SEGMENT_HEADER_BYTES { 0 } else { doubtful }, offset)?;
-        Ok(CleanTail { offset, next_sequence, discarded })
+        Ok(CleanTail { offset, next_sequence, discarded, is_damaged })
     }
 
     /// Finds the end of the records without changing anything. Fails if a synced record is corrupt.
     pub(super) fn examine(&self) -> Result<Examined, Error> {
+        self.examine_from(SEGMENT_HEADER_BYTES, self.segment.first_sequence)
+    }
+
+    fn examine_from(&self, mut offset: u64, mut next_sequence: u64) -> Result<Examined, Error> {
         let mut window = Window::default();
-        let mut offset = SEGMENT_HEADER_BYTES;
-        let mut next_sequence = self.segment.first_sequence;
         // The sequence numbers and offsets of the records that no later record proves to have been synced.
         let mut unproven: VecDeque<(u64, u64)> = VecDeque::new();
         let after = loop {

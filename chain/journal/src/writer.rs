@@ -13,7 +13,7 @@ use super::layout::{ALIGNMENT, Position, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYT
 use super::owner::Owner;
 use super::pruner::Pruner;
 use super::reader::{Reader, Scan};
-use super::recovery::{self, Recovered};
+use super::recovery::{self, OnDamage, Recovered};
 use super::segments::{MakeSegment, make_segment};
 
 /// Default segment size of a journal of block bodies, certificates and state deltas.
@@ -68,8 +68,8 @@ impl Options {
 pub struct Journal {
     reader: Reader,
     options: Options,
-    identity: [u8; 16],
-    owner: Owner,
+    pub(super) identity: [u8; 16],
+    pub(super) owner: Owner,
     file: Arc<dyn DiskFile>,
     number: u64,
     segment: Segment,
@@ -98,8 +98,32 @@ impl Journal {
         owner: Owner,
         options: Options,
     ) -> Result<(Self, Recovered), Error> {
+        Self::open_with(disk, dir, owner, options, OnDamage::Fail)
+    }
+
+    /// Opens a journal like [`Self::open`], but accepts damaged records and missing or damaged segments before its
+    /// end. They are listed by [`Reader::damaged_segments`], and reading them fails. Never open a vote log this way.
+    ///
+    /// # Errors
+    /// Fails like [`Self::open`], but returns [`Error::Corrupt`] only for the last segment's header or last record.
+    pub fn open_damaged(
+        disk: Arc<dyn Disk>,
+        dir: &Path,
+        owner: Owner,
+        options: Options,
+    ) -> Result<(Self, Recovered), Error> {
+        Self::open_with(disk, dir, owner, options, OnDamage::Note)
+    }
+
+    fn open_with(
+        disk: Arc<dyn Disk>,
+        dir: &Path,
+        owner: Owner,
+        options: Options,
+        on_damage: OnDamage,
+    ) -> Result<(Self, Recovered), Error> {
         options.check()?;
-        let (opened, recovered, lock) = recovery::open(disk, dir, owner, options.segment_bytes)?;
+        let (opened, recovered, lock) = recovery::open(disk, dir, owner, options.segment_bytes, on_damage)?;
         let journal = Self {
             reader: Reader { shared: opened.shared },
             options,
@@ -137,8 +161,13 @@ impl Journal {
             self.start_segment()?;
         }
         self.synced_sequence = self.durability.synced();
-        let header =
-            RecordHeader { length, sequence: self.next_sequence, synced: self.synced_sequence, kind };
+        let header = RecordHeader {
+            length,
+            sequence: self.next_sequence,
+            synced: self.synced_sequence,
+            kind,
+            slack: 0,
+        };
         self.buffer.clear();
         self.buffer.shrink_to(BUFFER_KEPT_BYTES);
         header.encode(&self.segment.key, payload, &mut self.buffer);
@@ -255,8 +284,11 @@ impl Journal {
         catalog.end = Position { segment: self.number, offset: self.tail };
     }
 
-    /// Ends the current segment, durably, and begins the next.
-    fn start_segment(&mut self) -> Result<(), Error> {
+    /// Ends the current segment, durably, and begins the next. Only a closed segment can be repaired.
+    ///
+    /// # Errors
+    /// Fails like [`Self::append`].
+    pub fn start_segment(&mut self) -> Result<(), Error> {
         self.sync()?;
         let header = SegmentHeader {
             number: self.number + 1,

@@ -19,6 +19,7 @@ use super::error::{Corruption, Error};
 use super::format::{SegmentHeader, TEMPORARY_NAME, segment_path};
 use super::layout::{Position, SEGMENT_HEADER_BYTES};
 use super::reader::{SCAN_WINDOW_BYTES, Slot, Window, slot};
+use super::remains::Pace;
 use super::resource_shortage::Lack;
 use super::writer::Journal;
 use frames::{Encoder, Splitter};
@@ -28,9 +29,6 @@ use frames::{Encoder, Splitter};
 const SYNC_BYTES: u64 = 4 * 1024 * 1024;
 /// Compression starts only with free space for this many segments: the copy, and the writer's next one.
 const FREE_SEGMENTS_MIN: u64 = 2;
-
-/// A callback between two steps of a compression. It may sleep, or cancel the compression.
-type Pace<'a> = &'a mut dyn FnMut() -> ControlFlow<()>;
 
 /// A bug that tests inject into a [`Compressor`], to show that they would find it.
 #[cfg(any(test, feature = "mistakes"))]
@@ -103,7 +101,11 @@ impl Compressor {
         let _only_one = shared.compressing.lock().unwrap_or_else(PoisonError::into_inner);
         shared.check_poison()?;
         let Ok((segment, Some(next))) = shared.segment(Position::start_of(number)) else { return Ok(false) };
-        if segment.form != Form::Plain {
+        // Without the next segment's header, the copy could not be checked for completeness.
+        if next.form == Form::Broken {
+            shared.set_form(number, Form::Skipped);
+        }
+        if segment.form != Form::Plain || next.form == Form::Broken {
             return Ok(false);
         }
         let temporary = shared.dir.join(TEMPORARY_NAME);

@@ -1,6 +1,7 @@
 //! Pins the bytes on disk. Changing them requires a new format version.
 
-use super::super::format::{RecordHeader, SegmentHeader, is_zero, segment_number};
+use super::super::format::{RecordHeader, SegmentHeader, is_zero};
+use super::super::layout::segment_number;
 use super::super::{RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES, VERSION};
 use super::*;
 
@@ -37,7 +38,7 @@ fn segment_header() {
 #[test]
 fn record() {
     assert_eq!(RECORD_HEADER_BYTES, 48);
-    let record = RecordHeader { length: 5, sequence: 18, synced: 16, kind: 9 };
+    let record = RecordHeader { length: 5, sequence: 18, synced: 16, kind: 9, slack: 0 };
     let mut bytes = Vec::new();
     record.encode(&header().key(), b"hello", &mut bytes);
     let expected = concat!(
@@ -58,7 +59,7 @@ fn record() {
 
 #[test]
 fn a_record_verifies_in_its_own_segment_only() {
-    let record = RecordHeader { length: 5, sequence: 18, synced: 16, kind: 9 };
+    let record = RecordHeader { length: 5, sequence: 18, synced: 16, kind: 9, slack: 0 };
     let mut bytes = Vec::new();
     record.encode(&header().key(), b"hello", &mut bytes);
     let other_number = SegmentHeader { number: 4, ..header() };
@@ -87,4 +88,15 @@ fn position_and_file_names() {
     for other in ["3.journal", "0000000000.journal", "000000000x.journal", "0000000003.journal.bak", "lock"] {
         assert_eq!(segment_number(other), None);
     }
+}
+
+#[test]
+fn golden_bytes_of_a_record_with_slack() {
+    let (record, mut bytes) =
+        (RecordHeader { length: 5, sequence: 18, synced: 16, kind: 9, slack: 0x810 }, Vec::new());
+    record.encode(&[7; 32], b"hello", &mut bytes);
+    assert_eq!(hex::encode(&bytes[24..28]), "09020100");
+    assert_eq!((&bytes[48..53], &bytes[53..]), (&b"hello"[..], &[0; 3 + 0x810][..]));
+    assert_eq!(RecordHeader::decode(&[7; 32], &bytes), Some(record));
+    assert!(record.verifies(&[7; 32], &bytes));
 }

@@ -5,6 +5,7 @@ mod files;
 mod golden;
 mod power;
 mod records;
+mod repair;
 mod survey;
 
 use std::path::{Path, PathBuf};

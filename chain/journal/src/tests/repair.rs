@@ -1,0 +1,204 @@
+//! Tests of opening a damaged journal, repairing its segments and setting them aside.
+
+use std::ops::ControlFlow;
+
+use super::*;
+use crate::{Disk, PowerLoss};
+
+/// Number of records in the test journal, which fill four segments and begin a fifth.
+const RECORDS: u64 = 42;
+const FILLER: u8 = 255;
+
+fn go_on() -> ControlFlow<()> {
+    ControlFlow::Continue(())
+}
+
+/// Returns a closed journal and its records. Segment 3 is compressed.
+fn written() -> (MemDisk, Vec<Entry>) {
+    let disk = MemDisk::new(1);
+    let (mut journal, _) = open(&disk).unwrap();
+    for index in 0..RECORDS {
+        append(&mut journal, index, 300);
+        journal.sync().unwrap();
+    }
+    assert!(journal.compressor(0).compress(3, &mut go_on).unwrap());
+    let records = all(&journal);
+    (disk, records)
+}
+
+fn open_damaged(disk: &MemDisk) -> Result<Journal, Error> {
+    Ok(Journal::open_damaged(Arc::new(disk.clone()), Path::new(DIR), OWNER, SMALL)?.0)
+}
+
+fn flip(disk: &MemDisk, number: u64, offset: u64) {
+    let byte = disk.contents(&segment(number)).unwrap()[offset as usize];
+    disk.damage(&segment(number), offset, &[byte ^ 1]).unwrap();
+}
+
+/// Checks all segments, and repairs the damaged ones from `records`.
+fn repair(journal: &mut Journal, records: &[Entry]) -> Result<(), Error> {
+    let reader = journal.reader();
+    reader.expect_from(1);
+    (1..=journal.end().segment).for_each(|number| drop(reader.check_segment(number)));
+    for number in reader.damaged_segments() {
+        if number == journal.end().segment {
+            journal.start_segment()?;
+        }
+        let mut repair = journal.repairer().begin(number, &mut go_on)?;
+        for record in records {
+            if repair.require(record.position) {
+                repair.supply(record.position, record.kind, &record.payload)?;
+            }
+        }
+        repair.finish(FILLER, &mut go_on)?;
+    }
+    Ok(())
+}
+
+#[test]
+fn a_flipped_bit_anywhere_before_the_last_record_is_repaired() {
+    let (disk, records) = written();
+    let last = records.last().unwrap().position;
+    for number in 1..=last.segment {
+        let bytes = disk.contents(&segment(number)).unwrap().len() as u64;
+        let offsets = if number == last.segment { 512..last.offset } else { 0..bytes };
+        for offset in offsets.step_by(41).chain((number < last.segment).then_some(8)) {
+            let (disk, _) = written();
+            flip(&disk, number, offset);
+            let mut journal = open_damaged(&disk).unwrap();
+            repair(&mut journal, &records).unwrap();
+            assert_eq!(journal.reader().damaged_segments(), [0; 0], "{number}:{offset}");
+            assert_eq!(all(&journal), records, "{number}:{offset}");
+            drop(journal);
+            assert_eq!(all(&open(&disk).unwrap().0), records, "{number}:{offset}");
+        }
+    }
+}
+
+#[test]
+fn missing_segments_are_restored_and_the_others_stay_readable() {
+    for missing in [&[1][..], &[3], &[1, 2], &[2, 3, 4]] {
+        let (disk, records) = written();
+        missing.iter().for_each(|number| disk.remove(&segment(*number)).unwrap());
+        let mut journal = open_damaged(&disk).unwrap();
+        for record in &records {
+            let is_lost = missing.contains(&record.position.segment);
+            assert_eq!(journal.read(record.position).is_err(), is_lost, "{missing:?}");
+        }
+        repair(&mut journal, &records).unwrap();
+        drop(journal);
+        assert_eq!(all(&open(&disk).unwrap().0), records, "{missing:?}");
+    }
+}
+
+#[test]
+fn a_read_reports_its_damaged_segment_and_a_damaged_header_hides_no_record() {
+    let (disk, records) = written();
+    flip(&disk, 4, 20);
+    let journal = open_damaged(&disk).unwrap();
+    assert!(records.iter().all(|record| journal.read(record.position).is_ok()));
+    journal.reader().check_segment(3).unwrap();
+    assert_eq!(journal.reader().damaged_segments(), [4]);
+    flip(&disk, 1, 600);
+    assert!(journal.read(records[0].position).unwrap_err().is_damage());
+    assert_eq!(journal.reader().damaged_segments(), [1, 4]);
+}
+
+#[test]
+fn unneeded_records_become_fillers_and_a_shorter_record_keeps_the_positions() {
+    for unneeded in [&[][..], &[0], &[4, 5], &[9]] {
+        let (disk, mut records) = written();
+        for index in unneeded.iter().chain(&[2]) {
+            flip(&disk, 1, records[*index].position.offset + 60);
+        }
+        records[2].payload.truncate(234);
+        let needed = records.iter().enumerate().filter(|(index, _)| !unneeded.contains(index));
+        let needed: Vec<_> = needed.map(|(_, record)| record.clone()).collect();
+        let mut journal = open_damaged(&disk).unwrap();
+        repair(&mut journal, &needed).unwrap();
+        assert!(journal.compressor(0).compress(1, &mut go_on).unwrap());
+        drop(journal);
+        let mut found = all(&open(&disk).unwrap().0);
+        assert_eq!(found.len() as u64, RECORDS);
+        found.retain(|record| record.kind != FILLER);
+        let contents = |records: Vec<Entry>| {
+            records
+                .into_iter()
+                .map(|record| (record.position, record.kind, record.payload))
+                .collect::<Vec<_>>()
+        };
+        assert_eq!(contents(found), contents(needed), "{unneeded:?}");
+    }
+}
+
+#[test]
+fn a_repair_that_lacks_a_record_or_room_for_it_changes_nothing() {
+    let (disk, records) = written();
+    let position = records[2].position;
+    flip(&disk, 1, position.offset + 60);
+    let damaged = disk.contents(&segment(1)).unwrap();
+    let journal = open_damaged(&disk).unwrap();
+    let mut repair = journal.repairer().begin(1, &mut go_on).unwrap();
+    assert!(repair.require(position) && !repair.require(records[3].position));
+    assert!(repair.fits(position, &[1; 304]) && !repair.fits(records[3].position, &[]));
+    repair.supply(position, 1, &[1; 305]).unwrap_err();
+    repair.finish(FILLER, &mut go_on).unwrap_err();
+    assert_eq!(disk.contents(&segment(1)).unwrap(), damaged);
+    assert_eq!(disk.list(Path::new(DIR)).unwrap().len(), 5);
+}
+
+#[test]
+fn r70_a_power_loss_during_a_repair_loses_no_intact_record() {
+    for cut in 1.. {
+        let mut is_done = false;
+        for loss in [PowerLoss::Drop, PowerLoss::Keep, PowerLoss::Tear { seed: cut }] {
+            let (disk, records) = written();
+            let damaged = [&records[12], &records[40]];
+            damaged
+                .iter()
+                .for_each(|record| flip(&disk, record.position.segment, record.position.offset + 60));
+            let mut journal = open_damaged(&disk).unwrap();
+            disk.cut_power_after(Some(cut));
+            is_done = repair(&mut journal, &records).is_ok();
+            drop(journal);
+            disk.power_loss(loss);
+            let mut journal = open_damaged(&disk).unwrap();
+            for record in records.iter().filter(|record| is_done || !damaged.contains(record)) {
+                assert_eq!(journal.read(record.position).unwrap().1, record.payload, "{cut} {loss:?}");
+            }
+            repair(&mut journal, &records).unwrap();
+            assert_eq!(all(&journal), records, "{cut} {loss:?}");
+        }
+        if is_done {
+            break;
+        }
+    }
+}
+
+#[test]
+fn damage_to_the_end_is_refused_and_no_record_is_lost_by_setting_segments_aside() {
+    for cut in 1..=6 {
+        let (disk, mut records) = written();
+        let last = records.pop().unwrap().position;
+        flip(&disk, last.segment, last.offset + 60);
+        assert_eq!(open_damaged(&disk).unwrap_err().corrupt_segment(), Some(5));
+        disk.cut_power_after(Some(cut));
+        let _ = Journal::set_aside(&disk, Path::new(DIR), 4);
+        disk.power_loss(PowerLoss::Drop);
+        Journal::set_aside(&disk, Path::new(DIR), 4).unwrap();
+
+        // The journal now ends with a compressed segment, which gets a new successor.
+        let mut journal = open_damaged(&disk).unwrap();
+        let mut payloads: Vec<_> = all(&journal).into_iter().map(|record| record.payload).collect();
+        for mut aside in journal.repairer().aside_segments().unwrap() {
+            let mut offsets = Vec::new();
+            aside.walk(&mut |offset, _, _| offsets.push(offset), &mut go_on).unwrap();
+            payloads.extend(offsets.into_iter().map(|offset| aside.read(offset).unwrap().1));
+        }
+        assert!(payloads.iter().eq(records.iter().map(|record| &record.payload)), "{cut}");
+        assert_eq!(append(&mut journal, 0, 1), Position::start_of(4));
+        drop(journal);
+        Journal::set_aside(&disk, Path::new(DIR), 4).unwrap();
+        assert_eq!(open_damaged(&disk).unwrap().repairer().aside_segments().unwrap().len(), 3);
+    }
+}
