@@ -7,11 +7,12 @@
 //!
 //! A compact commit takes the place of either kind of commit, and refers to long values in the body (`references.rs`).
 //!
-//! A changes record that no long commit refers to is left over from a commit that a crash interrupted.
+//! A changes record that no long commit refers to is left over from a commit that a crash interrupted, or
+//! fills a gap in a repaired segment.
 
 mod references;
 
-pub(super) use references::find_references;
+pub(super) use references::{Reference, find_references};
 
 use crate::error::LedgerError;
 use borsh::io::{ErrorKind, Result as IoResult, Write};
@@ -23,7 +24,6 @@ use quorate_types::codec::{DecodeError, List, decode, encode, encode_into};
 use quorate_types::ids::{BlockHash, Height};
 use quorate_types::receipt::Receipt;
 use quorate_types::state::{Changes, Entry, StateKey, StateValue};
-use references::Reference;
 
 /// Kind of a record that holds a [`Block`].
 pub(super) const BODY: u8 = 1;
@@ -141,16 +141,29 @@ pub(super) fn append_commit(
     references: &[Reference],
 ) -> Result<(Position, u64), journal::Error> {
     let bytes_max = journal.record_bytes_max();
+    write_commit(&mut |kind, payload| journal.append(kind, payload), bytes_max, commit, references)
+}
+
+/// A callback that stores a record with a kind and a payload, and returns its position.
+type Append<'a> = &'a mut dyn FnMut(u8, &[u8]) -> Result<Position, journal::Error>;
+
+/// Passes the records of [`append_commit`] to `append`, none of them longer than `bytes_max`.
+pub(super) fn write_commit(
+    append: Append<'_>,
+    bytes_max: u64,
+    commit: &CommitRef<'_>,
+    references: &[Reference],
+) -> Result<(Position, u64), journal::Error> {
     if references.is_empty()
         && let Some(bytes) = encode_within(commit, bytes_max)
     {
-        return Ok((journal.append(COMMIT, &bytes)?, bytes.len() as u64));
+        return Ok((append(COMMIT, &bytes)?, bytes.len() as u64));
     }
     let none = Changes::default();
     let front = length(&CommitRef { changes: &none, ..*commit }) + length(&references);
     // References cannot move to other records, so they must never make the last record too long.
     if !references.is_empty() && front > bytes_max / 2 {
-        return append_commit(journal, commit, &[]);
+        return write_commit(append, bytes_max, commit, &[]);
     }
     let is_referenced = |entry: &Entry| references.binary_search_by(|one| one.key.cmp(&entry.key)).is_ok();
     let entries = commit.changes.iter().filter(|entry| !is_referenced(entry));
@@ -164,7 +177,7 @@ pub(super) fn append_commit(
         while !rest.is_empty() {
             let (next, behind) = rest.split_at(fitting(rest, bytes_max.min(CHANGES_BYTES_MAX)));
             let bytes = encode(next);
-            others.push(journal.append(CHANGES, &bytes)?);
+            others.push(append(CHANGES, &bytes)?);
             written += bytes.len() as u64;
             rest = behind;
         }
@@ -175,7 +188,7 @@ pub(super) fn append_commit(
         encode_into(references, &mut bytes);
     }
     let kind = if references.is_empty() { LONG_COMMIT } else { COMPACT_COMMIT };
-    Ok((journal.append(kind, &bytes)?, written + bytes.len() as u64))
+    Ok((append(kind, &bytes)?, written + bytes.len() as u64))
 }
 
 /// Returns the length of a value's borsh encoding, in bytes.

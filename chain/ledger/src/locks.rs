@@ -47,6 +47,8 @@ pub(super) enum Rank {
     Format,
     /// The lock on the in-memory positions of the block stream's consumers.
     ConsumerPositions,
+    /// The reported progress of the scrub, or of the journal's repair.
+    Progress,
     /// The list of calls into sled that are in progress.
     Calls,
 }

@@ -335,7 +335,7 @@ pub(super) fn reindex(
 }
 
 /// A source of Merkle tree leaves that reads the store directly. It is valid only while nothing else writes.
-struct Stored<'a>(&'a dyn Store);
+pub(super) struct Stored<'a>(pub(super) &'a dyn Store);
 
 impl LeafSource for Stored<'_> {
     fn leaf(&self, prefix: &Prefix) -> Result<Vec<Pair>, tree::Error> {
@@ -351,7 +351,7 @@ impl RangeSource for Stored<'_> {
 }
 
 /// Iterates over the key hashes and value hashes of the stored entries under a prefix, in key order.
-fn pairs_below<'a>(
+pub(super) fn pairs_below<'a>(
     store: &'a dyn Store,
     prefix: &Prefix,
 ) -> impl Iterator<Item = Result<Pair, tree::Error>> + 'a {

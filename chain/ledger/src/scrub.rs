@@ -1,21 +1,29 @@
 //! The scrub, a background check that finds damage before the data is needed. It checks each Merkle tree leaf
-//! against its digest, and then each block against its hashes, its certified result and the indexes of block
-//! hashes and transaction ids. It verifies no signature, and does not check the indexes of each account's
-//! history and assets.
+//! against its digest, each journal segment against its checksums, each block against its hashes and its certified
+//! result, and every index against the data that it is derived from. It verifies no signature.
+//!
+//! | file | content |
+//! | --- | --- |
+//! | `indexes.rs` | the checks of the indexes |
+//! | `position.rs` | the position of a pass, and the file that keeps it across a restart |
+
+mod indexes;
+mod position;
 
 use crate::error::LedgerError;
 use crate::journal_records::{CommitRecord, read_body, read_commit};
 use crate::locks::{Mutex, Rank};
-use crate::options::IndexLevel;
 use crate::shared::Shared;
 use crate::shared::leaves::Leaves;
 use crate::state_and_index_updates::BlockPlace;
-use quorate_journal::Lack;
+use position::{Place, Position};
+use quorate_journal::{self as journal, Lack};
 use quorate_types::block::{Block, transactions_root};
 use quorate_types::ids::Height;
 use quorate_types::receipt::receipts_root;
 use quorate_types::state::StateError;
 use quorate_types::state::tree::{self, KeyHash, LeafSource, Pair, Prefix};
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, RecvTimeoutError};
 use std::time::{Duration, Instant};
@@ -28,6 +36,10 @@ const PAUSE_MIN: Duration = Duration::from_millis(1);
 /// The time for which the scrub (the background check of stored data) pauses after a resource shortage, such
 /// as reaching the limit on open files.
 const LACKING_PAUSE: Duration = Duration::from_secs(60);
+/// Time between two writes of the scrub's position.
+const SAVE_EVERY: Duration = Duration::from_secs(10);
+/// Time between two lines of progress in the log.
+const TELL_EVERY: Duration = Duration::from_secs(600);
 
 /// The progress of the scrub, the background check of stored data.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -42,27 +54,15 @@ pub struct ScrubStatus {
     pub rounds: u64,
 }
 
-/// The position at which the scrub (the background check of stored data) continues.
-#[derive(Debug, Default)]
-enum Place {
-    #[default]
-    Start,
-    Leaf(KeyHash),
-    Block(Height),
-}
-
-/// The position and progress of the current pass of the background check of stored data.
-#[derive(Debug, Default)]
-struct Walk {
-    place: Place,
-    status: ScrubStatus,
-}
-
 /// A ledger's background check of all stored data. There is only one pass at a time, whichever thread
 /// advances it.
 pub(super) struct Scrub {
     shared: Arc<Shared>,
-    walk: Mutex<Walk>,
+    position: Mutex<Position>,
+    /// The progress under its own lock, so that a report does not wait for a step.
+    status: Mutex<ScrubStatus>,
+    /// The file that keeps the position across a restart, if the store has a directory.
+    file: Option<PathBuf>,
 }
 
 /// A source of Merkle tree leaves that bypasses the leaf cache, so that it reads what the store and the
@@ -76,52 +76,91 @@ impl LeafSource for Bare<'_> {
 }
 
 impl Scrub {
-    pub(super) fn new(shared: Arc<Shared>) -> Self {
-        Self { shared, walk: Mutex::new(Rank::Walk, Walk::default()) }
+    pub(super) fn new(shared: Arc<Shared>, store_directory: Option<&Path>) -> Self {
+        Self {
+            shared,
+            position: Mutex::new(Rank::Walk, Position::default()),
+            status: Mutex::new(Rank::Progress, ScrubStatus::default()),
+            file: store_directory.map(|directory| directory.join(position::FILE)),
+        }
     }
 
     pub(super) fn status(&self) -> ScrubStatus {
-        self.walk.lock().status
+        *self.status.lock()
     }
 
-    /// Checks the next Merkle tree leaf or block for damage. Returns `false` when the pass is complete.
+    /// Checks the next Merkle tree leaf, journal segment or block for damage. Returns `false` when the pass is complete.
     pub(super) fn step(&self) -> Result<bool, LedgerError> {
         self.shared.check()?;
-        let mut walk = self.walk.lock();
-        match walk.place {
+        let mut position = self.position.lock();
+        let before = *position;
+        let checked = self.advance(&mut position);
+        match &checked {
+            // The lookup has marked a damaged index file, which is rebuilt alone.
+            Err(error) if error.is_index_rebuilding() => {}
+            Err(error) if is_passing(error) => *position = before,
+            Err(error) => self.fail_by(error),
+            Ok(()) => {}
+        }
+        self.show(position.place);
+        match checked {
+            Err(error) if !error.is_index_rebuilding() => Err(error),
+            _ => Ok(position.place != Place::Start),
+        }
+    }
+
+    /// Moves the position past the next check, and makes that check.
+    fn advance(&self, position: &mut Position) -> Result<(), LedgerError> {
+        let Shared { shelf, journal, .. } = &*self.shared;
+        match position.place {
             Place::Start => {
-                let rounds = walk.status.rounds;
-                walk.status = ScrubStatus { running: true, rounds, ..ScrubStatus::default() };
-                walk.place = Place::Leaf(KeyHash([0; 32]));
+                *position = Position { place: Place::Leaf([0; 32]), segment: 0 };
+                indexes::check_epochs(&self.shared)
             }
-            Place::Leaf(from) => match self.check_leaf(&from)? {
-                Some(next) => {
-                    walk.status.state_percent = (u16::from(next.0[0]) * 100 / 256) as u8;
-                    walk.place = Place::Leaf(next);
-                }
-                None => {
-                    walk.status.state_percent = 100;
-                    walk.place = Place::Block(self.shared.shelf.first());
-                }
-            },
-            Place::Block(height) if height <= self.shared.tip().height => {
-                let checked = self.shared.read_block(height, |place| self.check_block(height, place));
-                checked.inspect_err(|error| self.fail_by(error))?;
-                walk.status.height = height;
-                walk.place = Place::Block(height.next().max(self.shared.shelf.first()));
+            Place::Leaf(from) => {
+                let next = self.check_leaf(&KeyHash(from))?;
+                position.place = next.map_or(Place::Block(shelf.first()), |next| Place::Leaf(next.0));
+                indexes::check_holdings(&self.shared, KeyHash(from), next)
             }
-            Place::Block(_) => {
-                walk.place = Place::Start;
-                walk.status.running = false;
-                walk.status.rounds += 1;
-                tracing::info!(
-                    height = walk.status.height.0,
-                    "the background check of stored data (scrub) found no damage"
-                );
-                return Ok(false);
+            Place::Block(height) => {
+                let height = height.max(shelf.first());
+                let is_committed = height <= self.shared.tip().height;
+                let place = if is_committed { self.shared.block_place(height)? } else { None };
+                let segment = position.segment.max(journal.first().segment);
+                if segment <= place.map_or_else(|| journal.end(), |place| place.commit).segment {
+                    position.segment = segment + 1;
+                    return self.check_segment(segment);
+                }
+                if !is_committed {
+                    position.place = Place::Start;
+                    self.status.lock().rounds += 1;
+                    return Ok(());
+                }
+                position.place = Place::Block(height.next());
+                self.shared.read_block(height, |place| self.check_block(height, place)).map(drop)
             }
         }
-        Ok(true)
+    }
+
+    /// Publishes the progress of a pass that continues at `place`.
+    fn show(&self, place: Place) {
+        let mut status = self.status.lock();
+        status.running = place != Place::Start;
+        match place {
+            Place::Start => {}
+            Place::Leaf(next) => {
+                (status.state_percent, status.height) =
+                    ((u16::from(next[0]) * 100 / 256) as u8, Height::ZERO);
+            }
+            Place::Block(next) => (status.state_percent, status.height) = (100, next.previous()),
+        }
+    }
+
+    fn check_segment(&self, number: u64) -> Result<(), LedgerError> {
+        match self.shared.journal.check_segment(number) {
+            Ok(_) | Err(journal::Error::Pruned { .. }) => Ok(()),
+            Err(error) => Err(error.into()),
+        }
     }
 
     /// Checks the first Merkle tree leaf at or above a key hash. Returns the hash at which to continue, or
@@ -167,77 +206,89 @@ impl Scrub {
     }
 
     fn check_block(&self, height: Height, place: BlockPlace) -> Result<(), LedgerError> {
-        let damaged = |what: &str| LedgerError::Damaged { height, what: what.to_owned() };
         let (block, commit) = self.read_whole(height, place)?;
-        if self.shared.block_height(commit.block)? != Some(height) {
-            return Err(damaged("the index of block hashes has a missing or wrong entry for this block"));
-        }
-        if self.shared.options.index >= IndexLevel::Tx {
-            for (transaction, index) in block.transactions.iter().zip(0u32..) {
-                let found = self.shared.transaction_place(transaction.id())?;
-                if found.is_none_or(|found| (found.height, found.index) != (height, index)) {
-                    return Err(damaged("the transaction index has a missing or wrong entry for this block"));
-                }
-            }
-        }
-        Ok(())
+        indexes::check_entries(&self.shared, &block, &commit.receipts)
     }
 
-    /// Stops the ledger because of an error, unless it is a temporary resource shortage. Only damage to the
-    /// store marks the store for a rebuild, because a rebuild cannot repair the journal.
+    /// Reacts to an error. A resource shortage passes, and damage in the journal is repaired while the ledger runs.
+    /// Any other error stops the ledger, and damage to the store also marks it for a rebuild.
     fn fail_by(&self, error: &LedgerError) {
-        if is_passing(error) {
-            return;
-        }
-        let what = error.to_string();
-        if error.is_of_store() {
-            self.shared.fail(&what);
-        } else {
-            self.shared.stop(&what);
+        match error {
+            _ if is_passing(error) => {}
+            // Commits have overtaken a read of the state.
+            LedgerError::Pruned { .. } => {}
+            LedgerError::Journal(error) if error.is_damage() => {}
+            // The block is not pruned, so the journal has lost its first segments.
+            LedgerError::Journal(journal::Error::Pruned { position, .. }) => {
+                self.shared.journal.expect_from(position.segment);
+            }
+            _ if error.is_of_store() => self.shared.fail(&error.to_string()),
+            _ => drop(self.shared.stop(&error.to_string())),
         }
     }
 
-    /// Runs one throttled pass of the check of all stored data. Returns `false` if the ledger closes or has
-    /// failed.
+    /// Runs the rest of the current pass, throttled. Returns `false` if the ledger closes or has failed.
     fn round(&self, closes: &Receiver<()>) -> bool {
         tracing::info!("starting the background check of stored data (scrub)");
-        let mut told = 0;
+        let (mut saved_at, mut told_at) = (Instant::now(), Instant::now());
+        let mut damaged = 0;
         loop {
             let began = Instant::now();
-            match self.step() {
-                Ok(true) => {}
-                Ok(false) => return true,
+            let rest = match self.step() {
+                Ok(false) => break,
+                Err(_) if self.shared.failure().is_some() => return false,
                 Err(error) if is_passing(&error) => {
                     tracing::warn!(
                         %error,
                         "the background check of stored data (scrub) is paused for a minute, because a \
                          system resource is exhausted"
                     );
-                    if !pause(closes, LACKING_PAUSE) {
-                        return false;
-                    }
+                    LACKING_PAUSE
                 }
-                // The step has already recorded the error and stopped the ledger.
-                Err(_) => return false,
+                checked => {
+                    let known = std::mem::replace(&mut damaged, self.shared.journal.damaged_segments().len());
+                    if let Some(error) = checked.err().filter(|_| damaged > known) {
+                        tracing::error!(%error, "the background check of stored data (scrub) found damage");
+                    }
+                    (began.elapsed() * PAUSE_FACTOR).max(PAUSE_MIN)
+                }
+            };
+            if saved_at.elapsed() >= SAVE_EVERY {
+                saved_at = Instant::now();
+                self.save();
             }
-            let ScrubStatus { state_percent, height, .. } = self.status();
-            if state_percent / 10 > told {
-                told = state_percent / 10;
+            if told_at.elapsed() >= TELL_EVERY {
+                told_at = Instant::now();
+                let ScrubStatus { state_percent, height, .. } = self.status();
+                let (height, of) = (height.0, self.shared.tip().height.0);
                 tracing::info!(
                     state_percent,
-                    height = height.0,
+                    height,
+                    of,
                     "the background check of stored data (scrub) is in progress"
                 );
             }
-            if !pause(closes, (began.elapsed() * PAUSE_FACTOR).max(PAUSE_MIN)) {
+            if !pause(closes, rest) {
                 return false;
             }
         }
+        let height = self.status().height.0;
+        tracing::info!(
+            height,
+            damaged_segments = damaged,
+            "the background check of stored data (scrub) is complete"
+        );
+        self.save();
+        true
     }
 
     /// Runs passes of the check of all stored data, separated by `interval`, until the ledger closes.
     pub(super) fn run(&self, interval: Duration, closes: &Receiver<()>) {
-        while self.round(closes) && pause(closes, interval) {}
+        // A whole pass follows a resumed one at once, because files may have changed while the node was stopped.
+        if !self.resume() || self.round(closes) {
+            while self.round(closes) && pause(closes, interval) {}
+        }
+        self.save();
     }
 }
 

@@ -122,41 +122,54 @@ fn a_scrub_comes_to_its_end_beside_commits_and_says_how_far_it_is() {
 
 #[test]
 fn a_scrub_finds_damage_wherever_it_is() {
-    type Harm = fn(&MemDisk, &MemoryStore);
-    let harms: [(Harm, bool); 6] = [
-        (|_, store| assert!(store.damage(Table::State, &StateKey::Parameters.hash().0, |b| b[3] ^= 1)), true),
-        (|_, store| store.set(Table::State, &StateKey::Account(id(9)).hash().0, None).unwrap(), true),
-        (|_, store| assert!(store.damage(Table::Blocks, &7u64.to_be_bytes(), |b| b[3] ^= 1)), true),
-        (|_, store| damage_run(store, Index::Transactions), true),
-        (|_, store| store.set(Table::Blocks, &3u64.to_be_bytes(), None).unwrap(), true),
-        (
-            |disk, _| {
-                let names = disk.list(Path::new("/journal")).unwrap();
-                let name = names.iter().filter(|name| name.ends_with(".journal")).min().unwrap();
-                disk.damage(&Path::new("/journal").join(name), 2_000, &[0xff; 16]).unwrap();
-            },
-            false,
-        ),
+    let harms: [fn(&MemoryStore); 6] = [
+        |store| assert!(store.damage(Table::State, &StateKey::Parameters.hash().0, |b| b[3] ^= 1)),
+        |store| store.set(Table::State, &StateKey::Account(id(9)).hash().0, None).unwrap(),
+        |store| assert!(store.damage(Table::Blocks, &7u64.to_be_bytes(), |b| b[3] ^= 1)),
+        |store| store.set(Table::Blocks, &3u64.to_be_bytes(), None).unwrap(),
+        |store| store.set(Table::Epochs, &0u64.to_be_bytes(), None).unwrap(),
+        |store| store.set(Table::Holdings, &[id(50).0, [9; 32]].concat(), None).unwrap(),
     ];
-    for (number, (harm, mended)) in harms.into_iter().enumerate() {
+    let mut genesis = genesis();
+    let holding = StateValue::Balance(Holding { amount: Amount(5), frozen: false });
+    genesis.entries.insert(StateKey::Balance(id(50), AssetId([9; 32])), holding);
+    for (number, harm) in harms.into_iter().enumerate() {
         let (disk, store) = (MemDisk::new(63), MemoryStore::default());
-        let mut opened = memory(&disk, &store).unwrap();
-        // The transaction index needs more than its root page, which is never read again.
-        committed_to(&mut opened.ledger, 100);
+        let segments = Options { segment_bytes: 512 * 1024, record_bytes_max: 500 * 1024 };
+        let open = || {
+            let (disk, store) = (Arc::new(disk.clone()), Box::new(store.clone()));
+            LedgerOptions { segments, ..manual() }
+                .open_with(disk, Path::new("/journal"), store, &genesis)
+                .unwrap()
+        };
+        let mut opened = open();
+        committed_to(&mut opened.ledger, 20);
         opened.ledger.checkpoint().unwrap();
         scrubbed(&opened.ledger).unwrap();
         let whole = summary(&opened);
-        harm(&disk, &store);
+        harm(&store);
         let error = scrubbed(&opened.ledger).unwrap_err();
         assert!(opened.reader.failure().is_some(), "harm {number}: {error}");
         assert!(commit_next(&mut opened.ledger).is_err());
         drop(opened);
-        if mended {
-            let again = memory(&disk, &store).unwrap();
-            assert!(again.report.rebuilt.is_some(), "harm {number}");
-            assert_eq!(summary(&again), whole);
-            scrubbed(&again.ledger).unwrap();
-        }
+        let again = open();
+        assert!(again.report.rebuilt.is_some(), "harm {number}");
+        assert_eq!(summary(&again), whole);
+        scrubbed(&again.ledger).unwrap();
+    }
+}
+
+#[test]
+fn a_scrub_reads_every_index_file() {
+    for index in [Index::Transactions, Index::History] {
+        let (disk, store) = (MemDisk::new(67), MemoryStore::default());
+        let mut opened = memory(&disk, &store).unwrap();
+        // The index needs more than its root page, which is never read again.
+        committed_to(&mut opened.ledger, 100);
+        opened.ledger.checkpoint().unwrap();
+        damage_run(&store, index);
+        scrubbed(&opened.ledger).unwrap();
+        assert_eq!(opened.reader.store_usage().damaged_index_files, 1, "{index:?}");
     }
 }
 
@@ -281,25 +294,6 @@ fn what_a_store_lost_is_never_not_found() {
         assert!(opened.report.rebuilt.is_some(), "{table:?}");
         read(&opened).unwrap();
         assert!(store.get(table, key).unwrap().is_some(), "{table:?}");
-    }
-}
-
-#[test]
-fn a_lost_or_damaged_index_file_leads_to_a_rebuild() {
-    let (disk, store) = (MemDisk::new(69), MemoryStore::default());
-    let mut opened = memory(&disk, &store).unwrap();
-    committed_to(&mut opened.ledger, 8);
-    opened.ledger.checkpoint().unwrap();
-    drop(opened);
-    for (index, is_lost) in Index::ALL.into_iter().flat_map(|index| [(index, true), (index, false)]) {
-        if is_lost {
-            store.disk.remove(&run_files(&store, index)[0]).unwrap();
-        } else {
-            damage_run(&store, index);
-        }
-        let opened = memory(&disk, &store).unwrap();
-        assert!(opened.report.rebuilt.as_ref().unwrap().contains(index.name()));
-        scrubbed(&opened.ledger).unwrap();
     }
 }
 

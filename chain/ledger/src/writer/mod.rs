@@ -9,6 +9,7 @@
 //! | `compaction.rs` | stores long values only once, and compresses closed segments |
 //! | `threads.rs` | the background threads that write the store and run the scrub |
 //! | `open.rs` | opens the journal and the store |
+//! | `repair.rs` | opens a ledger whose journal is damaged, and prepares segments for their repair |
 
 mod block_state;
 mod commit;
@@ -17,6 +18,7 @@ mod compaction;
 mod injected_bugs;
 mod journal_sync;
 mod open;
+mod repair;
 mod speculative_execution;
 mod threads;
 
@@ -71,7 +73,7 @@ pub struct Ledger {
     pub(super) journal: Journal,
     pub(super) shared: Arc<Shared>,
     pub(super) write_behind: Arc<WriteBehind>,
-    scrub: Arc<Scrub>,
+    pub(super) scrub: Arc<Scrub>,
     reader: Reader,
     tip: Tip,
     pub(super) version: Version,

@@ -16,10 +16,12 @@ use crate::replay::{Replayed, Sources, Watch, catch_up, damaged, reindex};
 use crate::scrub::Scrub;
 use crate::shared::Shared;
 use crate::snapshot::Shelf;
-use crate::store::{SledStore, Store, Table, Unopened, cause, guarded, with_run_directory};
+use crate::store::{
+    SledStore, Store, Table, Unopened, cause, guarded, make_room_for_store, with_run_directory,
+};
 use crate::tip::Tip;
 use crate::write_behind::WriteBehind;
-use quorate_journal::{Disk, FsDisk, Journal, Owner, TornTail};
+use quorate_journal::{Disk, FsDisk, Journal, Options, Owner, Position, Recovered, TornTail};
 use quorate_types::block::Block;
 use quorate_types::genesis::GenesisState;
 use quorate_types::parameters::Parameters;
@@ -152,6 +154,20 @@ pub(crate) fn open_watched(
     setup: &WithExecutor<LedgerOptions>,
     watch: Watch<'_>,
 ) -> Result<Opened, LedgerError> {
+    open_directory(data, genesis, setup, watch, Journal::open)
+}
+
+/// A function that opens the journal, and so decides whether damage in it is accepted.
+type OpenJournal =
+    fn(Arc<dyn Disk>, &Path, Owner, Options) -> Result<(Journal, Recovered), quorate_journal::Error>;
+
+pub(super) fn open_directory(
+    data: &Path,
+    genesis: &GenesisState,
+    setup: &WithExecutor<LedgerOptions>,
+    watch: Watch<'_>,
+    open_journal: OpenJournal,
+) -> Result<Opened, LedgerError> {
     let options = &setup.options;
     std::fs::create_dir_all(data).map_err(|source| io(data, source))?;
     let claimed = data_directory::is_of(data, genesis.chain)?;
@@ -159,12 +175,15 @@ pub(crate) fn open_watched(
     let disk: Arc<dyn Disk> = Arc::new(FsDisk);
     // The journal's lock comes first: it guards the store too.
     let (journal, recovered) =
-        Journal::open(Arc::clone(&disk), &journal_directory(data), owner(genesis), options.segments)?;
+        open_journal(Arc::clone(&disk), &journal_directory(data), owner(genesis), options.segments)?;
     if !claimed {
         data_directory::claim(data, genesis.chain, super::compaction::is_compact(&journal)?)?;
     }
     let shelf = Shelf::open(data, genesis)?;
     shelf.settle()?;
+    if !shelf.is_pruned() {
+        journal.reader().expect_from(1);
+    }
     // The positions lie outside the journal's directory, so that they survive when the ledger is replaced.
     let consumers = Registry::open(disk, data.join(consumers::DIRECTORY), genesis.chain)?;
     // After a state transfer the old store is obsolete but not damaged, so delete it instead of moving it
@@ -173,6 +192,8 @@ pub(crate) fn open_watched(
         std::fs::remove_dir_all(&directory).map_err(|source| io(&directory, source))?;
     }
     let cache_bytes = options.store_cache_bytes();
+    let journal_end = journal.end();
+    make_room_for_store(&FsDisk, &directory, journal_end);
     let mut rebuilt = None;
     // If this fails, opening the store meets the same cause and reports it.
     let _ = SledStore::remove_unlisted_runs(&directory);
@@ -183,7 +204,7 @@ pub(crate) fn open_watched(
         Err(Unopened::Damaged(error)) => {
             tracing::warn!(%error, "cannot open the state store, so it is being rebuilt");
             rebuilt = Some(error.to_string());
-            new_store(&directory, cache_bytes)?
+            new_store(&directory, cache_bytes, journal_end)?
         }
     };
     // sled may be too damaged even to be emptied.
@@ -192,9 +213,10 @@ pub(crate) fn open_watched(
             drop(store);
             Ok(())
         });
-        Ok(Box::new(new_store(&directory, cache_bytes)?))
+        Ok(Box::new(new_store(&directory, cache_bytes, journal_end)?))
     };
-    let mut opened = start(journal, Box::new(store), remake, (genesis, shelf, consumers), setup, watch)?;
+    let from = (genesis, shelf, consumers);
+    let mut opened = start(journal, Box::new(store), remake, from, Some(&directory), setup, watch)?;
     opened.report.torn_tail = recovered.torn_tail;
     opened.report.rebuilt = rebuilt.or(opened.report.rebuilt);
     Ok(opened)
@@ -233,7 +255,7 @@ fn open_with(
         Ok(store)
     };
     let from = (genesis, shelf, consumers);
-    let mut opened = start(journal, store, remake, from, setup, &mut |_| ControlFlow::Continue(()))?;
+    let mut opened = start(journal, store, remake, from, None, setup, &mut |_| ControlFlow::Continue(()))?;
     opened.report.torn_tail = recovered.torn_tail;
     Ok(opened)
 }
@@ -243,6 +265,7 @@ fn start(
     store: Box<dyn Store>,
     remake: impl FnOnce(Box<dyn Store>) -> Result<Box<dyn Store>, LedgerError>,
     (genesis, shelf, consumers): (&GenesisState, Shelf, Registry),
+    store_directory: Option<&Path>,
     WithExecutor { options, executor }: &WithExecutor<LedgerOptions>,
     watch: Watch<'_>,
 ) -> Result<Opened, LedgerError> {
@@ -256,6 +279,8 @@ fn start(
         torn_tail: None,
     };
     let indexed = store.applied().map_or(level, |applied| applied.index);
+    // After the loss of a last segment without commits, the next replay would skip what is appended now.
+    let is_ahead = store.applied().is_some_and(|applied| applied.scan_from > journal.end());
     if indexed < level {
         let levels = (indexed, level);
         let tip = replayed.tip.height;
@@ -268,7 +293,7 @@ fn start(
         Shared::new((shelf, consumers), store, run_set, from, tip.clone(), tree.clone(), options.clone());
     let shared = Arc::new(shared);
     let write_behind = Arc::new(WriteBehind::new(Arc::clone(&shared), runs));
-    let scrub = Arc::new(Scrub::new(Arc::clone(&shared)));
+    let scrub = Arc::new(Scrub::new(Arc::clone(&shared), store_directory));
     let reader = Reader::new(Arc::clone(&shared), Arc::clone(&scrub), Arc::clone(executor));
     let mut positions: Vec<_> = bodies.values().copied().collect();
     positions.sort_unstable_by_key(|(_, position)| std::cmp::Reverse(*position));
@@ -300,7 +325,12 @@ fn start(
         scrub,
         reader,
     };
-    if report.replayed > 0 || report.rebuilt.is_some() || indexed != level || !report.from_kept_tree {
+    if report.replayed > 0
+        || report.rebuilt.is_some()
+        || indexed != level
+        || !report.from_kept_tree
+        || is_ahead
+    {
         ledger.checkpoint().map_err(|error| ledger.cause(error))?;
     }
     Ok(Opened { reader: ledger.reader(), ledger, uncommitted: uncommitted?, report })
@@ -371,12 +401,13 @@ fn context(tip: &Tip, parameters: Parameters, rules: u16) -> Context {
 }
 
 /// Moves the damaged store aside, and creates an empty one in its place.
-fn new_store(directory: &Path, cache_bytes: u64) -> Result<SledStore, LedgerError> {
+fn new_store(directory: &Path, cache_bytes: u64, journal_end: Position) -> Result<SledStore, LedgerError> {
     let aside = SledStore::move_aside(directory).map_err(|source| io(directory, source))?;
     tracing::warn!(
         aside = %aside.display(),
         "moved the damaged state store aside. You can delete it after the rebuild"
     );
+    make_room_for_store(&FsDisk, directory, journal_end);
     SledStore::try_open(directory, cache_bytes).map_err(|why| match why {
         Unopened::Refused(error) => refused(directory, error),
         Unopened::Damaged(error) => error.into(),
@@ -392,6 +423,6 @@ fn refused(directory: &Path, error: std::io::Error) -> LedgerError {
     }
 }
 
-fn io(path: &Path, source: std::io::Error) -> LedgerError {
+pub(super) fn io(path: &Path, source: std::io::Error) -> LedgerError {
     LedgerError::Io { path: PathBuf::from(path), source }
 }

@@ -86,7 +86,8 @@ impl Ledger {
     /// `false` when the pass is complete. A ledger with background threads does this by itself.
     ///
     /// # Errors
-    /// Returns the damage that was found. The node must then stop.
+    /// Returns the damage that was found. The node must then stop, unless the damage is in the journal. That is
+    /// added to [`Reader::journal_damage`](crate::Reader::journal_damage), and the next call continues after it.
     pub fn scrub(&self) -> Result<bool, LedgerError> {
         self.scrub.step()
     }

@@ -41,6 +41,11 @@ impl From<sled::Error> for Unopened {
 }
 
 impl SledStore {
+    /// Deletes the saved Merkle tree of a store that is not open, and returns whether there was one.
+    pub(crate) fn remove_saved_tree(directory: &Path) -> io::Result<bool> {
+        Ok(found(fs::remove_file(directory.join(super::TREE)))?.is_some())
+    }
+
     /// Opens or creates the store in `directory`.
     ///
     /// # Errors

@@ -1,0 +1,93 @@
+//! Asks one peer after the other for a missing block, and verifies what they send.
+
+use super::missing::Missing;
+use crate::error::LedgerError;
+use crate::reader::Reader;
+use crate::snapshot::{Pace, rest};
+use quorate_types::block::{Block, Header, transactions_root};
+use quorate_types::certificate::{CommitCertificate, PATH_HEADERS_MAX, check_path};
+use quorate_types::codec::List;
+use quorate_types::ids::{Height, ResultHash};
+use std::collections::VecDeque;
+
+/// The headers that lead from a block to a certified descendant (R22).
+pub(super) type Path = List<Header, 0, PATH_HEADERS_MAX>;
+
+/// A block, the headers that lead from it to a certified descendant, and a commit certificate. Nothing in it has been
+/// verified.
+pub type UnverifiedBlock = (Block, List<Header, 0, PATH_HEADERS_MAX>, CommitCertificate);
+
+/// A callback that asks the peer with an index for the blocks from a height on.
+pub(super) type Fetch<'a> = &'a mut dyn FnMut(usize, Height) -> Vec<UnverifiedBlock>;
+
+/// A copy of a missing block, with a valid proof that it is committed.
+pub(super) struct Proven {
+    pub(super) block: Block,
+    pub(super) path: Path,
+    pub(super) certificate: CommitCertificate,
+}
+
+impl Proven {
+    /// Returns the hash of the result that the validators have certified for the block.
+    pub(super) fn certified_result(&self) -> ResultHash {
+        self.path.first().map_or(self.certificate.result_hash, |child| child.parent_result)
+    }
+}
+
+/// The requests of one attempt to repair the journal.
+pub(super) struct Downloads<'a> {
+    reader: &'a Reader,
+    peers: usize,
+    fetch: Fetch<'a>,
+    /// The peer that was asked last, and is asked first for the next block.
+    peer: usize,
+    /// The rest of that peer's last response.
+    received: VecDeque<UnverifiedBlock>,
+}
+
+impl<'a> Downloads<'a> {
+    pub(super) fn new(reader: &'a Reader, peers: usize, fetch: Fetch<'a>) -> Self {
+        Self { reader, peers, fetch, peer: 0, received: VecDeque::new() }
+    }
+
+    /// Returns another peer's copy of a block, or `None` once all have been asked. `asked` counts those peers.
+    pub(super) fn next(
+        &mut self,
+        missing: &Missing,
+        asked: &mut usize,
+        pace: Pace<'_>,
+    ) -> Result<Option<Proven>, LedgerError> {
+        while *asked < self.peers {
+            rest(pace)?;
+            self.received.retain(|(block, ..)| block.header.height >= missing.height);
+            if *asked > 0 {
+                self.peer = (self.peer + 1) % self.peers;
+            }
+            if *asked > 0 || self.received.is_empty() {
+                self.received = (self.fetch)(self.peer, missing.height).into();
+            }
+            *asked += 1;
+            if let Some((block, path, certificate)) = self.received.pop_front() {
+                let copy = Proven { block, path, certificate };
+                if self.is_valid(&copy, missing)? {
+                    return Ok(Some(copy));
+                }
+            }
+        }
+        Ok(None)
+    }
+
+    /// Checks that a peer has sent the block that the index names, with a certificate of its epoch's validators.
+    fn is_valid(&self, copy: &Proven, missing: &Missing) -> Result<bool, LedgerError> {
+        let Proven { block, path, certificate } = copy;
+        if block.hash() != missing.place.hash
+            || block.header.transactions_root != transactions_root(&block.transactions)
+        {
+            return Ok(false);
+        }
+        let validators = self.reader.validators_of(block.header.epoch)?;
+        Ok(check_path(&block.header, copy.certified_result(), path, certificate).is_ok()
+            && validators
+                .is_some_and(|validators| certificate.verify(&validators, self.reader.chain()).is_ok()))
+    }
+}

@@ -1,0 +1,69 @@
+//! Finds the committed blocks whose records a damaged segment lacks, from the store's index of blocks.
+
+use crate::error::LedgerError;
+use crate::journal_records::{LongCommit, read_long_commit};
+use crate::shared::Shared;
+use crate::snapshot::{Pace, rest};
+use crate::state_and_index_updates::BlockPlace;
+use quorate_journal::SegmentRepair;
+use quorate_types::Height;
+
+/// A committed block of which a damaged segment lacks at least one record.
+pub(super) struct Missing {
+    pub(super) height: Height,
+    pub(super) place: BlockPlace,
+    pub(super) lacks_body: bool,
+    /// Whether the segment lacks the commit record, or a record with the commit's further changes.
+    pub(super) lacks_commit: bool,
+    /// The commit record, if it is intact and only further changes are missing.
+    pub(super) commit: Option<LongCommit>,
+}
+
+/// Returns the blocks that segment `number` lacks, in ascending order, and requires their records.
+pub(super) fn blocks(
+    shared: &Shared,
+    number: u64,
+    segment: &mut SegmentRepair,
+    pace: Pace<'_>,
+) -> Result<Vec<Missing>, LedgerError> {
+    let (tip, mut missing) = (shared.tip().height, Vec::new());
+    // A commit's changes lie between the previous commit and itself, but a body can be stored at any earlier time.
+    let mut may_have_changes = true;
+    for height in (first_committed_from(shared, number, tip)?.0..=tip.0).map(Height) {
+        rest(pace)?;
+        let Some(place) = shared.block_place(height)? else { continue };
+        let (lacks_body, mut lacks_commit) = (segment.require(place.body), segment.require(place.commit));
+        let mut commit = None;
+        if may_have_changes && !lacks_commit {
+            let found = match read_long_commit(&shared.journal, place.commit) {
+                // The commit is restored with the segment that holds it.
+                Err(LedgerError::Journal(error)) if error.is_damage() && place.commit.segment > number => {
+                    None
+                }
+                found => Some(found?),
+            };
+            for position in found.iter().flat_map(|found| &found.others) {
+                lacks_commit |= segment.require(*position);
+            }
+            commit = found.filter(|_| lacks_commit);
+        }
+        may_have_changes = place.commit.segment == number;
+        if lacks_body || lacks_commit {
+            missing.push(Missing { height, place, lacks_body, lacks_commit, commit });
+        }
+    }
+    Ok(missing)
+}
+
+/// Returns the first kept block whose commit is in segment `number` or later, or else the height above `tip`.
+fn first_committed_from(shared: &Shared, number: u64, tip: Height) -> Result<Height, LedgerError> {
+    let (mut low, mut high) = (shared.shelf.first(), tip.next());
+    while low < high {
+        let middle = Height(low.0.midpoint(high.0));
+        match shared.block_place(middle)? {
+            Some(place) if place.commit.segment >= number => high = middle,
+            _ => low = middle.next(),
+        }
+    }
+    Ok(low)
+}

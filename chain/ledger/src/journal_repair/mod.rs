@@ -1,0 +1,188 @@
+//! Repairs the journal with blocks from peers, beside the writer and on a thread that the caller provides (R70).
+//!
+//! ```text
+//!  damaged segment ─► missing blocks ─► verified copy from a peer ─► body ──────────────────────┬─► repaired segment
+//!                                       past state ─► execution ─► certified result ─► commit ──┘
+//! ```
+//!
+//! Peers send only blocks and certificates. A damaged commit's receipts and state changes therefore come from executing
+//! its block again. Every record keeps its position, so the state store does not change.
+//!
+//! | file | content |
+//! | --- | --- |
+//! | `obstacle.rs` | the reasons why a segment is not repaired |
+//! | `missing.rs` | finds the blocks whose records a segment lacks |
+//! | `downloads.rs` | asks one peer after the other for a block, and verifies it |
+//! | `past_state.rs` | restores the state before a block in a temporary store, and executes the block |
+//! | `commit_layout.rs` | encodes a commit so that it fits where the damaged one was |
+//! | `set_aside.rs` | reads the blocks in the segments that opening has set aside |
+
+mod commit_layout;
+mod downloads;
+mod missing;
+mod obstacle;
+mod past_state;
+mod set_aside;
+
+pub use downloads::UnverifiedBlock;
+
+use crate::error::LedgerError;
+use crate::journal_records::{BODY, CHANGES};
+use crate::reader::Reader;
+use crate::shared::Shared;
+use crate::snapshot::Pace;
+use crate::writer::Ledger;
+use downloads::{Downloads, Fetch};
+use missing::Missing;
+use obstacle::Obstacle;
+use past_state::PastStates;
+use quorate_journal::{Repairer, SegmentRepair};
+use quorate_types::block::Block;
+use quorate_types::codec::encode;
+use quorate_types::genesis::GenesisState;
+use set_aside::{KeptBodies, SetAside};
+use std::path::PathBuf;
+use std::sync::Arc;
+
+/// Repairs a ledger's journal. It keeps the store open, so drop it with the ledger.
+pub struct JournalRepair {
+    shared: Arc<Shared>,
+    reader: Reader,
+    repairer: Repairer,
+    /// The genesis state. It is dropped once the first blocks are pruned.
+    genesis: Option<Arc<GenesisState>>,
+    scratch: PathBuf,
+    reserve_bytes: u64,
+    /// The segments that were set aside, or `None` until they have been read.
+    set_aside: Option<SetAside>,
+    kept_bodies: KeptBodies,
+}
+
+impl std::fmt::Debug for JournalRepair {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("JournalRepair").field("scratch", &self.scratch).finish_non_exhaustive()
+    }
+}
+
+impl JournalRepair {
+    /// Creates the repair service of a ledger. A ledger must have at most one.
+    ///
+    /// `scratch` is a directory for a temporary copy of the state. It is deleted now and after each use. A repair starts
+    /// only if twice `reserve_bytes` of the disk stay free.
+    #[must_use]
+    pub fn new(ledger: &Ledger, genesis: Arc<GenesisState>, scratch: PathBuf, reserve_bytes: u64) -> Self {
+        // A failure is reported when the directory is needed.
+        let _ = past_state::remove(&scratch);
+        Self {
+            shared: Arc::clone(&ledger.shared),
+            reader: ledger.reader(),
+            repairer: ledger.journal.repairer(),
+            genesis: Some(genesis),
+            scratch,
+            reserve_bytes,
+            set_aside: None,
+            kept_bodies: KeptBodies { journal: ledger.journal.reader(), positions: ledger.bodies.clone() },
+        }
+    }
+
+    /// Tries once to repair the segments that [`Ledger::release_damaged_segments`] has returned.
+    /// [`Reader::journal_damage`] then reports those that remain, and why.
+    ///
+    /// `fetch` asks the peer with an index below `peers` for the blocks from a height on, and returns none if the peer
+    /// fails. No peer is trusted. `pace` may sleep, or cancel the attempt.
+    pub fn repair(&self, segments: &[u64], peers: usize, fetch: Fetch<'_>, pace: Pace<'_>) {
+        let mut downloads = Downloads::new(&self.reader, peers, fetch);
+        let mut states = PastStates::new(&self.shared, &self.reader, self.genesis.as_deref(), &self.scratch);
+        let mut first_obstacle = None;
+        for segment in segments {
+            match self.repair_segment(*segment, &mut downloads, &mut states, pace) {
+                Ok(()) => tracing::info!(segment, "a segment of the journal is whole again"),
+                Err(_) if pace().is_break() => return,
+                Err(_) if *segment < self.shared.journal.first().segment => {}
+                Err(obstacle) => first_obstacle = first_obstacle.or(Some((segment, obstacle))),
+            }
+        }
+        let reason = first_obstacle.as_ref().map(|(_, obstacle)| obstacle.for_clients());
+        let before = std::mem::replace(&mut self.shared.repair.lock().obstacle, reason.clone());
+        if let Some((segment, obstacle)) = first_obstacle.filter(|_| before != reason) {
+            tracing::error!(segment, %obstacle, "cannot repair a segment of the journal yet");
+        }
+    }
+
+    fn repair_segment(
+        &self,
+        number: u64,
+        downloads: &mut Downloads<'_>,
+        states: &mut PastStates<'_>,
+        pace: Pace<'_>,
+    ) -> Result<(), Obstacle> {
+        let mut segment = self.repairer.begin(number, pace)?;
+        let missing = missing::blocks(&self.shared, number, &mut segment, pace)?;
+        if missing.is_empty() && self.shared.journal.check_segment(number).is_ok() {
+            return Ok(());
+        }
+        let last_executed = missing.iter().rfind(|block| block.lacks_commit).map(|block| block.height);
+        let state_bytes = last_executed.map_or(0, |_| states.disk_bytes_needed());
+        // The copy of the segment must leave room for the writer's next segment.
+        let needed = state_bytes + 2 * (self.shared.options.segments.segment_bytes + self.reserve_bytes);
+        if self.shared.shelf.directory.free_bytes()? < needed {
+            return Err(Obstacle::DiskSpace(needed.div_ceil(1 << 20)));
+        }
+        for block in &missing {
+            // The state changes of a block whose body is damaged cannot be read for a later execution.
+            let states = (Some(block.height) <= last_executed).then_some(&mut *states);
+            self.restore(block, &mut segment, downloads, states, pace)?;
+        }
+        Ok(segment.finish(CHANGES, pace)?)
+    }
+
+    /// Supplies the records of one block. The block is executed if there are `states`.
+    fn restore(
+        &self,
+        missing: &Missing,
+        segment: &mut SegmentRepair,
+        downloads: &mut Downloads<'_>,
+        states: Option<&mut PastStates<'_>>,
+        pace: Pace<'_>,
+    ) -> Result<(), Obstacle> {
+        let (height, mut asked) = (missing.height, 0);
+        let mut copy = downloads.next(missing, &mut asked, pace)?.ok_or(Obstacle::Unavailable(height))?;
+        if missing.lacks_body {
+            segment.supply(missing.place.body, BODY, &encode(&copy.block))?;
+        }
+        let Some(states) = states else { return Ok(()) };
+        let outcome = states.execute(&copy.block, copy.certified_result(), pace)?;
+        while missing.lacks_commit && !commit_layout::supply(&self.shared, segment, missing, &copy, &outcome)?
+        {
+            copy = downloads.next(missing, &mut asked, pace)?.ok_or(Obstacle::NoRoom(height))?;
+        }
+        Ok(())
+    }
+
+    /// Returns a few blocks above the tip from the segments that [opening](crate::WithExecutor::open_for_repair) has
+    /// set aside, and deletes the segments that the ledger has passed. Verify and commit the blocks like those of a
+    /// peer. The result is empty while the next block must come from a peer.
+    ///
+    /// # Errors
+    /// Fails if a file cannot be read or deleted, or if `pace` cancels.
+    pub fn set_aside_blocks(&mut self, pace: Pace<'_>) -> Result<Vec<UnverifiedBlock>, LedgerError> {
+        self.genesis.take_if(|_| self.shared.shelf.is_pruned());
+        let (tip, durable) = (self.reader.tip().height, self.reader.durable_height());
+        let set_aside =
+            self.set_aside.take().map_or_else(|| SetAside::read(&self.repairer, tip, pace), Ok)?;
+        let set_aside = self.set_aside.insert(set_aside);
+        self.shared.repair.lock().set_aside_up_to = Some(set_aside.last_commit);
+        set_aside.remove_below(durable)?;
+        set_aside.blocks_above(tip, &self.kept_bodies, pace)
+    }
+
+    /// Returns the uncommitted bodies in the segments that were set aside, once the ledger has all the blocks before
+    /// them. Store them again, because the validator may have voted for them (R43). Each is returned only once.
+    ///
+    /// # Errors
+    /// Fails like [`Self::set_aside_blocks`].
+    pub fn set_aside_bodies(&mut self, pace: Pace<'_>) -> Result<Vec<Block>, LedgerError> {
+        let tip = self.reader.tip().height;
+        self.set_aside.as_mut().map_or(Ok(Vec::new()), |set_aside| set_aside.take_bodies_above(tip, pace))
+    }
+}

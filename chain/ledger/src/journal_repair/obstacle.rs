@@ -1,0 +1,56 @@
+//! The reasons why a damaged segment is not repaired.
+
+use crate::error::{LedgerError, StoreError};
+use quorate_types::Height;
+use quorate_types::state::StateError;
+
+/// The reason why an attempt to repair a segment has failed. Each may pass, so the repair is tried again.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum Obstacle {
+    #[error(
+        "no connected peer has supplied block {0}. Add a node that has this block with --peer, or restore a backup"
+    )]
+    Unavailable(Height),
+    #[error(
+        "the receipts of block {0} cannot be computed again, because this node has pruned the state before it. Wait \
+         until the block is pruned, or replace the ledger"
+    )]
+    NoState(Height),
+    #[error(
+        "every peer's proof for block {0} is longer than the damaged one. Add another node with --peer, or replace \
+         the ledger"
+    )]
+    NoRoom(Height),
+    #[error("the repair needs {0} MiB of free disk space, including twice disk_reserve_bytes")]
+    DiskSpace(u64),
+    #[error(transparent)]
+    Failed(#[from] LedgerError),
+}
+
+impl Obstacle {
+    /// Returns a description that omits the node's file paths.
+    pub(super) fn for_clients(&self) -> String {
+        match self {
+            Self::Failed(_) => "the last attempt has failed, and the node's log gives the cause".to_owned(),
+            _ => self.to_string(),
+        }
+    }
+}
+
+impl From<quorate_journal::Error> for Obstacle {
+    fn from(error: quorate_journal::Error) -> Self {
+        Self::Failed(error.into())
+    }
+}
+
+impl From<StoreError> for Obstacle {
+    fn from(error: StoreError) -> Self {
+        Self::Failed(error.into())
+    }
+}
+
+impl From<StateError> for Obstacle {
+    fn from(error: StateError) -> Self {
+        Self::Failed(error.into())
+    }
+}

@@ -1,0 +1,242 @@
+//! Restores the state before an old block in a temporary store, and executes the block on it.
+//!
+//! The state starts at the newest earlier snapshot, or at genesis, and follows the changes in the journal. Only the
+//! blocks that need a repair are executed.
+
+use super::obstacle::Obstacle;
+use crate::error::LedgerError;
+use crate::executor::ParentState;
+use crate::journal_records::read_long_commit;
+use crate::reader::Reader;
+use crate::replay::{Stored, pairs_below};
+use crate::shared::Shared;
+use crate::snapshot::{Pace, Snapshot, rest};
+use crate::state_and_index_updates::{state_entry, state_value};
+use crate::store::{SledStore, Store, Table};
+use quorate_types::block::{Block, BlockResult};
+use quorate_types::execution::Executed;
+use quorate_types::genesis::GenesisState;
+use quorate_types::ids::{ChainId, Height, ResultHash, StateRoot};
+use quorate_types::receipt::receipts_root;
+use quorate_types::state::tree::{KeyHash, Prefix, Tree};
+use quorate_types::state::{Changes, StateError, StateKey, StateReader, StateValue};
+use std::collections::BTreeMap;
+use std::path::Path;
+
+/// Size of the temporary store's cache, in bytes.
+const CACHE_BYTES: u64 = 8 * 1024 * 1024;
+/// Bytes of changes that are collected before they are written. A key is written only once per batch.
+const BATCH_BYTES: usize = 8 * 1024 * 1024;
+/// Estimated memory of a collected change in addition to its value, in bytes.
+const CHANGE_BYTES: usize = 96;
+
+/// The outcome of executing a block again, which matches the certified result.
+pub(super) struct Outcome {
+    pub(super) executed: Executed,
+    pub(super) result: BlockResult,
+}
+
+/// Executes old blocks in ascending order of height. Dropping it deletes the temporary store.
+pub(super) struct PastStates<'a> {
+    shared: &'a Shared,
+    reader: &'a Reader,
+    genesis: Option<&'a GenesisState>,
+    directory: &'a Path,
+    state: Option<State>,
+}
+
+impl<'a> PastStates<'a> {
+    pub(super) const fn new(
+        shared: &'a Shared,
+        reader: &'a Reader,
+        genesis: Option<&'a GenesisState>,
+        directory: &'a Path,
+    ) -> Self {
+        Self { shared, reader, genesis, directory, state: None }
+    }
+
+    /// Estimates the further disk space that an execution needs, in bytes.
+    pub(super) fn disk_bytes_needed(&self) -> u64 {
+        if self.state.is_some() { 0 } else { self.shared.store.database_bytes() }
+    }
+
+    /// Executes a committed block, and checks that its result has the hash `certified`.
+    pub(super) fn execute(
+        &mut self,
+        block: &Block,
+        certified: ResultHash,
+        pace: Pace<'_>,
+    ) -> Result<Outcome, Obstacle> {
+        let (shared, reader, height) = (self.shared, self.reader, block.header.height);
+        let state = self.state_below(height, pace)?;
+        // After damage in an earlier block, the state stays usable, so that further segments fail without a delay.
+        let state = self.state.insert(state);
+        while state.height.next() < height {
+            state.follow_journal(shared, pace)?;
+        }
+        let outcome = state.execute(reader, block, pace).and_then(|outcome| match outcome.result.hash() {
+            own if own == certified => Ok(outcome),
+            own => Err(LedgerError::Diverged { height, own, certified }.into()),
+        });
+        outcome.inspect_err(|_| self.state = None)
+    }
+
+    /// Returns the latest state below `height` that is at hand.
+    fn state_below(&mut self, height: Height, pace: Pace<'_>) -> Result<State, Obstacle> {
+        let snapshot = self.shared.shelf.good().into_iter().rfind(|snapshot| snapshot.id.height < height);
+        let from = snapshot.as_ref().map_or(Height::ZERO, |snapshot| snapshot.id.height);
+        if let Some(state) = self.state.take().filter(|state| (from..height).contains(&state.height)) {
+            return Ok(state);
+        }
+        match (snapshot, self.genesis.filter(|_| !self.shared.shelf.is_pruned())) {
+            (Some(snapshot), _) => self.empty(from)?.with_snapshot(self.shared, &snapshot, pace),
+            (None, Some(genesis)) => self.empty(from)?.with_genesis(genesis, pace),
+            (None, None) => Err(Obstacle::NoState(height)),
+        }
+    }
+
+    fn empty(&self, height: Height) -> Result<State, Obstacle> {
+        remove(self.directory)?;
+        let store = SledStore::open(self.directory, CACHE_BYTES)?;
+        Ok(State {
+            chain: self.shared.chain,
+            store,
+            height,
+            batch: BTreeMap::new(),
+            batch_bytes: 0,
+            tree: None,
+        })
+    }
+}
+
+impl Drop for PastStates<'_> {
+    fn drop(&mut self) {
+        self.state = None;
+        if let Err(error) = remove(self.directory) {
+            tracing::warn!(%error, "cannot delete the temporary state of a journal repair");
+        }
+    }
+}
+
+/// Deletes the temporary store's directory, if it exists.
+pub(super) fn remove(directory: &Path) -> Result<(), LedgerError> {
+    match std::fs::remove_dir_all(directory) {
+        Err(source) if source.kind() != std::io::ErrorKind::NotFound => {
+            Err(LedgerError::Io { path: directory.to_path_buf(), source })
+        }
+        _ => Ok(()),
+    }
+}
+
+/// The state after one block.
+struct State {
+    chain: ChainId,
+    store: SledStore,
+    height: Height,
+    /// The entries that are not in the store yet. `None` removes an entry.
+    batch: BTreeMap<KeyHash, Option<Vec<u8>>>,
+    batch_bytes: usize,
+    /// The Merkle tree of the store's entries, from the first execution on.
+    tree: Option<Tree>,
+}
+
+impl State {
+    fn with_genesis(mut self, genesis: &GenesisState, pace: Pace<'_>) -> Result<Self, Obstacle> {
+        for (key, value) in &genesis.entries {
+            self.set(key.hash(), Some(state_entry(key, value)), pace)?;
+        }
+        Ok(self)
+    }
+
+    fn with_snapshot(
+        mut self,
+        shared: &Shared,
+        snapshot: &Snapshot,
+        pace: Pace<'_>,
+    ) -> Result<Self, Obstacle> {
+        let file = snapshot.judge(shared.shelf.file(snapshot))?;
+        for row in snapshot.judge(file.table())? {
+            for item in snapshot.judge(file.items(&row))? {
+                self.set(item.pair.0, Some(item.bytes), pace)?;
+            }
+        }
+        Ok(self)
+    }
+
+    /// Applies the next block's changes from the journal. They are absolute values, so a failed call can be repeated.
+    fn follow_journal(&mut self, shared: &Shared, pace: Pace<'_>) -> Result<(), Obstacle> {
+        rest(pace)?;
+        let height = self.height.next();
+        let found = shared.read_block(height, |place| read_long_commit(&shared.journal, place.commit))?;
+        let found = found.ok_or(Obstacle::NoState(height))?;
+        let others: Vec<Changes> = found.others(&shared.journal).collect::<Result<_, _>>()?;
+        for changes in others.iter().chain([&found.commit.changes]) {
+            self.apply(changes, pace)?;
+        }
+        self.height = height;
+        Ok(())
+    }
+
+    fn execute(&mut self, reader: &Reader, block: &Block, pace: Pace<'_>) -> Result<Outcome, Obstacle> {
+        self.write(pace)?;
+        let parameters = self.parameters()?;
+        let executed =
+            reader.executor().execute(&ParentState::new(&*self, &parameters, self.chain), block)?;
+        self.apply(&executed.changes, pace)?;
+        self.write(pace)?;
+        self.height = block.header.height;
+        let build = || Tree::try_build(pairs_below(&self.store, &Prefix::ROOT));
+        let tree = self.tree.clone().map_or_else(build, Ok).map_err(StateError::from)?;
+        let next = reader.validators_at(self.height.next())?.ok_or(Obstacle::NoState(self.height))?;
+        let result = BlockResult {
+            state_root: StateRoot(self.tree.insert(tree).root()),
+            receipts_root: receipts_root(&executed.receipts),
+            next_set_hash: next.1.hash(),
+        };
+        Ok(Outcome { executed, result })
+    }
+
+    fn apply(&mut self, changes: &Changes, pace: Pace<'_>) -> Result<(), Obstacle> {
+        for entry in changes.iter() {
+            self.set(
+                entry.key.hash(),
+                entry.value.as_ref().map(|value| state_entry(&entry.key, value)),
+                pace,
+            )?;
+        }
+        Ok(())
+    }
+
+    fn set(&mut self, key: KeyHash, entry: Option<Vec<u8>>, pace: Pace<'_>) -> Result<(), Obstacle> {
+        self.batch_bytes += CHANGE_BYTES + entry.as_ref().map_or(0, Vec::len);
+        self.batch.insert(key, entry);
+        if self.batch_bytes >= BATCH_BYTES { self.write(pace) } else { Ok(()) }
+    }
+
+    /// Writes the collected entries into the store.
+    fn write(&mut self, pace: Pace<'_>) -> Result<(), Obstacle> {
+        for (key, entry) in &self.batch {
+            self.store.set(Table::State, &key.0, entry.as_deref())?;
+            rest(pace)?;
+        }
+        if let Some(tree) = &mut self.tree {
+            *tree =
+                tree.refreshed(&Stored(&self.store), self.batch.keys().copied()).map_err(StateError::from)?;
+        }
+        (self.batch, self.batch_bytes) = (BTreeMap::new(), 0);
+        Ok(())
+    }
+}
+
+impl StateReader for State {
+    fn chain_id(&self) -> Option<ChainId> {
+        Some(self.chain)
+    }
+
+    /// Reads an entry from the store. A wrong one changes the result, which is compared with the certified one.
+    fn get(&self, key: &StateKey) -> Result<Option<StateValue>, StateError> {
+        let entry = self.store.get(Table::State, &key.hash().0);
+        let entry = entry.map_err(|error| StateError::Store(error.to_string()))?;
+        Ok(entry.and_then(|entry| state_value(key, &entry)))
+    }
+}

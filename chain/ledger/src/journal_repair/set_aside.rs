@@ -1,0 +1,183 @@
+//! Reads the blocks in the segments that opening has set aside (R71). Some of them may be the last good copies.
+
+use super::downloads::UnverifiedBlock;
+use crate::error::LedgerError;
+use crate::journal_records::{BODY, decode_commit, is_commit, read_body};
+use crate::snapshot::Pace;
+use crate::writer::BODIES_MAX;
+use borsh::BorshDeserialize;
+use quorate_journal::{AsideSegment, Position, Reader, Repairer};
+use quorate_types::block::{Block, Header};
+use quorate_types::codec::decode;
+use quorate_types::ids::{BlockHash, Height};
+use std::collections::BTreeMap;
+
+/// Number of blocks that are returned at once.
+const BATCH_BLOCKS: usize = 16;
+
+/// The uncommitted bodies with which the ledger was opened. A commit that was set aside may belong to one of them.
+pub(super) struct KeptBodies {
+    pub(super) journal: Reader,
+    pub(super) positions: BTreeMap<BlockHash, (Height, Position)>,
+}
+
+impl KeptBodies {
+    fn get(&self, hash: BlockHash) -> Option<Block> {
+        read_body(&self.journal, self.positions.get(&hash)?.1).ok()
+    }
+}
+
+/// The segments that were set aside and are still needed.
+pub(super) struct SetAside {
+    segments: Vec<Segment>,
+    /// The highest block whose commit is intact in one of the segments.
+    pub(super) last_commit: Height,
+    are_bodies_taken: bool,
+}
+
+/// One segment that was set aside.
+struct Segment {
+    file: AsideSegment,
+    /// The lowest height of an intact record.
+    lowest: Height,
+    /// The highest height that the segment may hold.
+    highest: Height,
+    /// The offsets of the records. They are in memory only while the ledger is within the segment's heights.
+    offsets: Option<Offsets>,
+}
+
+/// The offsets of the intact records in a segment.
+#[derive(Default)]
+struct Offsets {
+    bodies: BTreeMap<(Height, BlockHash), u64>,
+    commits: BTreeMap<Height, u64>,
+}
+
+impl Offsets {
+    fn read(file: &AsideSegment, pace: Pace<'_>) -> Result<Self, LedgerError> {
+        let mut offsets = Self::default();
+        let mut visit = |offset: u64, kind: u8, mut payload: &[u8]| {
+            if kind == BODY {
+                let header = Header::deserialize(&mut payload).ok();
+                offsets.bodies.extend(header.map(|header| ((header.height, header.hash()), offset)));
+            } else if is_commit(kind) {
+                offsets.commits.extend(Height::deserialize(&mut payload).ok().map(|height| (height, offset)));
+            }
+        };
+        file.walk(&mut visit, pace)?;
+        Ok(offsets)
+    }
+}
+
+impl Segment {
+    /// Reads the record at the offset that `find` selects, if the segment may have records of this height.
+    fn record(
+        &mut self,
+        height: Height,
+        find: impl FnOnce(&Offsets) -> Option<u64>,
+        pace: Pace<'_>,
+    ) -> Result<Option<(u8, Vec<u8>)>, LedgerError> {
+        if !(self.lowest..=self.highest).contains(&height) {
+            return Ok(None);
+        }
+        let offsets = self.offsets.take().map_or_else(|| Offsets::read(&self.file, pace), Ok)?;
+        let offset = find(self.offsets.insert(offsets));
+        Ok(offset.map(|offset| self.file.read(offset)).transpose()?)
+    }
+}
+
+impl SetAside {
+    /// Reads all segments that were set aside, to learn their heights. `tip` is the ledger's height.
+    pub(super) fn read(repairer: &Repairer, tip: Height, pace: Pace<'_>) -> Result<Self, LedgerError> {
+        let (mut segments, mut last_commit) = (Vec::new(), Height::ZERO);
+        for file in repairer.aside_segments()? {
+            let Offsets { bodies, commits } = Offsets::read(&file, pace)?;
+            let heights = bodies.keys().map(|(height, _)| *height).chain(commits.keys().copied());
+            let lowest = heights.clone().min().unwrap_or(Height(u64::MAX));
+            let highest = heights.max().unwrap_or_default();
+            last_commit = last_commit.max(commits.keys().next_back().copied().unwrap_or_default());
+            segments.push(Segment { file, lowest, highest, offsets: None });
+        }
+        // A file without an intact record is kept until the chain has passed all the others.
+        let end = segments.iter().map(|segment| segment.highest).fold(tip, Height::max);
+        for segment in segments.iter_mut().filter(|segment| segment.highest == Height::ZERO) {
+            segment.highest = end;
+        }
+        Ok(Self { segments, last_commit, are_bodies_taken: false })
+    }
+
+    /// Deletes the segments whose blocks are all below the ledger's `durable` height.
+    pub(super) fn remove_below(&mut self, durable: Height) -> Result<(), LedgerError> {
+        while let Some(index) = self.segments.iter().position(|segment| segment.highest < durable) {
+            self.segments.remove(index).file.remove()?;
+        }
+        Ok(())
+    }
+
+    /// Returns a few consecutive blocks above `tip`.
+    pub(super) fn blocks_above(
+        &mut self,
+        tip: Height,
+        kept: &KeptBodies,
+        pace: Pace<'_>,
+    ) -> Result<Vec<UnverifiedBlock>, LedgerError> {
+        let mut blocks = Vec::new();
+        for height in (tip.0 + 1..).take(BATCH_BLOCKS).map(Height) {
+            let commit = self.record(height, |offsets| offsets.commits.get(&height).copied(), pace)?;
+            let Some(found) = commit.and_then(|(kind, payload)| decode_commit(kind, &payload).ok()) else {
+                break;
+            };
+            let hash = found.commit.block;
+            let Some(block) = self.body(height, hash, pace)?.or_else(|| kept.get(hash)) else { break };
+            blocks.push((block, found.commit.path, found.commit.certificate));
+        }
+        Ok(blocks)
+    }
+
+    /// Returns the lowest bodies above `tip`, the first time that `tip` has reached the last commit.
+    pub(super) fn take_bodies_above(
+        &mut self,
+        tip: Height,
+        pace: Pace<'_>,
+    ) -> Result<Vec<Block>, LedgerError> {
+        if self.are_bodies_taken || tip < self.last_commit {
+            return Ok(Vec::new());
+        }
+        let mut wanted = Vec::new();
+        for segment in self.segments.iter().filter(|segment| segment.highest > tip) {
+            wanted.extend(
+                Offsets::read(&segment.file, pace)?.bodies.into_keys().filter(|(height, _)| *height > tip),
+            );
+        }
+        wanted.sort_unstable();
+        let mut bodies = Vec::new();
+        for (height, hash) in wanted.into_iter().take(BODIES_MAX) {
+            bodies.extend(self.body(height, hash, pace)?);
+        }
+        self.are_bodies_taken = true;
+        Ok(bodies)
+    }
+
+    fn body(
+        &mut self,
+        height: Height,
+        hash: BlockHash,
+        pace: Pace<'_>,
+    ) -> Result<Option<Block>, LedgerError> {
+        let record = self.record(height, |offsets| offsets.bodies.get(&(height, hash)).copied(), pace)?;
+        Ok(record.and_then(|(_, payload)| decode(&payload).ok()))
+    }
+
+    /// Reads the record that `find` selects from the first segment that has it.
+    fn record(
+        &mut self,
+        height: Height,
+        find: impl Fn(&Offsets) -> Option<u64>,
+        pace: Pace<'_>,
+    ) -> Result<Option<(u8, Vec<u8>)>, LedgerError> {
+        self.segments
+            .iter_mut()
+            .find_map(|segment| segment.record(height, &find, pace).transpose())
+            .transpose()
+    }
+}

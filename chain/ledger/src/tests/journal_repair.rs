@@ -1,0 +1,328 @@
+//! Tests of finding damage in the journal, and of repairing it with the blocks of peers.
+
+use super::*;
+use crate::journal::{Entry, Position};
+use crate::journal_records::{BODY, CHANGES};
+use std::fs;
+use std::ops::ControlFlow;
+use std::path::PathBuf;
+use tempfile::TempDir;
+
+/// The height of the test chain, whose block 5 ends an epoch.
+const TIP: u64 = 14;
+
+const fn go_on() -> ControlFlow<()> {
+    ControlFlow::Continue(())
+}
+
+fn options() -> WithExecutor<LedgerOptions> {
+    let segments = Options { segment_bytes: 8 * 1024, record_bytes_max: 6 * 1024 };
+    LedgerOptions { segments, ..manual() }.with_native_executor()
+}
+
+/// Returns a transaction whose commit needs several records, unless it refers to the values in its block's body.
+fn long_values(ledger: &Ledger) -> Transaction {
+    let put = |name: u8| Instruction::PutData {
+        namespace: id(9),
+        key: Bytes::new(vec![name]).unwrap(),
+        value: Bytes::new(vec![name + ledger.tip().height.0 as u8; 2_700]).unwrap(),
+    };
+    let body =
+        TransactionBody::new(CHAIN, id(9), Nonce(next_nonce(ledger, 9)), vec![put(1), put(2)]).unwrap();
+    Transaction::sign(body, CHAIN, &[&key(9)]).unwrap()
+}
+
+/// Returns the next block of the test chain.
+fn next_block(ledger: &Ledger) -> Block {
+    let tip = ledger.tip();
+    match tip.height.0 + 1 {
+        5 => changing(ledger, 5, (tip.block, &tip.result), Some(3), Some((3, 13))),
+        3 | 7 | 8 => fixture::next_block(ledger, vec![long_values(ledger)]),
+        height => fixture::next_block(ledger, transfers(height, next_nonce(ledger, 1))),
+    }
+}
+
+/// A ledger in a data directory.
+struct Node {
+    opened: Opened,
+    data: TempDir,
+}
+
+impl Node {
+    /// Commits the test chain with certificates of `signers` validators, and stores some bodies that are never committed.
+    fn new(signers: usize, is_compact: bool) -> Self {
+        let mut node = Self::open(tempfile::tempdir().unwrap());
+        let ledger = &mut node.opened.ledger;
+        ledger.set_compact_journal(is_compact).unwrap();
+        for height in 1..=TIP {
+            let block = next_block(ledger);
+            if height.is_multiple_of(6) {
+                ledger.append_body(&fixture::next_block(ledger, Vec::new())).unwrap();
+            }
+            let signers = if height <= 5 { &[0, 1, 2, 3][..signers] } else { &[0, 1, 2] };
+            fixture::commit(ledger, &block, signers).unwrap();
+        }
+        node.restart(|_| {})
+    }
+
+    fn open(data: TempDir) -> Self {
+        Self { opened: options().open_for_repair(data.path(), &genesis()).unwrap(), data }
+    }
+
+    /// Closes the ledger, changes its data directory, and opens it again.
+    fn restart(mut self, change: impl FnOnce(&Path)) -> Self {
+        self.opened.ledger.checkpoint().unwrap();
+        drop(self.opened);
+        change(self.data.path());
+        Self::open(self.data)
+    }
+
+    fn records(&self) -> Vec<Entry> {
+        let journal = &self.opened.ledger.journal;
+        journal.scan(journal.first()).collect::<Result<_, _>>().unwrap()
+    }
+
+    fn place(&self, height: u64) -> state_and_index_updates::BlockPlace {
+        self.opened.ledger.shared.block_place(Height(height)).unwrap().unwrap()
+    }
+
+    /// Returns the response of this node to a request for the blocks from a height on.
+    fn blocks(&self, from: Height) -> Vec<UnverifiedBlock> {
+        let blocks =
+            (from.0..from.0 + 3).map_while(|height| self.opened.reader.block(Height(height)).ok()?);
+        blocks.map(|one| (one.block.clone(), one.path.clone(), one.certificate.clone())).collect()
+    }
+
+    fn service(&self) -> JournalRepair {
+        JournalRepair::new(&self.opened.ledger, Arc::new(genesis()), self.data.path().join("scratch"), 0)
+    }
+
+    /// Runs a pass of the scrub, and returns the damage that is known afterwards.
+    fn scrub(&self) -> JournalDamage {
+        while !matches!(self.opened.ledger.scrub(), Ok(false)) {
+            assert_eq!(self.opened.reader.failure(), None);
+        }
+        self.opened.reader.journal_damage()
+    }
+
+    /// Tries once to repair the known damage, and returns what remains.
+    fn repair(&mut self, peers: &[&dyn Fn(Height) -> Vec<UnverifiedBlock>]) -> JournalDamage {
+        let segments = self.opened.ledger.release_damaged_segments().unwrap();
+        self.service().repair(&segments, peers.len(), &mut |peer, from| peers[peer](from), &mut go_on);
+        assert!(!self.data.path().join("scratch").exists());
+        self.opened.reader.journal_damage()
+    }
+
+    fn commit(&mut self, (block, path, certificate): UnverifiedBlock) {
+        self.opened.ledger.execute(&block).unwrap();
+        self.opened.ledger.commit(block.hash(), path, certificate).unwrap();
+    }
+
+    /// Asserts that `ledger verify` finds no damage, and that the blocks, receipts and changes are those of `peer`.
+    fn assert_whole(self, peer: &Self) -> Self {
+        let node = self.restart(|data| {
+            let options = tools::VerifyOptions::default();
+            let verified = tools::verify(data, &genesis(), &options, &mut |_, _, _| go_on()).unwrap();
+            assert_eq!(verified.findings.count(), 0, "{:?}", verified.findings);
+        });
+        for height in (node.opened.reader.first_block().0..=TIP).map(Height) {
+            let [own, other] = [&node, peer].map(|one| {
+                let found = one.opened.reader.block_with_changes(height).unwrap().unwrap();
+                (found.committed.block.clone(), found.committed.receipts.clone(), found.changes)
+            });
+            assert_eq!(own, other);
+        }
+        node
+    }
+}
+
+fn segment(data: &Path, number: u64) -> PathBuf {
+    data.join(format!("journal/chain/{number:010}.journal"))
+}
+
+/// Flips a bit in the payload of a record.
+fn flip(data: &Path, record: Position) {
+    let mut bytes = fs::read(segment(data, record.segment)).unwrap();
+    bytes[record.offset as usize + 60] ^= 1;
+    fs::write(segment(data, record.segment), bytes).unwrap();
+}
+
+#[test]
+fn r70_every_record_is_repaired_whatever_certificates_the_peer_has() {
+    for (own_signers, peer_signers, is_compact) in [(3, 4, false), (4, 3, true)] {
+        let (mut node, peer) = (Node::new(own_signers, is_compact), Node::new(peer_signers, false));
+        let records = node.records();
+        assert!(is_compact || records.iter().any(|record| record.kind == CHANGES));
+        for record in &records {
+            flip(node.data.path(), record.position);
+            assert_eq!(node.scrub().segments, 1);
+            assert_eq!(
+                node.repair(&[&|from| peer.blocks(from)]),
+                JournalDamage::default(),
+                "{}",
+                record.position
+            );
+        }
+        assert_eq!(node.records().len(), records.len());
+        let node = node.assert_whole(&peer);
+        node.restart(|data| fs::remove_dir_all(data.join("state")).unwrap()).assert_whole(&peer);
+    }
+}
+
+#[test]
+fn missing_segments_are_repaired_while_the_ledger_commits() {
+    let (node, mut peer) = (Node::new(4, false), Node::new(3, false));
+    let lost = [1, 2, node.place(10).commit.segment];
+    assert!(lost[2] < node.place(TIP).body.segment);
+    let mut node =
+        node.restart(|data| lost.iter().for_each(|number| drop(fs::remove_file(segment(data, *number)))));
+    assert_eq!((node.opened.ledger.tip().height, &node.opened.report.rebuilt), (Height(TIP), &None));
+    assert!(node.opened.reader.journal_damage().segments >= 3, "opening reports the damage");
+    let block = next_block(&peer.opened.ledger);
+    fixture::commit(&mut peer.opened.ledger, &block, &[0, 1, 2]).unwrap();
+    node.commit(peer.blocks(Height(TIP + 1)).remove(0));
+    assert_eq!(node.repair(&[&|from| peer.blocks(from)]), JournalDamage::default());
+    node.assert_whole(&peer);
+}
+
+#[test]
+fn r70_nothing_unproven_is_written_and_a_block_that_nobody_supplies_is_reported() {
+    let (node, peer) = (Node::new(3, false), Node::new(3, false));
+    let place = node.place(1);
+    let mut node =
+        node.restart(|data| [place.body, place.commit].into_iter().for_each(|record| flip(data, record)));
+    let damaged = fs::read(segment(node.data.path(), place.commit.segment)).unwrap();
+    node.scrub();
+    let forged = |forge: fn(&mut UnverifiedBlock)| {
+        let peer = &peer;
+        move |from| {
+            let mut blocks = peer.blocks(from);
+            blocks.iter_mut().for_each(forge);
+            blocks
+        }
+    };
+    let other_block = |from: Height| peer.blocks(from.next());
+    let other_body = forged(|(block, ..)| block.transactions = List::default());
+    let other_result = forged(|(.., certificate)| certificate.result_hash.0[0] ^= 1);
+    let no_quorum =
+        forged(|(.., certificate)| *certificate = commit_certificate(CHAIN, certificate.vote(), &[0, 1]));
+    let remains = node.repair(&[&|_| Vec::new(), &other_block, &other_body, &other_result, &no_quorum]);
+    assert!(remains.obstacle.unwrap().contains("no connected peer has supplied block 1"));
+
+    // A quorum has signed this result, but the block does not produce it.
+    let false_result = forged(|(.., certificate)| {
+        certificate.result_hash.0[0] ^= 1;
+        *certificate = commit_certificate(CHAIN, certificate.vote(), &[0, 1, 2]);
+    });
+    assert!(node.repair(&[&false_result]).obstacle.unwrap().contains("has failed"));
+    let by_child = |from: Height| {
+        let [(block, ..), (child, _, certificate), _] = peer.blocks(from).try_into().unwrap();
+        vec![(block, List::new(vec![child.header]).unwrap(), certificate)]
+    };
+    assert!(node.repair(&[&by_child]).obstacle.unwrap().contains("longer"));
+    assert_eq!(fs::read(segment(node.data.path(), place.commit.segment)).unwrap(), damaged);
+
+    assert_eq!(node.repair(&[&no_quorum, &by_child, &|from| peer.blocks(from)]), JournalDamage::default());
+    node.assert_whole(&peer);
+}
+
+#[test]
+fn a_pruned_ledger_computes_receipts_from_its_oldest_snapshot_on() {
+    let (mut node, peer) = (Node::new(3, false), Node::new(3, false));
+    let options =
+        UpkeepOptions { retain_blocks: Some(TIP - 3), distance_bytes: 9_000, ..UpkeepOptions::default() };
+    let mut upkeep = Upkeep::new(&node.opened.ledger, Arc::new(genesis()), options);
+    while upkeep.step(&mut go_on).unwrap() {}
+    drop(upkeep);
+    let (first, snapshot) =
+        (node.opened.reader.first_block(), node.opened.reader.shelf().good()[0].id.height);
+    assert!(Height(1) < first && first <= snapshot, "{first} {snapshot}");
+    for (record, is_repaired) in [
+        (node.place(TIP - 1).commit, true),
+        (node.place(first.0).body, true),
+        (node.place(first.0).commit, false),
+    ] {
+        flip(node.data.path(), record);
+        node.scrub();
+        let obstacle = node.repair(&[&|from| peer.blocks(from)]).obstacle;
+        assert_eq!(
+            obstacle.as_ref().map(|why| why.contains("pruned the state")),
+            (!is_repaired).then_some(true)
+        );
+    }
+}
+
+#[test]
+fn a_damaged_uncommitted_body_is_stored_again_with_its_commit() {
+    let (mut node, peer) = (Node::new(3, false), Node::new(3, false));
+    let block = next_block(&node.opened.ledger);
+    node.opened.ledger.append_body(&block).unwrap();
+    let body = node.records().pop().filter(|record| record.kind == BODY).unwrap();
+    flip(node.data.path(), body.position);
+    node.scrub();
+    assert_eq!(node.repair(&[]), JournalDamage::default());
+    fixture::commit(&mut node.opened.ledger, &block, &[0, 1, 2]).unwrap();
+    node.assert_whole(&peer);
+}
+
+#[test]
+fn r71_a_ledger_that_cannot_be_restored_needs_only_its_damaged_blocks_from_peers() {
+    let peer = Node::new(3, false);
+    for (damaged, loses_store) in [(&[TIP][..], false), (&[2, 9], true), (&[5], false), (&[2, TIP], false)] {
+        let mut node = Node::new(4, false);
+        let uncommitted = next_block(&node.opened.ledger);
+        node.opened.ledger.append_body(&uncommitted).unwrap();
+        let records: Vec<_> = damaged.iter().map(|height| node.place(*height).commit).collect();
+        let mut node = node.restart(|data| {
+            records.iter().for_each(|record| flip(data, *record));
+            if loses_store {
+                fs::remove_dir_all(data.join("state")).unwrap();
+            }
+        });
+        let (mut service, mut fetched) = (node.service(), Vec::new());
+        while node.opened.ledger.tip().height < Height(TIP) {
+            let mut blocks = service.set_aside_blocks(&mut go_on).unwrap();
+            if blocks.is_empty() {
+                let next = node.opened.ledger.tip().height.next();
+                assert_eq!(node.opened.reader.journal_damage().set_aside_up_to.is_some(), next < Height(TIP));
+                fetched.push(next.0);
+                blocks.push(peer.blocks(next).remove(0));
+            }
+            blocks.into_iter().for_each(|block| node.commit(block));
+        }
+        assert_eq!(fetched, damaged);
+        assert_eq!(service.set_aside_bodies(&mut go_on).unwrap(), std::slice::from_ref(&uncommitted));
+        for _ in 0..2 {
+            let block = next_block(&node.opened.ledger);
+            fixture::commit(&mut node.opened.ledger, &block, &[0, 1, 2]).unwrap();
+        }
+        assert_eq!(service.set_aside_blocks(&mut go_on).unwrap(), []);
+        assert!(node.opened.ledger.journal.repairer().aside_segments().unwrap().is_empty());
+        drop(service);
+        node.assert_whole(&peer);
+    }
+}
+
+#[test]
+fn a_ledger_whose_journal_is_missing_starts_at_genesis_and_keeps_its_store() {
+    let node = Node::new(3, false).restart(|data| fs::remove_dir_all(data.join("journal/chain")).unwrap());
+    assert_eq!(node.opened.ledger.tip().height, Height::ZERO);
+    assert!(node.data.path().join("state.damaged-1/applied").exists());
+}
+
+#[test]
+fn a_scrub_resumes_after_a_restart_and_remembers_the_damage() {
+    let node = Node::new(3, false);
+    flip(node.data.path(), node.place(1).body);
+    while node.opened.reader.scrub().height < Height(9) {
+        let _ = node.opened.ledger.scrub();
+    }
+    node.opened.ledger.scrub.save();
+    let before = node.opened.reader.scrub();
+    let node = node.restart(|_| {});
+    assert_eq!(node.opened.reader.journal_damage().segments, 0);
+    assert!(node.opened.ledger.scrub.resume());
+    assert_eq!((node.opened.reader.scrub(), node.opened.reader.journal_damage().segments), (before, 1));
+    while node.opened.ledger.scrub().unwrap() {}
+    assert_eq!(node.opened.reader.scrub().height, Height(TIP));
+}

@@ -1,0 +1,132 @@
+//! The writer's part in the repair of the journal: opening a ledger in spite of damage, and releasing the damaged
+//! segments.
+
+use super::Ledger;
+use super::open::{Opened, io, open_directory};
+use crate::data_directory::journal_directory;
+use crate::error::LedgerError;
+use crate::executor::WithExecutor;
+use crate::journal_records::read_body;
+use crate::options::LedgerOptions;
+use crate::store::SledStore;
+use quorate_journal::{Disk, Error, FsDisk, Journal};
+use quorate_types::Epoch;
+use quorate_types::genesis::GenesisState;
+use std::ops::ControlFlow;
+use std::path::Path;
+
+impl WithExecutor<LedgerOptions> {
+    /// Opens the ledger in a node's data directory even if its journal is damaged or missing. Use it only if a
+    /// [`JournalRepair`](crate::JournalRepair) runs afterwards.
+    ///
+    /// Damage in blocks that the state store already holds is only reported. If the state cannot be restored without a
+    /// damaged block, the store and the segments from that block on are set aside, and the ledger opens at a lower height.
+    ///
+    /// # Errors
+    /// Returns the same errors as [`Ledger::open`].
+    pub fn open_for_repair(&self, data: &Path, genesis: &GenesisState) -> Result<Opened, LedgerError> {
+        let store = data.join("state");
+        let mut opened = self.open_damaged(data, genesis);
+        // Bringing an old saved tree up to date reads blocks that nothing else needs.
+        if first_unusable(&opened).is_some()
+            && SledStore::remove_saved_tree(&store).map_err(|error| io(&store, error))?
+        {
+            opened = self.open_damaged(data, genesis);
+        }
+        let mut set_aside_from = None;
+        while let Some((from, cause)) = first_unusable(&opened)
+            && set_aside_from.is_none_or(|before| from < before)
+        {
+            tracing::error!(
+                %cause,
+                "cannot restore the state from the journal, so its damaged end is set aside. The node continues from \
+                 an earlier block, and takes the later ones from those files and from its peers"
+            );
+            // The store goes first, because it may hold changes of the blocks that are set aside (R71).
+            discard_store(data, &store, set_aside_from.is_none())?;
+            Journal::set_aside(&FsDisk, &journal_directory(data), from)?;
+            set_aside_from = Some(from);
+            opened = self.open_damaged(data, genesis);
+        }
+        let mut opened = opened?;
+        if let Some(from) = set_aside_from {
+            opened.report.rebuilt =
+                Some(format!("the journal was damaged or missing from segment {from} on"));
+        }
+        Ok(opened)
+    }
+
+    fn open_damaged(&self, data: &Path, genesis: &GenesisState) -> Result<Opened, LedgerError> {
+        let opened =
+            open_directory(data, genesis, self, &mut |_| ControlFlow::Continue(()), Journal::open_damaged)?;
+        // Consensus cannot start without the last block of the previous epoch.
+        let epoch = opened.ledger.tip().epoch;
+        if epoch > Epoch::ZERO {
+            opened.reader.end_of(epoch.previous())?;
+        }
+        Ok(opened)
+    }
+}
+
+/// Returns the first segment that must leave the journal before the ledger can be opened, and the cause.
+fn first_unusable(opened: &Result<Opened, LedgerError>) -> Option<(u64, &Error)> {
+    let Err(LedgerError::Journal(error)) = opened else { return None };
+    let segment = match error {
+        // The journal has lost its end, so only the store must go.
+        Error::OutOfRange { end, .. } => end.segment + 1,
+        Error::Pruned { first, .. } => first.segment,
+        _ => error.corrupt_segment()?,
+    };
+    Some((segment, error))
+}
+
+/// Durably removes the state store, if there is one. `keeps` moves it aside instead of deleting it.
+fn discard_store(data: &Path, store: &Path, keeps: bool) -> Result<(), LedgerError> {
+    let lock = journal_directory(data).join("lock");
+    let _lock = FsDisk.lock(&lock).map_err(|error| io(&lock, error))?;
+    if !store.exists() {
+        return Ok(());
+    }
+    let discard = || {
+        let aside = SledStore::move_aside(store)?;
+        FsDisk.sync_dir(data)?;
+        if keeps {
+            tracing::warn!(aside = %aside.display(), "moved the state store aside. Delete it once the node has caught up");
+            return Ok(());
+        }
+        std::fs::remove_dir_all(aside)
+    };
+    discard().map_err(|error| io(store, error))
+}
+
+impl Ledger {
+    /// Stops using the journal's damaged segments for new blocks, and returns their numbers for
+    /// [`JournalRepair::repair`](crate::JournalRepair::repair).
+    ///
+    /// # Errors
+    /// Fails if the journal or the store cannot be written.
+    pub fn release_damaged_segments(&mut self) -> Result<Vec<u64>, LedgerError> {
+        let damaged = self.shared.journal.damaged_segments();
+        let end = self.journal.end();
+        if damaged.contains(&end.segment) {
+            self.journal.start_segment()?;
+        }
+        // A repair restores only committed blocks. A body that cannot be copied is stored again with its commit.
+        let mut uncommitted: Vec<_> =
+            self.bodies.iter().map(|(hash, (_, position))| (*hash, *position)).collect();
+        uncommitted.retain(|(_, position)| damaged.contains(&position.segment));
+        for (hash, position) in &uncommitted {
+            let body = match read_body(&self.shared.journal, *position) {
+                Err(LedgerError::Journal(error)) if error.is_damage() => None,
+                body => Some(body?),
+            };
+            self.bodies.remove(hash);
+            body.map_or(Ok(()), |body| self.append_body(&body))?;
+        }
+        // The next opening must not start its replay in a repaired segment, where a record may have another length.
+        if self.journal.end() != end || !uncommitted.is_empty() {
+            self.checkpoint()?;
+        }
+        Ok(damaged)
+    }
+}
