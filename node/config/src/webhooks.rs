@@ -34,7 +34,8 @@ pub fn load(directory: &Path) -> Result<Vec<Target>, ConfigError> {
 /// Changes the webhook targets in a node's directory durably. Nothing is written if `change` fails or leaves
 /// an invalid target.
 ///
-/// The new file belongs to the owner of the directory, and only that user can read it. Comments are not preserved.
+/// Only its owner can read the new file. If root writes it, that is the owner of the old file, or the owner of the
+/// directory if there was none or it was root's. Comments are not preserved.
 ///
 /// # Errors
 /// Also fails if the file cannot be read or written, or if it is a symbolic link.
@@ -64,7 +65,8 @@ pub fn edit<E: From<ConfigError>>(
 
 fn write(directory: &File, home: &Path, text: &str) -> io::Result<()> {
     let mut file = unnamed_in(home, 0o600)?;
-    let owner = directory.metadata()?;
+    let old = home.join(FILE).symlink_metadata().ok().filter(|old| old.uid() != 0);
+    let owner = old.map_or_else(|| directory.metadata(), Ok)?;
     if file.as_file().metadata()?.uid() == 0 {
         fchown(file.as_file(), Some(owner.uid()), Some(owner.gid()))?;
     }

@@ -5,15 +5,15 @@
 
 use crate::error::ErrorContext;
 use crate::error::PlatformError;
+use crate::{leftovers, ownership};
 use quorate_genesis::Genesis;
 use quorate_input::{FileKind, json};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use std::fs::{File, OpenOptions, Permissions};
+use std::fs::{File, OpenOptions};
 use std::io::{ErrorKind, Write};
-use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
-use tempfile::{Builder, NamedTempFile};
+use tempfile::NamedTempFile;
 
 /// Reads a file within the limits of its kind.
 ///
@@ -71,27 +71,32 @@ pub fn folder_of(path: &Path) -> &Path {
     path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."))
 }
 
-/// Creates a temporary file in a directory. The file is deleted unless the caller persists it.
+/// Creates a temporary file in a directory. The file is deleted unless the caller persists it. If the process
+/// is killed, the next call for that directory deletes it.
 pub fn unnamed_in(folder: &Path, mode: u32) -> std::io::Result<NamedTempFile> {
-    Builder::new().prefix(".quorate-").permissions(Permissions::from_mode(mode)).tempfile_in(folder)
+    leftovers::file(folder, mode)
 }
 
-/// Writes `bytes` to a temporary file in the directory of `path`, and syncs it.
-fn prepare(path: &Path, bytes: &[u8], mode: u32) -> std::io::Result<NamedTempFile> {
-    let mut file = unnamed_in(folder_of(path), mode)?;
+fn filled(mut file: NamedTempFile, bytes: &[u8]) -> std::io::Result<NamedTempFile> {
     file.write_all(bytes)?;
     file.as_file().sync_all()?;
     Ok(file)
 }
 
-/// Atomically replaces a file that this program owns. Its permissions, as far as the umask allows, and any
-/// symbolic link to it are preserved. The directory is not synced, so a power loss can undo the replacement.
+/// Atomically and durably replaces a file that this program owns. Its permissions and any symbolic link to it
+/// are preserved, and so are its owner and group as far as the user may set them. A file that root creates goes to
+/// the owner of its directory.
 pub fn replace(path: &Path, bytes: &[u8]) -> Result<(), PlatformError> {
     // Replace the target of a symbolic link, and not the link itself.
     let place = path.canonicalize().unwrap_or_else(|_| path.to_owned());
-    let mode = place.metadata().map_or(0o644, |file| file.permissions().mode() & 0o777);
-    let written = prepare(&place, bytes, mode).and_then(|file| Ok(file.persist(&place)?));
-    written.map(drop).map_err(PlatformError::file("write", path))
+    let write = || {
+        let directory = ownership::open_directory(folder_of(&place))?;
+        let file = unnamed_in(folder_of(&place), if place.exists() { 0o600 } else { 0o644 })?;
+        ownership::inherit(&file, &directory, place.file_name().unwrap_or_default())?;
+        filled(file, bytes)?.persist(&place)?;
+        directory.sync_all()
+    };
+    write().map_err(PlatformError::file("write", path))
 }
 
 /// Checks that a command may write its output file. An existing file may be overwritten only if it is empty or if
@@ -127,7 +132,8 @@ pub fn write_out(
             file.and_then(|mut file| file.write_all(bytes)).map_err(failed)
         }
         Err(_) => {
-            let file = prepare(path, bytes, 0o644).map_err(failed)?;
+            let file =
+                unnamed_in(folder_of(path), 0o644).and_then(|file| filled(file, bytes)).map_err(failed)?;
             match file.persist_noclobber(path) {
                 Err(error) if error.error.kind() == ErrorKind::AlreadyExists => {
                     Err(PlatformError::OutputExists(path.to_owned()))
@@ -148,7 +154,8 @@ pub fn write_genesis(genesis: &Genesis, path: &Path) -> Result<(), PlatformError
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::fs;
+    use std::fs::{self, Permissions};
+    use std::os::unix::fs::{MetadataExt, PermissionsExt, chown};
 
     #[test]
     fn what_is_there_stays() {
@@ -185,11 +192,28 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let (file, link) = (folder.path().join("file"), folder.path().join("link"));
         fs::write(&file, "old").unwrap();
-        fs::set_permissions(&file, Permissions::from_mode(0o600)).unwrap();
+        fs::set_permissions(&file, Permissions::from_mode(0o660)).unwrap();
         std::os::unix::fs::symlink(&file, &link).unwrap();
         replace(&link, b"new").unwrap();
         assert_eq!(fs::read_to_string(&file).unwrap(), "new");
-        assert_eq!(file.metadata().unwrap().permissions().mode() & 0o777, 0o600);
+        assert_eq!(file.metadata().unwrap().permissions().mode() & 0o777, 0o660, "whatever the umask is");
         assert!(link.is_symlink());
+    }
+
+    #[test]
+    #[ignore = "needs root, to give files to another user"]
+    fn root_keeps_the_owner_of_a_file_and_gives_a_new_one_to_the_owner_of_its_directory() {
+        assert!(rustix::process::geteuid().is_root(), "skipped: only root can give files to another user");
+        let home = tempfile::tempdir().unwrap();
+        let path = home.path().join("tokens.toml");
+        let owner = || path.metadata().map(|file| (file.uid(), file.gid())).unwrap();
+        chown(home.path(), Some(5), Some(6)).unwrap();
+        replace(&path, b"new").unwrap();
+        assert_eq!(owner(), (5, 6));
+        for (user, group) in [(0, 6), (7, 8)] {
+            chown(&path, Some(user), Some(group)).unwrap();
+            replace(&path, b"newer").unwrap();
+            assert_eq!(owner(), (user, group));
+        }
     }
 }

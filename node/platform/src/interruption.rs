@@ -3,9 +3,11 @@
 //! The first use of this module starts a thread that handles Ctrl-C, SIGTERM and SIGHUP for the rest of the
 //! process. At a signal, the thread waits for [`uninterrupted`] work, removes all [`Temporary`] paths and exits
 //! with code 130. After a call of [`stop_flag`], the first signal only sets that flag, and the second one exits.
+//! After SIGKILL or a power loss, the next run cleans up instead (see [`leftovers`]).
 
 use crate::error::{ErrorContext, PlatformError};
 use crate::files::{folder_of, unnamed_in};
+use crate::leftovers;
 use crate::signals::stop_signals;
 use std::fs::{self, File};
 use std::io::{self, ErrorKind};
@@ -122,7 +124,11 @@ pub fn all_or_nothing<T, E: From<PlatformError>>(
 /// A registration of a path that is removed if a signal ends the process. Dropping it only ends the registration.
 #[derive(Debug)]
 #[must_use]
-pub struct Temporary(PathBuf);
+pub struct Temporary {
+    path: PathBuf,
+    /// The lock that keeps other processes from removing a directory as abandoned. A file holds its own.
+    _lock: Option<File>,
+}
 
 impl Temporary {
     /// Registers a path that other code creates and removes.
@@ -132,7 +138,7 @@ impl Temporary {
     pub fn register(path: PathBuf) -> Result<Self, PlatformError> {
         listen()?;
         lock(&TEMPORARY).push(path.clone());
-        Ok(Self(path))
+        Ok(Self { path, _lock: None })
     }
 
     /// Creates and registers a hidden temporary file in a directory.
@@ -152,16 +158,18 @@ impl Temporary {
     /// Fails if the directory cannot be created.
     pub fn directory(parent: &Path, prefix: &str) -> Result<(Self, TempDir), PlatformError> {
         uninterrupted(|| {
-            let directory =
-                TempDir::with_prefix_in(prefix, parent).map_err(PlatformError::file("write to", parent))?;
-            Ok((Self::register(directory.path().to_owned())?, directory))
+            let (directory, lock) =
+                leftovers::directory(parent, prefix).map_err(PlatformError::file("write to", parent))?;
+            let mut registered = Self::register(directory.path().to_owned())?;
+            registered._lock = Some(lock);
+            Ok((registered, directory))
         })
     }
 }
 
 impl Drop for Temporary {
     fn drop(&mut self) {
-        lock(&TEMPORARY).retain(|path| *path != self.0);
+        lock(&TEMPORARY).retain(|path| *path != self.path);
     }
 }
 

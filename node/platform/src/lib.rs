@@ -7,8 +7,10 @@ pub mod clock;
 mod error;
 pub mod files;
 pub mod interruption;
+pub mod leftovers;
 pub mod memory;
 pub mod output;
+pub mod ownership;
 pub mod signals;
 
 pub use error::{ErrorContext, PlatformError};

@@ -107,7 +107,14 @@ impl TrustFile {
             tempfile::Builder::new().prefix(".quorate-").make_in(folder, |path| File::create_new(path))?;
         new.write_all(&bytes)?;
         if let Some(old) = old {
-            new.as_file().set_permissions(old.metadata()?.permissions())?;
+            let old = old.metadata()?;
+            new.as_file().set_permissions(old.permissions())?;
+            #[cfg(unix)]
+            {
+                use std::os::unix::fs::{MetadataExt, fchown};
+                // Only root can keep the file with another user.
+                let _ = fchown(new.as_file(), Some(old.uid()), Some(old.gid()));
+            }
         }
         new.as_file().sync_all()?;
         let persist = if old.is_some() { NamedTempFile::persist } else { NamedTempFile::persist_noclobber };
