@@ -1,6 +1,7 @@
 //! Tests of the ledger, both in memory and in a real directory.
 
 mod archives;
+mod backups;
 mod commit;
 #[cfg(feature = "v0_5")]
 mod compaction;
@@ -9,6 +10,9 @@ mod damage;
 mod epochs;
 mod executor;
 mod history;
+mod index_repair;
+mod journal_repair;
+mod lookups;
 mod memory;
 mod opening;
 mod overlays;

@@ -1,7 +1,10 @@
 //! Creates a backup from the files of a node that may be running. It needs neither the node's lock nor its
 //! store, because a state snapshot never changes and the journal only grows above it. All data is verified
 //! before it is written.
+//!
+//! The node may prune while the sink is slow, so every file is read or opened before the first byte is written.
 
+use super::held_files::HeldFiles;
 use super::{Backup, BackupError, MAGIC, refused};
 use crate::data_directory::{self, journal_directory};
 use crate::error::LedgerError;
@@ -11,7 +14,7 @@ use crate::tip::Tip;
 use crate::tools::chain_checks::{Link, Proof};
 use crate::tools::{ArchiveWriter, ArchivedBlock, Progress, Stage, ToolError, tell};
 use crate::transfer::SnapshotVerifier;
-use quorate_journal::{self as journal, Entry, FsDisk, Owner, Position, Survey};
+use quorate_journal::{self as journal, Entry, Owner, Position, Survey};
 use quorate_types::codec::encode;
 use quorate_types::genesis::GenesisState;
 use quorate_types::{ChainId, Height};
@@ -22,6 +25,9 @@ use std::sync::Arc;
 /// Maximum number of attempts to find the journal's end. A record that is being written briefly looks
 /// damaged.
 const LOOKS: usize = 16;
+/// The number of journal segments before the first commit record that are kept open too, because a block's body
+/// is stored before its commit.
+const EARLIER_SEGMENTS: u64 = 4;
 
 /// Writes a backup of the ledger in the data directory `data`.
 ///
@@ -45,14 +51,17 @@ pub fn create_backup(
         None => Tip::genesis(genesis)?,
     };
     let id = snapshot.as_ref().map(|snapshot| snapshot.id);
-    sink.write_all(&encode(&(MAGIC, chain, encode(&id))))?;
-    if let Some(snapshot) = &snapshot {
-        write_snapshot(&shelf, snapshot, &mut sink, progress)?;
-    }
     let after = tip.height;
-    let mut archive = ArchiveWriter::begin(sink, chain, after.next())?;
     let journal = look(&directory, chain).map_err(LedgerError::from)?;
-    for entry in commits(&journal, start_of(&journal, after.next())?) {
+    let start = start_of(&journal, after.next())?;
+    open_segments_near(&journal, start);
+    let head = encode(&(MAGIC, chain, encode(&id)));
+    match &snapshot {
+        Some(snapshot) => write_snapshot(&shelf, snapshot, head, &mut sink, progress)?,
+        None => sink.write_all(&head)?,
+    }
+    let mut archive = ArchiveWriter::begin(sink, chain, after.next())?;
+    for entry in commits(&journal, start) {
         let (height, entry) = entry?;
         if height > after {
             tell(progress, Stage::Export, tip.height.0 - after.0, 0)?;
@@ -63,9 +72,11 @@ pub fn create_backup(
     Ok(Backup { base: id, tip: tip.height, timestamp_ms: tip.timestamp_ms, epoch: tip.epoch })
 }
 
+/// Writes the backup's first bytes (`head`), the snapshot's proofs and its ranges.
 fn write_snapshot(
     shelf: &Shelf,
     snapshot: &Snapshot,
+    mut head: Vec<u8>,
     sink: &mut impl Write,
     progress: &mut dyn Progress,
 ) -> Result<(), BackupError> {
@@ -75,8 +86,9 @@ fn write_snapshot(
     while let Some(ask) = verifier.wants() {
         let answer = shelf.find(ask)?.unwrap_or_default();
         verifier = verifier.take(&answer).map_err(refused)?;
-        sink.write_all(&encode(&answer))?;
+        head.extend(encode(&answer));
     }
+    sink.write_all(&head)?;
     for index in 0..snapshot.id.ranges {
         tell(progress, Stage::Journal, done, snapshot.id.bytes)?;
         let range = file.range(index)?;
@@ -86,10 +98,13 @@ fn write_snapshot(
     Ok(())
 }
 
-/// Opens a journal that may be in use, and retries until its last segment can be read without errors.
+/// Opens a journal that may be in use, and retries until its last segment can be read without errors. Each
+/// segment that is read from then on stays open.
 fn look(directory: &Path, chain: ChainId) -> Result<journal::Reader, journal::Error> {
     let look = || {
-        let journal = Survey::beside_writer(Arc::new(FsDisk), directory, Owner::Chain(chain))?;
+        let files = Arc::new(HeldFiles::default());
+        let journal = Survey::beside_writer(files.clone(), directory, Owner::Chain(chain))?;
+        files.start_holding();
         journal.scan(Position::start_of(journal.end().segment)).try_for_each(|entry| entry.map(drop))?;
         Ok(journal)
     };
@@ -109,7 +124,8 @@ fn commits(
     })
 }
 
-/// Returns the start of the last segment whose first commit is at or below `height`.
+/// Returns the start of the last segment whose first commit is at or below `height`. This reads from that
+/// segment and from every later one.
 fn start_of(journal: &journal::Reader, height: Height) -> Result<Position, LedgerError> {
     for start in (journal.first().segment..=journal.end().segment).rev().map(Position::start_of) {
         if commits(journal, start).next().transpose()?.is_some_and(|(first, _)| first <= height) {
@@ -117,6 +133,14 @@ fn start_of(journal: &journal::Reader, height: Height) -> Result<Position, Ledge
         }
     }
     Ok(journal.first())
+}
+
+/// Opens the segments just before `start`.
+fn open_segments_near(journal: &journal::Reader, start: Position) {
+    for segment in start.segment.saturating_sub(EARLIER_SEGMENTS)..start.segment {
+        // An error matters only if a body is in this segment, and reading that body reports it.
+        let _ = journal.read(Position::start_of(segment));
+    }
 }
 
 /// Reads the block of a commit record, verifies it as the child of `tip`, and advances `tip` to it.

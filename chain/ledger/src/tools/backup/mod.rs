@@ -11,9 +11,11 @@
 //! | file | content |
 //! | --- | --- |
 //! | `create.rs` | creates a backup from the files of a node that may be running |
+//! | `held_files.rs` | keeps the journal's files open, so that pruning does not disturb a slow backup |
 //! | `restore.rs` | verifies a backup and restores it into an empty data directory |
 
 mod create;
+mod held_files;
 mod restore;
 
 pub use create::create_backup;
