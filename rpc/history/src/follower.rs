@@ -1,14 +1,17 @@
 //! The threads that keep the index up to date. They never delay a commit, and a failure never stops the node.
 
+mod initial_state;
+
 use crate::error::{HistoryError, Result};
 use crate::indexer::Indexer;
 use crate::keys::damaged;
 use crate::memory::MemoryLimit;
+use crate::old_index::{self, OldIndex};
 use crate::store::{Coverage, Store};
 use crate::{History, Indexed, Options};
 use quorate_ledger::Reader;
-use quorate_types::state::Changes;
-use quorate_types::{BlockHash, Height, TimestampMs};
+use quorate_types::{BlockHash, Height};
+use std::io::ErrorKind;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
@@ -22,8 +25,8 @@ const POLL: Duration = Duration::from_millis(100);
 const FLUSH_EVERY: Duration = Duration::from_secs(60);
 /// The longest pause after a failure. Pauses start at [`POLL`] and double.
 const LONGEST_PAUSE: Duration = Duration::from_secs(300);
-/// The number of genesis entries that are indexed at a time.
-const GENESIS_BATCH: usize = 10_000;
+/// The interval at which an index that cannot be saved checks for free disk space.
+const SPACE_POLL: Duration = Duration::from_secs(1);
 
 /// The running threads of an index. Dropping this value saves the index and waits for the threads, which blocks.
 #[derive(Debug)]
@@ -70,6 +73,35 @@ struct Worker {
     stop: Arc<AtomicBool>,
 }
 
+/// How the work on the index begins.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Start {
+    /// Continue the existing index, or rebuild it if it does not fit.
+    Open,
+    /// Rebuild the index. With history and a pruned ledger, the initial state comes from the previous index, and lies
+    /// `margin` blocks above the oldest one.
+    Rebuild { margin: u64 },
+    /// Rebuild the index from the ledger alone, because a rebuild from the previous index has failed.
+    FromLedger,
+}
+
+impl Start {
+    const fn margin(self) -> u64 {
+        if let Self::Rebuild { margin } = self { margin } else { 0 }
+    }
+
+    /// Returns the next attempt after a rebuild from the previous index has failed while `pruned` blocks were pruned.
+    fn after_failed_rebuild(self, pruned: u64) -> Self {
+        // Pruning may have overtaken the rebuild, so the next one gets a larger lead. The lead at least doubles, so it
+        // ends at the oldest snapshot, which pruning never passes. Any other failure would only be repeated.
+        if pruned > self.margin() {
+            Self::Rebuild { margin: pruned.saturating_mul(2) }
+        } else {
+            Self::FromLedger
+        }
+    }
+}
+
 /// Runs `work`, and treats a panic as a reason to rebuild the index.
 fn guarded(work: impl FnOnce() -> Result<()>) -> Result<()> {
     catch_unwind(AssertUnwindSafe(work)).unwrap_or_else(|_| Err(damaged("indexing panicked, which is a bug")))
@@ -84,24 +116,37 @@ impl Worker {
         MemoryLimit(self.options.memory_bytes)
     }
 
+    fn pause(&self, time: Duration) {
+        let until = Instant::now() + time;
+        while !self.is_stopping() && Instant::now() < until {
+            thread::park_timeout(POLL);
+        }
+    }
+
     fn run(&self) {
         let mut pause = POLL;
-        let mut rebuild = false;
+        let mut start = Start::Open;
         while !self.is_stopping() {
             let started = Instant::now();
-            let Err(error) = guarded(|| self.follow_with_merges(rebuild)) else { break };
-            self.indexed.send_replace(None);
-            rebuild = matches!(error, HistoryError::Unusable(_));
-            if rebuild {
+            let first_block = self.reader.first_block();
+            let Err(error) = guarded(|| self.follow_with_merges(start)) else { break };
+            if matches!(error, HistoryError::Unusable(_)) {
+                self.indexed.send_replace(None);
                 tracing::warn!(reason = %error, "rebuilding the index of lists and history");
-            } else if !self.is_stopping() {
-                tracing::warn!(%error, "cannot update the index of lists and history, retrying");
+                start = if old_index::exists(&self.options.directory) {
+                    start.after_failed_rebuild(self.reader.first_block().0.saturating_sub(first_block.0))
+                } else {
+                    Start::Rebuild { margin: 0 }
+                };
+            } else {
+                // The indexed blocks stay available to queries meanwhile.
+                if !self.is_stopping() {
+                    tracing::warn!(%error, "cannot update the index of lists and history, retrying");
+                }
+                start = Start::Open;
             }
             pause = if started.elapsed() > LONGEST_PAUSE { POLL } else { LONGEST_PAUSE.min(2 * pause) };
-            let until = Instant::now() + pause;
-            while !self.is_stopping() && Instant::now() < until {
-                thread::park_timeout(POLL);
-            }
+            self.pause(pause);
         }
     }
 
@@ -130,7 +175,18 @@ impl Worker {
         Err(damaged(problem))
     }
 
-    fn create(&self) -> Result<Store> {
+    /// Sets the index aside, and returns the lowest height whose state can be taken from it and that lies at least `margin`
+    /// blocks above the oldest one.
+    fn first_height_of_old_index(&self, margin: u64) -> Result<Option<Height>> {
+        old_index::set_aside(&self.options.directory)?;
+        let old = OldIndex::open(&self.options.directory, self.memory_limit())?;
+        // The ledger has no state root for a height below its oldest block.
+        let lowest = Height(self.reader.first_block().0.saturating_add(margin));
+        Ok(old.and_then(|old| old.first_height(self.reader.chain(), lowest)))
+    }
+
+    fn create(&self, start: Start) -> Result<Store> {
+        self.indexed.send_replace(None);
         let snapshots = self.reader.snapshot_headers();
         let has_all_blocks = self.reader.first_block() <= Height(1);
         let snapshot = match self.options.history {
@@ -143,7 +199,14 @@ impl Worker {
                 "the ledger is pruned and has no intact state snapshot".to_owned(),
             ));
         }
-        let floor = snapshot.map_or(Height::ZERO, |header| header.height);
+        let in_ledger = snapshot.map_or(Height::ZERO, |header| header.height);
+        let mut floor = in_ledger;
+        if self.options.history && !has_all_blocks && start != Start::FromLedger {
+            floor = self.first_height_of_old_index(start.margin())?.map_or(floor, |height| height.min(floor));
+        }
+        if floor == in_ledger {
+            old_index::remove(&self.options.directory);
+        }
         let coverage = Coverage {
             chain: self.reader.chain(),
             history: self.options.history,
@@ -154,16 +217,16 @@ impl Worker {
         Store::create(&self.options.directory, self.options.reserve_bytes, self.memory_limit(), coverage)
     }
 
-    fn follow_with_merges(&self, rebuild: bool) -> Result<()> {
-        let store = Arc::new(match (!rebuild).then(|| self.open()) {
-            None => self.create()?,
+    fn follow_with_merges(&self, start: Start) -> Result<()> {
+        let store = Arc::new(match (start == Start::Open).then(|| self.open()) {
+            None => self.create(start)?,
             Some(Err(HistoryError::Unusable(reason))) => {
                 tracing::info!(
                     reason,
                     history = self.options.history,
                     "building the index of lists and history"
                 );
-                self.create()?
+                self.create(start)?
             }
             Some(opened) => opened?,
         });
@@ -188,7 +251,14 @@ impl Worker {
             merger.thread().unpark();
             followed
         });
-        store.check().and(failure.into_inner().map_or(followed, Err))
+        let ended = store.check().and(failure.into_inner().map_or(followed, Err));
+        match ended {
+            // The older runs are intact, so the next opening continues from them.
+            Err(HistoryError::Unusable(reason)) if store.remove_damaged_run(self.reader.first_block()) => {
+                Err(HistoryError::State(reason))
+            }
+            ended => ended,
+        }
     }
 }
 
@@ -205,18 +275,48 @@ impl Pass<'_> {
         self.worker.indexed.send_replace(Some(Indexed { store: Arc::clone(self.store), height }));
     }
 
-    fn flush(&self, height: Option<Height>) -> Result<()> {
+    /// Saves the indexed entries. Returns `false` if that must wait for disk space or a merge.
+    fn try_flush(&self, height: Option<Height>) -> Result<bool> {
         if self.store.is_crowded() {
-            tracing::warn!("the index of lists and history waits for a merge, which needs free disk space");
+            return Ok(false);
         }
-        while self.store.is_crowded() {
-            if (self.is_over)() {
-                return Ok(());
-            }
-            thread::park_timeout(POLL);
+        match self.store.flush(height, self.worker.block_hash(height)?) {
+            Err(HistoryError::Io(error)) if error.kind() == ErrorKind::StorageFull => return Ok(false),
+            flushed => flushed?,
         }
-        self.store.flush(height, self.worker.block_hash(height)?)?;
         self.merger.unpark();
+        // Pruning never passes the oldest snapshot, so from there on it cannot force a rebuild to start again.
+        if self.worker.reader.snapshot_headers().first().is_some_and(|oldest| Some(oldest.height) <= height) {
+            old_index::remove(&self.worker.options.directory);
+        }
+        Ok(true)
+    }
+
+    /// Saves the indexed entries, and waits as long as that is impossible. Queries are answered meanwhile.
+    fn flush(&self, height: Option<Height>) -> Result<()> {
+        let mut is_reported = false;
+        while !self.try_flush(height)? && !(self.is_over)() {
+            self.store.check()?;
+            if !is_reported {
+                tracing::warn!(
+                    "the index of lists and history pauses until a merge has ended or more disk space is free"
+                );
+                if self.store.coverage().durable.is_none()
+                    && old_index::exists(&self.worker.options.directory)
+                {
+                    tracing::warn!(
+                        "the previous index takes up space in data/history/old. If you cannot free other space, stop \
+                         the node and remove that directory, which gives up the history before the oldest state snapshot"
+                    );
+                }
+                is_reported = true;
+            }
+            // Once its state is imported, the previous index must not take the space that the new one needs.
+            if self.store.coverage().durable.is_some() {
+                old_index::remove(&self.worker.options.directory);
+            }
+            self.worker.pause(if self.store.is_crowded() { POLL } else { SPACE_POLL });
+        }
         Ok(())
     }
 
@@ -230,7 +330,8 @@ impl Pass<'_> {
             return Ok(());
         }
         let mut height = durable.unwrap_or(floor);
-        let mut flushed = (height, Instant::now());
+        let mut attempted = Instant::now();
+        let is_unsaved = |height: Height| self.store.coverage().durable < Some(height);
         self.publish(height);
         while !(self.is_over)() {
             self.store.check()?;
@@ -241,42 +342,30 @@ impl Pass<'_> {
             } else {
                 thread::park_timeout(POLL);
             }
-            if height > flushed.0 && (self.store.is_full() || flushed.1.elapsed() >= FLUSH_EVERY) {
+            if is_unsaved(height) && self.store.is_full() {
                 self.flush(Some(height))?;
-                flushed = (height, Instant::now());
+                attempted = Instant::now();
+            } else if is_unsaved(height) && attempted.elapsed() >= FLUSH_EVERY {
+                // Without disk space, indexing continues until the memory is full.
+                self.try_flush(Some(height))?;
+                attempted = Instant::now();
             }
         }
-        if height > flushed.0 { self.flush(Some(height)) } else { Ok(()) }
+        if is_unsaved(height) { self.flush(Some(height)) } else { Ok(()) }
     }
+}
 
-    /// Indexes the state at `height` from genesis or a snapshot. Returns `false` if it was interrupted.
-    fn import(&self, indexer: &mut Indexer<'_>, height: Height) -> Result<bool> {
-        let reader = &self.worker.reader;
-        let add = |indexer: &mut Indexer<'_>, time: TimestampMs, entries: Vec<_>| {
-            let changes: Changes = entries.into_iter().map(|(key, value)| (key, Some(value))).collect();
-            indexer.import(height, time, &changes)?;
-            if self.store.is_full() { self.flush(None) } else { Ok(()) }
-        };
-        if height == Height::ZERO {
-            let genesis = (self.worker.options.genesis)().map_err(HistoryError::State)?;
-            let mut entries = genesis.entries.into_iter().peekable();
-            while entries.peek().is_some() && !(self.is_over)() {
-                add(indexer, genesis.timestamp_ms, entries.by_ref().take(GENESIS_BATCH).collect())?;
-            }
-        } else {
-            let gone =
-                || HistoryError::State("the state snapshot was replaced while it was indexed".to_owned());
-            let certified = reader.certified(height)?.ok_or_else(gone)?;
-            for entries in reader.snapshot_entries(height)?.take_while(|_| !(self.is_over)()) {
-                add(indexer, certified.header.timestamp_ms, entries?)?;
-            }
-            if !(self.is_over)() {
-                indexer.check_root(height, certified.result.state_root)?;
-            }
-        }
-        if !(self.is_over)() {
-            self.flush(Some(height))?;
-        }
-        Ok(self.store.coverage().durable.is_some())
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_rebuild_gets_ahead_of_pruning_and_repeats_no_other_failure() {
+        let second = Start::Open.after_failed_rebuild(100);
+        assert_eq!(second, Start::Rebuild { margin: 200 });
+        assert_eq!(second.after_failed_rebuild(201), Start::Rebuild { margin: 402 });
+        // Pruning has not reached the block at which these attempts began.
+        assert_eq!(second.after_failed_rebuild(200), Start::FromLedger);
+        assert_eq!(Start::Open.after_failed_rebuild(0), Start::FromLedger);
     }
 }

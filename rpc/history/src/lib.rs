@@ -1,7 +1,7 @@
 //! A node's index for lists, searches, statements and historical state.
 //!
 //! The index is derived from the ledger and lies beside it in `data/history/`. It takes no part in consensus. If it is
-//! missing or damaged, it is rebuilt from genesis or a state snapshot and the stored blocks.
+//! missing or damaged, it is rebuilt from the stored blocks and a verified initial state.
 //!
 //! ```text
 //!  ledger's journal ─► follower ─► indexer ─► store (memtable, sorted runs) ─► query ─► API
@@ -14,6 +14,7 @@
 //! | File | Content |
 //! | --- | --- |
 //! | `follower.rs` | [`Follower`], the threads that open, rebuild and update the index |
+//! | `old_index.rs` | the previous index, from which a pruned node takes its oldest state for a rebuild |
 //! | `indexer.rs`, `past_tree.rs`, `terms.rs` | the entries that a block causes |
 //! | `logs.rs` | the logs of a transaction, including those derived from native transfers |
 //! | `keys.rs` | the tables and their keys |
@@ -28,6 +29,7 @@ mod keys;
 #[cfg(feature = "v0_5")]
 pub mod logs;
 mod memory;
+mod old_index;
 mod past_tree;
 mod query;
 mod store;
@@ -35,6 +37,7 @@ mod terms;
 
 pub use error::HistoryError;
 pub use follower::Follower;
+pub use old_index::set_aside;
 #[cfg(feature = "v0_5")]
 pub use query::LogBlocks;
 pub use query::{PastState, Query};
@@ -122,7 +125,7 @@ impl History {
     }
 
     /// Returns the last indexed height, or `None` while the index is being opened, imports its initial state
-    /// or waits to retry after a failure.
+    /// or waits to be rebuilt.
     #[must_use]
     pub fn height(&self) -> Option<Height> {
         self.indexed.borrow().as_ref().map(|indexed| indexed.height)

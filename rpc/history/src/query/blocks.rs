@@ -36,6 +36,7 @@ impl Query<'_> {
             _ if height == Height::ZERO => Ok(self.genesis_time),
             None => Ok(self.header(height)?.timestamp_ms),
             Some(store) => {
+                self.indexed_up_to(height)?;
                 store.decode(&store.version(Table::Blocks, &[], height)?.ok_or_else(|| self.pruned(index))?)
             }
         }
@@ -48,7 +49,10 @@ impl Query<'_> {
                 let key = Table::Times.key(&[&(!time.0.saturating_sub(1)).to_be_bytes()]);
                 let found =
                     store.find(&key, 1, self.height)?.map(|bytes| store.decode(&bytes)).transpose()?;
-                found.map_or(Height::ZERO, |(height, _): (Height, TimestampMs)| height)
+                let height = found.map_or(Height::ZERO, |(height, _): (Height, TimestampMs)| height);
+                // Only the next block shows that this one is the last.
+                self.indexed_up_to(height.next().min(self.height))?;
+                height
             }
             None => self.search_headers(time)?,
         };

@@ -4,7 +4,6 @@ mod blocks;
 mod lists;
 #[cfg(feature = "v0_5")]
 mod log_blocks;
-mod merkle_paths;
 mod past_state;
 mod search;
 mod series;
@@ -47,8 +46,8 @@ pub struct Query<'a> {
 }
 
 impl<'a> Query<'a> {
-    /// Prepares queries as of the committed block at `height`. Call [`History::wait_for`] first, because queries that
-    /// need the index fail if it is behind. Blocks and transactions can be listed without an index.
+    /// Prepares queries as of the committed block at `height`. Call [`History::wait_for`] first, because queries fail
+    /// if they need a block that is not indexed yet. Blocks and transactions can be listed without an index.
     #[must_use]
     pub fn new(
         reader: &'a Reader,
@@ -98,10 +97,10 @@ impl<'a> Query<'a> {
         query(self)
     }
 
-    fn lists(&self) -> Result<&Store> {
-        self.history.ok_or(HistoryError::NotIndexed(NO_LISTS))?;
+    /// Returns the index if it has reached `height`.
+    fn indexed_up_to(&self, height: Height) -> Result<&Store> {
         match &self.indexed {
-            Some(indexed) if indexed.height >= self.height => Ok(&indexed.store),
+            Some(indexed) if indexed.height >= height => Ok(&indexed.store),
             behind => {
                 let height = behind.as_ref().map_or(Height::ZERO, |indexed| indexed.height);
                 Err(HistoryError::Behind { wanted: self.height, height })
@@ -109,14 +108,21 @@ impl<'a> Query<'a> {
         }
     }
 
-    fn past(&self) -> Result<&Store> {
-        self.history.filter(|history| history.with_history).ok_or(HistoryError::NotIndexed(NO_HISTORY))?;
-        self.lists()
+    fn lists(&self) -> Result<&Store> {
+        self.history.ok_or(HistoryError::NotIndexed(NO_LISTS))?;
+        self.indexed_up_to(self.height)
     }
 
-    /// Returns the index if it covers all stored blocks. One that was built from a snapshot can start later.
+    /// Returns the index of the history, which may be behind. [`Self::state_at`], [`Self::time_of`] and
+    /// [`Self::last_before`] fail for the heights that it has not reached.
+    fn past(&self) -> Result<&Store> {
+        self.history.filter(|history| history.with_history).ok_or(HistoryError::NotIndexed(NO_HISTORY))?;
+        self.indexed_up_to(Height::ZERO)
+    }
+
+    /// Returns the index if it covers all stored blocks. It can be behind, and a rebuilt one can start later.
     fn block_index(&self) -> Option<&Store> {
-        self.past().ok().filter(|store| self.floor(Some(store)) == self.floor(None))
+        self.past().and(self.lists()).ok().filter(|store| self.floor(Some(store)) == self.floor(None))
     }
 
     /// Returns the lowest height whose state can be read from `index`. The blocks above it can be searched.

@@ -24,7 +24,7 @@ impl Query<'_> {
         let intervals = bounded("points", intervals, 30, POINTS_MAX)? as u64;
         let period = self.period(index, from, to)?;
         let earliest = self.time_of(index, period.opening)?.0 + 1;
-        let latest = self.time_of(index, self.height)?.0 + 1;
+        let latest = self.time_of(self.block_index(), self.height)?.0 + 1;
         let start = from.map_or(earliest, |from| from.start().0.max(earliest));
         let end = to.map_or(latest, |to| to.end().0.min(latest));
         let mut points = Vec::new();

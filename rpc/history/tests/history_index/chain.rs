@@ -125,6 +125,8 @@ pub(crate) struct Chain {
     pub(crate) random: StdRng,
     /// The memory of the index. The default is so small that every few blocks are flushed to a new file.
     pub(crate) memory_bytes: usize,
+    /// The free disk space that the index leaves to the ledger.
+    pub(crate) reserve_bytes: u64,
     pending: Vec<Transaction>,
     nonces: BTreeMap<u8, u64>,
     directory: TempDir,
@@ -158,6 +160,7 @@ impl Chain {
             rows: Vec::new(),
             random: StdRng::seed_from_u64(seed),
             memory_bytes: 24 * 1024,
+            reserve_bytes: 0,
             pending: Vec::new(),
             nonces: BTreeMap::new(),
             directory,
@@ -177,12 +180,12 @@ impl Chain {
         let mut options = Options::new(self.index_directory(), || Ok(genesis()));
         options.history = history;
         options.memory_bytes = self.memory_bytes;
+        options.reserve_bytes = self.reserve_bytes;
         let follower = Follower::start(self.reader.clone(), options).unwrap();
         self.index = Some((follower.history(), follower));
     }
 
     /// Returns a handle that stays at its height when the index stops.
-    #[cfg(feature = "v0_5")]
     pub(crate) fn history(&self) -> History {
         self.index.as_ref().unwrap().0.clone()
     }

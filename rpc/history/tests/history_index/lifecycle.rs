@@ -1,10 +1,11 @@
-//! The index after damage, a changed setting, pruning, and a start from a snapshot.
+//! The index after damage, a changed setting, pruning, a lack of disk space, and a start from a snapshot.
 
-use crate::chain::{Chain, START_MS, id, until};
+use crate::chain::{Chain, START_MS, id, put, until};
 use crate::model::{check_lists, check_searches, check_states, request, time};
 use crate::statements::check_statements;
-use quorate_history::{HistoryError, Query};
-use quorate_types::{Height, TimestampMs};
+use quorate_history::{HistoryError, Query, set_aside};
+use quorate_types::codec::Bytes;
+use quorate_types::{AssetId, Height, Instruction, TimestampMs};
 use serde_json::json;
 use std::fs;
 use std::path::PathBuf;
@@ -171,4 +172,94 @@ fn lists_are_complete_when_the_index_starts_from_a_snapshot() {
     check_searches(&chain, &chain.query(), chain.reader.first_block().0 + 1);
     check_states(&chain, first);
     check_statements(&mut chain, first + 1);
+}
+
+/// Returns a pruned chain whose stopped index has history from well before the oldest state snapshot.
+fn pruned_with_history(seed: u64) -> Chain {
+    let mut chain = Chain::pruning(seed);
+    chain.start_index(true);
+    for round in 0..7 {
+        // Each entry lasts for ten blocks, so the oldest state has a key that no snapshot has.
+        let key = Bytes::new(vec![round]).unwrap();
+        chain.send(0, vec![put(0, &[round + 1], b"value")]);
+        chain.send(0, vec![Instruction::DeleteData { namespace: id(0), key }]);
+        chain.grow(10);
+        chain.query();
+    }
+    chain.stop_index();
+    let first = chain.reader.first_block().0;
+    assert!(first > 1 && first + 10 < chain.reader.snapshot_headers()[0].height.0);
+    chain
+}
+
+#[test]
+fn a_rebuild_keeps_the_history_of_a_pruned_ledger() {
+    let mut chain = pruned_with_history(27);
+    set_aside(&chain.index_directory()).unwrap();
+    // The rebuild is interrupted, and pruning overtakes it.
+    chain.reserve_bytes = u64::MAX;
+    chain.start_index(true);
+    until("the rebuild has begun", || chain.index_directory().join("manifest").exists());
+    chain.stop_index();
+    let before = chain.reader.first_block();
+    while chain.reader.first_block() == before {
+        chain.grow(1);
+    }
+    chain.reserve_bytes = 0;
+    let old = set_aside(&chain.index_directory()).unwrap();
+    chain.start_index(true);
+
+    let first = chain.reader.first_block().0;
+    assert_eq!(check_pruned(&chain), first + 1);
+    check_lists(&chain);
+    check_states(&chain, first);
+    check_statements(&mut chain, first + 1);
+    chain.stop_index();
+    assert!(!old.exists());
+}
+
+#[test]
+fn a_rebuild_takes_nothing_from_an_index_with_another_state() {
+    let [mut chain, forged] = [28, 29].map(pruned_with_history);
+    fs::remove_dir_all(chain.index_directory()).unwrap();
+    fs::rename(forged.index_directory(), chain.index_directory()).unwrap();
+    let old = set_aside(&chain.index_directory()).unwrap();
+    chain.start_index(true);
+    let snapshot = chain.reader.snapshot_headers()[0].height.0;
+    assert_eq!(check_pruned(&chain), snapshot + 1);
+    check_lists(&chain);
+    check_states(&chain, snapshot);
+    assert!(!old.exists());
+}
+
+#[test]
+fn an_index_without_disk_space_answers_for_its_blocks_and_for_no_later_ones() {
+    let mut chain = Chain::new(31);
+    chain.start_index(true);
+    chain.grow(15);
+    chain.query();
+    chain.stop_index();
+    chain.grow(30);
+    chain.reserve_bytes = u64::MAX;
+    chain.start_index(true);
+    let history = chain.history();
+    until("the index is open", || history.height().is_some());
+
+    let query = Query::new(&chain.reader, Some(&history), chain.tip(), TimestampMs(START_MS));
+    let up_to = |height| json!({ "address": id(0), "from": time(2, 0), "to": time(height, 0) });
+    let balance = chain.balance(Height(14), id(0), AssetId::NATIVE);
+    assert_eq!(query.statement(&request(up_to(15))).unwrap().statement.closing.balance, balance);
+    assert_eq!(query.balance_history(&request(up_to(15))).unwrap().points.last().unwrap().balance, balance);
+    query.state_at(Height(15)).unwrap();
+    let refusals = [
+        query.state_at(Height(44)).map(drop),
+        query.statement(&request(up_to(44))).map(drop),
+        query.statement(&request(json!({ "address": id(0) }))).map(drop),
+        query.balance_history(&request(up_to(44))).map(drop),
+        query.list_accounts(&request(json!({}))).map(drop),
+    ];
+    for (number, refusal) in refusals.into_iter().enumerate() {
+        assert!(matches!(refusal, Err(HistoryError::Behind { .. })), "{number}: {refusal:?}");
+    }
+    check_searches(&chain, &query, 3);
 }

@@ -1,0 +1,129 @@
+//! The previous index, from which a pruned node takes its oldest state for a rebuild.
+//!
+//! The journal has only new values and the state snapshots are recent, so nothing else has the state at the oldest stored
+//! block. The old index may be damaged or forged. It therefore supplies only values: the keys come from the ledger, and
+//! the result must have the certified state root. It waits in the subdirectory `old/`, and answers no query.
+
+use crate::error::{HistoryError, Result};
+use crate::memory::MemoryLimit;
+use crate::past_tree;
+use crate::store::Store;
+use quorate_ledger::{Lack, Reader};
+use quorate_types::state::{StateKey, StateValue};
+use quorate_types::{ChainId, Height};
+use std::fs::{self, File};
+use std::io;
+use std::path::{Path, PathBuf};
+
+const NAME: &str = "old";
+
+fn is_directory(path: &Path) -> bool {
+    path.symlink_metadata().is_ok_and(|found| found.is_dir())
+}
+
+/// Moves the index in `directory` out of use, so that the next [`Follower`](crate::Follower) rebuilds it from the ledger.
+/// The index must not be running. Returns the subdirectory that holds the old index, which a pruned ledger needs in order
+/// to keep its history.
+///
+/// If an earlier rebuild is unfinished, its old index stays in that subdirectory and nothing is moved. The caller must then
+/// remove the other files.
+///
+/// # Errors
+/// Fails if a file cannot be moved. Another call continues the work.
+pub fn set_aside(directory: &Path) -> io::Result<PathBuf> {
+    let old = directory.join(NAME);
+    let unfinished = old.with_extension("new");
+    for path in [&old, &unfinished] {
+        if path.symlink_metadata().is_ok_and(|found| !found.is_dir()) {
+            fs::remove_file(path)?;
+        }
+    }
+    if is_directory(&old) {
+        return Ok(old);
+    }
+    fs::create_dir_all(&unfinished)?;
+    for entry in fs::read_dir(directory)? {
+        let entry = entry?;
+        let (name, path) = (entry.file_name(), entry.path());
+        // Other files stay, because the directory may be a mount point.
+        if name == "manifest" || path.extension().is_some_and(|extension| extension == "run") {
+            fs::rename(path, unfinished.join(name))?;
+        }
+    }
+    File::open(&unfinished)?.sync_all()?;
+    fs::rename(unfinished, &old)?;
+    File::open(directory)?.sync_all()?;
+    Ok(old)
+}
+
+/// Returns whether the index in `directory` still has its predecessor.
+pub(crate) fn exists(directory: &Path) -> bool {
+    is_directory(&directory.join(NAME))
+}
+
+pub(crate) fn remove(directory: &Path) {
+    if exists(directory)
+        && let Err(error) = fs::remove_dir_all(directory.join(NAME))
+    {
+        tracing::warn!(%error, "cannot remove the previous index of lists and history");
+    }
+}
+
+/// Treats every failure to read the old index as damage, except a shortage that may pass.
+fn judged(error: HistoryError) -> HistoryError {
+    match error {
+        HistoryError::Io(error) if Lack::of(&error).is_some_and(Lack::passes) => error.into(),
+        error => HistoryError::Unusable(format!("the previous index cannot be read: {error}")),
+    }
+}
+
+pub(crate) struct OldIndex(Store);
+
+impl OldIndex {
+    /// Opens the predecessor of the index in `directory`, with a small part of that index's memory. Returns `None` if it is
+    /// missing or damaged.
+    pub(crate) fn open(directory: &Path, memory_limit: MemoryLimit) -> Result<Option<Self>> {
+        if !exists(directory) {
+            return Ok(None);
+        }
+        match Store::open(&directory.join(NAME), 0, MemoryLimit(memory_limit.0 / 4)).map_err(judged) {
+            Err(HistoryError::Unusable(_)) => Ok(None),
+            opened => Ok(Some(Self(opened?))),
+        }
+    }
+
+    /// Returns the first height from `lowest` on for which the index claims to have the state of this chain.
+    pub(crate) fn first_height(&self, chain: ChainId, lowest: Height) -> Option<Height> {
+        let coverage = self.0.coverage();
+        let height = coverage.floor.max(lowest);
+        (coverage.history && coverage.chain == chain && height <= coverage.durable?).then_some(height)
+    }
+
+    /// Returns those of the keys that existed at `height`, with their unverified values.
+    pub(crate) fn entries(&self, keys: &[StateKey], height: Height) -> Result<Vec<(StateKey, StateValue)>> {
+        let mut entries = Vec::new();
+        for key in keys {
+            let found = past_tree::entry(&self.0, &key.hash(), height).map_err(judged)?;
+            entries.extend(found.map(|(_, value)| (key.clone(), value)));
+        }
+        Ok(entries)
+    }
+}
+
+/// Returns batches of keys that include every key of the state at `height`: first the keys of the later state snapshot at
+/// `snapshot`, and then the keys that each block in between has deleted.
+pub(crate) fn possible_keys(
+    reader: &Reader,
+    height: Height,
+    snapshot: Height,
+) -> Result<impl Iterator<Item = Result<Vec<StateKey>>>> {
+    let kept = reader.snapshot_entries(snapshot)?;
+    let kept =
+        kept.map(|entries| -> Result<Vec<_>> { Ok(entries?.into_iter().map(|(key, _)| key).collect()) });
+    let deleted = (height.next().0..=snapshot.0).map(move |height| -> Result<Vec<_>> {
+        let block = reader.block_with_changes(Height(height))?;
+        let changes = block.iter().flat_map(|block| block.changes.iter());
+        Ok(changes.filter(|change| change.value.is_none()).map(|change| change.key.clone()).collect())
+    });
+    Ok(kept.chain(deleted))
+}
