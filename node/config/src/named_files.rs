@@ -4,6 +4,7 @@
 use crate::config_file::ConfigFile;
 use crate::error::ConfigError;
 use crate::peers::configured;
+use crate::workers::workers;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -41,6 +42,8 @@ impl ConfigFile {
     pub fn validate(&self) -> Result<(), ConfigError> {
         self.ledger()?;
         self.keeping()?;
+        workers(self.workers)?;
+        self.check_hosts_and_origins()?;
         self.vault_config(Path::new(""))?;
         configured(self).map(drop)
     }

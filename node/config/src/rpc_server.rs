@@ -61,8 +61,7 @@ impl ConfigFile {
             }
         };
         let demo_accounts = self.demo_accounts.iter().flatten().map(|path| demo_account(path, home, clean));
-        self.rpc_hosts.iter().flatten().try_for_each(|host| check_host(host))?;
-        self.rpc_origins.iter().flatten().try_for_each(|origin| check_origin(origin))?;
+        self.check_hosts_and_origins()?;
         Ok(ServerConfig {
             hosts: self.rpc_hosts.clone().unwrap_or_default(),
             origins: self.rpc_origins.clone().unwrap_or_default(),
@@ -71,6 +70,12 @@ impl ConfigFile {
             demo_accounts: demo_accounts.collect::<Result<_, _>>()?,
             ..ServerConfig::new(listen)
         })
+    }
+
+    /// Validates the settings `rpc_hosts` and `rpc_origins`.
+    pub(crate) fn check_hosts_and_origins(&self) -> Result<(), ConfigError> {
+        self.rpc_hosts.iter().flatten().try_for_each(|host| check_host(host))?;
+        self.rpc_origins.iter().flatten().try_for_each(|origin| check_origin(origin))
     }
 }
 

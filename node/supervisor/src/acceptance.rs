@@ -13,6 +13,7 @@ use crate::processes::Errand;
 use crate::sandbox::Sandbox;
 use quorate_config::{ConfigFile, clean_copy_name, load_genesis};
 use quorate_platform::ErrorContext;
+use quorate_platform::ownership::OwnerGuard;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
@@ -74,6 +75,7 @@ impl Directory {
     /// # Errors
     /// Fails without changing anything if a file is invalid, or if a new program fails its trial run.
     pub fn accept(&self, what: &[impl AsRef<str>]) -> Result<Changed, SupervisorError> {
+        let _owner = OwnerGuard::new(self.clean());
         let is_named = |kind: &str| what.iter().any(|what| what.as_ref() == kind);
         let names: Vec<_> = CHANGING.into_iter().filter(|name| is_named(called(name))).collect();
         let mut staged = self.stage(self.digests()?)?;
@@ -240,5 +242,17 @@ mod tests {
         let sandbox = Sandbox::new(PathBuf::new(), "54321:54321".parse().ok(), None);
         let error = Launch { sandbox, named: BTreeMap::new() }.read_named(secret.path()).unwrap_err();
         assert!(error.to_string().contains("cannot read the file"), "{error}");
+    }
+
+    #[test]
+    fn settings_with_which_the_node_would_not_start_are_not_accepted() {
+        let home = tempfile::tempdir().unwrap();
+        let folder = adopted(home.path());
+        for (name, value) in [("workers", "0"), ("rpc_hosts", "['https://a']"), ("rpc_origins", "['a']")] {
+            fs::write(home.path().join("config.toml"), format!("{name} = {value}")).unwrap();
+            let error = folder.accept(&["config"]).unwrap_err().to_string();
+            assert!(error.contains(name), "{error}");
+        }
+        assert!(!folder.clean().join("config.toml").exists());
     }
 }

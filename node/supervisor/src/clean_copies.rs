@@ -16,6 +16,7 @@ use quorate_config::{api_tokens, webhooks};
 use quorate_platform::ErrorContext;
 use quorate_platform::PlatformError;
 use quorate_platform::files::{read_if_there, replace};
+use quorate_platform::leftovers;
 use quorate_platform::output::quoted;
 use rustix::fs::OFlags;
 use serde::de::DeserializeOwned;
@@ -188,11 +189,9 @@ impl Directory {
     /// Durably writes a value as JSON to a file in the supervisor's directory.
     pub(crate) fn write(&self, name: &str, value: &impl Serialize) -> Result<(), SupervisorError> {
         let path = self.path.join(name);
-        replace(
-            &path,
-            &serde_json::to_vec_pretty(value).map_err(|error| SupervisorError::in_file(&path, error))?,
-        )?;
-        sync(&self.path)
+        let json =
+            serde_json::to_vec_pretty(value).map_err(|error| SupervisorError::in_file(&path, error))?;
+        Ok(replace(&path, &json)?)
     }
 
     pub(crate) fn digests(&self) -> Result<Digests, SupervisorError> {
@@ -208,15 +207,15 @@ impl Directory {
 
     /// Starts preparing a new version of the trusted copies of the node's program and configuration.
     pub(crate) fn stage(&self, digests: Digests) -> Result<Staged<'_>, SupervisorError> {
-        let new = tempfile::Builder::new().permissions(Permissions::from_mode(0o700)).tempdir_in(&self.path);
-        let new = new.map_err(SupervisorError::file("create a temporary directory in", &self.path))?;
+        let (new, lock) = leftovers::directory(&self.path, "staged-")
+            .map_err(SupervisorError::file("create a temporary directory in", &self.path))?;
         // A file system without hard links gets copies.
         for name in digests.files.keys().filter(|name| self.clean().join(name).exists()) {
             let (from, to) = (self.clean().join(name), new.path().join(name));
             let linked = fs::hard_link(&from, &to).or_else(|_| fs::copy(&from, &to).map(drop));
             linked.map_err(SupervisorError::file("copy", &from))?;
         }
-        Ok(Staged { folder: self, new, digests, touched: Vec::new(), changed: Vec::new() })
+        Ok(Staged { folder: self, new, _lock: lock, digests, touched: Vec::new(), changed: Vec::new() })
     }
 
     /// Verifies the trusted copies of the node's files against their digests, and reports the originals that
@@ -267,6 +266,7 @@ impl Directory {
 pub(crate) struct Staged<'a> {
     folder: &'a Directory,
     new: TempDir,
+    _lock: File,
     pub(crate) digests: Digests,
     /// The names of the trusted copies that this change has written or removed.
     touched: Vec<String>,

@@ -4,7 +4,7 @@
 use crate::error::SupervisorError;
 use quorate_config::{ConfigFile, newcomers_folder, webhooks};
 use quorate_genesis::{HotKeys, KeyFile, KeyKind, SecretFile, member};
-use quorate_ledger::LedgerError;
+use quorate_ledger::{Lack, LedgerError};
 use quorate_platform::ErrorContext;
 use quorate_signer::VoteJournal;
 use std::fs::{self, Permissions};
@@ -30,17 +30,7 @@ pub(crate) fn tidy(home: &Path, clean: &Path) -> Result<Vec<String>, SupervisorE
     cards.iter().try_for_each(|card| remove(card))?;
     // An intruder may have read or chosen this token. The node generates a new one.
     remove(&home.join("admin.token"))?;
-    // Nothing proves that the lists in the index are complete, so the node rebuilds it from the verified ledger.
-    let index = home.join("data/history");
-    if index.is_dir() && !index.is_symlink() {
-        // The directory may be a mount point, whose lost+found belongs to root.
-        listed(&index)
-            .iter()
-            .filter(|file| !file.ends_with("lost+found"))
-            .try_for_each(|file| remove(file))?;
-    } else {
-        remove(&index)?;
-    }
+    retire_index(&home.join("data/history"))?;
     // A planted consumer would block pruning and state transfer. The only genuine ones belong to webhooks, and the node
     // registers those again from the cursors in data/webhooks.json.
     let consumers = home.join("data/consumers");
@@ -71,6 +61,28 @@ pub(crate) fn tidy(home: &Path, clean: &Path) -> Result<Vec<String>, SupervisorE
     Ok(found.into_iter().filter(|(is_so, _)| *is_so).map(|(_, what)| what.to_owned()).collect())
 }
 
+/// Makes the node rebuild its index from the verified ledger, because nothing proves that the index is complete.
+/// The old index stays for that rebuild, which verifies everything that it takes from it.
+fn retire_index(index: &Path) -> Result<(), SupervisorError> {
+    if !index.is_dir() || index.is_symlink() {
+        return remove(index);
+    }
+    let old = match quorate_history::set_aside(index) {
+        Ok(old) => Some(old),
+        Err(error) if Lack::of(&error).is_some_and(Lack::passes) => {
+            return Err(SupervisorError::file("move aside", index)(error));
+        }
+        // An intruder could otherwise end every recovery.
+        Err(error) => {
+            tracing::warn!(%error, "cannot set the index of lists and history aside, so it is removed");
+            None
+        }
+    };
+    // The directory may be a mount point, whose lost+found belongs to root.
+    let is_kept = |path: &PathBuf| path.ends_with("lost+found") || old.as_ref() == Some(path);
+    listed(index).iter().filter(|path| !is_kept(path)).try_for_each(|path| remove(path))
+}
+
 fn listed(folder: &Path) -> Vec<PathBuf> {
     fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path()).collect()
 }
@@ -91,6 +103,13 @@ fn erase(path: &Path) -> Result<(), SupervisorError> {
         tracing::warn!(%error, "cannot overwrite a key file, so it is only removed");
     }
     remove(path)
+}
+
+/// Erases a consensus key and its vote log. The network key stays until the key rotation is complete, because it
+/// may be the only one that peers admit, even if an interrupted rotation has left others.
+pub(crate) fn erase_consensus_key(keys: &HotKeys) -> Result<(), SupervisorError> {
+    erase(&keys.path(KeyKind::Consensus))?;
+    remove(&keys.record())
 }
 
 /// Removes named pipes and other special files that would block a reader, and restores the owner's
@@ -128,9 +147,8 @@ fn key_files(home: &Path, kind: KeyKind) -> impl Iterator<Item = (String, PathBu
 }
 
 /// Erases unreadable key files, and consensus keys whose vote log or network key is damaged or missing. A key
-/// without an intact vote log must never vote again (R47). Its network key is erased too, unless it is the
-/// node's only one, which the node needs to fetch blocks and send transactions. A node without any network
-/// key gets a placeholder that no peer admits, to run with until its key rotation is committed.
+/// without an intact vote log must never vote again (R47). A node without any network key gets a placeholder
+/// that no peer admits, to run with until its key rotation is committed.
 fn drop_unsound_keys(home: &Path) -> Result<bool, SupervisorError> {
     let mut found = false;
     for kind in [KeyKind::Consensus, KeyKind::Network] {
@@ -147,7 +165,7 @@ fn drop_unsound_keys(home: &Path) -> Result<bool, SupervisorError> {
             Some(Err(error)) if is_of_machine(&error) => return Err(error.into()),
             _ => found = true,
         }
-        keys.erase()?;
+        erase_consensus_key(&keys)?;
     }
     if HotKeys::network_keys(home)?.is_empty() {
         found = true;
@@ -192,16 +210,22 @@ mod tests {
     }
 
     #[test]
-    fn the_index_is_discarded_and_a_link_in_its_place_is_not_followed() {
+    fn the_index_is_set_aside_and_a_link_in_its_place_is_not_followed() {
         let home = tempfile::tempdir().unwrap();
         HotKeys::make(home.path()).unwrap();
         let index = home.path().join("data/history");
         fs::create_dir_all(&index).unwrap();
-        fs::write(index.join("manifest"), "planted").unwrap();
-        assert_eq!(tidy(home.path(), home.path()).unwrap(), [""; 0]);
-        assert!(listed(&index).is_empty());
+        std::os::unix::fs::symlink(home.path().join("keys"), index.join("old")).unwrap();
+        // The second recovery interrupts the rebuild.
+        for content in ["first", "second"] {
+            fs::write(index.join("manifest"), content).unwrap();
+            fs::create_dir(index.join("manifest.new")).unwrap();
+            assert_eq!(tidy(home.path(), home.path()).unwrap(), [""; 0]);
+            assert_eq!(listed(&index), [index.join("old")]);
+            assert_eq!(fs::read_to_string(index.join("old/manifest")).unwrap(), "first");
+        }
 
-        fs::remove_dir(&index).unwrap();
+        fs::remove_dir_all(&index).unwrap();
         std::os::unix::fs::symlink(home.path().join("keys"), &index).unwrap();
         tidy(home.path(), home.path()).unwrap();
         assert!(!index.is_symlink() && !listed(&home.path().join("keys")).is_empty());
@@ -255,5 +279,16 @@ mod tests {
             assert_eq!(tidy(home.path(), home.path()).unwrap().len(), number.min(1), "harm {number}");
             assert_eq!(OwnKeys::load(home.path()).unwrap().hot().len(), left, "harm {number}");
         }
+    }
+
+    #[test]
+    fn the_admitted_network_key_stays_until_a_pending_rotation_is_complete() {
+        let home = tempfile::tempdir().unwrap();
+        let [seated, pending] = [(); 2].map(|()| HotKeys::make(home.path()).unwrap());
+        fs::remove_dir_all(seated.record()).unwrap();
+        tidy(home.path(), home.path()).unwrap();
+        assert!(!seated.path(KeyKind::Consensus).exists() && seated.network().is_ok());
+        remove_lone_network_keys(home.path()).unwrap();
+        assert!(seated.network().is_err() && pending.network().is_ok());
     }
 }
