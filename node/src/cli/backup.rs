@@ -1,6 +1,7 @@
 //! `quorate backup`.
 
 use super::ledger::{Meter, bytes, explain, genesis_state};
+use super::start_node::raise_file_limit;
 use crate::error::CliError;
 use clap::{Args, Subcommand};
 use flate2::Compression;
@@ -16,7 +17,9 @@ use quorate_ledger::tools::{
 use quorate_platform::ErrorContext;
 use quorate_platform::files::folder_of;
 use quorate_platform::interruption::{Temporary, create_file, uninterrupted};
+use quorate_platform::leftovers::remove_abandoned;
 use quorate_platform::output::{Output, quoted, table};
+use quorate_platform::ownership::OwnerGuard;
 use quorate_types::proof::Pin;
 use serde_json::json;
 use std::fs::{self, File};
@@ -30,14 +33,19 @@ const GZIP: u8 = 0x1f;
 /// The entries of a data directory that make up a ledger, in the order in which a restore moves them into
 /// place. The state store comes last, because it can be rebuilt from the others.
 const LEDGER: [&str; 3] = ["chain", "journal/chain", "state"];
+/// Everything in a node directory that a backup does not contain, apart from the vault.
+const LEFT_OUT: &str = "keys, vote log, validator descriptor, genesis files, settings, tokens, TLS files, peers/,\n\
+                        blocks before the snapshot, the index of lists and history, webhooks and their cursors,\n\
+                        consumer positions, evidence of double signing, and the mempool";
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum BackupCommand {
     /// Write a backup of the ledger, even while the node runs.
     ///
     /// The backup is one gzip stream with the newest state snapshot, its proofs and the blocks after it. It
-    /// contains no keys, no older blocks and no private records. To save older blocks, use `quorate ledger
-    /// export`. To save a vault's records, use `quorate private export`.
+    /// contains nothing else, so no keys, settings, older blocks or private records. The command lists what
+    /// it leaves out. To save older blocks, use `quorate ledger export`. To save a vault's records, use
+    /// `quorate private export --all`.
     #[command(visible_alias = "save")]
     Create {
         /// The node directory.
@@ -119,6 +127,7 @@ pub(crate) fn run(command: &BackupCommand, output: Output) -> Result<(), CliErro
         ),
         ("blocks", format!("{blocks}, up to height {tip} of {}, in epoch {epoch}", timestamp_ms.utc())),
     ];
+    rows.extend(matches!(command, BackupCommand::Create { .. }).then(|| ("left out", LEFT_OUT.to_owned())));
     rows.extend(vault_note(command).map(|note| ("vault", note.to_owned())).into_iter().chain([last]));
     let text = table(&rows);
     if matches!(command, BackupCommand::Create { .. }) && is_piped(path) {
@@ -136,9 +145,10 @@ pub(crate) fn run(command: &BackupCommand, output: Output) -> Result<(), CliErro
 /// one.
 fn vault_note(command: &BackupCommand) -> Option<&'static str> {
     let (home, note) = match command {
-        BackupCommand::Create { home, .. } => {
-            (home, "not included. Save its records with `quorate private export`")
-        }
+        BackupCommand::Create { home, .. } => (
+            home,
+            "not included, and neither is its key. Save its records with `quorate private export --all`",
+        ),
         BackupCommand::Restore { home, .. } => {
             (home, "not restored. It fetches missing records from the other members' vaults")
         }
@@ -183,6 +193,8 @@ fn is_piped(path: &Path) -> bool {
 
 fn create(home: &Path, to: &Path, output: Output) -> Result<Backup, CliError> {
     let (genesis, mut meter) = (genesis_state(&home.join("genesis.json"))?, Meter::new(output)?);
+    // The backup keeps the journal segments above the snapshot open.
+    raise_file_limit();
     let mut write = |sink: &mut dyn Write| {
         let mut packed = GzEncoder::new(BufWriter::new(sink), Compression::fast());
         let made = create_backup(&home.join("data"), &genesis, &mut packed, &mut meter);
@@ -211,13 +223,20 @@ fn create(home: &Path, to: &Path, output: Output) -> Result<Backup, CliError> {
 
 fn restore(source: &Source, home: &Path, output: Output) -> Result<Backup, CliError> {
     let (genesis, data) = (genesis_state(&home.join("genesis.json"))?, home.join("data"));
+    // A restore that was killed between two of its last steps has left both a ledger and a temporary directory.
+    remove_abandoned(&data);
     if LEDGER[1..].iter().any(|part| data.join(part).exists()) {
         let why = "this directory already contains a ledger. To replace it, stop the node and move \
                    journal/chain and state elsewhere. Leave all other files in place, especially the vote \
                    log in journal/votes";
         return Err(CliError::in_file(&data, why.to_owned()));
     }
-    fs::create_dir_all(data.join("journal")).map_err(CliError::file("create", &data))?;
+    {
+        // A new directory gets its owner at once, so that it is right for the next attempt if this one is killed.
+        let _owner = OwnerGuard::new(data.clone());
+        fs::create_dir_all(data.join("journal")).map_err(CliError::file("create", &data))?;
+    }
+    let _owner = OwnerGuard::new(data.clone());
     let (backup, scratch) = source.restore(&genesis, &data, output)?;
     uninterrupted(|| {
         for part in LEDGER {
@@ -232,6 +251,7 @@ fn restore(source: &Source, home: &Path, output: Output) -> Result<Backup, CliEr
 }
 
 /// A temporary data directory, which is removed when it is dropped or when a signal ends the process.
+/// After a kill, the next command that writes beside it removes it.
 struct Scratch {
     directory: TempDir,
     _registered: Temporary,

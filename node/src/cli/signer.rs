@@ -7,6 +7,7 @@ use quorate_logging::Log;
 use quorate_platform::ErrorContext;
 use quorate_platform::certificate_expiry::{of_file, warn_if_near};
 use quorate_platform::clock::now;
+use quorate_platform::ownership::OwnerGuard;
 use quorate_platform::signals::stop_signals;
 use quorate_signer::{LocalSigner, Signer, SignerAddress, SignerServer};
 use std::convert::Infallible;
@@ -45,6 +46,7 @@ pub(crate) fn run(args: &SignerArgs) -> Result<(), CliError> {
     let link = SignerAddress::new(&args.listen, &args.home, identity, ca)?;
     let (_log, _written) = Log::start(&ConfigFile::load(&args.home)?)?;
     let chain = load_genesis(&args.home)?.0.chain_id();
+    let _owner = OwnerGuard::new(args.home.join("data"));
     let keys = LocalSigner::new(&args.home, chain).keys()?.consensus;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     runtime.map_err(CliError::system("cannot start the async runtime"))?.block_on(async {

@@ -6,7 +6,7 @@ use std::fs;
 use std::io::Write;
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, ChildStdin, Command, Stdio};
 use std::time::{Duration, Instant};
 use tempfile::TempDir;
 
@@ -15,10 +15,10 @@ const PROGRAM: &str = env!("CARGO_BIN_EXE_quorate");
 const PIPE_BYTES: usize = 64 * 1024;
 
 /// A directory with a validator `v` that has an empty ledger, its `backup`, and a node directory `new`.
-struct Workspace(TempDir);
+pub(crate) struct Workspace(TempDir);
 
 impl Workspace {
-    fn new() -> Self {
+    pub(crate) fn new() -> Self {
         let workspace = Self(tempfile::tempdir().unwrap());
         workspace.succeed("keys new --home v --name v --address v.example:1");
         workspace.succeed("genesis merge v/card.json --out v/genesis.json");
@@ -29,7 +29,7 @@ impl Workspace {
         workspace
     }
 
-    fn path(&self, name: &str) -> PathBuf {
+    pub(crate) fn path(&self, name: &str) -> PathBuf {
         self.0.path().join(name)
     }
 
@@ -41,7 +41,7 @@ impl Workspace {
 
     /// Runs a command that must succeed, and returns its standard output.
     #[track_caller]
-    fn succeed(&self, arguments: &str) -> String {
+    pub(crate) fn succeed(&self, arguments: &str) -> String {
         let output = self.command(arguments).output().unwrap();
         assert!(output.status.success(), "{arguments}: {}", String::from_utf8_lossy(&output.stderr));
         String::from_utf8(output.stdout).unwrap()
@@ -59,7 +59,7 @@ impl Workspace {
     }
 }
 
-fn entries(directory: &Path) -> BTreeSet<PathBuf> {
+pub(crate) fn entries(directory: &Path) -> BTreeSet<PathBuf> {
     fs::read_dir(directory).unwrap().map(|entry| entry.unwrap().path()).collect()
 }
 
@@ -118,31 +118,63 @@ fn keys_new_removes_its_own_files_after_a_late_failure_and_no_others() {
     assert_eq!(files(workspace.path("w")), complete);
 }
 
+/// Returns a part of an endless gzip stream without content, which is more than a pipe holds.
+fn empty_gzip_blocks() -> Vec<u8> {
+    [0, 0, 0, 0xff, 0xff].repeat(PIPE_BYTES)
+}
+
+/// Starts a command that restores an endless backup, and returns when the restore has begun.
+pub(crate) fn start_endless_restore(workspace: &Workspace, command: &str) -> (Child, ChildStdin) {
+    let mut child = workspace.command(&format!("{command} --from -")).stdin(Stdio::piped()).spawn().unwrap();
+    let mut input = child.stdin.take().unwrap();
+    input.write_all(&[0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff]).unwrap();
+    input.write_all(&empty_gzip_blocks()).unwrap();
+    (child, input)
+}
+
 #[test]
 fn an_interrupted_restore_leaves_no_directory() {
-    // An endless gzip stream without content keeps the command reading, so only a second signal ends it.
-    let header: [u8; 10] = [0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff];
-    let empty_blocks = [0_u8, 0, 0, 0xff, 0xff].repeat(PIPE_BYTES);
     let workspace = Workspace::new();
     for (command, signal) in [
         ("backup verify --genesis v/genesis.json --scratch new/data", Signal::TERM),
         ("backup restore --home new", Signal::INT),
     ] {
         let before = entries(&workspace.path("new/data"));
-        let mut child =
-            workspace.command(&format!("{command} --from -")).stdin(Stdio::piped()).spawn().unwrap();
-        let mut input = child.stdin.take().unwrap();
-        input.write_all(&header).unwrap();
-        // This is more than the pipe holds, so the restore has begun when the write returns.
-        input.write_all(&empty_blocks).unwrap();
+        let (mut child, mut input) = start_endless_restore(&workspace, command);
         assert_ne!(entries(&workspace.path("new/data")), before, "{command}");
+        // The command keeps reading, so only a second signal ends it.
         wait_until(|| {
             send(&child, signal);
-            input.write_all(&empty_blocks).is_err()
+            input.write_all(&empty_gzip_blocks()).is_err()
         });
         assert_eq!(child.wait().unwrap().code(), Some(130), "{command}");
         assert_eq!(entries(&workspace.path("new/data")), before, "{command}");
         workspace.succeed(&format!("{command} --from backup"));
+    }
+}
+
+#[test]
+fn the_next_command_removes_the_directory_of_a_killed_restore_and_not_of_a_running_one() {
+    let workspace = Workspace::new();
+    let verify = "backup verify --genesis v/genesis.json --scratch new/data --from backup";
+    for next in [verify, "backup restore --home new --from backup"] {
+        let before = entries(&workspace.path("new/data"));
+        let (mut child, _input) = start_endless_restore(&workspace, "backup restore --home new");
+        let scratch = entries(&workspace.path("new/data")).difference(&before).next().unwrap().clone();
+        workspace.succeed(verify);
+        child.kill().unwrap();
+        child.wait().unwrap();
+        assert!(scratch.exists());
+        workspace.succeed(next);
+        assert!(!scratch.exists(), "{next}");
+    }
+}
+
+#[test]
+fn a_backup_lists_what_it_leaves_out() {
+    let report = Workspace::new().succeed("backup create --home v --to second");
+    for part in ["left out", "keys", "vote log", "settings", "history", "webhooks", "evidence"] {
+        assert!(report.contains(part), "{part}: {report}");
     }
 }
 

@@ -6,3 +6,4 @@ mod cli;
 mod input;
 mod interruption;
 mod notify;
+mod ownership;

@@ -67,6 +67,11 @@ impl Inputs {
         Ok(remains)
     }
 
+    /// Returns the directories of other nodes, whose ledgers [`OldChain::open`] opens too.
+    pub fn homes(&self) -> impl Iterator<Item = &Path> {
+        self.folders.iter().map(PathBuf::as_path)
+    }
+
     /// Returns whether all files given for the disaster recovery are validator descriptors (signed names,
     /// addresses and public keys).
     pub const fn are_only_cards(&self) -> bool {

@@ -14,6 +14,7 @@ use quorate_platform::clock::now;
 use quorate_platform::files::{check_out, folder_of, write_out};
 use quorate_platform::interruption::{Temporary, all_or_nothing};
 use quorate_platform::output::Output;
+use quorate_platform::ownership::OwnerGuard;
 use quorate_types::state::StateValue;
 use quorate_types::validator::Card;
 use quorate_types::{Amount, Height, TimestampMs};
@@ -192,6 +193,7 @@ pub(super) fn make(args: &SucceedArgs, output: Output) -> Result<(Genesis, Found
     let mut meter = Meter::new(output)?;
     let (_state, state_file) = Temporary::file(folder_of(&args.out), 0o644)?;
     let (_history, history_file) = Temporary::file(folder_of(&args.out), 0o644)?;
+    let _owners = keep_owners(&args.old, &remains);
     let mut old = OldChain::open(&args.old, &remains, &mut meter, output)?;
     let outcome =
         ChainEnd::of(&mut old, &remains, SealPolicy::new(args.liars, args.too_few_seals), &mut meter)?;
@@ -225,6 +227,11 @@ pub(super) fn make(args: &SucceedArgs, output: Output) -> Result<(Genesis, Found
     publish(files, &genesis, &args.out)?;
     warnings.iter().for_each(|warning| output.progress(warning));
     Ok((genesis, found))
+}
+
+/// Keeps the files of every ledger that the command opens with its node's user.
+fn keep_owners(home: &Path, inputs: &Inputs) -> Vec<OwnerGuard> {
+    inputs.homes().chain([home]).map(|home| OwnerGuard::new(home.join("data"))).collect()
 }
 
 /// Gives the new chain's finished state and history files their final names, and writes its genesis document.
@@ -312,6 +319,7 @@ pub(super) fn check(
     };
     let mut meter = Meter::new(output)?;
     if let Some(home) = old {
+        let _owners = keep_owners(home, remains);
         let mut old = OldChain::open(home, remains, &mut meter, output)?;
         if old.genesis.chain_id() != said.chain {
             return usage(&format!(

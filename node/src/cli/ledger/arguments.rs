@@ -4,6 +4,7 @@ use crate::error::CliError;
 use clap::Args;
 use quorate_genesis::Genesis;
 use quorate_ledger::GenesisState;
+use quorate_platform::ownership::OwnerGuard;
 use quorate_types::Height;
 use std::path::{Path, PathBuf};
 
@@ -17,6 +18,11 @@ pub(crate) struct HomeArgs {
 impl HomeArgs {
     pub(super) fn data(&self) -> PathBuf {
         self.home.join("data")
+    }
+
+    /// Keeps the ledger's files with the node's user. Even a command that only reads writes some when it opens the store.
+    pub(super) fn keep_owner(&self) -> OwnerGuard {
+        OwnerGuard::new(self.data())
     }
 
     pub(super) fn genesis(&self) -> Result<GenesisState, CliError> {

@@ -38,6 +38,7 @@ pub(crate) struct ExportArgs {
 }
 
 pub(super) fn run(args: &ExportArgs, output: Output) -> Result<(), CliError> {
+    let _owner = args.home.keep_owner();
     let genesis = args.home.genesis()?;
     let to_stdout = args.to.as_os_str() == "-";
     if to_stdout && args.resume {

@@ -27,6 +27,7 @@ pub(crate) struct ImportArgs {
 }
 
 pub(super) fn run(args: &ImportArgs, output: Output) -> Result<(), CliError> {
+    let _owner = args.home.keep_owner();
     let genesis = args.home.genesis()?;
     let from_stdin = args.from.as_os_str() == "-";
     let file = if from_stdin {

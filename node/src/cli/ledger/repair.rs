@@ -10,6 +10,7 @@ use quorate_platform::output::table;
 use serde_json::json;
 
 pub(super) fn run(args: &HomeArgs, output: Output) -> Result<(), CliError> {
+    let _owner = args.keep_owner();
     let genesis = args.genesis()?;
     let mut meter = Meter::new(output)?;
     let repaired = repair_index(&args.data(), &genesis, &mut meter);

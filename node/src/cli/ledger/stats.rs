@@ -13,6 +13,7 @@ use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
 pub(super) fn run(args: &HomeArgs, output: Output) -> Result<(), CliError> {
+    let _owner = args.keep_owner();
     let genesis = args.genesis()?;
     let mut meter = Meter::new(output)?;
     let counted = stats_with_journal(&args.data(), &genesis, &mut meter);

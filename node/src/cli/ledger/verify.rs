@@ -31,6 +31,7 @@ pub(crate) struct VerifyArgs {
 }
 
 pub(super) fn run(args: &VerifyArgs, output: Output) -> Result<(), CliError> {
+    let _owner = args.home.keep_owner();
     if args.from.zip(args.to).is_some_and(|(from, to)| from > to) {
         return Err(CliError::Usage("--from must not be greater than --to".into()));
     }
@@ -115,7 +116,8 @@ const fn remedy(findings: &Findings) -> &'static str {
              node, which rebuilds it too"
         }
         Remedy::Import => {
-            "replace the ledger. Get an archive from another node (`quorate ledger export`), move \
+            "start the node, which repairs the journal from its peers. If no peer has the blocks, \
+             replace the ledger. Get an archive from another node (`quorate ledger export`), move \
              data/journal/chain and data/state elsewhere, and run `quorate ledger import`. Leave the vote \
              log in data/journal/votes in place"
         }

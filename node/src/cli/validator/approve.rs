@@ -14,6 +14,7 @@ use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
 use quorate_platform::files::{check_out, read_as, read_json, replace, write_out};
 use quorate_platform::output::{Output, command_line, quoted, table};
+use quorate_platform::ownership::OwnerGuard;
 use quorate_types::contracts::{ContractMode, ContractSettings};
 use quorate_types::parameters::Parameters;
 use quorate_types::validator::Card;
@@ -147,6 +148,7 @@ fn admit(card: &Card, home: Option<&Path>) -> Result<String, CliError> {
             .to_owned());
     };
     let folder = newcomers_folder(home);
+    let _owner = OwnerGuard::new(folder.clone());
     std::fs::create_dir_all(&folder).map_err(CliError::file("create the directory", &folder))?;
     let path = folder.join(file_name(&card.validator.name, "card.json"));
     replace(&path, &member::card_json(card)?)?;

@@ -6,6 +6,7 @@ use quorate_consensus::seal::Seal;
 use quorate_governance::disaster_recovery::{Inputs, OldChain, kept_seal, seal_keys};
 use quorate_platform::files::{check_out, write_out};
 use quorate_platform::output::{Output, quoted, table};
+use quorate_platform::ownership::OwnerGuard;
 use serde_json::json;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
@@ -26,6 +27,7 @@ pub(crate) struct SealArgs {
 pub(super) fn run(args: &SealArgs, output: Output) -> Result<(), CliError> {
     let SealArgs { home, out, .. } = args;
     let keys = args.keys.as_ref().unwrap_or(home);
+    let _owners = [home.join("data"), keys.join("data"), keys.join("keys")].map(OwnerGuard::new);
     let old = OldChain::open(home, &Inputs::default(), &mut |_, _, _| ControlFlow::Continue(()), output)?;
     let chain = old.genesis.chain_id();
     if !kept_seal(keys, chain)?.is_some_and(|seal| holds(out, &seal)) {

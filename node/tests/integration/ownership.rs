@@ -1,0 +1,44 @@
+//! Commands that root runs in another user's node directory leave every file with that user.
+
+use crate::interruption::{Workspace, entries, start_endless_restore};
+use std::fs;
+use std::os::unix::fs::{MetadataExt, chown};
+use std::path::PathBuf;
+
+const USER: u32 = 54_321;
+
+/// Returns a path and everything below it.
+fn tree(path: PathBuf) -> Vec<PathBuf> {
+    let inner = if path.is_dir() { entries(&path) } else { [].into() };
+    inner.into_iter().flat_map(tree).chain([path]).collect()
+}
+
+#[test]
+#[ignore = "needs root, to give files to another user"]
+fn commands_of_root_leave_the_files_with_the_nodes_user() {
+    assert!(rustix::process::geteuid().is_root(), "skipped: only root can give files to another user");
+    let workspace = Workspace::new();
+    fs::remove_dir_all(workspace.path("new/data")).unwrap();
+    let paths = || ["v", "new"].into_iter().flat_map(|home| tree(workspace.path(home)));
+    paths().for_each(|path| chown(path, Some(USER), Some(USER)).unwrap());
+    let (mut killed, _input) = start_endless_restore(&workspace, "backup restore --home new");
+    killed.kill().unwrap();
+    killed.wait().unwrap();
+    for command in [
+        "backup restore --home new --from backup",
+        "token add wallet --read --home v",
+        "token remove wallet --home v",
+        "ledger import --home v --from archive",
+        "ledger export --home v --to second",
+        "ledger verify --home v",
+        "ledger stats --home v",
+        "ledger repair-index --home v",
+        "validator seal --home v --out v.seal",
+    ] {
+        workspace.succeed(command);
+        for path in paths() {
+            let file = path.metadata().unwrap();
+            assert_eq!((file.uid(), file.gid()), (USER, USER), "{command}: {}", path.display());
+        }
+    }
+}
