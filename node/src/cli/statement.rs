@@ -9,6 +9,7 @@ use super::statement_output::{Assurance, Export, verified_statement};
 use super::trust::Trust;
 use crate::error::CliError;
 use clap::Args;
+use quorate_platform::ErrorContext;
 use quorate_platform::output::Output;
 use quorate_rpc_client::types::Call;
 use quorate_rpc_client::types::statement::{STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf};
