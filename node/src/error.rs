@@ -102,6 +102,9 @@ pub(crate) enum CliError {
     /// A library failed for a reason that the command line only prints.
     #[error(transparent)]
     Other(Box<dyn std::error::Error + Send + Sync>),
+    /// A command with `--json` has failed after warnings, which the JSON error includes.
+    #[error("{source}")]
+    Warned { source: Box<Self>, warnings: Vec<String> },
 }
 
 /// Converts a library's error. A failed request becomes [`CliError::Client`], because retries and the JSON output depend on
@@ -139,6 +142,11 @@ impl CliError {
 fn error_json(error: &CliError) -> Value {
     let said = |rpc: &RpcError| json!({ "message": rpc.message, "code": rpc.code, "reason": rpc.reason(), "data": rpc.data });
     let more = match error {
+        CliError::Warned { source, warnings } => {
+            let mut json = error_json(source);
+            json["warnings"] = json!(warnings);
+            return json;
+        }
         CliError::Client(ClientError::Rpc(rpc)) => said(rpc),
         // This error already says that the outcome is unknown, and names the transaction.
         CliError::Unknown { source, .. }

@@ -10,6 +10,7 @@ mod account_keys;
 mod amounts;
 mod backup;
 mod bench;
+mod confirmation;
 mod contract;
 mod contract_output;
 mod devnet;

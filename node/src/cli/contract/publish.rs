@@ -77,7 +77,7 @@ impl<'a> Publisher<'a> {
     }
 
     fn commit(&self, instruction: &Instruction) -> Result<(), CliError> {
-        commit_as(&self.chain.node, self.account, &self.keys, instruction, self.output).map(drop)
+        commit_as(&self.chain.node, self.account, &self.keys, instruction, false, self.output).map(drop)
     }
 
     /// Deletes the publishing account's key-value entries with the given keys, in one transaction each. Keys

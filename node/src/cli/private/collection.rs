@@ -4,10 +4,11 @@
 use super::chain_state::ChainState;
 use super::propose::{self, ProposeArgs};
 use super::quoting::quote;
-use super::signing::{SenderArgs, confirm, identity_key};
+use super::signing::{SenderArgs, identity_key};
 use super::terms_file::{TermsFile, is_signed_by_all};
 use super::terms_text;
 use crate::cli::account_keys::Unlocking;
+use crate::cli::confirmation::confirm;
 use crate::cli::query::{self, Paging};
 use crate::error::CliError;
 use clap::{Args, Subcommand};

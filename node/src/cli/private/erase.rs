@@ -2,8 +2,9 @@
 
 use super::chain_state::label;
 use super::quoting::labelled;
-use super::signing::{SenderArgs, check_step_out, confirm, write_step};
+use super::signing::{SenderArgs, check_step_out, write_step};
 use super::vault_access::{CollectionArgs, ask, collection_status};
+use crate::cli::confirmation::confirm;
 use crate::cli::query::bad_response;
 use crate::error::CliError;
 use clap::Args;
@@ -46,6 +47,7 @@ pub(crate) struct EraseArgs {
 pub(super) fn run(args: &EraseArgs, output: Output) -> Result<(), CliError> {
     args.step_out.as_deref().map_or(Ok(()), check_step_out)?;
     let sender = args.sender.has_keys().then(|| args.sender.open()).transpose()?;
+    let sender = sender.map(|sender| sender.confirmed(args.yes));
     let (client, collection) = args.target.open()?;
     let commitment = args.commitment;
     let consent =

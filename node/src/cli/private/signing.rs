@@ -1,4 +1,4 @@
-//! The keys with which `quorate private` signs, and the confirmation that precedes an irrevocable signature.
+//! The keys with which `quorate private` signs.
 
 use crate::cli::account_keys::Unlocking;
 use crate::cli::tx::{account_id, commit_as, open_keys, sender};
@@ -13,7 +13,6 @@ use quorate_rpc_client::Client;
 use quorate_types::crypto::SecretKey;
 use quorate_types::{AccountId, Instruction, Step};
 use serde_json::{Value, json};
-use std::io::{BufRead, IsTerminal, Read};
 use std::path::{Path, PathBuf};
 
 /// The account that sends a command's transaction.
@@ -33,6 +32,8 @@ pub(crate) struct SenderArgs {
 pub(super) struct Sender {
     pub(super) account: AccountId,
     keys: Vec<OpenKey>,
+    /// Whether the command has `--yes`, and so must ask no question.
+    yes: bool,
 }
 
 impl SenderArgs {
@@ -43,11 +44,16 @@ impl SenderArgs {
     /// Opens the keys. A command calls this first, so that a wrong passphrase has no other effect.
     pub(super) fn open(&self) -> Result<Sender, CliError> {
         let keys = open_keys(&self.keys, &self.unlocking)?;
-        Ok(Sender { account: sender(self.account, &keys)?, keys })
+        Ok(Sender { account: sender(self.account, &keys)?, keys, yes: false })
     }
 }
 
 impl Sender {
+    /// Passes on the command's `--yes`.
+    pub(super) fn confirmed(self, yes: bool) -> Self {
+        Self { yes, ..self }
+    }
+
     /// Fails unless the account exists and has the keys. A command calls this before it does anything that the transaction must complete.
     pub(super) fn check(&self, client: &Client) -> Result<(), CliError> {
         let address = self.account.bech32m();
@@ -77,7 +83,7 @@ impl Sender {
         result: &mut Value,
         output: Output,
     ) -> Result<(), CliError> {
-        if let Some(committed) = commit_as(client, self.account, &self.keys, instruction, output)? {
+        if let Some(committed) = commit_as(client, self.account, &self.keys, instruction, self.yes, output)? {
             output.progress(&format!(
                 "committed at height {} in transaction {}",
                 committed.height, committed.id
@@ -113,31 +119,5 @@ pub(super) fn identity_key(path: &Path, unlocking: &Unlocking) -> Result<SecretK
             | GenesisError::InFile { .. },
         ) => unlocking.secret(path),
         loaded => Ok(loaded?.into_secret()),
-    }
-}
-
-/// Shows `details` and asks for confirmation on the terminal, unless the user has passed `--yes`.
-pub(super) fn confirm(details: &str, question: &str, yes: bool, output: Output) -> Result<(), CliError> {
-    let asks = !yes && std::io::stdin().is_terminal();
-    // A person who is asked must see the details even with --json.
-    let output = if asks { Output::new(false) } else { output };
-    output.progress(details);
-    if yes {
-        return Ok(());
-    }
-    if !asks {
-        return Err(CliError::Usage(
-            "nothing was signed, because there is no terminal on which to ask for confirmation. To confirm, pass --yes"
-                .to_owned(),
-        ));
-    }
-    output.progress(&format!("{question} Type yes to confirm:"));
-    let mut answer = String::new();
-    let read = std::io::stdin().lock().take(1024).read_line(&mut answer);
-    read.map_err(CliError::system("cannot read the confirmation"))?;
-    if answer.trim().eq_ignore_ascii_case("yes") {
-        Ok(())
-    } else {
-        Err(CliError::Usage("nothing was signed, because the answer was not yes".to_owned()))
     }
 }

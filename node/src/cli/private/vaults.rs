@@ -2,7 +2,8 @@
 //! keys and addresses of its private data vaults.
 
 use super::chain_state::{ChainState, check_descriptor};
-use super::signing::{SenderArgs, confirm, identity_key};
+use super::signing::{SenderArgs, identity_key};
+use crate::cli::confirmation::confirm;
 use crate::cli::query;
 use crate::cli::tx::bad;
 use crate::error::CliError;
@@ -122,7 +123,7 @@ pub(super) fn run(command: &VaultsCommand, output: Output) -> Result<(), CliErro
                 &file.descriptor,
                 output,
             )?;
-            publish(file, sender, chain, output)
+            publish(file, sender, false, chain, output)
         }
         VaultsCommand::Show { organisation, chain } => {
             let chain_id = chain.chain_id(None, "the node")?;
@@ -173,7 +174,7 @@ fn set(args: &SetArgs, output: Output) -> Result<(), CliError> {
     }
     output.progress(&format!("signing for the chain {chain_id}"));
     let file = DescriptorFile { chain_id, signature: descriptor.sign(chain_id, &identity), descriptor };
-    let Some(path) = &args.out else { return publish(file, &args.sender, &args.chain, output) };
+    let Some(path) = &args.out else { return publish(file, &args.sender, args.yes, &args.chain, output) };
     write_out(path, format!("{:#}\n", json!(file)).as_bytes(), |_| false)?;
     let text = described(&file.descriptor, organisation.to_string());
     let next = format!("To publish it:  quorate private vaults submit {} --key FILE", quoted(path));
@@ -234,13 +235,14 @@ fn compare(current: Option<&VaultDescriptor>, new: &VaultDescriptor, output: Out
 fn publish(
     file: DescriptorFile,
     sender: &SenderArgs,
+    yes: bool,
     chain: &ChainState,
     output: Output,
 ) -> Result<(), CliError> {
     let text = described(&file.descriptor, chain.label(file.descriptor.organisation));
     let mut result = json!(file);
     let step = Instruction::SetVaults { descriptor: file.descriptor, signature: file.signature };
-    sender.open()?.commit(&chain.client()?, &step, &mut result, output)?;
+    sender.open()?.confirmed(yes).commit(&chain.client()?, &step, &mut result, output)?;
     Ok(output.answer(&text, &result)?)
 }
 

@@ -7,6 +7,7 @@ mod arguments;
 mod attach;
 mod checks;
 mod commands;
+mod consent;
 mod contracts;
 mod file;
 mod idempotent;
@@ -28,6 +29,7 @@ pub(super) use arguments::{SigningArgs, account_id, bad};
 use checks::{check_transfers, lost_roles};
 use clap::Subcommand;
 use commands::InstructionCommand;
+use consent::Consent;
 pub(super) use contracts::{CallArgs as ContractCallArgs, salt as parse_salt};
 use contracts::{ContractCommand, check_version, with_gas};
 use idempotent::Payment;
@@ -154,14 +156,15 @@ pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), CliError> {
                 calls.iter().for_each(|call| output.progress(call));
             }
             let units = online.then(|| Units::of(&node, &trust)).transpose()?;
-            if let Some(units) = &units {
-                chain_of(
-                    &node.client()?,
-                    [Some(file::read(&file)?.chain), units.proven_chain()],
-                    "the file or --genesis",
-                )?;
-            }
-            file::sign(&file, &open_keys(&keys, &unlocking)?, units.as_ref(), output)
+            Consent::during(output, |consent| {
+                let keys = open_keys(&keys, &unlocking)?;
+                if let Some(units) = &units {
+                    let (node, read) = (node.client()?, file::read(&file)?);
+                    chain_of(&node, [Some(read.chain), units.proven_chain()], "the file or --genesis")?;
+                    consent.check(&node, &read.body, keys.iter().map(OpenKey::public))?;
+                }
+                file::sign(&file, &keys, units.as_ref(), output)
+            })
         }
         TxCommand::Submit { file, sending, abis } => {
             let (node, file) = (sending.node.client()?, file::read(&file)?);
@@ -169,17 +172,17 @@ pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), CliError> {
             let calls = file.body.instructions.iter().any(|step| step.instruction.gas_limit().is_some());
             let abi = (calls || abis.is_given()).then(|| abis.read()).transpose()?;
             check_version(&node, &file.body, file.keys())?;
-            send::send(
-                &node,
-                &file::to_transaction(file, &node)?,
-                Signed::Before,
-                sending.wait,
-                abi.as_ref(),
-                output,
-            )
+            Consent::during(output, |consent| {
+                // Wallets and offline signers have not been warned.
+                consent.check(&node, &file.body, file.keys())?;
+                let transaction = file::to_transaction(file, &node)?;
+                send::send(&node, &transaction, Signed::Before, sending.wait, abi.as_ref(), output)
+            })
         }
         TxCommand::Status(args) => status::show(&args, output),
-        TxCommand::SkipNonce(args) => status::skip_nonces(&args, output),
+        TxCommand::SkipNonce(args) => {
+            Consent::during(output, |consent| status::skip_nonces(&args, consent, output))
+        }
     }
 }
 
@@ -235,7 +238,7 @@ fn make(
             .map_err(|error| CliError::Usage(error.to_owned()))?;
     }
     let instructions = List::new(steps).map_err(bad("the steps"))?;
-    let sign = || {
+    let sign = |consent: &Consent| {
         let mut body = TransactionBody {
             chain: ChainTag::from(chain),
             account,
@@ -251,20 +254,23 @@ fn make(
         };
         check_transfers(&node, &body.instructions)?;
         let mut file = TransactionFile::new(chain, with_gas(&node, body, abi, output)?);
+        consent.check(&node, &file.body, keys.iter().map(OpenKey::public))?;
         file::add_signatures(&mut file, &keys).map(|()| file)
     };
-    let transaction = || file::to_transaction(sign()?, &node);
-    match (&args.out, &args.idempotency_key) {
-        (Some(path), _) => file::write(path, sign()?, &units, output),
-        (None, Some(key)) => {
-            Payment { account, key, steps: &instructions, abi }.send(&node, transaction, output)
+    Consent::during(output, |consent| {
+        let transaction = || file::to_transaction(sign(consent)?, &node);
+        match (&args.out, &args.idempotency_key) {
+            (Some(path), _) => file::write(path, sign(consent)?, &units, output),
+            (None, Some(key)) => {
+                Payment { account, key, steps: &instructions, abi }.send(&node, transaction, output)
+            }
+            // The user has chosen the nonce, so do not retry with another one.
+            (None, None) if args.nonce.is_some() => {
+                send::send(&node, &transaction()?, Signed::Now, args.sending.wait, abi, output)
+            }
+            (None, None) => send::anew(&node, transaction, args.sending.wait, abi, output),
         }
-        // The user has chosen the nonce, so do not retry with another one.
-        (None, None) if args.nonce.is_some() => {
-            send::send(&node, &transaction()?, Signed::Now, args.sending.wait, abi, output)
-        }
-        (None, None) => send::anew(&node, transaction, args.sending.wait, abi, output),
-    }
+    })
 }
 
 /// Sends one instruction by itself and waits for its commit.
@@ -274,7 +280,9 @@ pub(super) fn send_alone(
     instruction: &Instruction,
     output: Output,
 ) -> Result<(), CliError> {
-    send::anew(node, || alone(node, key, instruction.clone()), true, None, output)
+    Consent::during(output, |consent| {
+        send::anew(node, || alone(node, key, instruction.clone(), consent), true, None, output)
+    })
 }
 
 /// Sends one instruction by itself and waits for its commit, but leaves the output to the caller.
@@ -284,33 +292,43 @@ pub(super) fn commit_alone(
     instruction: &Instruction,
     output: Output,
 ) -> Result<(), CliError> {
-    send::commit(node, || alone(node, key, instruction.clone()), output).map(drop)
+    Consent::during(output, |consent| {
+        send::commit(node, || alone(node, key, instruction.clone(), consent), output).map(drop)
+    })
 }
 
-/// Commits one instruction of an account that may need several keys, and prints no receipt.
+/// Commits one instruction of an account that may need several keys, and prints no receipt. With `yes`, it asks no question.
 pub(super) fn commit_as(
     node: &Client,
     account: AccountId,
     keys: &[OpenKey],
     instruction: &Instruction,
+    yes: bool,
     output: Output,
 ) -> Result<Option<CommittedView>, CliError> {
     let chain = node.status()?.chain_id;
-    let sign = || {
+    let sign = |consent: &Consent| {
         let body =
             TransactionBody::new(chain, account, next_nonce(node, account)?, vec![instruction.clone()]);
         let mut file = TransactionFile::new(chain, body.map_err(bad("the step"))?);
         check_version(node, &file.body, keys.iter().map(OpenKey::public))?;
+        consent.check(node, &file.body, keys.iter().map(OpenKey::public))?;
         file::add_signatures(&mut file, keys)?;
         file::to_transaction(file, node)
     };
-    send::commit(node, sign, output)
+    Consent::during(output, |consent| send::commit(node, || sign(consent.confirmed(yes)), output))
 }
 
-fn alone(node: &Client, key: &OpenKey, instruction: Instruction) -> Result<Transaction, CliError> {
+fn alone(
+    node: &Client,
+    key: &OpenKey,
+    instruction: Instruction,
+    consent: &Consent,
+) -> Result<Transaction, CliError> {
     let (account, chain) = (AccountId::from(key.public()), node.status()?.chain_id);
     let body = TransactionBody::new(chain, account, node.account(account)?.nonce, vec![instruction]);
     let mut file = TransactionFile::new(chain, body.map_err(bad("the step"))?);
+    consent.check(node, &file.body, [key.public()])?;
     file::add_signatures(&mut file, std::slice::from_ref(key))?;
     file::to_transaction(file, node)
 }

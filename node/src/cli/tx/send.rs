@@ -68,6 +68,7 @@ fn with_next_nonce<T>(send: impl Fn() -> Result<T, CliError>) -> Result<T, CliEr
 pub(crate) fn may_pass(error: &CliError) -> bool {
     match error {
         CliError::Client(error) => is_of_nonce(error) || error.is_transient(),
+        CliError::Warned { source, .. } => may_pass(source),
         error => matches!(error, CliError::Unknown { .. }),
     }
 }

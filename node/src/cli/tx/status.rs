@@ -1,6 +1,7 @@
 //! `quorate tx status` and `quorate tx skip-nonce`, which show what became of a transaction and get past a stuck one.
 
 use super::arguments::bad;
+use super::consent::Consent;
 use super::contracts::check_version;
 use super::file;
 use super::send::{self, Signed};
@@ -84,7 +85,7 @@ pub(super) fn show(args: &StatusArgs, output: Output) -> Result<(), CliError> {
     Ok(output.answer(&table(&rows), &answer)?)
 }
 
-pub(super) fn skip_nonces(args: &SkipArgs, output: Output) -> Result<(), CliError> {
+pub(super) fn skip_nonces(args: &SkipArgs, consent: &Consent, output: Output) -> Result<(), CliError> {
     let keys = open_keys(&args.keys, &args.unlocking)?;
     let address = sender(args.account, &keys)?;
     let node = args.node.client()?;
@@ -102,6 +103,7 @@ pub(super) fn skip_nonces(args: &SkipArgs, output: Output) -> Result<(), CliErro
             instructions,
         };
         check_version(&node, &body, keys.iter().map(quorate_keys::OpenKey::public))?;
+        consent.check(&node, &body, keys.iter().map(quorate_keys::OpenKey::public))?;
         let mut file = TransactionFile::new(chain, body);
         file::add_signatures(&mut file, &keys)?;
         let transaction = file::to_transaction(file, &node)?;
