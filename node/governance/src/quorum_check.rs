@@ -1,6 +1,6 @@
-//! The safety check before a validator set change (R46b).
+//! The safety checks before a validator set change (R46b) or another governance proposal (R51).
 //!
-//! Enough validators must be voting to commit the change, and to keep committing after it.
+//! Enough validators must be voting to commit the change, and to keep committing after it. Their releases must support it.
 
 use crate::chain_state::{ChainState, validator_names};
 use crate::compatibility::can_decode;
@@ -8,8 +8,9 @@ use crate::error::GovernanceError;
 use quorate_consensus::roll_call::{Missing, Reply, roll_call};
 use quorate_platform::output::quoted;
 use quorate_rpc_client::types::node::NetInfo;
+use quorate_types::text::shown;
 use quorate_types::validator::Validator;
-use quorate_types::{PublicKey, ValidatorIndex, ValidatorSet};
+use quorate_types::{Instruction, PublicKey, ValidatorIndex, ValidatorSet};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The generation of the releases that can decode a validator set change. See
@@ -116,14 +117,64 @@ impl Reachability {
         roll_call(present, |seat| self.reply(seat))
             .map_err(|missing| why(present, "to commit the change", missing))
     }
+
+    /// Checks that the validators' releases support a governance proposal on a chain with the given protocol version.
+    /// The validators whose identity keys are in `without` need not pass, if the others form a quorum.
+    ///
+    /// # Errors
+    /// Names the validators that would stop, or that would keep the proposal waiting. For a protocol upgrade, which cannot
+    /// be reversed, these include the validators whose release is unknown.
+    pub fn check_releases(
+        &self,
+        set: &ValidatorSet,
+        version: u16,
+        proposal: &Instruction,
+        without: &[PublicKey],
+    ) -> Result<(), String> {
+        let is_upgrade = matches!(proposal, Instruction::SetParameters { rules, .. } if *rules > version);
+        let obstacle = |seat: &Validator| match self.program(seat) {
+            Some(program) if can_decode(program, proposal.readable_since()) => None,
+            Some(program) => Some(format!("{} runs release {}", shown(&seat.name), shown(program))),
+            None => is_upgrade.then(|| format!("{} is not connected to the queried node", shown(&seat.name))),
+        };
+        let (size, seats) = (set.quorum(), set.validators().iter());
+        let obstacles: Vec<_> = seats.clone().filter_map(obstacle).collect();
+        if size.n() - obstacles.len() < size.q() {
+            return Err(format!(
+                "the proposal was not submitted, because {} of {} validators must run a release that supports it, but {}. \
+                 Upgrade or start those validators first, and use the --rpc of a node that is connected to them",
+                size.q(),
+                size.n(),
+                obstacles.join(", ")
+            ));
+        }
+        let (mut outdated, mut options) = (Vec::new(), Vec::new());
+        for seat in seats.filter(|seat| !without.contains(&seat.identity)) {
+            if let Some(why) = obstacle(seat) {
+                outdated.push(why);
+                options.push(format!("--without {}", quoted(&*seat.name)));
+            }
+        }
+        if outdated.is_empty() {
+            return Ok(());
+        }
+        Err(format!(
+            "the proposal was not submitted, because it stops every outdated validator, and {}. Upgrade or start \
+             those validators first. To continue without them, add {}",
+            outdated.join(", "),
+            options.join(" ")
+        ))
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use quorate_types::codec::List;
+    use quorate_types::decision::Decision;
     use quorate_types::instruction::fixture::change_seat;
-    use quorate_types::validator::fixture::{card, validator_set};
-    use quorate_types::{ChainId, TimestampMs};
+    use quorate_types::validator::fixture::{card, identity_key, validator_set};
+    use quorate_types::{AccountId, ChainId, TimestampMs};
 
     #[test]
     fn a_validator_that_is_connected_but_does_not_vote_counts_as_down() {
@@ -139,6 +190,43 @@ mod tests {
             why.starts_with("after the change, 2 of 2") && why.contains("validator-1 is running but"),
             "{why}"
         );
+    }
+
+    /// Checks a proposal of the protocol version `rules` on a chain of version 2. An empty release is an unknown one.
+    fn check_releases(releases: [&str; 4], rules: u16, without: &[usize]) -> Result<(), String> {
+        let set = validator_set(4);
+        let known = set.validators().iter().zip(releases).filter(|(_, release)| !release.is_empty());
+        let programs = known.map(|(seat, release)| (seat.identity, release.to_owned())).collect();
+        let heard = Reachability { programs, voting: BTreeSet::new(), peers: BTreeSet::new() };
+        let approval = Decision::Admin(AccountId([1; 32])).approve(
+            ChainId([1; 32]),
+            ValidatorIndex(0),
+            TimestampMs(1),
+            &identity_key(0),
+        );
+        let approvals = List::new(vec![approval]).unwrap();
+        let proposal = Instruction::SetParameters { parameters: Box::default(), rules, approvals };
+        let without: Vec<_> = without.iter().map(|index| set.validators()[*index].identity).collect();
+        heard.check_releases(&set, 2, &proposal, &without)
+    }
+
+    #[test]
+    fn r51_a_proposal_that_would_wait_for_outdated_validators_is_refused() {
+        let why = check_releases(["0.6.0", "0.5.0", "0.4.0", ""], 3, &[2, 3]).unwrap_err();
+        assert!(why.contains("but validator-2 runs release 0.4.0, validator-3 is not connected"), "{why}");
+        // A change of parameters needs only 0.4.0, and can be submitted through an observer with one peer.
+        assert_eq!(check_releases(["0.4.0", "", "", ""], 2, &[]), Ok(()));
+        assert!(check_releases(["0.4.0", "0.1.0", "0.1.0", ""], 2, &[1, 2]).is_err());
+    }
+
+    #[test]
+    fn r51_a_proposal_stops_a_validator_only_if_the_operator_names_it() {
+        for last in ["0.4.0", ""] {
+            let releases = ["0.6.0", "0.6.0", "0.5.0", last];
+            let why = check_releases(releases, 3, &[2]).unwrap_err();
+            assert!(why.ends_with("add --without validator-3"), "{why}");
+            assert_eq!(check_releases(releases, 3, &[3]), Ok(()));
+        }
     }
 
     #[test]

@@ -1,12 +1,19 @@
 //! Tests governance proposals: each member approves with its own key, and anybody can apply a proposal that a
 //! quorum has approved.
 
+use crate::command_checks::{command_line, rpc};
 use crate::devnet::Devnet;
-use crate::program::{run, succeed, text, wait_until};
+use crate::nodes::Node;
+use crate::program::{assert_says, fail, program, run, succeed, text, wait_for, wait_until};
+use quorate_genesis::{KeyFile, KeyKind};
 use quorate_rpc_client::Client;
-use quorate_types::AccountId;
+use quorate_rpc_client::types::state::ConsensusParams;
+use quorate_types::codec::List;
+use quorate_types::decision::Decision;
+use quorate_types::{AccountId, Instruction, TimestampMs, TransactionBody, ValidatorIndex};
 use serde_json::{Value, json};
 use std::fs;
+use std::time::UNIX_EPOCH;
 
 /// Has a validator's organisation (member) approve a governance proposal, given by options or by another
 /// member's file. Returns the path of its approval file.
@@ -79,4 +86,59 @@ fn a_quorum_of_the_members_sets_parameters_and_names_an_admin() {
     succeed(&apply(&files));
     let account: Value = node.call("account", &json!({ "address": member })).unwrap();
     assert!(account["roles"].as_array().unwrap().contains(&json!("admin")), "{account}");
+}
+
+/// Returns an upgrade to protocol version 3 with the approvals of the first three validators.
+fn approved_upgrade(devnet: &Devnet) -> Instruction {
+    let parameters = devnet.node(0).ask(&ConsensusParams::new()).unwrap().value;
+    let now = TimestampMs(UNIX_EPOCH.elapsed().unwrap().as_millis().try_into().unwrap());
+    let approve = |index: u16| {
+        let identity =
+            KeyFile::load(&devnet.home(index.into()).join("keys/identity.json"), KeyKind::Identity);
+        let chain = devnet.chain().genesis.chain_id();
+        Decision::Parameters(&parameters, 3).approve(
+            chain,
+            ValidatorIndex(index),
+            now,
+            &identity.unwrap().into_secret(),
+        )
+    };
+    let approvals = List::new((0..3).map(approve).collect()).unwrap();
+    Instruction::SetParameters { parameters: Box::new(parameters), rules: 3, approvals }
+}
+
+#[test]
+fn an_upgrade_that_would_wait_is_refused_and_a_waiting_one_is_reported() {
+    let mut devnet = Devnet::start_with(program(), 4, "--protocol-version 2");
+    devnet.stop();
+    let mut nodes: Vec<_> = (0..2).map(|index| Node::start(&devnet.home(index))).collect();
+    let node = devnet.node(0);
+    wait_until("two validators are connected", || node.status().is_ok_and(|status| status.peers == 1));
+    let line = |line: &str| command_line(&devnet, &format!("{line} {}", rpc(&devnet, 0)));
+    for index in 0..3 {
+        let home = devnet.home(index);
+        succeed(&line(&format!(
+            "validator approve --protocol-version 3 --home {} --out @{index}.yes",
+            home.display()
+        )));
+    }
+    let key = devnet.manifest().accounts[1].key_file.clone();
+    let refusal = fail(&line(&format!("validator apply @0.yes @1.yes @2.yes --key {}", key.display())));
+    assert_says(
+        &refusal,
+        &["was not submitted", "validator-2 is not connected", "validator-3 is not connected"],
+    );
+    assert_eq!(call(&node, "num_unconfirmed_txs")["total"], 0);
+
+    // Older programs submit without a check.
+    let upgrade = approved_upgrade(&devnet);
+    for wallet in &devnet.wallets()[..2] {
+        let body = TransactionBody::new(wallet.chain, wallet.address(), wallet.nonce, vec![upgrade.clone()]);
+        node.broadcast_tx_sync(&wallet.sign(body.unwrap())).unwrap();
+    }
+    let reports = || succeed(&line("why")).matches("to upgrade to protocol version 3 is pending").count();
+    assert_eq!(wait_for("`why` shows the proposal", || Some(reports()).filter(|count| *count > 0)), 1);
+    nodes.push(Node::start(&devnet.home(2)));
+    wait_until("the upgrade takes effect", || call(&node, "rules")["version"] == 3);
+    wait_until("`why` no longer shows it", || reports() == 0);
 }

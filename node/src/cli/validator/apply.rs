@@ -1,16 +1,19 @@
 //! `quorate validator apply`, which shows who has approved a governance proposal, and submits it once a quorum has.
 
 use super::approval::{self, seat_change, sent_by};
+use super::change::{ASK_EVERY, LOOK_FOR};
 use super::decided::Decided;
 use crate::cli::account_keys::Unlocking;
 use crate::cli::node_address::NodeAddress;
 use crate::cli::tx;
 use crate::error::CliError;
 use clap::Args;
-use quorate_governance::ChainState;
+use quorate_governance::{ChainState, Reachability};
 use quorate_platform::clock::now;
 use quorate_platform::output::{Output, table};
+use quorate_types::Instruction;
 use std::path::PathBuf;
+use std::time::Instant;
 
 #[derive(Debug, Args)]
 pub(crate) struct ApplyArgs {
@@ -21,8 +24,28 @@ pub(crate) struct ApplyArgs {
     /// approvals are only displayed.
     #[arg(long, value_name = "FILE")]
     key: Option<PathBuf>,
+    /// Submit the proposal although this validator is outdated or not connected. An outdated validator stops until it is
+    /// upgraded, so the others must form a quorum. Repeat the option for several validators.
+    #[arg(long, value_name = "NAME", requires = "key")]
+    without: Vec<String>,
     #[command(flatten)]
     node: NodeAddress,
+}
+
+/// Fails if the proposal would stop a validator, or would wait in the mempool and take effect at an unplanned time.
+fn check_releases(args: &ApplyArgs, chain: &ChainState, proposal: &Instruction) -> Result<(), CliError> {
+    let identity = |name: &String| chain.named(name).map(|seat| seat.identity);
+    let without = args.without.iter().map(identity).collect::<Result<Vec<_>, _>>()?;
+    let began = Instant::now();
+    loop {
+        let reachable = Reachability::ask(chain)?;
+        let is_any_unknown = chain.set.validators().iter().any(|seat| reachable.program(seat).is_none());
+        match reachable.check_releases(&chain.set, chain.rules.version, proposal, &without) {
+            // A node that has just started does not know its peers' releases yet.
+            Err(_) if is_any_unknown && began.elapsed() < LOOK_FOR => std::thread::sleep(5 * ASK_EVERY),
+            checked => return checked.map_err(CliError::Usage),
+        }
+    }
 }
 
 pub(super) fn run(args: &ApplyArgs, output: Output) -> Result<(), CliError> {
@@ -34,6 +57,7 @@ pub(super) fn run(args: &ApplyArgs, output: Output) -> Result<(), CliError> {
         // Validator set changes have their own commands, which check that the next set can commit.
         (Ok(instruction), Some(key)) if seat_change(&instruction).is_err() => {
             output.progress(&shown);
+            check_releases(args, &chain, &instruction)?;
             return tx::send_alone(&chain.node, &Unlocking::default().open(key)?, &instruction, output);
         }
         (Ok(instruction), _) => {

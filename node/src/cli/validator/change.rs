@@ -22,10 +22,10 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 /// The interval at which the node is polled.
-const ASK_EVERY: Duration = Duration::from_millis(50);
+pub(super) const ASK_EVERY: Duration = Duration::from_millis(50);
 /// How long the command waits for unreachable validators before it fails. A node that has just started is
 /// dialled within this time.
-const LOOK_FOR: Duration = Duration::from_secs(10);
+pub(super) const LOOK_FOR: Duration = Duration::from_secs(10);
 /// How long the command keeps submitting the validator set change. This allows for replacing an expired
 /// signature twice.
 const SEND_FOR: Duration = Duration::from_millis(3 * PRESENCE_MS);

@@ -68,6 +68,8 @@ pub(crate) enum ValidatorCommand {
     /// Without --key, the command shows the proposal, who has approved it and who has not. With --key, it
     /// submits a change of parameters, protocol version, contract settings or admin. For validator set changes, use `join` or
     /// `remove`.
+    ///
+    /// The command refuses a proposal that a validator's release does not support, and names that validator.
     Apply(apply::ApplyArgs),
     /// Write a final signed statement and erase the consensus key.
     ///
