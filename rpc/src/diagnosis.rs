@@ -33,6 +33,8 @@ pub struct Diagnosis {
     pub stale_peers: BTreeMap<PublicKey, String>,
     /// The warnings about the node's memory budget, each as complete sentences.
     pub memory: Vec<String>,
+    /// The governance proposals that wait in the mempool, each described in complete sentences.
+    pub proposals: Vec<String>,
     /// The measurements of the connections to peers, the validators first.
     pub links: Vec<LinkView>,
 }

@@ -30,6 +30,8 @@ const STALLED_AFTER_MS: u64 = 5_000;
 
 /// A node that stays behind its peers for this long without a new block cannot vote.
 const STUCK_AFTER: Duration = Duration::from_secs(2);
+/// A governance proposal is reported once it has waited this long, so that one that commits at once is not.
+const PENDING_AFTER: Duration = Duration::from_secs(1);
 
 /// The inputs of the task that collects the node's status and health diagnosis.
 pub(crate) struct StatusTask {
@@ -57,7 +59,7 @@ struct Stall {
 }
 
 impl Stall {
-    fn look(&mut self, progress: Progress) -> Option<TimestampMs> {
+    fn look(&mut self, progress: &Progress) -> Option<TimestampMs> {
         if !progress.is_any_ready || progress.height != self.height {
             (self.height, self.since) = (progress.height, None);
         }
@@ -142,7 +144,7 @@ impl StatusTask {
         renew.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         let (mut stall, mut lag) = (Stall::default(), Lag::default());
         loop {
-            let stalled_since = stall.look(*self.progress.borrow());
+            let stalled_since = stall.look(&self.progress.borrow());
             let (current, diagnosed, own) = self.gather(stalled_since, &mut lag);
             log_changes(&diagnosis.send_replace(diagnosed.clone()), &diagnosed);
             report.send_replace(Some(own));
@@ -161,7 +163,7 @@ impl StatusTask {
 
     fn snapshot(&self) -> Snapshot {
         let core = self.core_status.borrow().clone();
-        let progress = *self.progress.borrow();
+        let progress = self.progress.borrow().clone();
         let catching_up = *self.catching_up.borrow();
         let reports = self.reports.borrow().clone();
         let (connected, neighbours) = (self.network.connected(), self.neighbours.borrow().clone());
@@ -315,6 +317,8 @@ impl StatusTask {
             stale_peers: diagnosis.stale_peers,
             memory: diagnosis.memory,
         } = self.findings.borrow().clone();
+        let pending = snapshot.progress.proposals.iter().filter(|one| one.arrived.elapsed() >= PENDING_AFTER);
+        diagnosis.proposals = pending.map(|one| one.note.clone()).collect();
         diagnosis.links = self
             .network
             .links()

@@ -37,7 +37,8 @@ pub(super) fn urgent(diagnosis: &Diagnosis, tip: &Tip, now: TimestampMs) -> Vec<
     copies.chain(certificates).collect()
 }
 
-/// Returns the health report's notes that leave the status unchanged, about addresses, peers and memory.
+/// Returns the health report's notes that leave the status unchanged, about addresses, peers, memory and
+/// pending governance proposals.
 pub(super) fn advisory(node: &NodeStatus, diagnosis: &Diagnosis, tip: &Tip) -> Vec<String> {
     let addresses = diagnosis.undialable.iter().map(|(index, failure)| {
         let whose = if node.me == Some(*index) { "this validator".to_owned() } else { named(tip, *index) };
@@ -62,7 +63,8 @@ pub(super) fn advisory(node: &NodeStatus, diagnosis: &Diagnosis, tip: &Tip) -> V
              one connection. A node that is to become a validator must be admitted by all members."
         )
     });
-    addresses.chain(peers).chain(indirect).chain(diagnosis.memory.iter().cloned()).collect()
+    let worded = diagnosis.memory.iter().chain(&diagnosis.proposals).cloned();
+    addresses.chain(peers).chain(indirect).chain(worded).collect()
 }
 
 /// Returns the health report's notes about saturated and stalled connections to validators.

@@ -3,10 +3,14 @@
 //! One validator can sign any number of key rotations, and anyone can wrap a signed proposal in transactions of their own.
 //! Each subject therefore has only a few places, and cannot keep other proposals waiting.
 
+use crate::messages::PendingProposal;
 use quorate_mempool::Mempool;
 use quorate_types::codec::encode;
 use quorate_types::decision::Decision;
+use quorate_types::state::StateReader;
 use quorate_types::{Transaction, TransactionId, ValidatorSet};
+use std::collections::BTreeSet;
+use std::time::Instant;
 
 /// The maximum number of pending transactions with the same governance proposal that have their account's
 /// next nonce. As many again may wait for earlier nonces.
@@ -27,9 +31,7 @@ impl Subject {
     /// Returns the key that groups the copies of a transaction's governance proposal, or `None` for any other
     /// transaction.
     pub(super) fn of(transaction: &Transaction, is_next: bool, validators: &ValidatorSet) -> Option<Self> {
-        let (decision, _) =
-            transaction.body().instructions.iter().find_map(|step| step.instruction.decision())?;
-        let bytes = match decision {
+        let bytes = match decision_of(transaction)? {
             Decision::Parameters(parameters, rules) => encode(&(0_u8, parameters, rules)),
             Decision::Admin(account) => encode(&(1_u8, account)),
             Decision::Seat(change) if change.is_renewal(validators) => encode(&(2_u8, change.leaves)),
@@ -40,19 +42,62 @@ impl Subject {
     }
 }
 
+fn decision_of(transaction: &Transaction) -> Option<Decision<'_>> {
+    let mut steps = transaction.body().instructions.iter();
+    steps.find_map(|step| step.instruction.decision()).map(|(decision, _)| decision)
+}
+
+/// Describes a pending governance proposal for the health report.
+fn note(transaction: &Transaction, state: &impl StateReader) -> Option<String> {
+    let mut advice = "";
+    let purpose = match decision_of(transaction)? {
+        Decision::Parameters(_, version) if version > state.rules_entry().ok()?.version => {
+            advice = " It needs a quorum of validators whose releases support it, and then stops all older \
+                      nodes. `quorate validator status` shows the releases.";
+            format!("upgrade to protocol version {version}")
+        }
+        Decision::Parameters(..) => "change chain parameters".to_owned(),
+        Decision::Admin(account) => format!("make {} a chain admin", account.bech32m()),
+        Decision::Seat(_) => "change a validator or its keys".to_owned(),
+        Decision::Contracts(_) => "change the contract settings".to_owned(),
+    };
+    Some(format!(
+        "A governance proposal to {purpose} is pending in transaction {}, and takes effect by itself if a \
+         block includes it.{advice}",
+        transaction.id()
+    ))
+}
+
+#[derive(Debug)]
+struct Entry {
+    id: TransactionId,
+    subject: Subject,
+    arrived: Instant,
+}
+
 #[derive(Debug, Default)]
-pub(super) struct GovernanceQueue(Vec<(TransactionId, Subject)>);
+pub(super) struct GovernanceQueue(Vec<Entry>);
 
 impl GovernanceQueue {
     /// Adds a transaction that the mempool has accepted, and forgets those that have left the mempool.
     pub(super) fn push(&mut self, id: TransactionId, subject: Subject, pool: &Mempool) {
-        self.0.retain(|(other, _)| *other != id && pool.contains(*other));
-        self.0.push((id, subject));
+        self.0.retain(|other| other.id != id && pool.contains(other.id));
+        self.0.push(Entry { id, subject, arrived: Instant::now() });
     }
 
     /// Returns the governance proposals that are still in the mempool, the oldest first.
     pub(super) fn waiting<'a>(&'a self, pool: &'a Mempool) -> impl Iterator<Item = &'a Transaction> {
-        self.0.iter().filter_map(|(id, _)| pool.get(*id))
+        self.0.iter().filter_map(|entry| pool.get(entry.id))
+    }
+
+    /// Describes the oldest copy of each governance proposal that is still in the mempool.
+    pub(super) fn describe(&self, pool: &Mempool, state: &impl StateReader) -> Vec<PendingProposal> {
+        let mut described = BTreeSet::new();
+        let describe = |entry: &Entry| {
+            let transaction = pool.get(entry.id).filter(|_| described.insert(entry.subject.digest))?;
+            Some(PendingProposal { note: note(transaction, state)?, arrived: entry.arrived })
+        };
+        self.0.iter().filter_map(describe).collect()
     }
 
     /// Returns the waiting transactions that carry the same governance proposal.
@@ -61,6 +106,6 @@ impl GovernanceQueue {
         subject: Subject,
         pool: &'a Mempool,
     ) -> impl Iterator<Item = &'a Transaction> {
-        self.0.iter().filter(move |(_, other)| *other == subject).filter_map(|(id, _)| pool.get(*id))
+        self.0.iter().filter(move |entry| entry.subject == subject).filter_map(|entry| pool.get(entry.id))
     }
 }
