@@ -19,6 +19,7 @@ const ROUND_CHANGES: usize = 4_096;
 impl Keeper {
     /// Loads everything that the vault's main thread (the keeper) holds in memory from the database.
     pub(super) fn load(&mut self) -> Result<()> {
+        self.store.prepare_totals()?;
         (self.height, self.applied_ms) = self.store.bind(self.directory.own, self.chain, self.host.now())?;
         self.store.prepare_keys()?;
         (self.is_level, self.scan) = (false, None);

@@ -177,6 +177,13 @@ impl Keeper {
         Ok(page)
     }
 
+    /// Returns whether the vault should have a record whose contents it could not serve. That includes a damaged
+    /// record that it cannot fetch again, because the organisation has left the collection.
+    fn is_lacking(&self, record: &Record) -> bool {
+        let is_kept = record.erasure != Erasure::Erased && !record.is_expired(self.tip.time_ms);
+        self.state_of(record) == RecordState::NotFetched || (is_kept && record.slot.is_some())
+    }
+
     pub(crate) fn export(&self, id: CollectionId, after: u64) -> Result<PrivateExportView> {
         let (mut page, mut bytes) = (PrivateExportView::default(), 0);
         let view = self.directory.view(self.chain, &self.known(id)?.terms);
@@ -188,7 +195,7 @@ impl Keeper {
                 exported.origin = Bytes::new(encode(&(&view, record.time_ms))).unwrap_or_default();
                 page.records.push(exported);
                 bytes += record.bytes;
-            } else if self.state_of(&record) == RecordState::NotFetched {
+            } else if self.is_lacking(&record) {
                 page.missing.push(unexamined(&record, RecordState::NotFetched));
             }
             Ok(bytes < PAGE_BYTES)

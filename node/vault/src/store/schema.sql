@@ -63,17 +63,8 @@ CREATE TABLE totals (
     PRIMARY KEY (writer, collection)
 ) WITHOUT ROWID;
 
+-- `tally.sql` has the trigger that adds a row of this view to `totals`.
 CREATE VIEW tally (sign, writer, collection, stored, pending, bytes, wanted, erased) AS SELECT 0, 0, 0, 0, 0, 0, 0, 0;
-CREATE TRIGGER tally INSTEAD OF INSERT ON tally BEGIN
-    INSERT INTO totals VALUES (
-        NEW.writer, NEW.collection, NEW.sign * NEW.stored, NEW.sign * NEW.bytes,
-        NEW.sign * NEW.stored * NEW.pending, NEW.sign * NEW.bytes * NEW.pending,
-        NEW.sign * NEW.wanted, NEW.sign * NEW.stored * (NEW.erased = 1)
-    ) ON CONFLICT DO UPDATE SET
-        stored = stored + excluded.stored, bytes = bytes + excluded.bytes,
-        pending = pending + excluded.pending, pending_bytes = pending_bytes + excluded.pending_bytes,
-        missing = missing + excluded.missing, retained = retained + excluded.retained;
-END;
 CREATE TRIGGER record_added AFTER INSERT ON records BEGIN
     INSERT INTO tally VALUES
         (1, NEW.writer, NEW.collection, NEW.slot NOTNULL, NEW.number ISNULL, NEW.bytes, NEW.wanted, NEW.erased);

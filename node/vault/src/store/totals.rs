@@ -19,6 +19,12 @@ pub(crate) struct Totals {
 const SUMS: &str = "SELECT sum(stored), sum(bytes), sum(pending), sum(pending_bytes), sum(missing), sum(retained) FROM totals";
 
 impl Store {
+    /// Installs the trigger that maintains the sums. It replaces that of an earlier release, which would count
+    /// damaged contents as stored.
+    pub(crate) fn prepare_totals(&self) -> Result<()> {
+        Ok(self.database.execute_batch(include_str!("tally.sql"))?)
+    }
+
     fn sums(&self, condition: &str, params: impl Params) -> Result<Totals> {
         let totals = self.first(&format!("{SUMS} {condition}"), params, |row| {
             let sum = |column| number(row, column).map(Option::unwrap_or_default);

@@ -1,8 +1,8 @@
 //! The vault's directory (P21).
 
 use crate::world::site::DiskImage;
-use crate::world::{World, account, fields, organisation, settle};
-use quorate_rpc_types::private::{Fields, PrivateGet, PrivatePut, RecordState};
+use crate::world::{World, account, fields, members, organisation, settle};
+use quorate_rpc_types::private::{Fields, PrivateExport, PrivateGet, PrivatePut, RecordState};
 use quorate_vault::VaultError;
 use std::ffi::OsStr;
 use std::fs;
@@ -204,12 +204,28 @@ async fn a_record_with_a_damaged_key_is_kept_until_it_is_erased() {
         world.sites[0].restart_from(&image).await;
         settle().await;
         assert_eq!(world.state(0, id, record).await, state);
-        assert_eq!(world.vault(0).figures().missing, u64::from(state == RecordState::NotFetched));
+        let (figures, missing) = (world.vault(0).figures(), u64::from(state == RecordState::NotFetched));
+        assert_eq!((figures.stored, figures.missing), (1 - missing, missing));
     }
     world.erase(0, id, record).await;
     settle().await;
     let figures = world.vault(0).figures();
     assert_eq!((figures.stored, figures.missing, figures.deleted_total), (0, 0, 1));
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_export_lists_a_damaged_retained_record_as_missing() {
+    let (mut world, id) = World::with_collection(2, 2, 2).await;
+    let record = world.write(0, id, "1").await;
+    world.amend(id, |terms| (terms.members, terms.copies) = (members(1..2), 1));
+    world.erase(1, id, record).await;
+    settle().await;
+    let mut image = stopped_image(&mut world).await;
+    image.get_mut(OsStr::new(KEYS)).unwrap()[32] ^= 1;
+    world.sites[0].restart_from(&image).await;
+    settle().await;
+    let page = world.vault(0).export(PrivateExport::new(id, 0)).await.unwrap();
+    assert_eq!((page.records.len(), page.missing.len(), world.vault(0).figures().retained), (0, 1, 0));
 }
 
 #[tokio::test(start_paused = true)]
