@@ -1,6 +1,7 @@
 //! Takes the last segments out of a journal, and reads their intact records afterwards.
 //!
-//! Segment `N` becomes the file `N.G.aside` in the same directory, where `G` is the first number that is not in use.
+//! Segment `N` becomes the file `N.G.aside` in the same directory, where `G` is the first number that is not in use. A file
+//! that is neither read nor deleted any more is called `N.G.kept`.
 
 use std::path::{Path, PathBuf};
 
@@ -26,7 +27,7 @@ impl Journal {
         numbers.sort_unstable();
         for number in numbers.into_iter().rev().take_while(|number| *number >= from) {
             let mut generation = 1;
-            while names.contains(&aside_name(number, generation)) {
+            while names.iter().any(|name| name.starts_with(&format!("{number:010}.{generation}."))) {
                 generation += 1;
             }
             let path = segment_path(dir, number);
@@ -97,6 +98,16 @@ impl AsideSegment {
     pub fn read(&mut self, offset: u64) -> Result<(u8, Vec<u8>), Error> {
         let file = self.reading.take().map_or_else(|| self.open(), Ok)?;
         self.reading.insert(file).read(offset).map_err(Error::io("read", &self.path))
+    }
+
+    /// Renames the file so that it is no longer listed, and returns its new path.
+    ///
+    /// # Errors
+    /// Returns [`Error::Io`].
+    pub fn keep(&self) -> Result<PathBuf, Error> {
+        let kept = self.path.with_extension("kept");
+        self.disk().rename(&self.path, &kept).map_err(Error::io("rename", &self.path))?;
+        Ok(kept)
     }
 
     /// Deletes the file.

@@ -39,9 +39,9 @@ pub(super) struct Downloads<'a> {
     reader: &'a Reader,
     peers: usize,
     fetch: Fetch<'a>,
-    /// The peer that was asked last, and is asked first for the next block.
+    /// The peer that is asked next. Each request goes to another one, so that a slow peer delays only its share.
     peer: usize,
-    /// The rest of that peer's last response.
+    /// The rest of the last response.
     received: VecDeque<UnverifiedBlock>,
 }
 
@@ -60,11 +60,11 @@ impl<'a> Downloads<'a> {
         while *asked < self.peers {
             rest(pace)?;
             self.received.retain(|(block, ..)| block.header.height >= missing.height);
-            if *asked > 0 {
-                self.peer = (self.peer + 1) % self.peers;
-            }
-            if *asked > 0 || self.received.is_empty() {
+            let is_received =
+                self.received.front().is_some_and(|(block, ..)| block.header.height == missing.height);
+            if *asked > 0 || !is_received {
                 self.received = (self.fetch)(self.peer, missing.height).into();
+                self.peer = (self.peer + 1) % self.peers;
             }
             *asked += 1;
             if let Some((block, path, certificate)) = self.received.pop_front() {

@@ -73,10 +73,14 @@ impl JournalRepair {
     pub fn new(ledger: &Ledger, genesis: Arc<GenesisState>, scratch: PathBuf, reserve_bytes: u64) -> Self {
         // A failure is reported when the directory is needed.
         let _ = past_state::remove(&scratch);
+        let repairer = ledger.journal.repairer();
+        // Reading the segments takes long, and until then at least the next block counts as missing.
+        let has_set_aside = repairer.aside_segments().is_ok_and(|segments| !segments.is_empty());
+        ledger.shared.repair.lock().set_aside_up_to = has_set_aside.then(|| ledger.tip().height.next());
         Self {
             shared: Arc::clone(&ledger.shared),
             reader: ledger.reader(),
-            repairer: ledger.journal.repairer(),
+            repairer,
             genesis: Some(genesis),
             scratch,
             reserve_bytes,
@@ -128,6 +132,12 @@ impl JournalRepair {
         if self.shared.shelf.directory.free_bytes()? < needed {
             return Err(Obstacle::DiskSpace(needed.div_ceil(1 << 20)));
         }
+        if last_executed.is_some() && missing.len() > 1 {
+            // Restoring a state can take hours, which one unavailable block would waste.
+            for block in &missing {
+                downloads.next(block, &mut 0, pace)?.ok_or(Obstacle::Unavailable(block.height))?;
+            }
+        }
         for block in &missing {
             // The state changes of a block whose body is damaged cannot be read for a later execution.
             let states = (Some(block.height) <= last_executed).then_some(&mut *states);
@@ -172,7 +182,7 @@ impl JournalRepair {
             self.set_aside.take().map_or_else(|| SetAside::read(&self.repairer, tip, pace), Ok)?;
         let set_aside = self.set_aside.insert(set_aside);
         self.shared.repair.lock().set_aside_up_to = Some(set_aside.last_commit);
-        set_aside.remove_below(durable)?;
+        set_aside.remove_below(self.reader.first_block(), durable)?;
         set_aside.blocks_above(tip, &self.kept_bodies, pace)
     }
 

@@ -106,10 +106,22 @@ impl SetAside {
         Ok(Self { segments, last_commit, are_bodies_taken: false })
     }
 
-    /// Deletes the segments whose blocks are all below the ledger's `durable` height.
-    pub(super) fn remove_below(&mut self, durable: Height) -> Result<(), LedgerError> {
+    /// Deletes the segments whose blocks are all below the ledger's `durable` height. A segment with blocks below the
+    /// ledger's `first` one is kept for the operator instead, because the ledger has not regained those.
+    pub(super) fn remove_below(&mut self, first: Height, durable: Height) -> Result<(), LedgerError> {
         while let Some(index) = self.segments.iter().position(|segment| segment.highest < durable) {
-            self.segments.remove(index).file.remove()?;
+            let Segment { file, lowest, .. } = self.segments.remove(index);
+            if first == Height(1) || (first..durable).contains(&lowest) {
+                file.remove()?;
+            } else {
+                let kept = file.keep()?;
+                tracing::warn!(
+                    path = %kept.display(),
+                    first = first.0,
+                    "a damaged part of the journal has blocks that the ledger no longer has. Delete the file if you \
+                     do not need them"
+                );
+            }
         }
         Ok(())
     }

@@ -226,14 +226,57 @@ fn r70_nothing_unproven_is_written_and_a_block_that_nobody_supplies_is_reported(
     node.assert_whole(&peer);
 }
 
-#[test]
-fn a_pruned_ledger_computes_receipts_from_its_oldest_snapshot_on() {
-    let (mut node, peer) = (Node::new(3, false), Node::new(3, false));
+/// Returns a node that has pruned its first blocks, and keeps some below its oldest snapshot.
+fn pruned() -> Node {
+    let node = Node::new(3, false);
     let options =
         UpkeepOptions { retain_blocks: Some(TIP - 3), distance_bytes: 9_000, ..UpkeepOptions::default() };
     let mut upkeep = Upkeep::new(&node.opened.ledger, Arc::new(genesis()), options);
     while upkeep.step(&mut go_on).unwrap() {}
     drop(upkeep);
+    node
+}
+
+#[test]
+fn r71_segments_whose_blocks_a_pruned_ledger_cannot_regain_are_never_deleted() {
+    let (node, peer) = (pruned(), Node::new(3, false));
+    let lost = node.opened.ledger.journal.first().segment
+        ..=node.place(node.opened.reader.first_block().0).commit.segment;
+    let name = format!("journal/chain/{:010}.1.kept", lost.end() + 1);
+    let intact = fs::read(segment(node.data.path(), lost.end() + 1)).unwrap();
+    let mut node = node.restart(|data| {
+        lost.for_each(|number| fs::remove_file(segment(data, number)).unwrap());
+        fs::remove_dir_all(data.join("state")).unwrap();
+    });
+    let mut service = node.service();
+    assert!(
+        node.opened.reader.journal_damage().set_aside_up_to.is_some(),
+        "it is reported before it is read"
+    );
+    while let Some(block) = service.set_aside_blocks(&mut go_on).unwrap().into_iter().next() {
+        node.commit(block);
+    }
+    assert_eq!(node.opened.ledger.tip().block, peer.opened.ledger.tip().block);
+    assert_eq!(fs::read(node.data.path().join(name)).unwrap(), intact);
+}
+
+#[test]
+fn damage_that_only_further_indexes_meet_costs_no_store() {
+    let node = Node::new(3, false);
+    let (damaged, Node { opened, data }) = (node.place(2).body, node);
+    drop(opened);
+    let without_index = LedgerOptions { index: IndexLevel::None, ..options().options }.with_native_executor();
+    drop(without_index.open_for_repair(data.path(), &genesis()).unwrap());
+    flip(data.path(), damaged);
+    let refused = options().open_for_repair(data.path(), &genesis()).unwrap_err();
+    assert!(refused.to_string().contains("Start with index = none"), "{refused}");
+    let opened = without_index.open_for_repair(data.path(), &genesis()).unwrap();
+    assert_eq!((opened.ledger.tip().height, opened.report.rebuilt), (Height(TIP), None));
+}
+
+#[test]
+fn a_pruned_ledger_computes_receipts_from_its_oldest_snapshot_on() {
+    let (mut node, peer) = (pruned(), Node::new(3, false));
     let (first, snapshot) =
         (node.opened.reader.first_block(), node.opened.reader.shelf().good()[0].id.height);
     assert!(Height(1) < first && first <= snapshot, "{first} {snapshot}");

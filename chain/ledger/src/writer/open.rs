@@ -9,7 +9,7 @@ use crate::data_directory::{self, journal_directory};
 use crate::error::{LedgerError, StoreError};
 use crate::executor::{BlockExecutor, NativeExecutor, WithExecutor};
 use crate::index_runs::legacy;
-use crate::journal_records::read_body;
+use crate::journal_records::{front, is_commit, read_body};
 use crate::options::{IndexLevel, LedgerOptions};
 use crate::reader::Reader;
 use crate::replay::{Replayed, Sources, Watch, catch_up, damaged, reindex};
@@ -24,6 +24,7 @@ use crate::write_behind::WriteBehind;
 use quorate_journal::{Disk, FsDisk, Journal, Options, Owner, Position, Recovered, TornTail};
 use quorate_types::block::Block;
 use quorate_types::genesis::GenesisState;
+use quorate_types::ids::Height;
 use quorate_types::parameters::Parameters;
 use quorate_types::state::{StateKey, StateReader, StateValue, Version};
 use std::collections::BTreeMap;
@@ -181,9 +182,7 @@ pub(super) fn open_directory(
     }
     let shelf = Shelf::open(data, genesis)?;
     shelf.settle()?;
-    if !shelf.is_pruned() {
-        journal.reader().expect_from(1);
-    }
+    expect_first_block(&journal, shelf.first());
     // The positions lie outside the journal's directory, so that they survive when the ledger is replaced.
     let consumers = Registry::open(disk, data.join(consumers::DIRECTORY), genesis.chain)?;
     // After a state transfer the old store is obsolete but not damaged, so delete it instead of moving it
@@ -220,6 +219,19 @@ pub(super) fn open_directory(
     opened.report.torn_tail = recovered.torn_tail;
     opened.report.rebuilt = rebuilt.or(opened.report.rebuilt);
     Ok(opened)
+}
+
+/// Makes the journal report its first segments as missing if it lacks the `first` block that the ledger keeps.
+fn expect_first_block(journal: &Journal, first: Height) {
+    if first == Height(1) {
+        return journal.reader().expect_from(1);
+    }
+    let commit = journal.scan(journal.first()).map_while(Result::ok).find(|entry| is_commit(entry.kind));
+    if commit
+        .is_some_and(|commit| front::<Height>(&commit.payload, commit.position).is_ok_and(|at| at > first))
+    {
+        journal.reader().expect_from(journal.first().segment - 1);
+    }
 }
 
 const fn owner(genesis: &GenesisState) -> Owner {
@@ -282,10 +294,7 @@ fn start(
     // After the loss of a last segment without commits, the next replay would skip what is appended now.
     let is_ahead = store.applied().is_some_and(|applied| applied.scan_from > journal.end());
     if indexed < level {
-        let levels = (indexed, level);
-        let tip = replayed.tip.height;
-        let done = guarded(|| reindex(sources, store.as_ref(), &mut replayed.runs, tip, levels));
-        done.map_err(|error| cause(store.as_ref(), error))?;
+        raise_index(sources, store.as_ref(), &mut replayed, (indexed, level))?;
     }
     let Replayed { tip, tree, runs, bodies, .. } = replayed;
     let (run_set, from) = (Arc::clone(runs.runs()), journal.reader());
@@ -334,6 +343,27 @@ fn start(
         ledger.checkpoint().map_err(|error| ledger.cause(error))?;
     }
     Ok(Opened { reader: ledger.reader(), ledger, uncommitted: uncommitted?, report })
+}
+
+/// Builds the indexes that the second level keeps and the first did not.
+fn raise_index(
+    sources: Sources<'_>,
+    store: &dyn Store,
+    replayed: &mut Replayed,
+    levels: (IndexLevel, IndexLevel),
+) -> Result<(), LedgerError> {
+    let tip = replayed.tip.height;
+    match guarded(|| reindex(sources, store, &mut replayed.runs, tip, levels)) {
+        // The store is intact, so this must not look like damage that keeps the state from being restored.
+        Err(LedgerError::Journal(error)) if !matches!(error, quorate_journal::Error::Io { .. }) => {
+            let what = format!(
+                "cannot build further indexes: {error}. Start with index = {}, and let the node repair its journal first",
+                levels.0
+            );
+            Err(damaged(tip, &what))
+        }
+        done => done.map_err(|error| cause(store, error)),
+    }
 }
 
 /// An up-to-date store, the outcome of its replay, and the reason why it was rebuilt, if it was.
