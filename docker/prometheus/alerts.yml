@@ -77,6 +77,13 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} uses {{ $value | humanize1024 }}B of memory, which exceeds its budget. Raise `memory_bytes`."
+      - alert: LedgerDamaged
+        expr: >-
+          quorate_journal_damaged_segments + quorate_journal_set_aside_blocks + quorate_store_damaged_index_files
+          + quorate_bases_damaged + quorate_ledger_stopped > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has found damage in its ledger. Run `quorate why` for the state of the repair, and check the disk."
       - alert: BaseStuck
         expr: quorate_base_waiting + quorate_bases_damaged > 0
         for: 10m

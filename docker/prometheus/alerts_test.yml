@@ -186,6 +186,24 @@ tests:
           - exp_labels: { severity: warning, instance: a, validator: "2", name: port }
             exp_annotations: { summary: "Validator 2 (port) has signed none of the last 100 commit certificates." }
 
+  - name: damage in the journal is reported at once, and until it is repaired
+    interval: 1m
+    input_series:
+      - { series: 'quorate_journal_damaged_segments{instance="a"}', values: "0 0 1 0" }
+      - { series: 'quorate_journal_set_aside_blocks{instance="a"}', values: "0x3" }
+      - { series: 'quorate_store_damaged_index_files{instance="a"}', values: "0x3" }
+      - { series: 'quorate_bases_damaged{instance="a"}', values: "0x3" }
+      - { series: 'quorate_ledger_stopped{instance="a"}', values: "0x3" }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: LedgerDamaged
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: "a has found damage in its ledger. Run `quorate why` for the state of the repair, and check the disk." }
+      - eval_time: 3m
+        alertname: LedgerDamaged
+        exp_alerts: []
+
   - name: one state snapshot is repaired quickly, and another is never created
     interval: 1m
     input_series:

@@ -227,7 +227,8 @@ def intruded():
         until("the thief is convicted", lambda: theft in convictions())
         recovered, recovery = next_turn()
         print(f"| {member.name} | {total(recovery):.1f} s | {'; '.join(recovery['mended'])} |", flush=True)
-        assert recovered is member and all(word in str(recovery["mended"]) for word in ("the program", "the journal")), recovery
+        # The node may have repaired its journal before the recovery, which ends only after an audit of every block.
+        assert recovered is member and "the program" in str(recovery["mended"]), recovery
         assert key not in str(get(member.url, "/validators")) and pay(member)
         # A node that fetches its ledger passes through the key's earlier epochs, where it counts as well.
         changes = [one for one in get(member.url, "/epochs?per_page=100", 10)["epochs"] if one["change"]]

@@ -3,6 +3,7 @@
 //! The health status depends on which validators vote. A validator that is merely connected does not count.
 
 mod clocks;
+mod damage;
 #[cfg(test)]
 mod tests;
 mod warnings;
@@ -31,15 +32,21 @@ impl NodeView {
     /// Reports the node's health like [`Self::health`], with the causes and warnings in `diagnosis`.
     #[must_use]
     pub fn health_with(&self, diagnosis: &Diagnosis) -> Health {
-        let (node, tip) = self.seated();
-        let mut health = Facts::new(&node, diagnosis, &tip, now()).judge();
+        let (mut node, tip) = self.seated();
+        node.halted = node.halted.or_else(|| self.ledger_failure());
         let bases = self.reader.shelf().status();
-        let damaged = bases.bases.iter().filter(|(_, damage)| damage.is_some());
-        health.notes.extend(damaged.map(|(id, _)| {
-            format!("The state snapshot at height {} is damaged. This node is repairing it.", id.height)
-        }));
+        let damage = damage::notes(&self.reader, &bases);
+        let mut health = Facts { damage, ..Facts::new(&node, diagnosis, &tip, now()) }.judge();
         health.notes.extend(bases.waits.map(|why| format!("This node is waiting because {why}.")));
         health
+    }
+
+    /// Returns the reason why the node cannot commit, if its ledger has stopped. The cause may name files, so only
+    /// the log has it.
+    pub(crate) fn ledger_failure(&self) -> Option<String> {
+        self.reader
+            .failure()
+            .map(|_| "its ledger is damaged or cannot be written, and its log gives the cause".to_owned())
     }
 }
 
@@ -53,6 +60,8 @@ struct Facts<'a> {
     absent: Vec<AbsentView>,
     present: usize,
     quorum: usize,
+    /// The notes about damage in this node's ledger.
+    damage: Vec<String>,
 }
 
 impl<'a> Facts<'a> {
@@ -66,12 +75,14 @@ impl<'a> Facts<'a> {
             }
         }
         let size = tip.validators.quorum();
-        Self { node, diagnosis, tip, now, present: size.n() - absent.len(), absent, quorum: size.q() }
+        let (present, quorum) = (size.n() - absent.len(), size.q());
+        Self { node, diagnosis, tip, now, present, absent, quorum, damage: Vec::new() }
     }
 
     fn judge(self) -> Health {
         let Self { node, diagnosis, tip, now, .. } = self;
         let mut urgent = warnings::urgent(diagnosis, tip, now);
+        urgent.extend(self.damage.iter().cloned());
         urgent.extend(clocks::own_clock_note(node, tip, now).into_iter().chain(self.stall_note()));
         let trust = diagnosis.unreached_trust.map(|epoch| warnings::unreached_trust(epoch, tip));
         let (status, reason, steps) = if let Some(halted) = &node.halted {

@@ -57,8 +57,10 @@ impl Api {
         let (height, quorum) = (tip.height, tip.validators.quorum().q());
         let heard = node.validators.iter().filter(|heard| heard.present).count();
         let behind = node.highest.0.saturating_sub(height.0);
-        if let Some(halted) = node.halted {
+        if let Some(halted) = node.halted.or_else(|| self.view.ledger_failure()) {
             Some(format!("the node has halted: {halted}"))
+        } else if self.view.reader.journal_damage().set_aside_up_to.is_some() {
+            Some(format!("the node is at height {height}, and is restoring later blocks after damage"))
         } else if behind > wanted.max_behind {
             Some(format!("the node is at height {height}, which is {behind} blocks behind the chain"))
         } else if node.peers.len() < wanted.min_peers {

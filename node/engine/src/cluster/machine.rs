@@ -53,6 +53,8 @@ pub(super) struct Machine {
     pub(super) settings: ConfigFile,
     /// The size of the journal's segments, if it is not the default.
     pub(super) segment_bytes: Option<u64>,
+    /// Whether the test has damaged the node's files, so that a start may rebuild the store.
+    pub(super) is_damaged: bool,
 }
 
 /// The handles of a test node while it is running.
@@ -83,6 +85,7 @@ impl Machine {
             clock: SimulatedClock::default(),
             settings: settings(),
             segment_bytes: None,
+            is_damaged: false,
         }
     }
 
@@ -97,8 +100,8 @@ impl Machine {
             config.ledger.segments =
                 quorate_journal::Options { segment_bytes, record_bytes_max: segment_bytes / 2 };
         }
-        let started =
-            runtime.spawn(open(Arc::new(config), self.disks.clone(), (self.seat, self.wires.clone())));
+        let place = (self.seat, self.wires.clone());
+        let started = runtime.spawn(open(Arc::new(config), self.disks.clone(), place, self.is_damaged));
         let started = started.await.unwrap().unwrap_or_else(|error| panic!("a node does not start: {error}"));
         let view = started.view.clone();
         self.running = Some(Running { runtime, started });
@@ -234,6 +237,7 @@ async fn open(
     config: Arc<NodeConfig>,
     disks: Option<Disks>,
     (seat, wires): (usize, Wires),
+    is_damaged: bool,
 ) -> Result<Started, EngineError> {
     let for_opening = Arc::clone(&config);
     let stored = tokio::task::spawn_blocking(move || match disks {
@@ -241,7 +245,8 @@ async fn open(
         Some(disks) => disks.open(&for_opening),
     });
     let stored = stored.await.unwrap()?;
-    assert_eq!(stored.opened.report.rebuilt, None, "the store was not left whole");
+    let rebuilt = &stored.opened.report.rebuilt;
+    assert!(is_damaged || rebuilt.is_none(), "the store was not left whole: {rebuilt:?}");
     let (mut admission, held) = (Admission::new(&config, stored.opened.reader.clone()), stored.held.clone());
     let key = held.network_in(&stored.context.set).or(held.network.last()).unwrap();
     let (network, events) =

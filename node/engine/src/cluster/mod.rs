@@ -3,8 +3,9 @@
 //! It covers everything around the consensus core except the API server. Threads and clocks are real, so a seed determines the
 //! faults but not their exact timing.
 //!
-//! There are two campaigns. `plan.rs` injects short faults at random moments while clients pay. `operations/` mixes the events
-//! of a network's life, such as governance, key rotation and restored disks.
+//! There are three campaigns. `plan.rs` injects short faults at random moments while clients pay. `operations/` mixes the events
+//! of a network's life, such as governance, key rotation and restored disks. `damage/` damages the ledger files of all
+//! validators.
 //!
 //! ```console
 //! $ QUORATE_SEEDS=1000 cargo test --release -p quorate-engine cluster::real_nodes -- --nocapture
@@ -12,6 +13,7 @@
 //! ```
 
 mod byzantine;
+mod damage;
 mod endpoints;
 mod greedy_client;
 mod honest_client;

@@ -28,7 +28,7 @@ impl Job {
             Self::Validate(block) => Some((Stage::Validate, block.height())),
             Self::Execute(block) => Some((Stage::Execute, block.height())),
             Self::Commit(block, ..) | Self::CommitFetched(block, ..) => Some((Stage::Commit, block.height())),
-            Self::Discard(_) | Self::Batch(_) | Self::Body(..) | Self::Stop(_) => None,
+            Self::Discard(_) | Self::Batch(_) | Self::Body(..) | Self::Repair(_) | Self::Stop(_) => None,
         }
     }
 }
@@ -148,9 +148,15 @@ impl Executor {
             Job::Batch(request) => {
                 self.links.mempool.send_or_do(MempoolJob::Batch(request, self.parent_of(request)));
             }
-            Job::Body(hash, answer) => {
-                let _ = answer.send(self.ledger.body(hash)?);
-            }
+            Job::Body(hash, answer) => match self.ledger.body(hash) {
+                // The peer receives no answer, and asks another node.
+                Err(error) if error.is_index_rebuilding() => {}
+                Err(LedgerError::Journal(error)) if error.is_damage() => {}
+                body => {
+                    let _ = answer.send(body?);
+                }
+            },
+            Job::Repair(step) => step(&mut self.ledger),
             Job::Stop(_) => {}
         }
         Ok(())

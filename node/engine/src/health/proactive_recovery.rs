@@ -35,6 +35,10 @@ const ASKED_AT_ONCE: usize = 4;
 const SAID_BYTES_MAX: usize = 4 * 1024;
 /// The pause before retrying a ledger audit that failed for lack of a system resource.
 const LACKING_PAUSE: Duration = Duration::from_secs(10);
+/// The interval at which a ledger audit checks whether the journal is repaired. Peers connect within this time.
+const REPAIR_PAUSE: Duration = Duration::from_secs(5);
+/// The number of times that a ledger audit waits for a repair of the journal and starts again.
+const REPAIRS_AWAITED: u32 = 16;
 
 /// The proactive recovery status of all validators, and the thread that audits the ledger while an audit
 /// runs.
@@ -64,7 +68,7 @@ impl Recovery {
             .report
             .rebuilt
             .iter()
-            .map(|_| "the state store was damaged, and is rebuilt from the block journal".to_owned());
+            .map(|_| "the state store or the journal was damaged, so the store was rebuilt".to_owned());
         shown
             .send_modify(|shown| shown.check = Some(Check { mended: rebuilt.collect(), ..Check::default() }));
         let (reader, (running, mut rest)) = (opened.reader.clone(), Rest::new());
@@ -99,7 +103,7 @@ fn check(
             shown.check = shown.check.take().map(|check| Check { percent, whole, ..check })
         });
     };
-    let is_whole = verdict("blocks and state", rest, |rest| {
+    let is_whole = verdict("blocks and state", reader, rest, |rest| {
         reader.audit(&mut |percent| {
             show(percent, None);
             rest.none()
@@ -112,7 +116,8 @@ fn check(
     let certificates =
         |rest: &mut Rest| reader.audit_certificates(&mut || rest.share(|| CoreShare::ThirtySecond));
     if is_whole
-        && !(verdict("state changes", rest, changes)? && verdict("older certificates", rest, certificates)?)
+        && !(verdict("state changes", reader, rest, changes)?
+            && verdict("older certificates", reader, rest, certificates)?)
     {
         show(100, Some(false));
     }
@@ -121,9 +126,18 @@ fn check(
 
 /// Runs one pass of the ledger audit and returns whether the data is intact. Returns `None` if the node stops
 /// first.
-fn verdict(of: &str, rest: &mut Rest, walk: impl Fn(&mut Rest) -> Result<(), LedgerError>) -> Option<bool> {
+fn verdict(
+    of: &str,
+    reader: &Reader,
+    rest: &mut Rest,
+    walk: impl Fn(&mut Rest) -> Result<(), LedgerError>,
+) -> Option<bool> {
+    let mut repairs = 0..REPAIRS_AWAITED;
     loop {
         match walk(rest) {
+            // A failed audit makes the supervisor replace the whole ledger.
+            Err(LedgerError::Journal(error))
+                if error.is_damage() && repairs.next().is_some() && is_repaired(reader, rest)? => {}
             Ok(()) => {
                 tracing::info!(
                     of,
@@ -147,6 +161,17 @@ fn verdict(of: &str, rest: &mut Rest, walk: impl Fn(&mut Rest) -> Result<(), Led
                 );
                 return Some(false);
             }
+        }
+    }
+}
+
+/// Waits until the repair of the journal has succeeded or failed. Returns `None` if the node stops first.
+fn is_repaired(reader: &Reader, rest: &mut Rest) -> Option<bool> {
+    loop {
+        rest.sleep(REPAIR_PAUSE).continue_value()?;
+        let damage = reader.journal_damage();
+        if damage.segments == 0 || damage.obstacle.is_some() {
+            return Some(damage.segments == 0);
         }
     }
 }

@@ -125,7 +125,7 @@ pub(crate) fn open(config: &NodeConfig, options: &Options, host: &Host) -> Resul
         LocalSigner::new(&config.home, genesis.chain).take_seat(config.genesis.validator_set(), new)?;
     }
     let ledger = host.ledger_options(&config.ledger).with_executor(Arc::clone(&options.executor));
-    let mut opened = ledger.open(&data, &genesis)?;
+    let mut opened = ledger.open_for_repair(&data, &genesis)?;
     // Refuse a chain whose protocol version needs a newer release.
     opened.ledger.rules().map_err(LedgerError::from)?;
     let tip = opened.ledger.tip();

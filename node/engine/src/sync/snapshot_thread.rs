@@ -1,9 +1,10 @@
 //! The only thread that writes state snapshots (the `bases/` directory).
 //!
-//! It creates, scrubs and repairs snapshots, prunes old blocks, and runs state transfer when the node is far behind. A failed
-//! snapshot operation does not stop the node.
+//! It creates, scrubs and repairs snapshots, prunes old blocks, repairs the journal, and runs state transfer when the node
+//! is far behind. A failure in any of these does not stop the node.
 
 mod catch_up;
+mod journal_repair;
 mod pacing;
 
 use super::block_sync::Fetcher;
@@ -13,10 +14,11 @@ use crate::messages::CoreStatus;
 use crate::network::peer_status::PeerStatuses;
 use crate::runtime::cpu_throttle::{CoreShare, Rest};
 use crate::runtime::failure::Fatal;
+use journal_repair::JournalRepairs;
 use pacing::Pacer;
 use quorate_config::{NodeConfig, Retention};
 use quorate_ledger::transfer::Need;
-use quorate_ledger::{LedgerError, Reader, Upkeep};
+use quorate_ledger::{JournalRepair, LedgerError, Reader, Upkeep};
 use quorate_p2p::Network;
 use quorate_types::Height;
 use std::ops::ControlFlow;
@@ -35,6 +37,7 @@ const AGAIN_AFTER: Duration = Duration::from_secs(10);
 /// The handles and settings that the snapshot thread uses.
 pub(crate) struct SnapshotService {
     upkeep: Upkeep,
+    journal: JournalRepairs,
     reader: Reader,
     network: Network,
     neighbours: watch::Receiver<PeerStatuses>,
@@ -82,12 +85,14 @@ struct Thread {
 impl SnapshotService {
     pub(crate) fn new(
         upkeep: Upkeep,
+        repair: JournalRepair,
         reader: Reader,
         neighbours: watch::Receiver<PeerStatuses>,
         blocks: &Fetcher,
     ) -> Self {
         let Fetcher { network, status: core, is_transferring, .. } = blocks.clone();
-        Self { upkeep, reader, network, neighbours, core, is_transferring }
+        let journal = JournalRepairs::new(repair, reader.clone(), blocks);
+        Self { upkeep, journal, reader, network, neighbours, core, is_transferring }
     }
 
     pub(crate) fn start(self, config: &NodeConfig, fatal: &Fatal) -> Result<SnapshotThread, EngineError> {
@@ -153,6 +158,7 @@ impl Thread {
                     &LedgerError::Failed(self.with.reader.failure().unwrap_or_default()),
                 );
             }
+            self.with.journal.step(&mut self.rest);
             if self.catch_up() {
                 return fatal.request_restart(
                     "state sync has downloaded a snapshot, which the node loads at startup",

@@ -2,6 +2,7 @@
 
 pub(crate) mod commit_latency;
 mod contract_metrics;
+mod damage_metrics;
 pub(crate) mod memory_metrics;
 pub(crate) mod metrics;
 mod store_metrics;

@@ -145,6 +145,11 @@ impl Thread {
             is_stranded: witnesses.is_stranded(offers, tip.height, is_stuck),
             is_joining: self.is_joining,
         };
+        // The blocks that were set aside are above the tip, so only the operator can give them up.
+        let has_set_aside = self.with.reader.journal_damage().set_aside_up_to.is_some();
+        if has_set_aside && !(self.retention.may_discard_retained && situation.is_stranded) {
+            return false;
+        }
         choice.id.height > tip.height && !has_resumed && permits(&self.retention, situation)
     }
 

@@ -1,0 +1,151 @@
+//! Connects the repair of the journal to the peers, the executor and the consensus core.
+//!
+//! Damaged segments are repaired with blocks from peers while the node votes (R70). The blocks in segments that were set
+//! aside at the start go to the core, as if a peer had sent them (R71).
+
+use super::AGAIN_AFTER;
+use crate::messages::Job;
+use crate::network::wire_format::{Blocks, Request};
+use crate::runtime::cpu_throttle::{CoreShare, Rest};
+use crate::sync::block_sync::Fetcher;
+use quorate_consensus::Input;
+use quorate_consensus::fetched::certified;
+use quorate_consensus::message::EpochContext;
+use quorate_ledger::{JournalRepair, Ledger, LedgerError, Reader, UnverifiedBlock};
+use quorate_p2p::{Network, NetworkKey};
+use quorate_types::Height;
+use quorate_types::codec::{decode, encode};
+use std::cell::RefCell;
+use std::ops::ControlFlow;
+use std::sync::Arc;
+use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
+use std::time::{Duration, Instant};
+use tokio::runtime::Handle;
+use tokio::sync::{mpsc, watch};
+
+/// The pause after an attempt to repair the journal, as a multiple of the time that the attempt took.
+const PAUSE_FACTOR: u32 = 10;
+/// The shortest and the longest pause between two attempts to repair the journal.
+const PAUSES: (Duration, Duration) = (Duration::from_secs(1), Duration::from_mins(10));
+/// The interval at which a wait for a peer or for the core checks whether it is over.
+const LOOK_EVERY: Duration = Duration::from_millis(5);
+/// The time for which the thread waits until the core has committed the blocks that it was given.
+const COMMITTED_WITHIN: Duration = Duration::from_secs(1);
+
+/// The part of the snapshot thread that repairs the journal.
+pub(super) struct JournalRepairs {
+    repair: JournalRepair,
+    reader: Reader,
+    network: Network,
+    runtime: Handle,
+    executor: Sender<Job>,
+    core: mpsc::UnboundedSender<Input>,
+    context: watch::Receiver<Arc<EpochContext>>,
+    /// The earliest time for the next attempt to repair segments.
+    repair_at: Instant,
+    /// The earliest time at which the segments that were set aside are read again.
+    read_at: Instant,
+}
+
+impl JournalRepairs {
+    pub(super) fn new(repair: JournalRepair, reader: Reader, blocks: &Fetcher) -> Self {
+        let Fetcher { network, executor, core, context, .. } = blocks.clone();
+        let (runtime, now) = (Handle::current(), Instant::now());
+        Self { repair, reader, network, runtime, executor, core, context, repair_at: now, read_at: now }
+    }
+
+    /// Does the work that is due and possible now.
+    pub(super) fn step(&mut self, rest: &mut Rest) {
+        if self.read_at <= Instant::now()
+            && let Err(error) = self.commit_set_aside(rest)
+            && rest.none().is_continue()
+        {
+            tracing::warn!(%error, "cannot use the journal segments that were set aside. This is tried again");
+            self.read_at = Instant::now() + AGAIN_AFTER;
+        }
+        let began = Instant::now();
+        if self.repair_at <= began && self.reader.journal_damage().segments > 0 {
+            let mut pause = PAUSES.0;
+            if let Err(error) = self.repair_segments(rest) {
+                tracing::warn!(%error, "cannot start the repair of the journal. This is tried again");
+                pause = AGAIN_AFTER;
+            }
+            if self.reader.journal_damage().obstacle.is_some() {
+                pause = (began.elapsed() * PAUSE_FACTOR).clamp(pause, PAUSES.1);
+            }
+            self.repair_at = Instant::now() + pause;
+        }
+    }
+
+    fn repair_segments(&self, rest: &mut Rest) -> Result<(), LedgerError> {
+        let segments = self.on_executor(Ledger::release_damaged_segments)?;
+        let (peers, rest) = (self.network.connected(), RefCell::new(rest));
+        let mut fetch = |peer: usize, from| self.fetch(peers[peer], from, &rest.borrow()).unwrap_or_default();
+        let mut pace = || {
+            rest.borrow().none()?;
+            // Damage to the store needs a restart, which must not wait for a long repair.
+            if self.reader.is_store_damaged() {
+                return ControlFlow::Break(());
+            }
+            rest.borrow_mut().share(|| CoreShare::Quarter)
+        };
+        self.repair.repair(&segments, peers.len(), &mut fetch, &mut pace);
+        Ok(())
+    }
+
+    /// Requests the blocks from a height on. Returns `None` if the peer fails or the node stops.
+    fn fetch(&self, peer: NetworkKey, from: Height, rest: &Rest) -> Option<Vec<UnverifiedBlock>> {
+        let (network, (answer, answered)) = (self.network.clone(), channel());
+        self.runtime.spawn(async move {
+            let _ = answer.send(network.request(peer, encode(&Request::Blocks(from)).into()).await);
+        });
+        let response = loop {
+            match answered.recv_timeout(LOOK_EVERY) {
+                Err(RecvTimeoutError::Timeout) => rest.none().continue_value()?,
+                response => break response.ok()?.ok()?,
+            }
+        };
+        let blocks = decode::<Blocks>(&response).ok()?.into_inner().into_iter();
+        Some(blocks.map(|one| (one.block, one.path, one.certificate)).collect())
+    }
+
+    /// Passes blocks from the segments that were set aside to the core, for as long as it commits them.
+    fn commit_set_aside(&mut self, rest: &mut Rest) -> Result<(), LedgerError> {
+        loop {
+            let blocks = self.repair.set_aside_blocks(&mut || rest.none())?;
+            let Some(from) = blocks.first().map(|(block, ..)| block.header.height) else { break };
+            let context = Arc::clone(&self.context.borrow());
+            // This fails if an epoch has ended meanwhile. A block with an invalid proof is left to block sync.
+            let blocks = certified(blocks, from, &context).unwrap_or_default();
+            let Some(last) = blocks.last().map(|(block, _)| block.height()) else { break };
+            for (block, certificate) in blocks {
+                let _ = self.core.send(Input::Certified { block, certificate });
+            }
+            let until = Instant::now() + COMMITTED_WITHIN;
+            while self.reader.tip().height < last && Instant::now() < until {
+                rest.sleep(LOOK_EVERY).continue_value().ok_or(LedgerError::Interrupted)?;
+            }
+            if self.reader.tip().height < from {
+                break;
+            }
+        }
+        let bodies = self.repair.set_aside_bodies(&mut || rest.none())?;
+        if bodies.is_empty() {
+            return Ok(());
+        }
+        self.on_executor(move |ledger| {
+            bodies.iter().try_for_each(|body| ledger.append_body(body))?;
+            ledger.sync()
+        })
+    }
+
+    /// Runs `work` on the thread that owns the ledger, and waits for its result.
+    fn on_executor<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&mut Ledger) -> Result<T, LedgerError> + Send + 'static,
+    ) -> Result<T, LedgerError> {
+        let (answer, answered) = channel();
+        let _ = self.executor.send(Job::Repair(Box::new(move |ledger| drop(answer.send(work(ledger))))));
+        answered.recv().unwrap_or(Err(LedgerError::Interrupted))
+    }
+}

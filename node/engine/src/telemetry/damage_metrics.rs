@@ -1,0 +1,50 @@
+//! The Prometheus metrics of damage in the ledger, and of the scrub that looks for it.
+
+use prometheus_client::metrics::gauge::Gauge;
+use prometheus_client::registry::Registry;
+use quorate_ledger::Reader;
+
+/// The gauges of the journal's repair and of the scrub. A clone shares them.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct DamageMetrics {
+    damaged_segments: Gauge,
+    repair_blocked: Gauge,
+    set_aside_blocks: Gauge,
+    stopped: Gauge,
+    scrub_state_percent: Gauge,
+    scrub_height: Gauge,
+    scrub_passes: Gauge,
+}
+
+impl DamageMetrics {
+    pub(super) fn register(&self, registry: &mut Registry) {
+        let help = "Number of journal segments that await their repair from peers";
+        registry.register("journal_damaged_segments", help, self.damaged_segments.clone());
+        let help = "1 if the last attempt to repair a journal segment has failed";
+        registry.register("journal_repair_blocked", help, self.repair_blocked.clone());
+        let help =
+            "Number of blocks that the ledger has to regain because a start has set damaged segments aside";
+        registry.register("journal_set_aside_blocks", help, self.set_aside_blocks.clone());
+        let help = "1 if the ledger has stopped because of damage or a failure of the state store";
+        registry.register("ledger_stopped", help, self.stopped.clone());
+        let help = "Share of the state that the current or last pass of the scrub has checked";
+        registry.register("scrub_state_percent", help, self.scrub_state_percent.clone());
+        let help = "Height up to which the current or last pass of the scrub has checked the blocks";
+        registry.register("scrub_height", help, self.scrub_height.clone());
+        let help = "Number of passes of the scrub that have ended since the node started";
+        registry.register("scrub_passes", help, self.scrub_passes.clone());
+    }
+
+    /// Records the known damage and the scrub's progress. This does no I/O.
+    pub(crate) fn set(&self, reader: &Reader) {
+        let (damage, scrub) = (reader.journal_damage(), reader.scrub());
+        let set_aside = damage.set_aside_up_to.unwrap_or_default().0.saturating_sub(reader.tip().height.0);
+        self.damaged_segments.set(damage.segments.cast_signed());
+        self.repair_blocked.set(damage.obstacle.is_some().into());
+        self.set_aside_blocks.set(set_aside.cast_signed());
+        self.stopped.set(reader.failure().is_some().into());
+        self.scrub_state_percent.set(scrub.state_percent.into());
+        self.scrub_height.set(scrub.height.0.cast_signed());
+        self.scrub_passes.set(scrub.rounds.cast_signed());
+    }
+}

@@ -1,0 +1,69 @@
+//! Builds the health report's notes about damage in this node's ledger. Each makes the node's health `degraded`.
+
+use quorate_ledger::{BaseStatus, Reader};
+
+/// Returns a note for each kind of damage that the node knows of.
+pub(super) fn notes(reader: &Reader, snapshots: &BaseStatus) -> Vec<String> {
+    let (journal, mut notes) = (reader.journal_damage(), Vec::new());
+    if journal.segments > 0 {
+        let repair = match journal.obstacle {
+            None => "It is repairing them from its peers".to_owned(),
+            Some(why) => format!("It cannot repair them yet: {why}"),
+        };
+        notes.push(format!(
+            "This node's journal is damaged in {}, so it may fail to read some old blocks. {repair}. Check its disk.",
+            files(journal.segments)
+        ));
+    }
+    if let Some(last) = journal.set_aside_up_to {
+        notes.push(format!(
+            "This node's journal was damaged, so it restarted from an earlier block. It is restoring the blocks up to \
+             at least {last}, and needs the damaged ones from its peers. Check its disk."
+        ));
+    }
+    let indexes = reader.store_usage().damaged_index_files;
+    if indexes > 0 {
+        notes.push(format!(
+            "This node's indexes are damaged in {}, so some lookups fail until it has rebuilt them. Check its disk.",
+            files(indexes)
+        ));
+    }
+    for (id, _) in snapshots.bases.iter().filter(|(_, damage)| damage.is_some()) {
+        notes.push(format!(
+            "The state snapshot at height {} is damaged. This node is repairing it.",
+            id.height
+        ));
+    }
+    notes
+}
+
+fn files(count: u64) -> String {
+    if count == 1 { "1 file".to_owned() } else { format!("{count} files") }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::test_chain::TestChain;
+    use crate::view::{NodeStatus, NodeView, Presence};
+    use quorate_ledger::LedgerOptions;
+    use quorate_rpc_types::node::HealthStatus;
+    use std::os::unix::fs::FileExt;
+    use tokio::sync::watch;
+
+    #[test]
+    fn a_node_that_knows_of_damage_is_not_healthy() {
+        let mut chain = TestChain::with(LedgerOptions { background: false, ..LedgerOptions::default() });
+        chain.commit(1);
+        let validators = vec![Presence { present: true, ..Presence::default() }; 4];
+        let status = watch::channel(NodeStatus { validators, ..NodeStatus::default() }).1;
+        let view = NodeView { status, ..chain.api.view.clone() };
+        assert_eq!(view.health().status, HealthStatus::Ok);
+
+        let segment = chain.directory.path().join("journal/chain/0000000001.journal");
+        std::fs::File::options().write(true).open(segment).unwrap().write_all_at(b"damage", 600).unwrap();
+        while chain.ledger.scrub().is_ok_and(|has_more| has_more) {}
+        let health = view.health();
+        assert_eq!(health.status, HealthStatus::Degraded);
+        assert!(health.reason.unwrap().contains("journal is damaged in 1 file"));
+    }
+}
