@@ -3,7 +3,8 @@
 
 use super::age_program::{Age, option};
 use super::field_input::open;
-use super::vault_access::{CollectionArgs, advance, ask, collection_status};
+use super::vault_access::{VaultToken, advance, ask, collection_status, current_status, find_collection};
+use crate::cli::node_address::NodeAddress;
 use crate::error::CliError;
 use clap::{ArgGroup, Args};
 use quorate_input::FileKind;
@@ -13,10 +14,13 @@ use quorate_platform::output::{Output, table};
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::private::{ExportedRecord, PrivateExport, UnexaminedRecord};
 use quorate_types::CollectionId;
+use quorate_types::text::shown;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
+use serde_json::{Value, json};
 use std::ffi::OsString;
+use std::fs::{DirBuilder, File};
 use std::io::{BufWriter, Write};
+use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
 /// The version of the export format.
@@ -40,7 +44,7 @@ pub(super) enum Line {
     },
 }
 
-/// Write an encrypted backup of a collection's records.
+/// Write an encrypted backup of the records of one collection, or of all collections.
 ///
 /// The program `age` must be installed. It encrypts the records as they arrive, so no plaintext is written to disk. Erasing a
 /// record does not remove it from existing exports, so keep them only as long as you must.
@@ -49,9 +53,18 @@ pub(super) enum Line {
 #[derive(Debug, Args)]
 #[command(group = ArgGroup::new("encryption").required(true).multiple(true))]
 pub(crate) struct ExportArgs {
+    /// The collection's id, or its name if no other collection of your vault has that name. Scripts should use the id.
+    #[arg(value_name = "COLLECTION", required_unless_present = "all")]
+    collection: Option<String>,
+    /// Export every collection that the token may read, including those that your organisation has left. Each is written to
+    /// the file ID.age in the directory --out.
+    #[arg(long, conflicts_with_all = ["collection", "passphrase"])]
+    all: bool,
     #[command(flatten)]
-    target: CollectionArgs,
-    /// The file to create.
+    node: NodeAddress,
+    #[command(flatten)]
+    token: VaultToken,
+    /// The file to create, or with --all the directory for the files.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
     /// A public `age` or SSH key that can decrypt the file. Repeat the option for several.
@@ -65,43 +78,122 @@ pub(crate) struct ExportArgs {
     passphrase: bool,
 }
 
+/// The outcome of exporting one collection.
 #[derive(Default)]
 struct Exported {
+    collection: CollectionId,
+    file: PathBuf,
     records: u64,
+    retained: u64,
     missing: Vec<UnexaminedRecord>,
+}
+
+impl Exported {
+    fn text(&self) -> String {
+        let mut rows = vec![("file", self.file.display().to_string()), ("records", self.records.to_string())];
+        if self.retained > 0 {
+            rows.push((
+                "retained",
+                format!("{} of these, which the other members have erased", self.retained),
+            ));
+        }
+        rows.extend(
+            self.missing
+                .iter()
+                .map(|record| ("missing", format!("{}  {}", record.number, record.commitment))),
+        );
+        table(&rows)
+    }
+
+    fn json(&self) -> Value {
+        json!({
+            "file": self.file.to_string_lossy(), "collection": self.collection, "records": self.records,
+            "retained": self.retained, "missing": self.missing,
+        })
+    }
+
+    fn check_complete(&self) -> Result<(), CliError> {
+        if self.missing.is_empty() {
+            return Ok(());
+        }
+        Err(CliError::Usage(format!(
+            "the export is incomplete, because the vault has not fetched {} of the records yet. Export again when \
+             `quorate private status` reports none missing",
+            self.missing.len()
+        )))
+    }
 }
 
 pub(super) fn run(args: &ExportArgs, output: Output) -> Result<(), CliError> {
     let options = age_options(args)?;
-    let (client, collection) = args.target.open()?;
-    let Exported { records, missing } = create_file(&args.out, 0o600, |file| {
-        let file = file.try_clone().map_err(CliError::file("write", &args.out))?;
-        let (mut age, pipe) = Age::encrypt(&options, file.into())?;
-        match write_lines(&client, collection, BufWriter::new(pipe)) {
+    let client = args.token.client(&args.node)?;
+    let Some(name) = &args.collection else { return export_all(&client, &options, &args.out, output) };
+    let collection = find_collection(&args.node, &args.token, name)?;
+    let exported = export(&client, collection, &options, &args.out)?;
+    output.answer(&exported.text(), &exported.json())?;
+    exported.check_complete()
+}
+
+/// Exports each collection to a file of its own. A collection that fails does not keep the others from being exported.
+fn export_all(
+    client: &Client,
+    options: &[OsString],
+    directory: &Path,
+    output: Output,
+) -> Result<(), CliError> {
+    let status = current_status(client)?;
+    if status.collections.is_empty() {
+        let cause = status.problem.as_deref().unwrap_or(
+            "the vault has no collection that the token may read. Check the token's collections with `quorate token list`",
+        );
+        return Err(CliError::Usage(format!("nothing was exported: {}", shown(cause))));
+    }
+    // The parent is synced so that a power loss cannot remove the new directory with its files.
+    let created = DirBuilder::new().recursive(true).mode(0o700).create(directory);
+    created
+        .and_then(|()| File::open(directory.join(".."))?.sync_all())
+        .map_err(CliError::file("create", directory))?;
+    let (mut exports, mut problems) = (Vec::new(), Vec::new());
+    for id in status.collections.iter().map(|status| status.collection) {
+        let outcome =
+            export(client, id, options, &directory.join(format!("{id}.age"))).and_then(|exported| {
+                let completeness = exported.check_complete();
+                exports.push(exported);
+                completeness
+            });
+        problems.extend(outcome.err().map(|error| format!("{id}: {error}")));
+    }
+    let mut sections: Vec<_> = exports.iter().map(Exported::text).collect();
+    let count = format!("{} of the {} that this token may read", exports.len(), status.collections.len());
+    sections.push(table(&[("collections", count)]));
+    let files: Vec<_> = exports.iter().map(Exported::json).collect();
+    output.answer(&sections.join("\n"), &json!({ "exports": files, "complete": problems.is_empty() }))?;
+    if problems.is_empty() {
+        return Ok(());
+    }
+    Err(CliError::Usage(format!(
+        "not all collections were exported completely:\n  {}",
+        problems.join("\n  ")
+    )))
+}
+
+fn export(
+    client: &Client,
+    collection: CollectionId,
+    options: &[OsString],
+    path: &Path,
+) -> Result<Exported, CliError> {
+    let exported = create_file(path, 0o600, |file| {
+        let file = file.try_clone().map_err(CliError::file("write", path))?;
+        let (mut age, pipe) = Age::encrypt(options, file.into())?;
+        match write_lines(client, collection, BufWriter::new(pipe)) {
             // If the pipe has broken, the message of `age` has the cause.
             written @ (Ok(_) | Err(CliError::Platform(_))) => age.finish().and(written),
             failed => failed,
         }
     })?;
-    let mut rows = vec![("file", args.out.display().to_string()), ("records", records.to_string())];
-    let retained = collection_status(&client, collection).map_or(0, |status| status.retained);
-    rows.extend(
-        (retained > 0)
-            .then(|| ("retained", format!("{retained} of these, which the other members have erased"))),
-    );
-    rows.extend(
-        missing.iter().map(|record| ("missing", format!("{}  {}", record.number, record.commitment))),
-    );
-    let result = json!({ "file": args.out.to_string_lossy(), "collection": collection, "records": records, "retained": retained, "missing": missing });
-    output.answer(&table(&rows), &result)?;
-    if missing.is_empty() {
-        return Ok(());
-    }
-    Err(CliError::Usage(format!(
-        "the export is incomplete, because the vault has not fetched {} of the records yet. Export again when `quorate \
-         private status` reports none missing",
-        missing.len()
-    )))
+    let retained = collection_status(client, collection).map_or(0, |status| status.retained);
+    Ok(Exported { collection, file: path.to_owned(), retained, ..exported })
 }
 
 fn age_options(args: &ExportArgs) -> Result<Vec<OsString>, CliError> {

@@ -12,7 +12,7 @@ use quorate_types::CollectionId;
 use serde_json::json;
 use std::time::Duration;
 
-/// The number of times that the lookup of a collection by name waits for a private data vault that is
+/// The number of times that a lookup of collections waits for a private data vault that is
 /// catching up, for half a second each.
 const LOOKUP_PAUSES: usize = 10;
 
@@ -139,7 +139,13 @@ pub(super) fn find_collection(
             "cannot look up the collection named {name}. Give its id of 64 hexadecimal digits, or set QUORATE_VAULT_TOKEN"
         )));
     }
-    let mut named = current_status(&token.client(node)?)?.collections;
+    let status = current_status(&token.client(node)?).map_err(|error| match error {
+        CliError::Client(cause) if cause.reason() == Some("forbidden") => CliError::Usage(
+            "cannot look up a name, because the token lacks the private right `read`. Give the collection's id".to_owned(),
+        ),
+        error => error,
+    })?;
+    let mut named = status.collections;
     named.retain(|one| one.name == text);
 
     match &named[..] {
@@ -156,22 +162,17 @@ pub(super) fn find_collection(
 }
 
 /// Returns the status of a private data vault once it has caught up with the chain. Before that, it may know
-/// only one of two collections with one name.
-fn current_status(client: &Client) -> Result<PrivateStatusView, CliError> {
+/// only some of its collections.
+pub(super) fn current_status(client: &Client) -> Result<PrivateStatusView, CliError> {
     for _ in 0..LOOKUP_PAUSES {
-        let status = local_status(client, None).map_err(|error| match error {
-            CliError::Client(cause) if cause.reason() == Some("forbidden") => CliError::Usage(
-                "cannot look up a name, because the token lacks the private right `read`. Give the collection's id".to_owned(),
-            ),
-            error => error,
-        })?;
+        let status = local_status(client, None)?;
         if !status.catching_up {
             return Ok(status);
         }
         std::thread::sleep(Duration::from_millis(500));
     }
     Err(CliError::Usage(
-        "cannot look up a name while the vault is catching up with the chain (vault_catching_up). Try again shortly".to_owned(),
+        "cannot look up collections while the vault is catching up with the chain (vault_catching_up). Try again shortly".to_owned(),
     ))
 }
 
