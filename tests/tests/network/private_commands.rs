@@ -195,8 +195,31 @@ fn records_are_written_read_exported_and_erased_across_a_restart() {
     imports_detect_damage_and_restore_no_erased_record(&seller, &recipient);
     buyer.sees(&format!("private get {id} {second}"), "price = \"110\"");
     seller.sees("private status --json", "\"healthy\":true");
+    one_command_exports_all_collections(&seller, &outsider, &id);
     devnet.kill(1);
     seller.fails("private status", &[buyer.fact("id"), "no report"]);
+}
+
+fn one_command_exports_all_collections(user: &User, outsider: &User, first: &str) {
+    let export = "private export --all --recipients-file keys.txt --out exports";
+    outsider.fails(export, &["nothing was exported"]);
+    let propose =
+        format!("private collection propose --name own --member {} --out own.json", user.fact("id"));
+    let second = user.json(&propose)["collection"].as_str().unwrap().to_owned();
+    user.ok("private collection sign own.json --identity IDENTITY --yes");
+    user.ok("private collection submit own.json --key KEY");
+    user.put(&format!("{second} price=1 --key KEY"));
+    let exported = user.json(export);
+    assert_eq!(exported["exports"].as_array().unwrap().len(), 2, "{exported}");
+
+    // An existing file is kept, and does not stop the export of the other collection.
+    let (earlier, later) = (first.min(&second), first.max(&second));
+    fs::remove_file(user.dir.join(format!("exports/{later}.age"))).unwrap();
+    user.fails(export, &["not all collections", &format!("{earlier}: ")]);
+    for id in [earlier, later] {
+        let imported = user.json(&format!("private import exports/{id}.age --identity backup.key"));
+        assert_eq!((&imported["collection"], &imported["already_stored"]), (&json!(id), &json!(1)));
+    }
 }
 
 fn imports_detect_damage_and_restore_no_erased_record(user: &User, recipient: &str) {
@@ -459,6 +482,11 @@ fn a_lying_node_gets_no_token_and_no_signature_for_an_outsider() {
     let propose = format!("private collection propose --collection {id} --out terms.json");
     victim.fails(&format!("private collection show {id} --json"), &["not all members have signed"]);
     victim.fails(&propose, &["may be forged"]);
+    let restated =
+        format!("{propose} --remove {other},{} --member {own} --since {own}=all", buyer.fact("id"));
+    victim.fails(&restated, &["may be forged", "pass --name, --copies, --erasers, --lifetime"]);
+    victim.ok(&format!("{restated} --name own --copies 1 --erasers 1 --lifetime never"));
+    fs::remove_file(seller.dir.join("terms.json")).unwrap();
     let lagging = deceived(&seller, "collection", |result| result["timestamp_ms"] = json!(1_000));
     lagging.fails(&format!("{propose} --reader {other}"), &["would read all records since", "--since"]);
 

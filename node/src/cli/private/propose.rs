@@ -116,22 +116,36 @@ impl ProposeArgs {
     }
 }
 
-/// Fails unless the options restate the rights of every member of a private data collection. This applies if
-/// the signatures on its current terms (members and rules) are invalid, so that no member's rights are copied
-/// from forged terms. The name, `copies`, `erasers` and the lifetime are still taken from those terms unless
-/// options set them.
+/// Fails unless the options restate all terms of a private data collection. This applies if the signatures on its
+/// current terms are invalid, so that only the version number is taken from terms that may be forged.
 fn check_nothing_is_copied(args: &ProposeArgs, unverified: &Terms) -> Result<(), CliError> {
     let is_stated = |id: &OrganisationId| {
         args.remove.contains(id)
             || ((args.member.contains(id) || args.reader.contains(id)) && args.has_since(*id))
     };
-    let copied = unverified.members.iter().map(|member| member.organisation).find(|id| !is_stated(id));
-    copied.map_or(Ok(()), |id| {
-        Err(CliError::Usage(format!(
-            "not all members have signed the terms that the node returned, so they may be forged. Try another node. To \
-             continue anyway, name {id} and every other member with --remove, or with --since and --member or --reader"
-        )))
-    })
+    let settings = [
+        ("--name", args.name.is_some()),
+        ("--copies", args.copies.is_some()),
+        ("--erasers", args.erasers.is_some()),
+        ("--lifetime", args.lifetime.is_some()),
+    ];
+    let member = unverified.members.iter().map(|member| member.organisation).find(|id| !is_stated(id));
+    let mut steps = Vec::from_iter(member.map(|id| {
+        format!("name {id} and every other member with --remove, or with --since and --member or --reader")
+    }));
+    let omitted: Vec<_> =
+        settings.iter().filter(|(_, is_given)| !is_given).map(|(option, _)| *option).collect();
+    if !omitted.is_empty() {
+        steps.push(format!("pass {}", omitted.join(", ")));
+    }
+    if steps.is_empty() {
+        return Ok(());
+    }
+    Err(CliError::Usage(format!(
+        "not all members have signed the terms that the node returned, so they may be forged. Try another node. To \
+         continue anyway, {}",
+        steps.join(". Also ")
+    )))
 }
 
 /// Fails if a new member's access to a private data collection would start at a block time that is long past,
