@@ -2,6 +2,7 @@
 
 use super::Mempool;
 use super::account_queue::Queue;
+use super::claim::BLOCK;
 use hashbrown::HashMap;
 use quorate_types::ids::{AccountId, Height, Nonce};
 use quorate_types::transaction::Transaction;
@@ -69,8 +70,7 @@ impl Mempool {
             chosen: Vec::new(),
         };
         if !self.fair.groups.is_empty() {
-            // A few cheap transactions in each block must not keep out one that needs nearly all of a block.
-            if self.fair.had_room || height.0.is_multiple_of(OLDEST_FIRST_EVERY) {
+            if height.0.is_multiple_of(OLDEST_FIRST_EVERY) || self.is_oldest_crowded_out() {
                 self.select_in_turn(&mut batch, 1);
             }
             self.select_by_shares(&mut batch);
@@ -80,6 +80,15 @@ impl Mempool {
             again.retain(|(account, queue)| batch.take_next(*account, queue));
         }
         batch.chosen
+    }
+
+    /// Returns whether a few smaller transactions may be keeping out the longest-waiting one, although its
+    /// group has not exceeded its share. Blocks would then stay mostly empty.
+    fn is_oldest_crowded_out(&self) -> bool {
+        let oldest = self.turns.line().next().and_then(|account| self.accounts.get(&account));
+        let claim = oldest.and_then(|queue| queue.claim(queue.ready()?));
+        self.fair.had_room
+            && claim.is_some_and(|claim| claim.cost > BLOCK / 2 && !self.fair.usage.is_ahead(claim.group))
     }
 
     /// Adds one transaction each of up to `count` accounts to a batch, in the order of the round robin, and

@@ -21,7 +21,6 @@ pub struct Claim {
     pub(super) payer: AccountId,
     /// The largest fraction that the transaction takes of a block's work, bytes or number of transactions.
     pub(super) cost: u64,
-    /// Whether an admin pays for the transaction, and all its steps freeze or close something.
     pub(super) is_freeze: bool,
 }
 
@@ -38,6 +37,18 @@ impl Claim {
         let is_freeze =
             payer.roles.has(Roles::ADMIN) && body.instructions.iter().all(|step| freezes(&step.instruction));
         Self { group: payer.organisation, payer: body.sponsor.unwrap_or(body.account), cost, is_freeze }
+    }
+
+    /// Returns the payer's organisation.
+    #[must_use]
+    pub const fn organisation(&self) -> Option<OrganisationId> {
+        self.group
+    }
+
+    /// Returns whether an admin pays for the transaction, and all its steps freeze or close something.
+    #[must_use]
+    pub const fn is_freeze(&self) -> bool {
+        self.is_freeze
     }
 
     pub(super) const fn is_cheap(&self) -> bool {

@@ -38,6 +38,11 @@ impl<K: Copy + Hash + Ord> Usage<K> {
         self.users.get(&key).map_or(self.virtual_time, |user| user.received.max(lowest))
     }
 
+    /// Returns whether a user has received more than its share.
+    pub(super) fn is_ahead(&self, key: K) -> bool {
+        self.received(key) > self.virtual_time
+    }
+
     /// Returns the space that a user will have received once its waiting transactions are committed.
     pub(super) fn promised(&self, key: K) -> u64 {
         self.received(key) + self.users.get(&key).map_or(0, |user| user.waiting)

@@ -44,6 +44,8 @@ fn work_of(transaction: &Transaction) -> u64 {
 struct Primary {
     pool: Mempool,
     window: usize,
+    /// The work that a block takes.
+    room: u64,
     in_flight: VecDeque<Vec<Transaction>>,
     height: Height,
     /// The next nonces after the committed blocks, and after all proposed ones.
@@ -63,7 +65,17 @@ impl Primary {
     fn with(window: usize, limits: Limits) -> Self {
         let (in_flight, committed, proposed, work) = Default::default();
         let pool = Mempool::new(limits);
-        Self { pool, window, in_flight, height: Height::ZERO, committed, proposed, work, examined: 0 }
+        Self {
+            pool,
+            window,
+            room: BLOCK,
+            in_flight,
+            height: Height::ZERO,
+            committed,
+            proposed,
+            work,
+            examined: 0,
+        }
     }
 
     /// Submits a transaction with the sender's first unused nonce, and returns those that it evicted.
@@ -104,7 +116,7 @@ impl Primary {
     /// find room in the block for the transaction that has waited longest (R38).
     fn propose(&mut self) -> Vec<Transaction> {
         self.height = self.height.next();
-        let (mut left, mut examined) = (BLOCK, 0);
+        let (mut left, mut examined) = (self.room, 0);
         let admit = |transaction: &Transaction| {
             examined += 1;
             left.checked_sub(work_of(transaction)).map(|rest| left = rest).is_some()
@@ -218,6 +230,17 @@ fn a_trickle_of_payments_does_not_keep_out_a_call_that_needs_a_whole_block() {
     assert!(!primary.next_block_has(1));
     primary.send(2, kind(2, PAYMENT)).unwrap();
     assert!(primary.next_block_has(1));
+}
+
+/// The write throttle can limit blocks to one call, which leaves them mostly empty.
+#[test]
+fn blocks_that_are_limited_by_something_other_than_work_are_shared_too() {
+    let mut primary = Primary::new(1);
+    primary.room = BLOCK / 10;
+    primary.fill(1_000..1_100, 1, kind(1, BLOCK / 10));
+    primary.fill(3..4, 40, kind(3, BLOCK / 10));
+    (0..40).for_each(|_| drop(primary.propose()));
+    assert!(primary.share(3..4) >= 0.45, "{}", primary.share(3..4));
 }
 
 #[test]
