@@ -48,7 +48,7 @@ use crate::telemetry::commit_latency::CommitLatency;
 use crate::telemetry::metrics::Metrics;
 use quorate_config::NodeConfig;
 use quorate_history::History;
-use quorate_ledger::{Reader, Upkeep, Workers};
+use quorate_ledger::{JournalRepair, Reader, Upkeep, Workers};
 use quorate_p2p::{Event, Network, NetworkKey};
 use quorate_rpc::{Diagnosis, MoreMetrics, NodeStatus, NodeView, Submission};
 use quorate_signer::HeldKeys;
@@ -62,6 +62,8 @@ use tokio::sync::{mpsc, watch};
 
 /// The directory for evidence of double signing, relative to the node's home directory.
 const EVIDENCE: &str = "data/evidence";
+/// The directory for the temporary state of a journal repair, relative to the node's home directory.
+const REPAIR_SCRATCH: &str = "data/repair-scratch";
 
 /// The engine's running tasks and threads.
 pub(crate) struct Tasks {
@@ -84,6 +86,7 @@ pub(crate) struct Tasks {
     pub(super) recovery: Recovery,
     pub(super) webhooks: WebhookThread,
     known: VerifiedTransactions,
+    above_budget: watch::Sender<bool>,
     metrics: Metrics,
 }
 
@@ -104,6 +107,8 @@ impl Tasks {
         let (replica, first) = startup::replica(&stored, &clock);
         let Stored { opened, genesis, context, signer, voter, kept, .. } = stored;
         let recovery = Recovery::start(config, &opened, &network, fatal)?;
+        let scratch = config.home.join(REPAIR_SCRATCH);
+        let repair = JournalRepair::new(&opened.ledger, genesis.clone(), scratch, config.disk_reserve_bytes);
         let upkeep = Upkeep::new(&opened.ledger, genesis, config.retention.upkeep);
         let (reader, chain, height) = (opened.reader.clone(), context.chain, opened.ledger.tip().height);
         let seats = ValidatorKeys::of(&context.set);
@@ -116,6 +121,7 @@ impl Tasks {
         let (links, Ends { progress, probes, inserting }) =
             service::Links::new(answer.clone(), readers, metrics.clone());
         let (mempool, commits) = MempoolService::new(&opened.ledger, links);
+        let above_budget = mempool.above_budget();
         let (mempool, mempool_thread) = mempool.with_limits(budgeted_limits(&config.memory)).start(fatal)?;
         let syncer = JournalSyncer {
             core: answer.clone(),
@@ -171,7 +177,7 @@ impl Tasks {
             neighbours.clone(),
         );
         let webhooks = WebhookThread::start(config, reader.clone(), metrics.webhooks.clone(), fatal)?;
-        let snapshots = SnapshotService::new(upkeep, reader.clone(), neighbours.clone(), &fetcher)
+        let snapshots = SnapshotService::new(upkeep, repair, reader.clone(), neighbours.clone(), &fetcher)
             .start(config, fatal)?;
         let (report, reported) = watch::channel(None);
         let server =
@@ -256,6 +262,7 @@ impl Tasks {
             recovery,
             webhooks,
             known,
+            above_budget,
             metrics,
         })
     }
@@ -276,6 +283,7 @@ impl Tasks {
             reader: self.reader.clone(),
             history,
             transactions: self.known.clone(),
+            above_budget: self.above_budget.clone(),
             status: self.status.clone(),
             metrics: self.metrics.clone(),
             findings: self.checks.1.clone(),
@@ -338,6 +346,7 @@ impl Tasks {
         let reader = self.reader.clone();
         MoreMetrics(Arc::new(move || {
             metrics.consumers(&reader.consumers().list(), reader.tip().height);
+            metrics.damage.set(&reader);
             metrics.text(Some(&network))
         }))
     }

@@ -24,6 +24,8 @@ pub(crate) struct Sources {
     pub(crate) reader: Reader,
     pub(crate) history: History,
     pub(crate) transactions: VerifiedTransactions,
+    /// Where each step tells the mempool whether the node is above its budget.
+    pub(crate) above_budget: watch::Sender<bool>,
     pub(crate) status: watch::Receiver<NodeStatus>,
     pub(crate) metrics: Metrics,
     pub(crate) findings: watch::Sender<Findings>,
@@ -66,6 +68,7 @@ impl MemoryKeeper {
 
     /// Keeps the node within its memory budget until the future is dropped.
     pub(crate) async fn run(mut self) -> Infallible {
+        let above_budget = self.sources.above_budget.clone();
         // A step waits for the ledger's locks and may evict many entries, so it must not run on the runtime's thread.
         while let Ok(this) = tokio::task::spawn_blocking(move || self.step()).await {
             self = this;
@@ -74,11 +77,12 @@ impl MemoryKeeper {
         tracing::error!(
             "the task that keeps the memory budget has failed, so the caches keep their current size"
         );
+        above_budget.send_replace(false);
         std::future::pending().await
     }
 
     fn step(mut self) -> Self {
-        let Sources { reader, history, transactions, status, metrics, .. } = &self.sources;
+        let Sources { reader, history, transactions, above_budget, status, metrics, .. } = &self.sources;
         let ledger = reader.memory();
         let process = if self.dedicated { resident() } else { None };
         let waiting = status.borrow().mempool_transactions as u64;
@@ -105,13 +109,17 @@ impl MemoryKeeper {
         metrics.memory.set_use(total, &parts);
         metrics.store.set(reader.store_usage());
 
+        let is_above_budget = total > self.budget.total_bytes;
+        above_budget.send_replace(is_above_budget);
+        transactions.reduce_verified(is_above_budget);
         let was_exceeded = self.governor.is_exceeded();
         let limit = self.governor.step(total, ledger.caches);
         reader.resize_caches(limit);
         metrics.memory.set_limit(Part::StateCaches, limit);
         // Dividing by the validators, and not by the connected peers, keeps a peer's room independent of who connects.
         let peers = reader.tip().validators.validators().len().saturating_sub(1).max(1) as u64;
-        let each = transactions.limit_peer_queues(self.budget.peer_queues_bytes / peers);
+        let queues = if is_above_budget { 0 } else { self.budget.peer_queues_bytes };
+        let each = transactions.limit_peer_queues(queues / peers);
         metrics.memory.set_limit(Part::PeerQueues, each * peers);
         self.report(was_exceeded, total, ledger.tree);
         self
@@ -145,8 +153,8 @@ fn oversized_warning(budget: u64, available: u64) -> Option<String> {
 fn exceeded_warning(budget: u64, resident: u64, tree: u64) -> String {
     format!(
         "This node uses {} MiB of memory, which exceeds its budget of {} MiB although its caches are at their minimum. \
-         The Merkle tree takes {} MiB, and `quorate_memory_used_bytes` shows the other parts. The node keeps running. \
-         Raise `memory_bytes`.",
+         The Merkle tree takes {} MiB, and `quorate_memory_used_bytes` shows the other parts. The node keeps running, \
+         but limits the rate of submissions. Raise `memory_bytes`.",
         resident / MIB,
         budget / MIB,
         tree / MIB
@@ -156,6 +164,36 @@ fn exceeded_warning(budget: u64, resident: u64, tree: u64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::test_support::{CHAIN, Chain, genesis, transactions};
+    use quorate_config::ConfigFile;
+    use quorate_history::{Follower, Options};
+
+    #[test]
+    fn above_its_budget_a_node_limits_submissions_until_it_has_freed_enough() {
+        let (chain, directory, metrics) = (Chain::open(), tempfile::tempdir().unwrap(), Metrics::new());
+        let options = Options::new(directory.path().join("index"), || Ok(genesis()));
+        let index = Follower::start(chain.reader.clone(), options).unwrap();
+        let cache = VerifiedTransactions::default();
+        let (above_budget, is_limiting) = watch::channel(false);
+        let flood = transactions(0..900, 16_000);
+        cache.verify(CHAIN, &flood.iter().collect::<Vec<_>>(), &metrics);
+        let mut budget = ConfigFile::default().memory().unwrap();
+        budget.total_bytes = budget.store_cache_bytes + 24 * MIB;
+        let sources = Sources {
+            reader: chain.reader.clone(),
+            history: index.history(),
+            transactions: cache,
+            above_budget,
+            status: watch::channel(NodeStatus::default()).1,
+            metrics,
+            findings: watch::Sender::default(),
+        };
+        let mut keeper = MemoryKeeper::new(budget, sources, false);
+        for expected in [true, false] {
+            keeper = keeper.step();
+            assert_eq!(*is_limiting.borrow(), expected);
+        }
+    }
 
     #[test]
     fn a_budget_above_the_available_memory_gets_a_warning() {

@@ -2,7 +2,8 @@
 //!
 //! Most parts have a fixed limit that [`MemoryBudget`](quorate_config::MemoryBudget) derives from the budget. Four times per
 //! second, `keeper.rs` measures the parts and the process, and `governor.rs` computes the size of the state caches that
-//! leaves room for everything else. Only cached copies are ever discarded.
+//! leaves room for everything else. Only cached copies are ever discarded. Above the budget, the node also
+//! rejects most submissions (`mempool/service/submission_gate.rs`).
 
 mod governor;
 mod keeper;

@@ -8,6 +8,7 @@ mod jobs;
 mod links;
 mod probes;
 mod queries;
+mod submission_gate;
 mod write_throttle;
 
 use super::limits::{QUOTA_MARGIN_MS, pool_limits};
@@ -30,6 +31,7 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, sync_channel};
 use std::sync::{Arc, Mutex};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
+use submission_gate::SubmissionGate;
 use write_throttle::{LOOK_AGAIN, WriteThrottle};
 
 #[cfg(test)]
@@ -54,6 +56,7 @@ pub(crate) struct MempoolService {
     /// through the passing of time.
     early_since: Option<Instant>,
     pace: WriteThrottle,
+    gate: SubmissionGate,
     gas_excuse: block_space::GasExcuse,
     /// Whether gas limits filled much of the last committed block, and the consensus core has not been told
     /// of waiting transactions since.
@@ -83,6 +86,7 @@ impl MempoolService {
             decisions: GovernanceQueue::default(),
             early_since: None,
             pace: WriteThrottle::new(),
+            gate: SubmissionGate::new(),
             gas_excuse: block_space::GasExcuse::default(),
             was_limited_by_gas: false,
             probes: Probes::default(),

@@ -176,6 +176,12 @@ impl VerifiedTransactions {
         (verified as u64, self.waiting().bytes() as u64)
     }
 
+    /// Switches between the reduced and the full size of the cache of verified transactions. After an overload,
+    /// it is full of transactions that the mempool had no room for, and no commit removes those.
+    pub(crate) fn reduce_verified(&self, is_reduced: bool) {
+        self.inner().verified.reduce(is_reduced);
+    }
+
     /// Limits the memory of each peer's transactions that wait for verification. Returns the limit that applies.
     pub(crate) fn limit_peer_queues(&self, bytes: u64) -> u64 {
         self.waiting().resize(bytes)

@@ -65,12 +65,17 @@ impl MempoolService {
         // Without the chain id, admission rejects every governance proposal.
         let mut admission = Admission::new(state, parameters, at);
         let mut allowance = self.pace.allowance();
+        let mut rejected = Vec::new();
         // A key may have lost its rights since its transaction arrived, or a quota may be spent.
         let admit = |transaction: &Transaction| {
             let Ok(work) = admission.work_of(transaction) else { return false };
             let fits = admission.work() + work <= parameters.block_work_max;
             let after = if fits { allowance.after(state, transaction) } else { None };
-            let Some(after) = after.filter(|_| admission.admit(transaction).is_ok()) else { return false };
+            let Some(after) = after else { return false };
+            if admission.admit(transaction).is_err() {
+                rejected.push(transaction.clone());
+                return false;
+            }
             allowance = after;
             true
         };
@@ -80,7 +85,20 @@ impl MempoolService {
         );
         let batch = self.pool.batch(request.height, count, bytes, |id| next_nonce(state, id), admit);
         self.pace.proposed(request.height, &allowance);
+        self.defer_invalid(&rejected);
         batch
+    }
+
+    /// Defers the accounts whose next transaction is among these and is invalid in the committed state. They
+    /// receive nothing, so they would otherwise stay first in their organisation and hide its other accounts.
+    fn defer_invalid(&mut self, rejected: &[Transaction]) {
+        let is_stuck = |transaction: &&Transaction| {
+            !transaction.is_decision()
+                && next_nonce(&self.tip, transaction.body().account) == Some(transaction.body().nonce)
+                && self.admission().check(transaction).is_err()
+        };
+        let stuck: Vec<_> = rejected.iter().filter(is_stuck).map(|stuck| stuck.body().account).collect();
+        self.pool.defer(&stuck);
     }
 
     /// Returns the oldest governance proposal that the block may hold and that a quorum of validators can decode.

@@ -4,9 +4,12 @@
 //! block, and the checks for a censoring or slow primary must not mistake such a block for an empty one. A faulty
 //! primary can fill blocks that way at little cost, so it loses that excuse if it does not serve waiting transactions.
 
+use quorate_ledger::BlockState;
+use quorate_mempool::Claim;
 use quorate_types::contracts::{BLOCK_GAS_MAX, GAS_PER_BYTE};
-use quorate_types::execution::{EXCESS_MAX, Rules, gas_work};
+use quorate_types::execution::{EXCESS_MAX, InvalidTransaction, Rules, gas_work};
 use quorate_types::parameters::Parameters;
+use quorate_types::state::StateReader;
 use quorate_types::{Transaction, TransactionId};
 
 /// The sum of gas limits at which an honest primary may end a block, because the calls could write [`EXCESS_MAX`] bytes.
@@ -14,7 +17,8 @@ const GAS_PROPOSED: u64 = EXCESS_MAX * GAS_PER_BYTE;
 const _: () = assert!(GAS_PROPOSED <= BLOCK_GAS_MAX);
 
 /// The number of blocks for which gas limits excuse a primary that omits the longest-waiting transaction. An honest primary
-/// serves accounts in turn, so it needs as many blocks only if hundreds of calls reached it in a different order.
+/// puts its own longest-waiting one first in every 16th block, so it needs as many blocks only if many calls reached it in a
+/// different order.
 const EXCUSED_BLOCKS: u32 = 256;
 
 /// Decides whether gas limits excuse the primary from the checks for censorship and slowness (R38, R41, R60).
@@ -93,6 +97,16 @@ impl BlockSpace {
     pub(super) const fn is_half_reserved(&self, parameters: &Parameters) -> bool {
         2 * self.work >= parameters.block_work_max || 2 * self.gas >= GAS_PROPOSED
     }
+}
+
+/// Returns a transaction's claim on the block space of its payer and of the payer's organisation.
+pub(super) fn claim(state: &BlockState, transaction: &Transaction) -> Result<Claim, InvalidTransaction> {
+    let (body, parameters) = (transaction.body(), state.chain_parameters());
+    let payer = body.sponsor.unwrap_or(body.account);
+    let payer = state.account_entry(payer)?.ok_or(InvalidTransaction::UnknownAccount(payer))?;
+    // With a high `block_work_max`, gas limits fill a block before work does.
+    let by_gas = transaction.gas_limit().saturating_mul(parameters.block_work_max) / GAS_PROPOSED;
+    Ok(Claim::new(transaction, &payer, state.rules()?.work(transaction).max(by_gas), parameters))
 }
 
 /// Checks whether gas limits take so much of a block that its size in bytes does not show how fast its primary is (R41).

@@ -1,6 +1,6 @@
 //! The mempool's insertion, expiry, and reports of waiting transactions to other tasks.
 
-use super::block_space::BlockSpace;
+use super::block_space::{BlockSpace, claim};
 use super::governance_queue::{COPIES_MAX, Subject};
 use super::{MempoolService, next_nonce, quota_time};
 #[cfg(test)]
@@ -12,6 +12,7 @@ use crate::network::wire_format::{BATCH_BYTES_MAX, BATCH_TRANSACTIONS_MAX};
 use crate::runtime::clock::now;
 use crate::telemetry::metrics::Outcome;
 use crate::telemetry::transaction_trace;
+use hashbrown::HashSet;
 use quorate_consensus::{Input, Pending};
 use quorate_mempool::{Chance, Upcoming};
 use quorate_rpc::Rejection;
@@ -125,7 +126,8 @@ impl MempoolService {
         self.links.metrics.pool_bytes.set(self.pool.bytes() as i64);
         self.links.metrics.pool_gapped.set(self.pool.gapped() as i64);
         let (height, waiting) = (self.height(), self.pool.len());
-        self.links.progress.send_replace(Progress { height, waiting, is_any_ready: any });
+        let proposals = self.decisions.describe(&self.pool, &self.tip);
+        self.links.progress.send_replace(Progress { height, waiting, is_any_ready: any, proposals });
     }
 
     /// Inserts transactions into the mempool, and returns the accepted ones that came from local clients.
@@ -135,7 +137,11 @@ impl MempoolService {
         for Insertion { transaction, client } in insertions {
             let id = transaction.id();
             let brought = client.is_some().then(|| transaction.clone());
-            let verdict = self.insert_one(transaction);
+            let verdict = if client.is_some() {
+                self.insert_submitted(transaction)
+            } else {
+                self.insert_one(transaction)
+            };
             if verdict.is_ok() {
                 (taken, newest) = (taken + 1, Some(id));
             }
@@ -171,6 +177,7 @@ impl MempoolService {
             return Ok(());
         }
         let next = self.check_at_tip(&transaction)?;
+        let claim = claim(&self.tip, &transaction)?;
         if let Some(invalid) = self.replaced_by(&transaction).map(Transaction::id) {
             self.pool.remove(invalid);
         }
@@ -180,7 +187,7 @@ impl MempoolService {
         if let Some(subject) = subject.filter(|_| !self.pool.contains(id)) {
             self.make_room_for(subject, earliest_block_time(&transaction))?;
         }
-        let displaced = self.pool.take_in(transaction, next, pool_time())?;
+        let displaced = self.pool.take_in_with(transaction, claim, next, pool_time())?;
         if let Some(subject) = subject {
             self.decisions.push(id, subject, &self.pool);
         }
@@ -191,9 +198,8 @@ impl MempoolService {
         if before.checked_ilog2() != displaced.checked_ilog2() {
             tracing::warn!(
                 displaced,
-                "the mempool is full, so it evicted transactions of the accounts with the most pending ones \
-                 in favour of transactions that can be executed sooner. Clients can safely resubmit an \
-                 evicted transaction"
+                "the mempool is full, so it evicted transactions of the organisations and accounts with the \
+                 most pending ones. Clients can safely resubmit an evicted transaction"
             );
         }
         Ok(())
@@ -254,9 +260,13 @@ impl MempoolService {
         all
     }
 
-    /// Saves the pending transactions to a file for the next start.
+    /// Saves all pending transactions, including those behind a nonce gap, to a file for the next start.
     pub(super) fn keep(&self, path: &Path) {
-        match mempool_store::write(path, self.pool.oldest().map(|(_, transaction)| transaction)) {
+        // In the order of their arrival, transactions could wait for a nonce again, and the room for that is small.
+        let mut seen = HashSet::new();
+        let accounts = self.pool.page(0, usize::MAX).map(|transaction| transaction.body().account);
+        let accounts = accounts.filter(|account| seen.insert(*account));
+        match mempool_store::write(path, accounts.flat_map(|account| self.pool.of_account(account))) {
             Ok(0) => {}
             Ok(transactions) => tracing::info!(transactions, "saved the mempool for the next start"),
             Err(error) => {

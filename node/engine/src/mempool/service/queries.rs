@@ -1,5 +1,6 @@
 //! Judges single transactions for the mempool, and responds to the API's questions about it.
 
+use super::block_space::claim;
 use super::{CheckedProposal, MempoolService, quota_time};
 use crate::mempool::limits::{check_for_mempool, check_work, with_true_retry_time};
 use crate::messages::MempoolQuery;
@@ -92,7 +93,7 @@ impl MempoolService {
     fn would_accept(&self, transaction: &Transaction) -> Result<(), Rejection> {
         let next = self.check_at_tip(transaction)?;
         if self.replaced_by(transaction).is_none() {
-            self.pool.check(transaction, next)?;
+            self.pool.check_with(transaction, claim(&self.tip, transaction)?, next)?;
         }
         Ok(())
     }

@@ -1,5 +1,7 @@
 //! Tests of the mempool's responses to other tasks.
 
+mod shares;
+
 use super::test_pipeline::{Pipeline, commit};
 use super::*;
 use crate::messages::{BatchRequest, Insertion};
@@ -55,6 +57,22 @@ fn what_the_pool_refuses_goes_to_nobody() {
         let passed_on = mempool.insert(vec![Insertion { transaction, client: Some(client) }]);
         assert_eq!((passed_on.len(), verdict.try_recv().unwrap().is_ok()), (usize::from(is_taken), is_taken));
     }
+}
+
+#[test]
+fn a_restart_keeps_the_transactions_behind_a_nonce_gap() {
+    let limits = Limits { gapped_max: 2, ..pool_limits() };
+    let [mut before, mut after] = [(); 2].map(|()| Pipeline::open().mempool.with_limits(limits));
+    let (all, directory) = (transactions(0..8, 200), tempfile::tempdir().unwrap());
+    for nonce in [1, 0, 3, 2, 7, 6] {
+        before.insert_one(all[nonce].clone()).unwrap();
+    }
+    let path = directory.path().join("pool");
+    before.work(MempoolJob::Stop(Some(path.clone())));
+    for transaction in crate::mempool::mempool_store::take(&path).unwrap() {
+        after.insert_one(transaction).unwrap();
+    }
+    assert_eq!((after.pool.len(), after.pool.gapped()), (6, 2));
 }
 
 #[test]

@@ -14,6 +14,9 @@ pub(crate) type By = Option<NetworkKey>;
 const EACH_MAX: usize = 131_072;
 /// The maximum memory for the cached transactions of one source (a peer, or all local clients), in bytes.
 const EACH_BYTES_MAX: usize = 32 * 1024 * 1024;
+/// The memory for the cached transactions of one source while the node is above its memory budget, in bytes.
+/// It holds a full block of the default size.
+const EACH_BYTES_REDUCED: usize = 8 * 1024 * 1024;
 
 #[derive(Debug, Default)]
 pub(super) struct Verified {
@@ -21,6 +24,7 @@ pub(super) struct Verified {
     /// The cached transactions of each source (a peer, or all local clients). The map is small because only
     /// allowlisted peers can connect.
     shares: HashMap<By, Share>,
+    is_reduced: bool,
 }
 
 #[derive(Debug, Default)]
@@ -52,12 +56,25 @@ impl Verified {
         let share = self.shares.entry(by).or_default();
         share.bytes += transaction.footprint();
         share.order.push_back(id);
+        self.trim(by);
+    }
+
+    /// Switches between the reduced and the full size of the cache.
+    pub(super) fn reduce(&mut self, is_reduced: bool) {
+        self.is_reduced = is_reduced;
+        let sources: Vec<_> = self.shares.keys().copied().collect();
+        sources.into_iter().for_each(|by| self.trim(by));
+    }
+
+    /// Removes the oldest transactions of a source that exceeds its limits.
+    fn trim(&mut self, by: By) {
+        let bytes_max = if self.is_reduced { EACH_BYTES_REDUCED } else { EACH_BYTES_MAX };
         while let Some(share) = self.shares.get_mut(&by)
             && let Some(oldest) = share.order.front().copied()
         {
             // It may have been removed, and then brought by another.
             let is_there = self.all.get(&oldest).is_some_and(|(of, _)| *of == by);
-            if is_there && share.bytes <= EACH_BYTES_MAX && share.order.len() <= EACH_MAX {
+            if is_there && share.bytes <= bytes_max && share.order.len() <= EACH_MAX {
                 return;
             }
             share.order.pop_front();

@@ -1,0 +1,180 @@
+//! Tests that a node shares its blocks and its memory among the organisations in the ledger's state.
+
+use super::*;
+use crate::test_support::{CHAIN, readers};
+use quorate_evm::EvmExecutor;
+use quorate_ledger::{GenesisState, LedgerOptions};
+use quorate_rpc::Rejection;
+use quorate_types::codec::{Bytes, Text};
+use quorate_types::contracts::{ContractMode, ContractSettings, ContractsEntry};
+use quorate_types::parameters::Parameters;
+use quorate_types::state::{Account, AccountStatus, Organisation, Roles, RulesEntry, StateKey, StateValue};
+use quorate_types::validator::fixture::validator_set;
+use quorate_types::{
+    Address, Amount, AssetId, Instruction, OrganisationId, PublicKey, Signature, TransactionBody,
+};
+use std::ops::Range;
+
+/// The admin of the first organisation, and the only accounts of the second and the third.
+const ADMIN: u32 = 1;
+const PAYER: u32 = 2;
+const THIRD: u32 = 3;
+/// The other accounts of the first organisation.
+const FLOOD: Range<u32> = 1_000..4_000;
+
+fn id(number: u32) -> AccountId {
+    let mut id = [1; 32];
+    id[..4].copy_from_slice(&number.to_be_bytes());
+    AccountId(id)
+}
+
+/// Builds a transaction with a false signature, because the mempool verifies none.
+fn sent(from: u32, nonce: u64, instruction: Instruction) -> Transaction {
+    let body = TransactionBody::new(CHAIN, id(from), Nonce(nonce), vec![instruction]).unwrap();
+    Transaction::with_signatures(body, vec![(PublicKey(id(from).0), Signature([3; 64]))]).unwrap()
+}
+
+fn call(from: u32, nonce: u64, gas: u64) -> Transaction {
+    let (address, value, input) = (Address([1; 20]), Amount(0), Bytes::default());
+    sent(from, nonce, Instruction::CallContract { address, value, gas, input })
+}
+
+fn payment(from: u32, nonce: u64) -> Transaction {
+    let (asset, amount, memo) = (AssetId::NATIVE, Amount(1), Bytes::default());
+    sent(from, nonce, Instruction::Transfer { to: id(THIRD), asset, amount, memo })
+}
+
+fn freeze(nonce: u64, account: u32) -> Transaction {
+    sent(ADMIN, nonce, Instruction::SetAccountStatus { account: id(account), status: AccountStatus::Frozen })
+}
+
+fn genesis() -> GenesisState {
+    let organisation = |number: u32| OrganisationId([number as u8; 32]);
+    let account = |number: u32| {
+        let roles = if number == ADMIN { Roles::ALL } else { Roles::MEMBER };
+        let organisation = Some(organisation(if FLOOD.contains(&number) { ADMIN } else { number }));
+        // An organisation's admin can freeze only accounts that have sent a transaction.
+        let nonce = Nonce(FLOOD.contains(&number).into());
+        let account = Account { nonce, balance: Amount(1_000), ..Account::new(organisation, roles) };
+        (StateKey::Account(id(number)), StateValue::Account(account))
+    };
+    let organisations = (ADMIN..=THIRD).map(|number| {
+        let entry = Organisation::new(Text::new("member").unwrap());
+        (StateKey::Organisation(organisation(number)), StateValue::Organisation(entry))
+    });
+    let contracts = ContractsEntry::new(ContractSettings::new(ContractMode::Open, 1), 0);
+    let settings = [
+        (StateKey::Rules, StateValue::Rules(RulesEntry { version: 3, decided: TimestampMs(1) })),
+        (StateKey::Contracts, StateValue::Contracts(contracts)),
+    ];
+    let entries = (ADMIN..=THIRD).chain(FLOOD).map(account).chain(organisations).chain(settings);
+    GenesisState::new(CHAIN, TimestampMs(1), validator_set(4), Parameters::default(), entries.collect())
+}
+
+struct Primary {
+    node: Pipeline,
+    _directory: tempfile::TempDir,
+}
+
+impl Primary {
+    fn new() -> Self {
+        let directory = tempfile::tempdir().unwrap();
+        let options = LedgerOptions::default().with_executor(Arc::new(EvmExecutor::default()));
+        let ledger = options.open(directory.path(), &genesis()).unwrap().ledger;
+        Self { node: Pipeline::new(ledger, readers()), _directory: directory }
+    }
+
+    /// Starts a primary whose mempool has a call of half a block from each account of the flood.
+    fn flooded() -> Self {
+        let mut primary = Self::new();
+        FLOOD.for_each(|from| primary.insert(call(from, 1, 9_997_800)));
+        primary
+    }
+
+    fn insert(&mut self, transaction: Transaction) {
+        self.node.mempool.insert_one(transaction).unwrap();
+    }
+
+    fn submit(&mut self, transaction: Transaction) -> Result<(), Rejection> {
+        let (client, mut verdict) = oneshot::channel();
+        self.node.mempool.insert(vec![Insertion { transaction, client: Some(client) }]);
+        verdict.try_recv().unwrap()
+    }
+
+    /// Proposes and commits a block. Asserts that a backup with the same mempool finds no sign of censorship.
+    fn next_block(&mut self) -> Vec<Transaction> {
+        let batch = self.node.batch(self.node.request(now()));
+        let block = next_block(&self.node.executor.ledger, batch.clone());
+        commit(&mut self.node.executor, block);
+        self.node.mempool.catch_up();
+        let mut inputs = std::iter::from_fn(|| self.node.core.try_recv().ok());
+        assert!(!inputs.any(|input| matches!(input, Input::Room(_))));
+        batch
+    }
+}
+
+#[test]
+fn r38_a_flood_from_3000_accounts_delays_no_payment_and_leaves_others_their_share_of_work() {
+    let mut primary = Primary::flooded();
+    (0..200).for_each(|nonce| primary.insert(call(THIRD, nonce, 2_000_000)));
+    let (rules, mut all) = (primary.node.mempool.tip.rules().unwrap(), Vec::new());
+    for nonce in 0..4 {
+        primary.insert(payment(PAYER, nonce));
+        primary.insert(freeze(nonce, FLOOD.end - 1));
+        let block = primary.next_block();
+        assert!(block.contains(&payment(PAYER, nonce)) && block.contains(&freeze(nonce, FLOOD.end - 1)));
+        all.extend(block);
+        (0..4).for_each(|_| all.extend(primary.next_block()));
+    }
+    let total: u64 = all.iter().map(|one| rules.work(one)).sum();
+    let third: u64 =
+        all.iter().filter(|one| one.body().account == id(THIRD)).map(|one| rules.work(one)).sum();
+    assert!((40..=60).contains(&(100 * third / total)), "{third} of {total}");
+}
+
+/// Selection passes over a limited number of transactions, and these would come first in every block.
+#[test]
+fn cheap_transactions_that_have_become_invalid_do_not_hide_the_others_of_their_organisation() {
+    let mut primary = Primary::flooded();
+    let frozen = FLOOD.end - 1_100..FLOOD.end;
+    for from in frozen.clone() {
+        primary.node.mempool.pool.remove(call(from, 1, 9_997_800).id());
+        primary.insert(payment(from, 1));
+    }
+    let freezes = (0..).zip(frozen).map(|(nonce, account)| freeze(nonce, account)).collect();
+    primary.node.commit(next_block(&primary.node.executor.ledger, freezes));
+    let wanted = payment(ADMIN, 1_100);
+    primary.insert(wanted.clone());
+    assert_eq!([(); 2].map(|()| primary.next_block().contains(&wanted)), [false, true]);
+}
+
+#[test]
+fn above_the_memory_budget_an_organisation_uses_up_only_its_own_allowance() {
+    let mut primary = Primary::new();
+    let above_budget = primary.node.mempool.above_budget();
+    let value = |from, nonce| {
+        let (key, value) = (Bytes::new(vec![1]).unwrap(), Bytes::new(vec![2; 16_000]).unwrap());
+        sent(from, nonce, Instruction::PutData { namespace: id(from), key, value })
+    };
+    above_budget.send_replace(true);
+    for nonce in 1..=4 {
+        assert!(primary.submit(value(FLOOD.start, 0)).is_err(), "a used nonce takes no allowance");
+        assert_eq!(primary.submit(value(FLOOD.start, nonce)), Ok(()));
+    }
+    assert_eq!(primary.submit(value(FLOOD.start + 1, 1)), Err(Rejection::Busy));
+    assert_eq!(primary.submit(value(FLOOD.start, 1)), Err(Rejection::Duplicate));
+    let payments = (1..1_000).take_while(|nonce| primary.submit(payment(FLOOD.start + 2, *nonce)).is_ok());
+    assert!((200..600).contains(&payments.count()));
+    // The third freeze exceeds what the payments can have left.
+    for nonce in 0..3 {
+        assert_eq!(primary.submit(freeze(nonce, FLOOD.start)), Ok(()));
+    }
+    assert_eq!([value(THIRD, 0), payment(PAYER, 0)].map(|other| primary.submit(other)), [Ok(()), Ok(())]);
+    let from_peer = value(FLOOD.start + 3, 1);
+    primary.node.mempool.insert(vec![Insertion { transaction: from_peer.clone(), client: None }]);
+    assert!(primary.node.mempool.pool.contains(from_peer.id()));
+    for (is_above_budget, from, accepted) in [(true, FLOOD.start + 4, 4), (false, FLOOD.start + 5, 9)] {
+        above_budget.send_replace(is_above_budget);
+        assert_eq!((1..10).filter(|nonce| primary.submit(value(from, *nonce)).is_ok()).count(), accepted);
+    }
+}
