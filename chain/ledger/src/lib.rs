@@ -19,6 +19,7 @@
 //! | `workers.rs` | [`Workers`], the threads that hash large blocks |
 //! | `data_directory.rs` | the chain id and format version of a data directory |
 //! | `consumers/` | the durable positions of the block stream's consumers |
+//! | `sorted_runs/` | writing, searching and merging sorted files, for `index_runs/` and `quorate-history` |
 //! | `store/` | the state store's interface, implemented with sled and in memory |
 //! | `index_runs/` | the indexes whose entries are written once, in immutable files |
 //! | | |
@@ -37,6 +38,7 @@
 //! | `writer/` | [`Ledger`], the single writer, which executes and commits blocks |
 //! | | |
 //! | `snapshots_and_pruning/` | [`Upkeep`]: creates state snapshots and prunes blocks |
+//! | `journal_repair/` | [`JournalRepair`]: repairs the journal with blocks from peers |
 //! | `state_sync/` | downloads a state snapshot from peers |
 //! | `fixture.rs` | commits blocks without consensus, for tests and benchmarks |
 //! | `tools/` | offline operations such as verification, repair, archives and statistics |
@@ -53,6 +55,7 @@ mod executor;
 pub mod fixture;
 mod index_runs;
 mod journal_records;
+mod journal_repair;
 mod locks;
 mod options;
 mod reader;
@@ -61,6 +64,8 @@ mod scrub;
 mod shared;
 mod snapshot;
 mod snapshots_and_pruning;
+#[doc(hidden)]
+pub mod sorted_runs;
 mod state_and_index_updates;
 mod state_sync;
 mod store;
@@ -78,17 +83,18 @@ pub use error::{LedgerError, StoreError};
 pub use executor::{BlockExecutor, NativeExecutor, ParentState, WithExecutor};
 #[cfg(feature = "mistakes")]
 pub use index_runs::{fuzzing::decode_store_files, legacy::move_runs_to_table};
+pub use journal_repair::{JournalRepair, UnverifiedBlock};
 pub use options::{IndexLevel, LAG_BYTES_MAX, LAG_HEIGHTS_MAX, LedgerOptions, Probe, RETAIN_STATES_MAX};
 pub use quorate_journal as journal;
 pub use quorate_journal::Lack;
 pub use quorate_types::genesis::{GenesisState, NATIVE_SYMBOL};
 pub use quorate_types::receipt::accounts_of;
 pub use reader::{
-    AccountRecord, BlockWithChanges, CommittedBlock, Consumers, HISTORY_PAGE_MAX, Reader, Recorded, StateAt,
-    StateProof, StoreUsage, TransactionRecord,
+    AccountRecord, BlockCache, BlockWithChanges, CommittedBlock, Consumers, HISTORY_PAGE_MAX, MerklePaths,
+    Reader, Recorded, StateAt, StateProof, StoreUsage, TransactionRecord,
 };
 pub use scrub::ScrubStatus;
-pub use shared::{LedgerMemory, VersionReader};
+pub use shared::{JournalDamage, LedgerMemory, VersionReader};
 pub use snapshot::{BaseId, BaseStatus, Pace, Shelf, Task, Work};
 pub use snapshots_and_pruning::{CONSUMER_LAG_BLOCKS_MAX, CONSUMER_LAG_BYTES_MAX, Upkeep, UpkeepOptions};
 #[cfg(feature = "mistakes")]

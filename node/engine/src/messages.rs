@@ -7,7 +7,7 @@ mod validator_keys;
 pub(crate) use validator_keys::ValidatorKeys;
 
 use quorate_consensus::{CommittedTip, InFlight, Message, SealedBlock, Verified};
-use quorate_ledger::{BlockState, CommittedBlock};
+use quorate_ledger::{BlockState, CommittedBlock, Ledger};
 use quorate_p2p::NetworkKey;
 use quorate_rpc::Rejection;
 use quorate_types::{
@@ -16,7 +16,7 @@ use quorate_types::{
 };
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use tokio::sync::oneshot;
 
 /// A job for the executor thread. The consensus core's jobs are bounded by its blocks in flight, and other
@@ -38,6 +38,8 @@ pub(crate) enum Job {
     Batch(BatchRequest),
     /// Return the body of a block, whether it is committed or not.
     Body(BlockHash, oneshot::Sender<Option<Block>>),
+    /// Run a step of the journal's repair that needs the ledger's writer. Its sender waits for the result.
+    Repair(Box<dyn FnOnce(&mut Ledger) + Send>),
     /// Make everything durable and end the thread. If a path is given, the mempool is saved there.
     Stop(Option<PathBuf>),
 }
@@ -122,7 +124,7 @@ pub(crate) struct Insertion {
 }
 
 /// The mempool's status, as other tasks see it.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Progress {
     /// The committed height.
     pub(crate) height: Height,
@@ -130,6 +132,16 @@ pub(crate) struct Progress {
     pub(crate) waiting: usize,
     /// Whether the next block could hold any of the mempool's transactions.
     pub(crate) is_any_ready: bool,
+    /// The governance proposals in the mempool, the oldest first.
+    pub(crate) proposals: Vec<PendingProposal>,
+}
+
+/// A governance proposal in the mempool.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct PendingProposal {
+    /// The proposal's description in the health report.
+    pub(crate) note: String,
+    pub(crate) arrived: Instant,
 }
 
 /// Sends transactions from local clients to the other nodes, once the mempool has accepted them.

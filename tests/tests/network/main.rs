@@ -29,6 +29,7 @@ mod bench;
 mod browser;
 mod chain;
 mod command_checks;
+mod consent;
 mod contract_abi;
 mod contract_load;
 mod contract_setup;

@@ -3,6 +3,7 @@
 //! `docs/reference/metrics.md` is generated from this file and from the API server's metrics.
 
 use super::contract_metrics::ContractMetrics;
+use super::damage_metrics::DamageMetrics;
 use super::memory_metrics::MemoryMetrics;
 use super::store_metrics::StoreMetrics;
 use super::webhook_metrics::WebhookMetrics;
@@ -130,6 +131,7 @@ pub(crate) struct Metrics {
     consumer_lag: Family<OfConsumer, Gauge>,
     pub(crate) memory: MemoryMetrics,
     pub(crate) store: StoreMetrics,
+    pub(crate) damage: DamageMetrics,
     pub(crate) contracts: ContractMetrics,
     /// The status of the webhook targets.
     pub(crate) webhooks: Monitor,
@@ -177,6 +179,7 @@ impl Metrics {
             consumer_lag: Family::default(),
             memory: MemoryMetrics::default(),
             store: StoreMetrics::default(),
+            damage: DamageMetrics::default(),
             contracts: ContractMetrics::default(),
             webhooks: Monitor::default(),
         };
@@ -245,6 +248,7 @@ impl Metrics {
         registry.register("consumer_lag_blocks", lag, self.consumer_lag.clone());
         self.register_congestion(&mut registry);
         self.store.register(&mut registry);
+        self.damage.register(&mut registry);
         self.memory.register(&mut registry);
         self.contracts.register(&mut registry);
         registry.register_collector(Box::new(WebhookMetrics(self.webhooks.clone())));
