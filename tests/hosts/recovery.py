@@ -227,8 +227,10 @@ def intruded():
         until("the thief is convicted", lambda: theft in convictions())
         recovered, recovery = next_turn()
         print(f"| {member.name} | {total(recovery):.1f} s | {'; '.join(recovery['mended'])} |", flush=True)
-        # The node may have repaired its journal before the recovery, which ends only after an audit of every block.
         assert recovered is member and "the program" in str(recovery["mended"]), recovery
+        # The node may have repaired its journal before the recovery, which then does not report it.
+        for path in (f"/blocks/{height}/results" for height in range(1, 21)):
+            assert len({str(get(one.url, path, 10)["receipts"]) for one in seated}) == 1, path
         assert key not in str(get(member.url, "/validators")) and pay(member)
         # A node that fetches its ledger passes through the key's earlier epochs, where it counts as well.
         changes = [one for one in get(member.url, "/epochs?per_page=100", 10)["epochs"] if one["change"]]

@@ -52,7 +52,10 @@ impl Repairer {
     /// kind `Interrupted` if `pace` cancels.
     pub fn begin(&self, number: u64, pace: Pace<'_>) -> Result<SegmentRepair, Error> {
         let shared = &self.reader.shared;
-        let (segment, _) = self.closed(number)?;
+        let (segment, next) = self.closed(number)?;
+        // A broken successor continues with whatever number this segment ends.
+        let end_sequence = (next.form != Form::Broken).then_some(next.first_sequence);
+        let first_sequence = self.first_sequence(number, &segment)?;
         let path = segment_path(&shared.dir, number);
         let original = Remains::open(shared.disk.as_ref(), &path, (self.owner, number), Some(self.identity))?;
         let mut records = BTreeMap::new();
@@ -66,7 +69,20 @@ impl Repairer {
         let bytes = segment.bytes.max(PAGE_BYTES);
         let header =
             SegmentHeader { number, bytes, first_sequence: 0, identity: self.identity, owner: self.owner };
-        Ok(SegmentRepair { repairer: self.clone(), header, original, copy: None, records })
+        let repairer = self.clone();
+        Ok(SegmentRepair { repairer, header, first_sequence, end_sequence, original, copy: None, records })
+    }
+
+    /// Returns the sequence number of a segment's first record, if its header or its predecessor shows it.
+    fn first_sequence(&self, number: u64, segment: &Segment) -> Result<Option<u64>, Error> {
+        match segment.form {
+            Form::Broken if number == 1 => Ok(Some(1)),
+            Form::Broken => match self.reader.check_segment(number - 1) {
+                Err(error) if error.is_damage() || matches!(error, Error::Pruned { .. }) => Ok(None),
+                after => after.map(Some),
+            },
+            _ => Ok(Some(segment.first_sequence)),
+        }
     }
 
     /// Returns a closed segment and its successor.
@@ -101,6 +117,10 @@ enum Source {
 pub struct SegmentRepair {
     repairer: Repairer,
     header: SegmentHeader,
+    /// The sequence number of the segment's first record, if it is known.
+    first_sequence: Option<u64>,
+    /// The sequence number of the next segment's first record, if it is known.
+    end_sequence: Option<u64>,
     original: Remains,
     /// The temporary file, which is created with its first record.
     copy: Option<Arc<dyn DiskFile>>,
@@ -125,6 +145,13 @@ impl SegmentRepair {
                 .insert(position.offset, Span { bytes: RECORD_HEADER_BYTES, source: Source::Reserved });
         }
         lacks
+    }
+
+    /// Returns whether it is certain that each of the segment's records is intact or has been [required](Self::require).
+    #[must_use]
+    pub fn knows_all_records(&self) -> bool {
+        let after = self.first_sequence.map(|first| first + self.records.len() as u64);
+        after.is_some() && after == self.end_sequence
     }
 
     /// Returns whether the segment lacks the record at a position, and has room for this payload there.
@@ -175,21 +202,8 @@ impl SegmentRepair {
 
     /// Chooses the first sequence number, and returns how many records the segment needs beyond those that it has.
     fn number_records(&mut self) -> Result<u64, Error> {
-        let (number, count) = (self.header.number, self.records.len() as u64);
-        let (segment, next) = self.repairer.closed(number)?;
-        // A broken successor continues with whatever number this segment ends.
-        let end = (next.form != Form::Broken).then_some(next.first_sequence);
-        let first = match segment.form {
-            Form::Broken if number == 1 => Some(1),
-            Form::Broken => match self.repairer.reader.check_segment(number - 1) {
-                Ok(after) => Some(after),
-                Err(error) if error.is_damage() || matches!(error, Error::Pruned { .. }) => {
-                    end.and_then(|end| end.checked_sub(count))
-                }
-                Err(error) => return Err(error),
-            },
-            _ => Some(segment.first_sequence),
-        };
+        let (count, end) = (self.records.len() as u64, self.end_sequence);
+        let first = self.first_sequence.or_else(|| end?.checked_sub(count));
         let unfit = || self.corrupt(0, Corruption::Sequence);
         let first = first.filter(|first| *first > 0).ok_or_else(unfit)?;
         let spare = end.map_or(Some(0), |end| end.checked_sub(first + count)).ok_or_else(unfit)?;

@@ -26,6 +26,9 @@ const FORMAT_LATEST: u32 = if cfg!(feature = "v0_5") { FORMAT_COMPACT } else { F
 pub(super) const READABLE_BEFORE: u16 = 2;
 /// Maximum number of bytes read from the `chain` file. A valid file is always shorter.
 const FILE_BYTES: u64 = 128;
+/// A chain id that differs from the expected one in no more hex digits than this is damaged. The ids of two chains are
+/// hashes, which differ in nearly all 64.
+const DAMAGED_DIGITS: usize = 8;
 
 /// Returns the directory of the block journal within a data directory.
 pub(super) fn journal_directory(data: &Path) -> PathBuf {
@@ -91,6 +94,23 @@ fn format_of(data: &Path, chain: ChainId) -> Result<Option<u32>, LedgerError> {
 /// Returns [`LedgerError::OtherChain`], [`LedgerError::OtherFormat`], [`LedgerError::ChainFile`].
 pub(super) fn is_of(data: &Path, chain: ChainId) -> Result<bool, LedgerError> {
     Ok(format_of(data, chain)?.is_some())
+}
+
+/// Returns whether an error of [`is_of`] comes from a damaged `chain` file, and not from another chain or release.
+pub(super) fn is_damage(data: &Path, error: &LedgerError) -> bool {
+    match error {
+        LedgerError::OtherChain { expected, found, .. } => {
+            let expected = expected.to_string();
+            expected.chars().zip(found.chars()).filter(|(own, other)| own != other).count() <= DAMAGED_DIGITS
+        }
+        LedgerError::OtherFormat { found, .. } => match found.parse::<u32>() {
+            // No program that wrote such a format had index files.
+            Ok(..FORMAT) => data.join("state/runs").exists(),
+            Ok(FORMAT..=FORMAT_LATEST) => true,
+            _ => false,
+        },
+        _ => matches!(error, LedgerError::ChainFile(_)),
+    }
 }
 
 /// Creates the data directory's `chain` file durably and atomically. `is_compact` says that the block journal

@@ -139,7 +139,9 @@ fn a_repair_that_lacks_a_record_or_room_for_it_changes_nothing() {
     let damaged = disk.contents(&segment(1)).unwrap();
     let journal = open_damaged(&disk).unwrap();
     let mut repair = journal.repairer().begin(1, &mut go_on).unwrap();
+    assert!(!repair.knows_all_records());
     assert!(repair.require(position) && !repair.require(records[3].position));
+    assert!(repair.knows_all_records());
     assert!(repair.fits(position, &[1; 304]) && !repair.fits(records[3].position, &[]));
     repair.supply(position, 1, &[1; 305]).unwrap_err();
     repair.finish(FILLER, &mut go_on).unwrap_err();

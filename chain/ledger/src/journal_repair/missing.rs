@@ -30,6 +30,9 @@ pub(super) fn blocks(
     // A commit's changes lie between the previous commit and itself, but a body can be stored at any earlier time.
     let mut may_have_changes = true;
     for height in (first_committed_from(shared, number, tip)?.0..=tip.0).map(Height) {
+        if segment.knows_all_records() {
+            break;
+        }
         rest(pace)?;
         let Some(place) = shared.block_place(height)? else { continue };
         let (lacks_body, mut lacks_commit) = (segment.require(place.body), segment.require(place.commit));

@@ -17,8 +17,8 @@ pub(super) enum Obstacle {
     )]
     NoState(Height),
     #[error(
-        "every peer's proof for block {0} is longer than the damaged one. Add another node with --peer, or replace \
-         the ledger"
+        "the commit of block {0} does not fit into its damaged place with any peer's proof. Add another node with \
+         --peer, or replace the ledger"
     )]
     NoRoom(Height),
     #[error("the repair needs {0} MiB of free disk space, including twice disk_reserve_bytes")]

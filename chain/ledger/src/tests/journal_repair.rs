@@ -219,7 +219,7 @@ fn r70_nothing_unproven_is_written_and_a_block_that_nobody_supplies_is_reported(
         let [(block, ..), (child, _, certificate), _] = peer.blocks(from).try_into().unwrap();
         vec![(block, List::new(vec![child.header]).unwrap(), certificate)]
     };
-    assert!(node.repair(&[&by_child]).obstacle.unwrap().contains("longer"));
+    assert!(node.repair(&[&by_child]).obstacle.unwrap().contains("does not fit"));
     assert_eq!(fs::read(segment(node.data.path(), place.commit.segment)).unwrap(), damaged);
 
     assert_eq!(node.repair(&[&no_quorum, &by_child, &|from| peer.blocks(from)]), JournalDamage::default());
@@ -351,6 +351,34 @@ fn a_ledger_whose_journal_is_missing_starts_at_genesis_and_keeps_its_store() {
     let node = Node::new(3, false).restart(|data| fs::remove_dir_all(data.join("journal/chain")).unwrap());
     assert_eq!(node.opened.ledger.tip().height, Height::ZERO);
     assert!(node.data.path().join("state.damaged-1/applied").exists());
+}
+
+#[test]
+fn a_flipped_bit_in_the_chain_file_needs_no_operator() {
+    let node = Node::new(3, false);
+    let (path, Node { opened, data }) = (node.data.path().join("chain"), node);
+    drop(opened);
+    let text = fs::read(&path).unwrap();
+    for (at, bit) in (0..text.len()).flat_map(|at| (0..8).map(move |bit| (at, bit))) {
+        let mut bytes = text.clone();
+        bytes[at] ^= 1 << bit;
+        fs::write(&path, bytes).unwrap();
+        if let Err(error) = data_directory::is_of(data.path(), CHAIN) {
+            assert!(data_directory::is_damage(data.path(), &error), "{error}");
+        }
+    }
+    for foreign in [format!("{} format 5\n", ChainId([0xee; 32])), format!("{CHAIN} format 10\n")] {
+        fs::write(&path, &foreign).unwrap();
+        options().open_for_repair(data.path(), &genesis()).unwrap_err();
+        assert_eq!(fs::read_to_string(&path).unwrap(), foreign);
+    }
+    fs::write(&path, "damaged").unwrap();
+    options()
+        .open_for_repair(data.path(), &GenesisState { chain: ChainId([0xee; 32]), ..genesis() })
+        .unwrap_err();
+    let node = Node::open(data);
+    assert_eq!((node.opened.ledger.tip().height, &node.opened.report.rebuilt), (Height(TIP), &None));
+    assert!(data_directory::is_of(node.data.path(), CHAIN).unwrap());
 }
 
 #[test]

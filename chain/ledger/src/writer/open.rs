@@ -21,7 +21,7 @@ use crate::store::{
 };
 use crate::tip::Tip;
 use crate::write_behind::WriteBehind;
-use quorate_journal::{Disk, FsDisk, Journal, Options, Owner, Position, Recovered, TornTail};
+use quorate_journal::{Disk, FsDisk, Journal, Owner, TornTail};
 use quorate_types::block::Block;
 use quorate_types::genesis::GenesisState;
 use quorate_types::ids::Height;
@@ -155,23 +155,35 @@ pub(crate) fn open_watched(
     setup: &WithExecutor<LedgerOptions>,
     watch: Watch<'_>,
 ) -> Result<Opened, LedgerError> {
-    open_directory(data, genesis, setup, watch, Journal::open)
+    open_directory(data, genesis, setup, watch, OnDamage::Fail)
 }
 
-/// A function that opens the journal, and so decides whether damage in it is accepted.
-type OpenJournal =
-    fn(Arc<dyn Disk>, &Path, Owner, Options) -> Result<(Journal, Recovered), quorate_journal::Error>;
+/// The reaction of opening a ledger to damage in its journal or its `chain` file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum OnDamage {
+    Fail,
+    Repair,
+}
 
 pub(super) fn open_directory(
     data: &Path,
     genesis: &GenesisState,
     setup: &WithExecutor<LedgerOptions>,
     watch: Watch<'_>,
-    open_journal: OpenJournal,
+    on_damage: OnDamage,
 ) -> Result<Opened, LedgerError> {
     let options = &setup.options;
     std::fs::create_dir_all(data).map_err(|source| io(data, source))?;
-    let claimed = data_directory::is_of(data, genesis.chain)?;
+    let claimed = match data_directory::is_of(data, genesis.chain) {
+        Err(error) if on_damage == OnDamage::Repair && data_directory::is_damage(data, &error) => {
+            tracing::warn!(
+                "data/chain is damaged, so it is written again if the journal belongs to this chain"
+            );
+            false
+        }
+        claimed => claimed?,
+    };
+    let open_journal = if on_damage == OnDamage::Repair { Journal::open_damaged } else { Journal::open };
     let directory = data.join("state");
     let disk: Arc<dyn Disk> = Arc::new(FsDisk);
     // The journal's lock comes first: it guards the store too.
@@ -191,8 +203,9 @@ pub(super) fn open_directory(
         std::fs::remove_dir_all(&directory).map_err(|source| io(&directory, source))?;
     }
     let cache_bytes = options.store_cache_bytes();
-    let journal_end = journal.end();
-    make_room_for_store(&FsDisk, &directory, journal_end);
+    let (records, first_block) = (journal.reader(), shelf.first());
+    let make_room = || make_room_for_store(&FsDisk, &directory, &records, first_block);
+    make_room();
     let mut rebuilt = None;
     // If this fails, opening the store meets the same cause and reports it.
     let _ = SledStore::remove_unlisted_runs(&directory);
@@ -203,7 +216,7 @@ pub(super) fn open_directory(
         Err(Unopened::Damaged(error)) => {
             tracing::warn!(%error, "cannot open the state store, so it is being rebuilt");
             rebuilt = Some(error.to_string());
-            new_store(&directory, cache_bytes, journal_end)?
+            new_store(&directory, cache_bytes, make_room)?
         }
     };
     // sled may be too damaged even to be emptied.
@@ -212,7 +225,7 @@ pub(super) fn open_directory(
             drop(store);
             Ok(())
         });
-        Ok(Box::new(new_store(&directory, cache_bytes, journal_end)?))
+        Ok(Box::new(new_store(&directory, cache_bytes, make_room)?))
     };
     let from = (genesis, shelf, consumers);
     let mut opened = start(journal, Box::new(store), remake, from, Some(&directory), setup, watch)?;
@@ -431,13 +444,13 @@ fn context(tip: &Tip, parameters: Parameters, rules: u16) -> Context {
 }
 
 /// Moves the damaged store aside, and creates an empty one in its place.
-fn new_store(directory: &Path, cache_bytes: u64, journal_end: Position) -> Result<SledStore, LedgerError> {
+fn new_store(directory: &Path, cache_bytes: u64, make_room: impl Fn()) -> Result<SledStore, LedgerError> {
     let aside = SledStore::move_aside(directory).map_err(|source| io(directory, source))?;
     tracing::warn!(
         aside = %aside.display(),
         "moved the damaged state store aside. You can delete it after the rebuild"
     );
-    make_room_for_store(&FsDisk, directory, journal_end);
+    make_room();
     SledStore::try_open(directory, cache_bytes).map_err(|why| match why {
         Unopened::Refused(error) => refused(directory, error),
         Unopened::Damaged(error) => error.into(),

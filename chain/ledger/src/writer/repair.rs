@@ -2,7 +2,7 @@
 //! segments.
 
 use super::Ledger;
-use super::open::{Opened, io, open_directory};
+use super::open::{OnDamage, Opened, io, open_directory};
 use crate::data_directory::journal_directory;
 use crate::error::LedgerError;
 use crate::executor::WithExecutor;
@@ -16,8 +16,8 @@ use std::ops::ControlFlow;
 use std::path::Path;
 
 impl WithExecutor<LedgerOptions> {
-    /// Opens the ledger in a node's data directory even if its journal is damaged or missing. Use it only if a
-    /// [`JournalRepair`](crate::JournalRepair) runs afterwards.
+    /// Opens the ledger in a node's data directory even if its journal or its `chain` file is damaged or missing.
+    /// Use it only if a [`JournalRepair`](crate::JournalRepair) runs afterwards.
     ///
     /// Damage in blocks that the state store already holds is only reported. If the state cannot be restored without a
     /// damaged block, the store and the segments from that block on are set aside, and the ledger opens at a lower height.
@@ -58,7 +58,7 @@ impl WithExecutor<LedgerOptions> {
 
     fn open_damaged(&self, data: &Path, genesis: &GenesisState) -> Result<Opened, LedgerError> {
         let opened =
-            open_directory(data, genesis, self, &mut |_| ControlFlow::Continue(()), Journal::open_damaged)?;
+            open_directory(data, genesis, self, &mut |_| ControlFlow::Continue(()), OnDamage::Repair)?;
         // Consensus cannot start without the last block of the previous epoch.
         let epoch = opened.ledger.tip().epoch;
         if epoch > Epoch::ZERO {
