@@ -182,6 +182,13 @@ impl LedgerError {
         source.get_ref().is_some_and(|cause| cause.is::<IndexRebuilding>())
     }
 
+    /// Returns whether a read failed because of damage that the node repairs while it runs, which is in an index file
+    /// or in the journal. Repeat the read later, or on another node.
+    #[must_use]
+    pub fn is_under_repair(&self) -> bool {
+        self.is_index_rebuilding() || matches!(self, Self::Journal(error) if error.is_damage())
+    }
+
     pub(crate) fn index_rebuilding(path: PathBuf, what: String) -> Self {
         let source = std::io::Error::new(std::io::ErrorKind::ResourceBusy, IndexRebuilding(what));
         Self::Io { path, source }

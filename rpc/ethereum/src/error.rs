@@ -128,8 +128,8 @@ impl From<LedgerError> for Error {
             LedgerError::Pruned { first, last } => Self::pruned_state(first, last),
             LedgerError::NotIndexed { .. } => Self::rejected(error.to_string()),
             LedgerError::State(error) => error.into(),
-            error if error.is_index_rebuilding() => {
-                Self::limit("the node is rebuilding a damaged index file. Retry later, or use another node")
+            error if error.is_under_repair() => {
+                Self::limit("the node is repairing a damaged file. Retry later, or use another node")
                     .or_native(error.into())
             }
             error => Self::internal(error),

@@ -66,9 +66,9 @@ impl From<LedgerError> for ExplorerError {
                 status: StatusCode::GONE,
                 message: format!("this node stores the requested data only for heights {first} to {last}"),
             },
-            error if error.is_index_rebuilding() => Self::Other {
+            error if error.is_under_repair() => Self::Other {
                 status: StatusCode::SERVICE_UNAVAILABLE,
-                message: "the node is rebuilding a damaged index file. Retry later".to_owned(),
+                message: "the node is repairing a damaged file. Retry later, or use another node".to_owned(),
             },
             error => {
                 tracing::error!(%error, "cannot read the ledger for an explorer page");

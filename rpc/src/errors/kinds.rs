@@ -211,7 +211,7 @@ impl ErrorKind {
             Self::BatchTooLarge => row(1004, S::PAYLOAD_TOO_LARGE, "batch_too_large", "max", "The batch has more than `max` calls or transactions, so the node processed none of them."),
             Self::ResponseTooLarge => row(1005, S::PAYLOAD_TOO_LARGE, "response_too_large", "max_bytes", "The response would exceed `max_bytes`, so request less data at a time."),
             Self::Timeout => row(1006, S::GATEWAY_TIMEOUT, "timeout", "", "The request exceeded the node's time limit, but a transaction in it may still be committed."),
-            Self::Busy => row(1007, S::SERVICE_UNAVAILABLE, "busy", "retry_after", "The node is overloaded, so retry after `retry_after` seconds."),
+            Self::Busy => row(1007, S::SERVICE_UNAVAILABLE, "busy", "retry_after", "The node is overloaded or is repairing the requested data, so retry after `retry_after` seconds or ask another node."),
             Self::Stopping => row(1008, S::SERVICE_UNAVAILABLE, "stopping", "", "The node is shutting down."),
             Self::NotFound => row(1009, S::NOT_FOUND, "not_found", "height, proof", "The item does not exist at `height`, and `proof` proves this if a state query set `prove`."),
             Self::NotIndexed => row(1010, S::NOT_IMPLEMENTED, "not_indexed", "", "The node lacks the index that the request needs, and the message names the setting that enables it."),

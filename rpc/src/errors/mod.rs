@@ -395,7 +395,7 @@ impl From<LedgerError> for ApiError {
         match error {
             LedgerError::NotIndexed { .. } => Self::NotIndexed(error.to_string()),
             LedgerError::Pruned { first, last } => Self::Pruned { first, last },
-            error if error.is_index_rebuilding() => Rejection::Busy.into(),
+            error if error.is_under_repair() => Rejection::Busy.into(),
             error => {
                 tracing::error!(%error, "cannot read the ledger for an API request");
                 Self::Internal

@@ -266,18 +266,13 @@ impl Api {
         }
         let transaction = transaction.clone();
         let read = move |reader: &Reader| {
-            let mut found = match user_of_nonce(reader, &transaction) {
-                // The error `busy` would tell the client that the transaction was not accepted.
-                Err(error) if error.is_index_rebuilding() => None,
-                found => found?,
-            };
+            let mut found = unless_damaged(user_of_nonce(reader, &transaction))?;
             // A node without an index has to read the blocks.
             for height in heights {
                 if found.is_some() {
                     break;
                 }
-                found = reader
-                    .block(Height(height))?
+                found = unless_damaged(reader.block(Height(height)))?
                     .and_then(|block| user_of_nonce_in(&block, transaction.body()));
             }
             Ok(found)
@@ -309,6 +304,12 @@ impl Api {
         };
         Err(ApiError::CommitTimeout { id: awaited.transaction.id(), known })
     }
+}
+
+/// Treats data that is being repaired as absent, because the error `busy` would tell the client that its transaction
+/// was not accepted.
+fn unless_damaged<T>(read: Result<Option<T>, LedgerError>) -> Result<Option<T>, LedgerError> {
+    read.or_else(|error| if error.is_under_repair() { Ok(None) } else { Err(error) })
 }
 
 /// A transaction whose commit is awaited, and the latest height at which it appeared to be pending.

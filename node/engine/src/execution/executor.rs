@@ -150,8 +150,7 @@ impl Executor {
             }
             Job::Body(hash, answer) => match self.ledger.body(hash) {
                 // The peer receives no answer, and asks another node.
-                Err(error) if error.is_index_rebuilding() => {}
-                Err(LedgerError::Journal(error)) if error.is_damage() => {}
+                Err(error) if error.is_under_repair() => {}
                 body => {
                     let _ = answer.send(body?);
                 }

@@ -23,8 +23,12 @@ pub(super) fn notes(reader: &Reader, snapshots: &BaseStatus) -> Vec<String> {
     }
     let indexes = reader.store_usage().damaged_index_files;
     if indexes > 0 {
+        let repair = match reader.index_repair_obstacle() {
+            None => "It is rebuilding them".to_owned(),
+            Some(why) => format!("It cannot rebuild them yet: {why}"),
+        };
         notes.push(format!(
-            "This node's indexes are damaged in {}, so some lookups fail until it has rebuilt them. Check its disk.",
+            "This node's indexes are damaged in {}, so some lookups may fail. {repair}. Check its disk.",
             files(indexes)
         ));
     }
@@ -45,6 +49,7 @@ fn files(count: u64) -> String {
 mod tests {
     use crate::test_chain::TestChain;
     use crate::view::{NodeStatus, NodeView, Presence};
+    use crate::{ApiError, Rejection};
     use quorate_ledger::LedgerOptions;
     use quorate_rpc_types::node::HealthStatus;
     use std::os::unix::fs::FileExt;
@@ -61,9 +66,13 @@ mod tests {
 
         let segment = chain.directory.path().join("journal/chain/0000000001.journal");
         std::fs::File::options().write(true).open(segment).unwrap().write_all_at(b"damage", 600).unwrap();
-        while chain.ledger.scrub().is_ok_and(|has_more| has_more) {}
+        let unread = (0..1_000).find_map(|_| chain.ledger.scrub().err()).unwrap();
         let health = view.health();
         assert_eq!(health.status, HealthStatus::Degraded);
         assert!(health.reason.unwrap().contains("journal is damaged in 1 file"));
+        assert!(
+            matches!(unread.into(), ApiError::Rejected(Rejection::Busy)),
+            "clients ask again or elsewhere"
+        );
     }
 }
