@@ -7,7 +7,7 @@ use crate::indexer::Indexer;
 use crate::keys::damaged;
 use crate::memory::MemoryLimit;
 use crate::old_index::{self, OldIndex};
-use crate::store::{Coverage, Store};
+use crate::store::{Coverage, Scrub, Store};
 use crate::{History, Indexed, Options};
 use quorate_ledger::Reader;
 use quorate_types::{BlockHash, Height};
@@ -234,9 +234,11 @@ impl Worker {
         let is_done = || done.load(Ordering::Relaxed) || self.is_stopping();
         let failure = OnceLock::new();
         let merge = || {
+            let mut scrub = Scrub::new(self.options.scrub_interval);
             while !is_done() {
                 if !store.merge(self.reader.first_block().previous(), &is_done)? {
-                    thread::park_timeout(Duration::from_secs(1));
+                    scrub.step(&store)?;
+                    thread::park_timeout(scrub.pause().min(Duration::from_secs(1)));
                 }
             }
             Ok(())

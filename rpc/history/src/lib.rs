@@ -72,6 +72,9 @@ pub struct Options {
     /// memory, and with history 8 bytes for each state entry. With history, indexing is much slower below 128 bytes for
     /// each state entry that changes regularly.
     pub memory_bytes: usize,
+    /// The pause between two passes of the background check that reads all of the index's files. The first pass begins
+    /// at the start. The default is zero, which turns the check off.
+    pub scrub_interval: Duration,
     directory: PathBuf,
     genesis: Box<dyn Fn() -> Result<GenesisState, String> + Send + Sync>,
 }
@@ -88,6 +91,7 @@ impl Options {
             history: false,
             reserve_bytes: 0,
             memory_bytes: 128 * 1024 * 1024,
+            scrub_interval: Duration::ZERO,
             directory,
             genesis: Box::new(genesis),
         }

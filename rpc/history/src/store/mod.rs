@@ -13,12 +13,14 @@ mod merge;
 mod opening;
 mod run;
 mod run_writer;
+mod scrub;
 #[cfg(test)]
 mod tests;
 mod values;
 
 pub(crate) use manifest::Coverage;
 pub(crate) use memtable::Batch;
+pub(crate) use scrub::Scrub;
 
 use crate::error::{HistoryError, Result};
 use crate::memory::MemoryLimit;

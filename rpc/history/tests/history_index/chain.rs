@@ -181,6 +181,7 @@ impl Chain {
         options.history = history;
         options.memory_bytes = self.memory_bytes;
         options.reserve_bytes = self.reserve_bytes;
+        options.scrub_interval = Duration::from_secs(1);
         let follower = Follower::start(self.reader.clone(), options).unwrap();
         self.index = Some((follower.history(), follower));
     }

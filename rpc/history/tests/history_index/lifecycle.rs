@@ -46,6 +46,23 @@ fn a_damaged_index_is_rebuilt_and_never_gives_a_wrong_result() {
 }
 
 #[test]
+fn the_scrub_finds_a_damaged_page_that_no_query_reads() {
+    let mut chain = Chain::new(20);
+    chain.start_index(true);
+    chain.grow(10);
+    let _ = chain.query();
+    chain.stop_index();
+    let path = runs(&chain).into_iter().max_by_key(|path| fs::metadata(path).unwrap().len()).unwrap();
+    let mut damaged = fs::read(&path).unwrap();
+    let middle = damaged.len() / 2;
+    damaged[middle] ^= 1;
+    fs::write(&path, &damaged).unwrap();
+    chain.start_index(true);
+    until("the run is replaced", || !fs::read(&path).is_ok_and(|bytes| bytes == damaged));
+    check_lists(&chain);
+}
+
+#[test]
 fn the_index_of_another_ledger_or_setting_is_replaced() {
     let (mut longer, mut chain) = (Chain::new(21), Chain::new(22));
     longer.start_index(false);
