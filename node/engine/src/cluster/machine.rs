@@ -69,6 +69,16 @@ struct Started {
     view: NodeView,
     fatal: Fatal,
     reasons: mpsc::Receiver<String>,
+    /// Whether the node restarts if it finds its store damaged. It does not if its start has just rebuilt the store.
+    may_rebuild: bool,
+}
+
+impl Started {
+    /// Asserts that the node has not ended by itself, except in order to restart.
+    fn assert_no_failure(&mut self) {
+        let restarts = self.fatal.begins_anew() || (self.may_rebuild && self.view.reader.is_store_damaged());
+        assert_eq!(self.reasons.try_recv().ok().filter(|_| !restarts), None, "a node ended by itself");
+    }
 }
 
 impl Machine {
@@ -120,11 +130,16 @@ impl Machine {
         self.running.as_ref().is_some_and(|running| running.started.fatal.begins_anew())
     }
 
+    /// Checks whether the node has ended by itself, for whatever reason.
+    pub(super) fn has_ended(&self) -> bool {
+        self.running.as_ref().is_some_and(|running| !running.started.reasons.is_empty())
+    }
+
     /// Stops the node gracefully, as an operator does, and waits until all its threads have ended.
     pub(super) async fn stop(&mut self) {
-        let Some(running) = self.running.take() else { return };
-        let Started { node, view, fatal, mut reasons } = running.started;
-        assert_eq!(reasons.try_recv().ok().filter(|_| !fatal.begins_anew()), None, "a node ended by itself");
+        let Some(mut running) = self.running.take() else { return };
+        running.started.assert_no_failure();
+        let Started { node, view, fatal, reasons, .. } = running.started;
         fatal.stopping();
         drop(view);
         let stopped = timeout(patience(), running.runtime.spawn(node.stop(None))).await;
@@ -182,19 +197,14 @@ impl Machine {
     /// Kills the node without a graceful shutdown.
     pub(super) async fn kill(&mut self) {
         if let Some(running) = &mut self.running {
-            let Started { reasons, fatal, .. } = &mut running.started;
-            assert_eq!(
-                reasons.try_recv().ok().filter(|_| !fatal.begins_anew()),
-                None,
-                "a node ended by itself"
-            );
+            running.started.assert_no_failure();
         }
         self.end().await;
     }
 
     async fn end(&mut self) {
         let Some(running) = self.running.take() else { return };
-        let Started { node, view, fatal, reasons } = running.started;
+        let Started { node, view, fatal, reasons, .. } = running.started;
         fatal.stopping();
         running.runtime.shutdown_background();
         drop((node, view));
@@ -247,6 +257,7 @@ async fn open(
     let stored = stored.await.unwrap()?;
     let rebuilt = &stored.opened.report.rebuilt;
     assert!(is_damaged || rebuilt.is_none(), "the store was not left whole: {rebuilt:?}");
+    let may_rebuild = is_damaged && rebuilt.is_none();
     let (mut admission, held) = (Admission::new(&config, stored.opened.reader.clone()), stored.held.clone());
     let key = held.network_in(&stored.context.set).or(held.network.last()).unwrap();
     let (network, events) =
@@ -255,7 +266,7 @@ async fn open(
     let node = Tasks::wire(&config, stored, network, events, &fatal)?;
     node.follow_seats(&config, admission, held, &fatal);
     let view = node.view(&config, &Options::default(), &fatal);
-    Ok(Started { node, view, fatal, reasons })
+    Ok(Started { node, view, fatal, reasons, may_rebuild })
 }
 
 fn settings() -> ConfigFile {

@@ -45,8 +45,12 @@ fn one(data: &Path, random: &mut StdRng) -> Option<(String, Files)> {
     let (target, is_whole) = match random.random_range(0..20) {
         0 => ("journal/chain", true),
         1 => ("state", true),
-        2 | 3 => ("state/runs", false),
-        4 | 5 => ("journal/chain/bases", false),
+        // The only file in the data directory itself is `chain`.
+        2 => ("", false),
+        3 => ("state", false),
+        4..=6 => ("state/sled", false),
+        7 | 8 => ("state/runs", false),
+        9 | 10 => ("journal/chain/bases", false),
         _ => ("journal/chain", false),
     };
     let mut files = files(&data.join(target), is_whole);
@@ -59,11 +63,12 @@ fn one(data: &Path, random: &mut StdRng) -> Option<(String, Files)> {
     let index = (!files.is_empty()).then(|| random.random_range(0..files.len()))?;
     let (path, original) = files.swap_remove(index);
     let used = original.iter().rposition(|byte| *byte != 0).unwrap_or(0) + 1;
+    let name = path.strip_prefix(data).ok()?.display().to_string();
     let (mut bytes, at) = (original.clone(), random.random_range(0..used));
     let what = match random.random_range(0..8) {
         0 => {
             fs::remove_file(&path).unwrap();
-            return Some((format!("loses {}", path.file_name()?.display()), vec![(path, original)]));
+            return Some((format!("loses {name}"), vec![(path, original)]));
         }
         1 => {
             bytes.truncate(at);
@@ -79,7 +84,7 @@ fn one(data: &Path, random: &mut StdRng) -> Option<(String, Files)> {
         }
     };
     fs::write(&path, bytes).unwrap();
-    Some((format!("has {what} at {}:{at}", path.file_name()?.display()), vec![(path, original)]))
+    Some((format!("has {what} at {name}:{at}"), vec![(path, original)]))
 }
 
 /// Reads the files in a directory, in the order of their names.
