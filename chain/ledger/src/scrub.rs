@@ -115,6 +115,7 @@ impl Scrub {
         match position.place {
             Place::Start => {
                 *position = Position { place: Place::Leaf([0; 32]), segment: 0 };
+                self.shared.runs().mark_deleted();
                 indexes::check_epochs(&self.shared)
             }
             Place::Leaf(from) => {

@@ -5,7 +5,7 @@ use super::page::{Address, Header, PAGE_BYTES};
 use crate::error::StoreError;
 use crate::sorted_runs::{Cursor, ForwardCursor, PageReader, Pages, ReverseCursor};
 use crate::store::{Run, RunDirectory};
-use quorate_journal::{DiskFile, read_exact_at};
+use quorate_journal::{DiskFile, Lack, read_exact_at};
 use std::io::ErrorKind;
 use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
@@ -111,6 +111,14 @@ impl RunFile {
         self.damage.get().map(String::as_str)
     }
 
+    /// Marks the file for a rebuild if it was deleted, which reads of the open file do not notice.
+    pub(super) fn mark_if_deleted(&self) {
+        let opened = self.directory.disk().open(&self.directory.path_of(&self.run));
+        if opened.is_err_and(|error| error.kind() == ErrorKind::NotFound) {
+            self.damaged("is missing");
+        }
+    }
+
     pub(super) const fn disk_bytes(&self) -> u64 {
         self.pages * PAGE_BYTES as u64
     }
@@ -149,6 +157,8 @@ impl RunFile {
         let file = self.file.as_deref().ok_or_else(|| self.damaged("is missing"))?;
         read_exact_at(file, number * PAGE_BYTES as u64, into).map_err(|error| match error.kind() {
             ErrorKind::UnexpectedEof => self.damaged("is truncated"),
+            // A rebuild writes a new file, which does not use the unreadable sector.
+            _ if Lack::of(&error) == Some(Lack::Disk) => self.damaged(&format!("cannot be read: {error}")),
             _ => RunError::Failed(self.directory.failed(&self.run, error)),
         })?;
         if (Address { run: &self.run, number, is_root: number + 1 == self.pages }).matches(into) {

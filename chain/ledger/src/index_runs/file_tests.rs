@@ -1,11 +1,14 @@
 //! Tests of one index run (a file of sorted index entries): its bytes, searches in it, and damage to it.
 
 use super::build::Build;
-use super::file::RunFile;
+use super::file::{RunError, RunFile};
 use super::page::{Address, PAGE_BYTES};
 use crate::error::StoreError;
 use crate::store::{Index, MemoryStore, Run, RunDirectory};
+use quorate_journal::DiskFile;
 use quorate_types::ids::Height;
+use rustix::io::Errno;
+use std::io;
 use std::sync::Arc;
 
 const RUN: Run =
@@ -77,6 +80,43 @@ fn a_flipped_bit_gives_an_error_and_never_a_wrong_answer() {
             assert!(walked(damaged).is_err(), "byte {at}");
         }
         store.disk.damage(&path, at as u64, &intact[at..=at]).unwrap();
+    }
+}
+
+/// A file whose first page cannot be read because of an error.
+#[derive(Debug)]
+struct Unreadable(Arc<dyn DiskFile>, Errno);
+
+impl DiskFile for Unreadable {
+    fn len(&self) -> io::Result<u64> {
+        self.0.len()
+    }
+
+    fn read_at(&self, offset: u64, into: &mut [u8]) -> io::Result<usize> {
+        if offset == 0 { Err(self.1.into()) } else { self.0.read_at(offset, into) }
+    }
+
+    fn write_at(&self, offset: u64, bytes: &[u8]) -> io::Result<usize> {
+        self.0.write_at(offset, bytes)
+    }
+
+    fn sync_data(&self) -> io::Result<()> {
+        self.0.sync_data()
+    }
+
+    fn sync_all(&self) -> io::Result<()> {
+        self.0.sync_all()
+    }
+}
+
+#[test]
+fn an_unreadable_sector_is_damage_but_a_lack_of_memory_is_not() {
+    for (errno, is_damage) in [(Errno::IO, true), (Errno::NOMEM, false)] {
+        let (_, directory, intact) = built(300);
+        let unreadable = Unreadable(directory.open(&intact.run).unwrap().unwrap(), errno);
+        let file = RunFile::new(&directory, intact.run, Arc::new(unreadable)).unwrap();
+        assert_eq!(matches!(file.get(&[0; 32]).unwrap_err(), RunError::Damaged { .. }), is_damage);
+        assert_eq!((file.damage().is_some(), directory.refusal().is_none()), (is_damage, is_damage));
     }
 }
 

@@ -53,6 +53,11 @@ impl RunSet {
         self.files.values().filter_map(|file| Some((file.run, file.damage()?)))
     }
 
+    /// Marks the runs whose files were deleted as damaged. They stay readable until they are rebuilt.
+    pub(crate) fn mark_deleted(&self) {
+        self.files.values().for_each(|file| file.mark_if_deleted());
+    }
+
     pub(super) fn is_damaged(&self, run: &Run) -> bool {
         self.files.get(run).is_some_and(|file| file.damage().is_some())
     }
