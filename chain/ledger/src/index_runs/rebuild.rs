@@ -24,9 +24,6 @@ const ENTRY_BYTES: usize = 44;
 const PIECE_ENTRIES: usize = if cfg!(test) { 16 } else { 65_536 };
 /// The lowest merge level of a piece. No listed run with entries has such a level, so their file names differ.
 const PIECE_LEVEL: u8 = 128;
-/// A rebuild starts when this multiple of the run's size is free: for the pieces, the new file, and the rest of
-/// the node.
-const SPACE_FACTOR: u64 = 3;
 
 /// The unfinished rebuild of one index run (a file of sorted index entries). Dropping it frees its disk space.
 #[derive(Debug)]
@@ -54,10 +51,22 @@ impl Rebuild {
         }
     }
 
-    /// Returns the free disk space in bytes that the rebuild needs, if it has not started and less is free.
-    pub(crate) fn lacks_space(&self) -> Option<u64> {
-        let needed = self.damaged.live_bytes().saturating_mul(SPACE_FACTOR);
-        (self.next == self.damaged.first && free_bytes(&self.directory) < needed).then_some(needed)
+    /// Returns the free disk space in bytes that the rebuild needs, if too little is free for its next step. It then
+    /// frees its own files, and starts again later.
+    pub(crate) fn yield_space(&mut self) -> Option<u64> {
+        let need = self.need();
+        let needed =
+            if self.next == self.damaged.first { need.to_start() } else { need.to_continue(u64::MAX) };
+        if free_bytes(&self.directory) >= needed {
+            return None;
+        }
+        *self = Self::new(&self.directory, self.damaged);
+        Some(need.to_start())
+    }
+
+    /// Returns the disk space for the pieces and the new file, with the margin of a merge.
+    fn need(&self) -> Need {
+        Need::new(self.damaged.live_bytes().saturating_mul(2), false)
     }
 
     /// Returns the height of the next block to add, which is at least `first_kept`. Returns `None` if
@@ -130,8 +139,7 @@ impl Rebuild {
     fn start_merge(&mut self, from: usize, output: Run) -> Result<(), StoreError> {
         let files = self.pieces.split_off(from);
         let inputs = files.iter().map(|file| file.run).collect();
-        // The space was checked at the start of the rebuild.
-        self.merge = Some(Merge::new(&self.directory, &files, inputs, output, Need::new(0, true))?);
+        self.merge = Some(Merge::new(&self.directory, &files, inputs, output, self.need())?);
         Ok(())
     }
 }

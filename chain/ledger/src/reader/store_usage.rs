@@ -1,4 +1,4 @@
-//! The disk space that the state store of a running ledger uses.
+//! The disk space that the state store of a running ledger uses, and the damage in its index files.
 
 use super::Reader;
 
@@ -33,5 +33,11 @@ impl Reader {
             index_memory_bytes: runs.memory_bytes(),
             damaged_index_files: runs.damaged().count() as u64,
         }
+    }
+
+    /// Returns the reason why the rebuild of a damaged index file has to wait, if one does. It names no file.
+    #[must_use]
+    pub fn index_repair_obstacle(&self) -> Option<String> {
+        self.shared.index_obstacle.lock().clone()
     }
 }

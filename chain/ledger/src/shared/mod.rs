@@ -81,6 +81,8 @@ pub(super) struct Shared {
     runs: RwLock<Arc<RunSet>>,
     /// The outcome of the last attempt to repair the journal. The journal itself counts its damaged segments.
     pub(super) repair: Mutex<JournalDamage>,
+    /// The reason why the rebuild of a damaged index file has to wait, if one does.
+    pub(super) index_obstacle: Mutex<Option<String>>,
     failure: OnceLock<String>,
 }
 
@@ -150,6 +152,7 @@ impl Shared {
             leaves: Mutex::new(Rank::Leaves, Cache::new(leaf_bytes)),
             runs: RwLock::new(Rank::Runs, runs),
             repair: Mutex::new(Rank::Progress, JournalDamage::default()),
+            index_obstacle: Mutex::new(Rank::Progress, None),
             failure: OnceLock::new(),
         }
     }

@@ -100,22 +100,28 @@ fn a_rebuild_waits_for_disk_space_and_for_an_unreadable_block_but_holds_up_no_ot
     let opened = chain(&disk, &store);
     Index::ALL.into_iter().for_each(|index| damage_run(&store, index));
     assert!(refusals(&opened.reader, 1) > 0);
+    let obstacle = || opened.reader.index_repair_obstacle().unwrap_or_default();
+    // The disk fills up after the first rebuild has started.
+    assert!(opened.ledger.write_behind(50).unwrap());
     store.disk.set_capacity(0);
     settle(&opened.ledger);
     assert_eq!(damaged_files(&opened), 3);
+    assert_eq!(obstacle(), "the rebuild needs 1 MiB of free disk space");
 
     store.disk.set_capacity(u64::MAX);
-    let body = opened.ledger.shared.block_place(Height(60)).unwrap().unwrap().body;
-    let segment = Path::new("/journal").join(format!("{:010}.journal", body.segment));
-    let at = body.offset + 100;
-    let intact = disk.contents(&segment).unwrap()[at as usize];
-    disk.damage(&segment, at, &[!intact]).unwrap();
+    let place = opened.ledger.shared.block_place(Height(60)).unwrap().unwrap();
+    // The index of block hashes needs neither record, and that of transaction ids needs no commit.
+    for (record, waiting) in [(place.body, 2), (place.commit, 1)] {
+        let segment = Path::new("/journal").join(format!("{:010}.journal", record.segment));
+        let at = record.offset + 100;
+        let intact = disk.contents(&segment).unwrap()[at as usize];
+        disk.damage(&segment, at, &[!intact]).unwrap();
+        settle(&opened.ledger);
+        assert_eq!((damaged_files(&opened), &*obstacle()), (waiting, "block 60 cannot be read"));
+        disk.damage(&segment, at, &[intact]).unwrap();
+    }
     settle(&opened.ledger);
-    assert_eq!(damaged_files(&opened), 2, "the index of block hashes needs no block body");
-
-    disk.damage(&segment, at, &[intact]).unwrap();
-    settle(&opened.ledger);
-    assert_eq!((refusals(&opened.reader, 1), damaged_files(&opened), opened.reader.failure()), (0, 0, None));
+    assert_eq!((refusals(&opened.reader, 1), damaged_files(&opened), &*obstacle()), (0, 0, ""));
 }
 
 #[test]
@@ -160,4 +166,17 @@ fn the_scrub_finds_a_damaged_index_file_and_goes_on() {
     damage_run(&store, Index::Transactions);
     while opened.ledger.scrub().unwrap() {}
     assert_eq!((damaged_files(&opened), opened.reader.failure()), (1, None));
+}
+
+#[test]
+fn the_scrub_finds_an_index_file_that_was_deleted_while_it_was_open() {
+    let (disk, store) = (MemDisk::new(66), MemoryStore::default());
+    let opened = chain(&disk, &store);
+    let path = run_files(&store, Index::Transactions).remove(0);
+    let intact = store.disk.contents(&path).unwrap();
+    store.disk.remove(&path).unwrap();
+    opened.ledger.scrub().unwrap();
+    assert_eq!((refusals(&opened.reader, 1), damaged_files(&opened)), (0, 1));
+    settle(&opened.ledger);
+    assert!(store.disk.contents(&path).unwrap() == intact && damaged_files(&opened) == 0);
 }

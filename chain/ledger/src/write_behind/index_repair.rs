@@ -25,15 +25,16 @@ pub(super) struct IndexRepair(BTreeMap<Run, Job>);
 #[derive(Debug)]
 struct Job {
     rebuild: Rebuild,
-    /// Whether the job has logged that it waits, and has not advanced since.
-    is_waiting: bool,
+    /// The reason why the last step had to wait, if it did.
+    obstacle: Option<String>,
 }
 
 /// The outcome of one step of a rebuild.
 enum Step {
     Advanced,
     Finished,
-    Waits(String),
+    /// The reason for the health report, which names no file, and its details for the log.
+    Waits(String, Option<LedgerError>),
 }
 
 impl IndexRepair {
@@ -45,23 +46,30 @@ impl IndexRepair {
         runs: &mut Writer,
         max: usize,
     ) -> Result<bool, StoreError> {
+        let has_advanced = self.advance_any(shared, runs, max)?;
+        *shared.index_obstacle.lock() = self.0.values().find_map(|job| job.obstacle.clone());
+        Ok(has_advanced)
+    }
+
+    fn advance_any(&mut self, shared: &Shared, runs: &mut Writer, max: usize) -> Result<bool, StoreError> {
         for run in self.update_jobs(runs) {
             // A job that fails is dropped, which removes its files.
             let Some(mut job) = self.0.remove(&run) else { continue };
             match advance(shared, runs, run, &mut job.rebuild, max)? {
                 Step::Advanced => {
-                    self.0.insert(run, Job { is_waiting: false, ..job });
+                    self.0.insert(run, Job { obstacle: None, ..job });
                     return Ok(true);
                 }
                 Step::Finished => {
                     tracing::info!(file = %run, "rebuilt a damaged index file");
                     return Ok(true);
                 }
-                Step::Waits(cause) => {
-                    if !job.is_waiting {
-                        tracing::warn!(file = %run, cause, "the rebuild of a damaged index file has to wait");
+                Step::Waits(cause, error) => {
+                    if job.obstacle.as_ref() != Some(&cause) {
+                        let error = error.map(tracing::field::display);
+                        tracing::warn!(file = %run, cause, error, "the rebuild of a damaged index file has to wait");
                     }
-                    self.0.insert(run, Job { is_waiting: true, ..job });
+                    self.0.insert(run, Job { obstacle: Some(cause), ..job });
                 }
             }
         }
@@ -77,7 +85,7 @@ impl IndexRepair {
         for (run, what) in damaged {
             self.0.entry(run).or_insert_with(|| {
                 tracing::warn!(what, "an index file is damaged, so it is being rebuilt from the journal");
-                Job { rebuild: runs.begin_rebuild(run), is_waiting: false }
+                Job { rebuild: runs.begin_rebuild(run), obstacle: None }
             });
         }
         let mut order: Vec<_> = self.0.keys().copied().collect();
@@ -93,8 +101,9 @@ fn advance(
     rebuild: &mut Rebuild,
     max: usize,
 ) -> Result<Step, StoreError> {
-    if let Some(needed) = rebuild.lacks_space() {
-        return Ok(Step::Waits(format!("it needs {needed} bytes of free disk space")));
+    if let Some(needed) = rebuild.yield_space() {
+        let cause = format!("the rebuild needs {} MiB of free disk space", needed.div_ceil(1024 * 1024));
+        return Ok(Step::Waits(cause, None));
     }
     let mut work = 0;
     while let Some(height) = rebuild.wanted(shared.shelf.first()) {
@@ -108,8 +117,7 @@ fn advance(
                 rebuild.add_block(own.map(|(key, value)| (key.key.as_slice(), value.as_slice())));
             }
             Ok(None) if height < shared.shelf.first() => {}
-            Ok(None) => return Ok(Step::Waits(format!("block {height} is missing"))),
-            Err(error) => return Ok(Step::Waits(format!("cannot read block {height}: {error}"))),
+            unread => return Ok(Step::Waits(format!("block {height} cannot be read"), unread.err())),
         }
     }
     let Some(built) = rebuild.work(max, shared.shelf.first())? else { return Ok(Step::Advanced) };
@@ -127,20 +135,21 @@ struct BlockEntries {
 impl BlockEntries {
     /// Computes a block's entries for `index`, and possibly for other indexes.
     fn read(shared: &Shared, index: Index, height: Height, place: BlockPlace) -> Result<Self, LedgerError> {
-        let level = match index {
-            Index::Hashes => {
-                return Ok(Self { entries: vec![hash_entry(place.hash, height)], work: BLOCK_WORK });
-            }
-            Index::Transactions => IndexLevel::Tx,
-            Index::History => IndexLevel::Full,
-        };
-        let commit = read_commit(&shared.journal, place.commit)?;
+        if index == Index::Hashes {
+            return Ok(Self { entries: vec![hash_entry(place.hash, height)], work: BLOCK_WORK });
+        }
+        // A pruned node cannot repair every commit, so only the index that needs the receipts waits for them.
+        let commit =
+            (index == Index::History).then(|| read_commit(&shared.journal, place.commit)).transpose()?;
         let block = read_body(&shared.journal, place.body)?;
-        if commit.block != place.hash || block.hash() != place.hash {
+        if commit.as_ref().is_some_and(|commit| commit.block != place.hash) || block.hash() != place.hash {
             let what = "the journal holds a different block than the index expects".to_owned();
             return Err(LedgerError::Damaged { height, what });
         }
-        let entries = run_entries(place.hash, &block, &commit.receipts, level);
+        let entries = match commit {
+            Some(commit) => run_entries(place.hash, &block, &commit.receipts, IndexLevel::Full),
+            None => run_entries(place.hash, &block, &[], IndexLevel::Tx),
+        };
         let bytes: usize = block.transactions.iter().map(|transaction| transaction.bytes().len()).sum();
         Ok(Self { work: BLOCK_WORK + entries.len() + bytes / WORK_BYTES, entries })
     }
