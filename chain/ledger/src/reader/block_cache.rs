@@ -41,6 +41,10 @@ impl<T> BlockCache<T> {
         value
     }
 
+    pub(super) fn bytes(&self) -> usize {
+        self.0.lock().bytes()
+    }
+
     pub(super) fn remove(&self, height: Height) {
         self.0.lock().remove(&height);
     }

@@ -7,7 +7,8 @@ impl Reader {
     /// Returns the estimated memory of the ledger's parts. It does not read the disk.
     #[must_use]
     pub fn memory(&self) -> LedgerMemory {
-        LedgerMemory { recent_blocks: self.recent.bytes() as u64, ..self.shared.memory() }
+        let blocks = self.recent.bytes() + self.lookups.bytes();
+        LedgerMemory { recent_blocks: blocks as u64, ..self.shared.memory() }
     }
 
     /// Limits the caches of state values and Merkle tree leaves to `bytes` together, and evicts entries until they fit.

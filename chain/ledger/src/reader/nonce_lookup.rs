@@ -4,6 +4,7 @@
 use super::{Reader, TransactionRecord};
 use crate::error::LedgerError;
 use quorate_types::ids::{AccountId, Height, Nonce};
+use std::ops::Range;
 
 /// Maximum number of blocks that one step of the search for an account's transaction by nonce skips because
 /// they have only other accounts' transactions that affected this account. Beyond it, the search gives up.
@@ -11,12 +12,12 @@ const PASSED_MAX: usize = 1_024;
 /// Number of entries of an account's transaction history that are read at once.
 const PAGE: usize = 64;
 
-/// The result of looking for the last block below a height in which the account sent a transaction.
+/// The result of looking for the last block in a range of heights in which the account sent a transaction.
 enum Look {
-    /// The account's last block below the height contains the transaction with the requested nonce.
+    /// The account's last block in the range contains the transaction with the requested nonce.
     Found(Box<TransactionRecord>),
     Other(Height, Nonce),
-    /// The account sent no transaction below the height.
+    /// The account sent no transaction in the range.
     Nothing,
     /// The search gave up, because too many blocks had only other accounts' transactions.
     Hidden,
@@ -36,7 +37,7 @@ impl Reader {
         let (mut low, mut high) = (Height::ZERO, self.tip().height.next());
         let mut below = high;
         while low.next() < high {
-            match self.look(account, nonce, below)? {
+            match self.look(account, nonce, low.next()..below)? {
                 Look::Found(found) => return Ok(Some(*found)),
                 Look::Hidden => return Ok(None),
                 Look::Other(height, other) if other > nonce => high = height,
@@ -47,12 +48,14 @@ impl Reader {
         Ok(None)
     }
 
-    fn look(&self, account: AccountId, nonce: Nonce, below: Height) -> Result<Look, LedgerError> {
-        let (mut passed, mut before) = (0, (below, 0));
+    /// Searches a range of heights from its end. No two steps of a search read the same block.
+    fn look(&self, account: AccountId, nonce: Nonce, range: Range<Height>) -> Result<Look, LedgerError> {
+        let (mut passed, mut below) = (0, range.end);
         loop {
-            let page = self.history(account, Some(before), PAGE)?;
-            let Some(last) = page.last().copied() else { return Ok(Look::Nothing) };
-            let mut heights: Vec<_> = page.iter().map(|(height, _)| *height).collect();
+            let page = self.history(account, Some((below, 0)), PAGE)?;
+            let mut heights: Vec<_> =
+                page.iter().map(|(height, _)| *height).filter(|height| range.contains(height)).collect();
+            let Some(last) = heights.last().copied() else { return Ok(Look::Nothing) };
             heights.dedup();
             for height in heights {
                 let Some(block) = self.block(height)? else { continue };
@@ -74,7 +77,7 @@ impl Reader {
                     return Ok(Look::Hidden);
                 }
             }
-            before = last;
+            below = last;
         }
     }
 }

@@ -19,15 +19,13 @@ use std::ops::Range;
 type BeforeReceipts =
     (Height, BlockHash, Position, CommitCertificate, List<Header, 0, PATH_HEADERS_MAX>, BlockResult);
 
-/// A hash that detects damage to a receipt on disk. The receipt in turn contains its transaction's hash.
-type Checksum = [u8; 8];
-
-/// A block's header, and the locations of its transactions and receipts. It takes 16 bytes per transaction.
+/// A block's header, and the locations of its transactions and receipts. It takes 12 bytes per transaction.
 pub(super) struct Outline {
     pub(super) header: Header,
     transactions: Offsets,
     receipts: Offsets,
-    checksums: Vec<Checksum>,
+    /// The CRC-32 of each receipt, which in turn contains its transaction's hash.
+    checksums: Vec<u32>,
 }
 
 impl Outline {
@@ -42,7 +40,7 @@ impl Outline {
         let mut rest = &commit[..];
         let (_, committed, ..) = BeforeReceipts::deserialize(&mut rest).ok()?;
         let receipts = Offsets::of_list(&commit, rest, skip_receipt)?;
-        let checksums = receipts.items(&commit).map(checksum).collect();
+        let checksums = receipts.items(&commit).map(crc32fast::hash).collect();
 
         let is_this_block = header.hash() == place.hash && committed == place.hash;
         is_this_block.then_some(Self { header, transactions, receipts, checksums })
@@ -57,7 +55,7 @@ impl Outline {
     ) -> Option<TransactionRecord> {
         let at = index as usize;
         let receipt = journal.read_unverified(place.commit, self.receipts.range(at)?).ok()?;
-        if checksum(&receipt) != *self.checksums.get(at)? {
+        if crc32fast::hash(&receipt) != *self.checksums.get(at)? {
             return None;
         }
         let receipt: Receipt = decode(&receipt).ok()?;
@@ -108,9 +106,4 @@ fn skip_transaction(mut bytes: &[u8]) -> Option<&[u8]> {
 fn skip_receipt(mut bytes: &[u8]) -> Option<&[u8]> {
     Receipt::deserialize(&mut bytes).ok()?;
     Some(bytes)
-}
-
-fn checksum(receipt: &[u8]) -> Checksum {
-    let hash = blake3::hash(receipt);
-    std::array::from_fn(|at| hash.as_bytes()[at])
 }

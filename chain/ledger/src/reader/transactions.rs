@@ -22,6 +22,12 @@ pub(super) struct LookupCaches {
     provers: BlockCache<Prover>,
 }
 
+impl LookupCaches {
+    pub(super) fn bytes(&self) -> usize {
+        self.outlines.bytes() + self.provers.bytes()
+    }
+}
+
 /// The data that the proofs of all transactions in a block share.
 struct Prover {
     certified: CertifiedHeader,

@@ -165,7 +165,7 @@ impl<V: Keyed> Cache<V> {
         self.bytes <= bytes_max
     }
 
-    pub(super) const fn bytes(&self) -> usize {
+    pub(crate) const fn bytes(&self) -> usize {
         self.bytes
     }
 }

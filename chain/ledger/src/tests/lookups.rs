@@ -26,7 +26,7 @@ fn assert_found(reader: &Reader, committed: &CommittedBlock, index: u32) {
 
 #[cfg(target_os = "linux")]
 #[test]
-fn a_lookup_in_a_large_block_reads_at_most_twice_as_much_as_in_a_block_of_one() {
+fn a_repeated_lookup_in_a_large_block_reads_at_most_twice_as_much_as_in_a_block_of_one() {
     use fixture::bytes_read_by;
 
     let directory = tempfile::tempdir().unwrap();
@@ -45,14 +45,40 @@ fn a_lookup_in_a_large_block_reads_at_most_twice_as_much_as_in_a_block_of_one() 
     assert_eq!(announced, 0, "the index is still in memory, and no block is needed");
 
     // The first lookup in a block reads all of it.
+    let before = reader.memory().recent_blocks;
     assert_found(reader, &small, 0);
     assert_found(reader, &large, 7);
+    assert!(reader.memory().recent_blocks > before + 2_000 * 12, "the caches count as memory");
     let in_small = bytes_read_by(|| assert_found(reader, &small, 0));
     assert!(in_small > 0, "the block is not in memory");
     for index in [0, 1, 1_023, 1_024, 1_984, 1_999] {
         let in_large = bytes_read_by(|| assert_found(reader, &large, index));
         assert!(in_large <= 2 * in_small, "transaction {index} took {in_large} bytes instead of {in_small}");
     }
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn a_search_by_nonce_reads_a_block_of_gifts_only_once() {
+    let directory = tempfile::tempdir().unwrap();
+    let mut opened = manual().open(directory.path(), &genesis()).unwrap();
+    let send = |ledger: &mut Ledger, nonce| {
+        let block = fixture::next_block(ledger, vec![transfer(2, nonce, 3)]);
+        fixture::commit(ledger, &block, &[0, 1, 2]).unwrap().block.header.height
+    };
+    send(&mut opened.ledger, 0);
+    let gifts = commit_transfers(&mut opened.ledger, 200).block.header.height;
+    for _ in 0..CACHED_BLOCKS_MAX {
+        commit_transfers(&mut opened.ledger, 0);
+    }
+    let wanted = send(&mut opened.ledger, 1);
+    send(&mut opened.ledger, 2);
+
+    let reader = &opened.reader;
+    let block = fixture::bytes_read_by(|| drop(reader.block(gifts).unwrap()));
+    let search =
+        fixture::bytes_read_by(|| assert_eq!(reader.sent(id(2), Nonce(1)).unwrap().unwrap().height, wanted));
+    assert!(search < 2 * block, "{search} bytes for a block of {block}");
 }
 
 #[test]
@@ -71,11 +97,11 @@ fn damage_after_the_first_lookup_is_never_returned() {
     let record = committed.transaction(1).unwrap();
     for encoded in [encode(&record.transaction), encode(&record.receipt)] {
         let start = contents.windows(encoded.len()).position(|bytes| bytes == encoded).unwrap();
-        for at in start..start + encoded.len() {
+        for (at, byte) in (start..).zip(encoded) {
             opened.reader.transaction(record.transaction.id()).unwrap().unwrap();
-            disk.damage(&segment, at as u64, &[contents[at] ^ 1]).unwrap();
+            disk.damage(&segment, at as u64, &[byte ^ 1]).unwrap();
             assert!(opened.reader.transaction(record.transaction.id()).is_err(), "byte {}", at - start);
-            disk.damage(&segment, at as u64, &[contents[at]]).unwrap();
+            disk.damage(&segment, at as u64, &[byte]).unwrap();
         }
     }
     assert_found(&opened.reader, &committed, 1);
