@@ -180,8 +180,9 @@ pub(crate) struct NodeArgs {
 const LEDGER_FILES_MAX: usize = 96;
 /// The number of file descriptors that are reserved for index files, all of which stay open. Each of the ledger's three
 /// indexes has about eight per merge level, and reaches eight levels after a year of constant load. A rebuild of one
-/// takes up to 32. The index of lists and history has up to 64, and a few more that are being written.
-const INDEX_FILES: usize = 3 * 8 * 8 + 32 + 72;
+/// takes up to 32. The index of lists and history has up to 64, and a few more that are being written. Its rebuild
+/// reads up to 64 of the previous index.
+const INDEX_FILES: usize = 3 * 8 * 8 + 32 + 72 + 64;
 /// The number of connections that are reserved per peer, because a peer may reconnect before its old
 /// connection is closed.
 const CONNECTIONS_PER_PEER: usize = 2;
@@ -373,7 +374,7 @@ mod tests {
 
     #[test]
     fn clients_have_what_ledger_and_peers_leave() {
-        assert_eq!(clients_share(1_024, 4), 624);
+        assert_eq!(clients_share(1_024, 4), 560);
         assert_eq!(clients_share(64, 100), CLIENTS_MIN);
         assert!(clients_share(usize::MAX, 4) > 1 << 20);
     }
