@@ -1,6 +1,7 @@
 //! The checks that every request except the probes `/livez` and `/readyz` passes first: host name, origin,
 //! rate, token, body size, concurrency and timeout.
 
+use crate::body::LargeBodies;
 use crate::config::ServerConfig;
 use crate::connections::{Connection, Held, network};
 use crate::errors::ApiError;
@@ -9,7 +10,7 @@ use crate::permission::Scope;
 #[cfg(feature = "v0_5")]
 use crate::private_access::is_confidential;
 #[cfg(feature = "v0_5")]
-use crate::private_requests::{self, LargeBodies, PRIVATE_BODY_BYTES_MAX, WRITE_TIME};
+use crate::private_requests::{self, EXCESS_BYTES_MAX, PRIVATE_BODY_BYTES_MAX, WRITE_TIME};
 use crate::time_limit::TimeLimit;
 use crate::tokens;
 use crate::{json_rpc_transport, probes};
@@ -23,9 +24,9 @@ use quorate_types::rejection::Rejection;
 use std::any::Any;
 use std::net::{IpAddr, SocketAddr};
 use std::num::NonZeroU32;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
-use tokio::sync::Semaphore;
+use tokio::sync::{Semaphore, SemaphorePermit};
 use tower_http::cors::{AllowOrigin, Any as AnyOf, CorsLayer};
 
 /// The remote address of a connection.
@@ -42,11 +43,16 @@ const EXTENSION_SCHEMES: [&str; 3] = ["chrome-extension", "moz-extension", "safa
 /// buffers.
 const UNCOUNTED_BYTES_MAX: usize = 4 * 1024;
 
+/// The size up to which a request body needs no share of the memory for bodies, so that payments always find room.
+const SMALL_BODY_BYTES: usize = 8 * 1024;
+
 /// The access checks and limits that the middleware applies to requests.
 #[derive(Debug)]
 pub(crate) struct Guard {
     places: Semaphore,
     body_bytes_max: usize,
+    /// The memory for ordinary request bodies, if it is limited.
+    bodies: OnceLock<LargeBodies>,
     timeout: Duration,
     names: Names,
     pub(crate) tokens: LiveTokens,
@@ -57,7 +63,7 @@ pub(crate) struct Guard {
     #[cfg(feature = "v0_5")]
     has_tls: bool,
     #[cfg(feature = "v0_5")]
-    large_bodies: LargeBodies,
+    private_bodies: LargeBodies,
 }
 
 /// The accepted host names of the server, and the origins of the web pages that may use it.
@@ -119,6 +125,7 @@ impl Guard {
         Self {
             places: Semaphore::new(config.requests_max),
             body_bytes_max: config.body_bytes_max,
+            bodies: OnceLock::new(),
             timeout: config.request_timeout,
             names: names(config),
             tokens: LiveTokens::new(config.tokens.clone()),
@@ -127,7 +134,7 @@ impl Guard {
             #[cfg(feature = "v0_5")]
             has_tls: config.tls.is_some(),
             #[cfg(feature = "v0_5")]
-            large_bodies: LargeBodies::default(),
+            private_bodies: LargeBodies::new(EXCESS_BYTES_MAX),
         }
     }
 
@@ -136,6 +143,11 @@ impl Guard {
     pub(crate) fn for_service(config: &ServerConfig, tokens: LiveTokens) -> Self {
         let names = Names { allows_extensions: true, ..names(config) };
         Self { names, tokens, is_service: true, ..Self::new(config) }
+    }
+
+    /// Limits the total size of the large request bodies in progress. The largest one always fits.
+    pub(crate) fn limit_bodies(&self, bytes: usize) {
+        let _ = self.bodies.set(LargeBodies::new(bytes.max(self.body_bytes_max)));
     }
 
     /// Removes addresses without recent requests from the rate limiter.
@@ -177,7 +189,7 @@ impl Guard {
         if request.extensions().get().is_some_and(|grant| self.may_write_records(&request, grant)) {
             let run = async {
                 let (limit, body) = (self.private_body_bytes_max(), std::mem::take(request.body_mut()));
-                let (body, _memory) = self.large_bodies.read(body, self.body_bytes_max, limit).await?;
+                let (body, _memory) = self.private_bodies.read(body, self.body_bytes_max, limit).await?;
                 *request.body_mut() = body;
                 DefaultBodyLimit::max(limit).apply(&mut request);
                 Ok(next.run(request).await)
@@ -185,7 +197,22 @@ impl Guard {
             return time_limit.enforce(self.timeout + WRITE_TIME, run).await?;
         }
         DefaultBodyLimit::max(self.body_bytes_max).apply(&mut request);
-        time_limit.enforce(self.timeout, next.run(request)).await
+        let run = async {
+            let _memory = self.reserve_body(&mut request).await?;
+            Ok(next.run(request).await)
+        };
+        time_limit.enforce(self.timeout, run).await?
+    }
+
+    /// Reads a body that may be large, and returns its share of the memory for bodies.
+    async fn reserve_body(&self, request: &mut Request) -> Result<Option<SemaphorePermit<'_>>, ApiError> {
+        let is_small =
+            request.body().size_hint().upper().is_some_and(|bytes| bytes <= SMALL_BODY_BYTES as u64);
+        let Some(bodies) = self.bodies.get().filter(|_| !is_small) else { return Ok(None) };
+        let body = std::mem::take(request.body_mut());
+        let (body, memory) = bodies.read(body, SMALL_BODY_BYTES, self.body_bytes_max).await?;
+        *request.body_mut() = body;
+        Ok(Some(memory))
     }
 
     fn check(&self, request: &Request) -> Result<Grant, ApiError> {
@@ -360,6 +387,26 @@ mod tests {
             assert!(!names.has_origin(bad, host), "{bad}");
         }
         assert_eq!(network("2001:db8::1".parse().unwrap()), network("2001:db8::2".parse().unwrap()));
+    }
+
+    #[tokio::test]
+    async fn only_small_bodies_are_read_while_the_memory_for_bodies_is_used_up() {
+        let config = ServerConfig::new(SocketAddr::from(([127, 0, 0, 1], 0)));
+        let (guard, largest) = (Guard::new(&config), config.body_bytes_max);
+        guard.limit_bodies(0);
+        let read = async |bytes: usize| {
+            // A streamed body has no known length.
+            let chunks = futures::stream::iter([Ok::<_, std::io::Error>(vec![1_u8; bytes])]);
+            let mut request = Request::new(axum::body::Body::from_stream(chunks));
+            let memory = guard.reserve_body(&mut request).await?;
+            assert_eq!(to_bytes(request.into_body(), largest).await.unwrap().len(), bytes);
+            Ok::<_, ApiError>(memory)
+        };
+        let held = [read(largest).await.unwrap(), read(2 * SMALL_BODY_BYTES).await.unwrap()];
+        assert!(read(SMALL_BODY_BYTES).await.is_ok());
+        assert_eq!(read(SMALL_BODY_BYTES + 1).await.err(), Some(Rejection::Busy.into()));
+        drop(held);
+        assert!(read(largest).await.is_ok());
     }
 
     #[tokio::test]

@@ -48,6 +48,8 @@ const TLS_TIMEOUT: Duration = Duration::from_secs(30);
 const PING_EVERY: Duration = Duration::from_secs(60);
 /// The maximum number of concurrent requests on one HTTP/2 connection.
 const STREAMS_MAX: u32 = 128;
+/// The size to which an HTTP/1 connection's read buffer may grow, in bytes. It holds the longest URL and ordinary headers.
+const READ_BUFFER_BYTES: usize = 80 * 1024;
 /// How often the rate limiter removes addresses without recent requests.
 const FORGET_EVERY: Duration = Duration::from_secs(60);
 
@@ -263,6 +265,14 @@ impl Server {
         self
     }
 
+    /// Limits the total size of the bodies of all HTTP requests in progress to `bytes`, not counting the first
+    /// 8 KiB of each. Further requests fail with `busy`. Only the first call has an effect.
+    #[must_use]
+    pub fn with_body_memory(self, bytes: usize) -> Self {
+        self.guard.limit_bodies(bytes);
+        self
+    }
+
     /// Returns the bound address, with the actual port if port 0 was configured.
     #[must_use]
     pub const fn local_addr(&self) -> SocketAddr {
@@ -368,7 +378,11 @@ async fn serve(
 ) {
     let builder = Builder::new(TokioExecutor::new());
     let mut builder = if http2 { builder.http2_only() } else { builder.http1_only() };
-    builder.http1().timer(TokioTimer::new()).header_read_timeout(head_timeout);
+    builder
+        .http1()
+        .timer(TokioTimer::new())
+        .header_read_timeout(head_timeout)
+        .max_buf_size(READ_BUFFER_BYTES);
     let mut of_http2 = builder.http2();
     of_http2.timer(TokioTimer::new()).keep_alive_interval(PING_EVERY).max_concurrent_streams(STREAMS_MAX);
     let service = TowerToHyperService::new(service);

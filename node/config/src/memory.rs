@@ -38,6 +38,9 @@ pub struct MemoryBudget {
     /// The memory limit for all peers' transactions that wait for verification. It is divided by the number
     /// of other validators, and each peer then gets between 16 and 32 MiB, so the total can exceed it.
     pub peer_queues_bytes: u64,
+    /// The total size of the large request bodies that each API server handles at once. Decoded, they need about
+    /// three times as much memory.
+    pub request_bodies_bytes: u64,
     /// The memory limit for the index that serves the API's lists and queries of past state.
     pub history_index_bytes: u64,
     /// Whether the process may use transparent huge pages, which are faster but take about half as much memory again.
@@ -58,6 +61,7 @@ impl MemoryBudget {
             snapshot_sort_bytes: (total / 32).min(16 * MIB),
             mempool_bytes: (total - 192 * MIB).div_ceil(5).min(64 * MIB),
             peer_queues_bytes: total / 4,
+            request_bodies_bytes: (total - 192 * MIB) / 16,
             history_index_bytes: if history { total / 8 } else { (total / 32).min(32 * MIB) },
             huge_pages: total >= DEFAULT_BYTES,
         }

@@ -72,8 +72,8 @@ impl Api {
         let many = read_many(body)?;
         let deadline = Instant::now() + self.check_timeout;
         let mut handed_over = Vec::with_capacity(many.len());
-        for bytes in many.iter() {
-            handed_over.push(match submission::from_bytes(bytes) {
+        for bytes in many.into_inner() {
+            handed_over.push(match submission::from_bytes(&bytes) {
                 Ok(transaction) => {
                     let checked = self.hand_over_by(transaction.clone(), deadline).await;
                     checked.map(|checked| (transaction, checked))
