@@ -88,7 +88,8 @@ impl MemoryKeeper {
         let waiting = status.borrow().mempool_transactions as u64;
         let mempool = estimated_memory(waiting, metrics.pool_bytes.get().unsigned_abs());
         let (verified, unverified) = transactions.memory_bytes();
-        let proposals = transactions.trim_proposals(reader.tip().height, self.budget.proposals_bytes);
+        let proposals_max = if *above_budget.borrow() { 0 } else { self.budget.proposals_bytes };
+        let proposals = transactions.trim_proposals(reader.tip().height, proposals_max);
         let parts = [
             (Part::Program, process.map_or(0, |process| process.files)),
             (Part::StateCaches, ledger.caches),
@@ -111,7 +112,7 @@ impl MemoryKeeper {
 
         let is_above_budget = total > self.budget.total_bytes;
         above_budget.send_replace(is_above_budget);
-        transactions.reduce_verified(is_above_budget);
+        transactions.apply_measurement(is_above_budget);
         let was_exceeded = self.governor.is_exceeded();
         let limit = self.governor.step(total, ledger.caches);
         reader.resize_caches(limit);

@@ -3,7 +3,8 @@
 //! Most parts have a fixed limit that [`MemoryBudget`](quorate_config::MemoryBudget) derives from the budget. Four times per
 //! second, `keeper.rs` measures the parts and the process, and `governor.rs` computes the size of the state caches that
 //! leaves room for everything else. Only cached copies are ever discarded. Above the budget, the node also
-//! rejects most submissions (`mempool/service/submission_gate.rs`).
+//! rejects most submissions (`mempool/service/submission_gate.rs`) and most gossip of long transactions
+//! (`mempool/transaction_cache/gossip_allowance.rs`).
 
 mod governor;
 mod keeper;

@@ -36,6 +36,9 @@ use tokio::sync::{mpsc, watch};
 /// The number of signatures at which a group of incoming transactions is closed and verified as one batch. A
 /// larger batch is cheaper per signature, but delays the next group.
 const TOGETHER_MAX: usize = 1_024;
+/// The bytes at which a group takes no more transactions from peers, and those at which it takes no more from
+/// clients. Several groups can be on their way to the mempool.
+const TOGETHER_BYTES: usize = 1024 * 1024;
 /// The capacity of the queue that gives the transaction intake thread the batches restored after a restart,
 /// and notifies it of transactions from peers.
 pub(crate) const WAITING_MAX: usize = 4;
@@ -274,18 +277,23 @@ impl Intake {
             together.add(transaction, None, None);
         }
         let share = doors.submissions().min(CLIENTS_SHARE);
+        let (mut peers_bytes, mut clients_bytes) = (0, 0);
         while together.signatures + share < TOGETHER_MAX
+            && peers_bytes < TOGETHER_BYTES
             && let Some(delivery) = self.known.next()
         {
+            peers_bytes += delivery.transactions.iter().map(|one| one.bytes().len()).sum::<usize>();
             together.deliver(delivery);
         }
         let enough = TOGETHER_MAX.max(together.signatures + share);
         while together.signatures < enough
+            && clients_bytes < TOGETHER_BYTES
             && let Some(Submission { transaction, answer }) = doors.submission()
         {
             if self.disk_low.borrow().is_some() {
                 let _ = answer.send(Err(Rejection::DiskLow));
             } else {
+                clients_bytes += transaction.bytes().len();
                 together.add(transaction, Some(answer), None);
             }
         }

@@ -14,6 +14,10 @@ use quorate_types::{Nonce, TimestampMs, Transaction};
 /// clock is behind.
 pub(crate) const QUOTA_MARGIN_MS: u64 = 1_000;
 
+/// The size in bytes above which a transaction is long. A node that is short of memory limits long ones
+/// separately, so that they cannot crowd out payments.
+pub(super) const LONG_ABOVE: usize = 1_024;
+
 /// The approximate memory of a waiting transaction in addition to twice its encoded size, in bytes.
 const TRANSACTION_OVERHEAD_BYTES: u64 = 1_024;
 

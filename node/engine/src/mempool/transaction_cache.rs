@@ -4,6 +4,7 @@
 //! compact proposal without waiting for the executor. Each peer has its own space, both before verification
 //! (`unverified.rs`) and after it (`verified.rs`).
 
+mod gossip_allowance;
 mod unverified;
 mod verified;
 
@@ -12,6 +13,7 @@ pub(crate) use unverified::Delivery;
 #[cfg(test)]
 use crate::injected_bugs::{Mistake, makes};
 use crate::telemetry::metrics::{Metrics, Stage};
+use gossip_allowance::GossipAllowance;
 use hashbrown::HashSet;
 use quorate_ledger::Workers;
 use quorate_p2p::NetworkKey;
@@ -63,6 +65,7 @@ struct Shared {
     /// Signalled when a thread has finished verifying some transactions.
     ready: Condvar,
     arrived: Mutex<Arrived>,
+    gossip: Mutex<GossipAllowance>,
 }
 
 #[derive(Debug, Default)]
@@ -89,6 +92,10 @@ impl VerifiedTransactions {
 
     fn waiting(&self) -> MutexGuard<'_, Arrived> {
         self.0.arrived.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn gossip(&self) -> MutexGuard<'_, GossipAllowance> {
+        self.0.gossip.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Verifies each transaction's signatures. If another thread is already verifying a transaction, waits
@@ -176,10 +183,12 @@ impl VerifiedTransactions {
         (verified as u64, self.waiting().bytes() as u64)
     }
 
-    /// Switches between the reduced and the full size of the cache of verified transactions. After an overload,
-    /// it is full of transactions that the mempool had no room for, and no commit removes those.
-    pub(crate) fn reduce_verified(&self, is_reduced: bool) {
-        self.inner().verified.reduce(is_reduced);
+    /// Applies a measurement of the memory. Above the budget, it limits peers' gossip and shrinks the cache of verified
+    /// transactions. After an overload, that is full of transactions that the mempool had no room for, and no
+    /// commit removes those.
+    pub(crate) fn apply_measurement(&self, is_above_budget: bool) {
+        self.gossip().renew(is_above_budget);
+        self.inner().verified.reduce(is_above_budget);
     }
 
     /// Limits the memory of each peer's transactions that wait for verification. Returns the limit that applies.
@@ -193,9 +202,11 @@ impl VerifiedTransactions {
     }
 
     /// Queues a peer's transactions for verification, where compact proposals can already find them. Returns
-    /// `false` if the peer's queue is full.
+    /// `false` if the peer's queue is full, or if they are gossip for which the node has no memory.
     pub(crate) fn arrived(&self, delivery: Delivery) -> bool {
-        self.waiting().add(delivery)
+        let is_wanted =
+            delivery.verdict.is_none() || self.gossip().admit(delivery.from, &delivery.transactions);
+        is_wanted && self.waiting().add(delivery)
     }
 
     /// Returns the number of peers' transaction batches that wait for verification, and the number of their

@@ -3,7 +3,7 @@
 use super::*;
 use crate::mempool::service::INSERTS_WAITING_MAX;
 use crate::test_support::{
-    Chain, PATIENCE, Wire, ethereum, forged, lone, outlet, primary, transaction, until,
+    Chain, PATIENCE, Wire, ethereum, forged, lone, outlet, primary, transaction, transactions, until,
 };
 use std::sync::mpsc::{Receiver, SyncSender, TrySendError};
 use std::time::Duration;
@@ -110,6 +110,22 @@ async fn so_many_are_checked_together_and_the_next_with_the_next() {
     assert_eq!(inserted(&bench.jobs), (0..all - 1).collect::<Vec<_>>());
     assert_eq!(inserted(&bench.jobs), [all - 1]);
     assert!(bench.jobs.try_recv().is_err());
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn long_transactions_close_a_group_early_and_peers_leave_clients_their_part() {
+    let bench = Bench::start().await;
+    let (clients, queue, others) = clients();
+    for long in transactions(0..65, TOGETHER_BYTES / 64) {
+        bench.deliver(PEERS[0], vec![long]);
+    }
+    for transaction in transactions(100..165, TOGETHER_BYTES / 64) {
+        assert!(clients.try_send(Submission { transaction, answer: oneshot::channel().0 }).is_ok());
+    }
+    drop(clients);
+    bench.check(others, queue);
+    assert_eq!(inserted(&bench.jobs), (0..64).chain(100..164).collect::<Vec<_>>());
+    assert_eq!(inserted(&bench.jobs), [64, 164]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

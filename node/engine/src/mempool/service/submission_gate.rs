@@ -2,11 +2,12 @@
 //!
 //! A little still passes for each organisation, because a node can stay above its budget when it is idle, and so
 //! can all validators at once. The chain must then remain usable. Only accepted transactions are counted, so
-//! nobody can use up an allowance with forged or repeated ones. Peers' transactions always pass, because
-//! backups would otherwise suspect a primary that is short of memory.
+//! nobody can use up an allowance with forged or repeated ones. Peers' transactions are limited before they
+//! are verified (`transaction_cache/gossip_allowance.rs`).
 
 use super::MempoolService;
 use super::block_space::claim;
+use crate::mempool::limits::LONG_ABOVE;
 use hashbrown::HashMap;
 use quorate_rpc::Rejection;
 use quorate_types::transaction::TRANSACTION_BYTES_MAX;
@@ -17,8 +18,6 @@ use tokio::sync::watch;
 /// many of its long ones.
 const ALLOWANCE_BYTES: usize = 64 * 1024;
 const _: () = assert!(ALLOWANCE_BYTES >= TRANSACTION_BYTES_MAX);
-/// The size in bytes above which a transaction is long. Long ones cannot use up the allowance of payments.
-const LONG_ABOVE: usize = 1_024;
 
 pub(super) struct SubmissionGate {
     /// Whether the node is above its memory budget. Every value that is sent renews the allowances.
