@@ -9,7 +9,7 @@ use super::checksum::unseal;
 use super::directory::{Directory, SectionCache};
 use crate::error::{HistoryError, Result};
 use borsh::{BorshDeserialize, BorshSerialize};
-use quorate_ledger::journal::{Disk, DiskFile, read_exact_at};
+use quorate_ledger::journal::{Disk, DiskFile, Lack, read_exact_at};
 use quorate_ledger::sorted_runs::{Encoding, PageReader, Pages};
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
@@ -55,12 +55,7 @@ impl Run {
             let directory = Directory::open(file.as_ref(), start..end, id.number, Arc::clone(cache))?;
             Ok(Self { id, bytes, file, directory, is_damaged: AtomicBool::new(false) })
         };
-        open().map_err(|error| match error.kind() {
-            ErrorKind::NotFound | ErrorKind::InvalidData | ErrorKind::UnexpectedEof => {
-                HistoryError::Unusable(format!("the run {} is missing or damaged", id.number))
-            }
-            _ => error.into(),
-        })
+        open().map_err(|error| unopened(id, error))
     }
 
     pub(super) const fn memory_bytes(&self) -> usize {
@@ -106,5 +101,29 @@ impl Pages for Run {
     fn malformed(&self) -> HistoryError {
         self.is_damaged.store(true, Ordering::Relaxed);
         HistoryError::Unusable(format!("a page of the run {} is damaged", self.id.number))
+    }
+}
+
+/// Tells damage to a run, which indexing heals, from a shortage of resources, after which opening is repeated.
+fn unopened(id: RunId, error: io::Error) -> HistoryError {
+    let is_lost =
+        matches!(error.kind(), ErrorKind::NotFound | ErrorKind::InvalidData | ErrorKind::UnexpectedEof);
+    if is_lost || Lack::of(&error) == Some(Lack::Disk) {
+        HistoryError::Unusable(format!("the run {} is missing or damaged", id.number))
+    } else {
+        error.into()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_unreadable_sector_is_damage_but_a_lack_of_memory_is_not() {
+        const EIO: i32 = 5;
+        let id = RunId { number: 1, first_height: 1 };
+        assert!(matches!(unopened(id, io::Error::from_raw_os_error(EIO)), HistoryError::Unusable(_)));
+        assert!(matches!(unopened(id, ErrorKind::OutOfMemory.into()), HistoryError::Io(_)));
     }
 }
