@@ -141,7 +141,8 @@ pub use record::{DurableState, PersistId, Record};
 #[cfg(feature = "mistakes")]
 pub use replica::Mistake;
 pub use replica::{
-    CommittedTip, Config, Effect, Halt, InFlight, Input, Lost, OldEpoch, Peer, Pending, Phase, Replica, Tip,
+    CommittedTip, Config, Effect, Halt, InFlight, Input, Lost, OVERDUE_TIMEOUTS, OldEpoch, Peer, Pending,
+    Phase, Replica, Tip,
 };
 pub use time::{Now, Time};
 

@@ -19,7 +19,7 @@ impl Add<u64> for Time {
 pub struct Now {
     /// The monotonic time, which drives all timeouts. It must never decrease while a replica runs.
     pub time: Time,
-    /// The wall clock time in milliseconds since the Unix epoch, used for block timestamps and never for
-    /// timeouts (R6).
+    /// The wall clock time in milliseconds since the Unix epoch, used for block timestamps (R6) and to limit a
+    /// primary's term (R41). No timer depends on it.
     pub clock: TimestampMs,
 }

@@ -101,9 +101,14 @@ impl Queue {
         (self.end > self.next).then_some(self.next)
     }
 
+    /// Returns the transaction with the account's next nonce.
+    pub(super) fn next(&self) -> Option<&Waiting> {
+        self.waiting.get(&self.next)
+    }
+
     /// Returns the size in bytes of the transaction with the account's next nonce, or 0 if there is none.
     pub(super) fn next_bytes(&self) -> usize {
-        self.waiting.get(&self.next).map_or(0, Waiting::bytes)
+        self.next().map_or(0, Waiting::bytes)
     }
 
     /// Returns how much the account holds of each eviction rank (priority class). Its next transaction has no

@@ -61,6 +61,10 @@ impl Arrivals {
         self.all.get(&arrival).map(|found| &found.transaction)
     }
 
+    pub(super) fn time(&self, arrival: u64) -> Option<TimestampMs> {
+        self.all.get(&arrival).map(|found| found.at)
+    }
+
     /// Returns the oldest pending transaction and its arrival time.
     pub(super) fn first(&self) -> Option<(TimestampMs, &Transaction)> {
         self.all.first_key_value().map(|(_, first)| (first.at, &first.transaction))

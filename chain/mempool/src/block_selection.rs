@@ -4,17 +4,19 @@ use super::Mempool;
 use super::account_queue::Queue;
 use super::claim::BLOCK;
 use hashbrown::HashMap;
-use quorate_types::ids::{AccountId, Height, Nonce};
+use quorate_types::ids::{AccountId, Height, Nonce, TimestampMs};
 use quorate_types::transaction::Transaction;
 
 /// Maximum number of accounts that one call checks again after they were deferred because their next
 /// transaction could not be included in a block. It also limits the accounts with `Chance::Excused` that
 /// `upcoming` passes over.
 pub(super) const AGAIN_MAX: usize = 64;
+/// Maximum number of deferred accounts among which one call looks for an overdue transaction.
+pub(super) const DEFERRED_MAX: usize = 4_096;
 /// Number of unsuitable transactions after which block selection stops looking at further accounts.
 pub(super) const PASSED_MAX: usize = 1_024;
-/// The interval in blocks at which the longest-waiting account goes first, whatever its share is. Backups know
-/// nothing of shares, and stop excusing a primary that omits this account for 256 blocks (ADR 33).
+/// The interval in blocks at which the longest-waiting account goes first, whatever its share is. A stream of
+/// small transactions could otherwise keep out one that needs a whole block.
 pub(super) const OLDEST_FIRST_EVERY: u64 = 16;
 
 /// Whether a pending transaction could be included in the next block.
@@ -120,6 +122,23 @@ impl Mempool {
         self.turns.line().chain(self.turns.aside()).filter_map(move |account| {
             let transaction = self.accounts.get(&account)?.get(next_nonce(account)?)?;
             (is_valid_at(transaction, height) && admitted(transaction)).then_some(transaction)
+        })
+    }
+
+    /// Finds an account's next transaction that arrived no later than `since`, is not excused, and that `admitted` accepts.
+    ///
+    /// It looks at no more than 4,096 deferred accounts, so that invalid transactions cannot make the search expensive (R41).
+    pub fn overdue(
+        &self,
+        since: TimestampMs,
+        mut admitted: impl FnMut(&Transaction) -> bool,
+    ) -> Option<&Transaction> {
+        self.arrivals.first().filter(|(at, _)| *at <= since)?;
+        self.turns.line().chain(self.turns.aside().take(DEFERRED_MAX)).find_map(|account| {
+            let next = self.accounts.get(&account)?.next()?;
+            let is_old = self.arrivals.time(next.arrival)? <= since;
+            let transaction = &next.transaction;
+            (is_old && !self.is_excused(transaction.id()) && admitted(transaction)).then_some(transaction)
         })
     }
 

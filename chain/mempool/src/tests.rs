@@ -65,6 +65,41 @@ fn accounts_take_turns_and_nonces_keep_their_order() {
 }
 
 #[test]
+fn r41_a_transaction_is_overdue_by_its_own_arrival_and_not_by_its_turn() {
+    let (mut pool, at) = (small(), TimestampMs);
+    let [first, second, gapped, other] =
+        [(1, 0), (1, 1), (2, 1), (3, 0)].map(|(from, n)| transaction(from, n, 0));
+    for (transaction, ms) in [(&gapped, 1), (&first, 10), (&second, 10), (&other, 20)] {
+        pool.insert(transaction.clone(), Nonce(0), at(ms)).unwrap();
+    }
+    assert_eq!([9, 10].map(|ms| pool.overdue(at(ms), |_| true)), [None, Some(&first)]);
+    pool.committed(Height(1), &[first]);
+    assert_eq!(pool.overdue(at(10), |_| true), Some(&second));
+    assert_eq!(pool.overdue(at(20), |one| *one != other), Some(&second));
+    pool.excuse(second.id());
+    assert_eq!(pool.overdue(at(10), |_| true), None);
+}
+
+#[test]
+fn the_search_for_an_overdue_transaction_looks_at_a_limited_number_of_deferred_accounts() {
+    let (mut pool, template, mut checked) = (Mempool::new(Limits::default()), transaction(1, 0, 0), 0);
+    for number in 0..=block_selection::DEFERRED_MAX as u64 {
+        let mut account = AccountId([0; 32]);
+        account.0[..8].copy_from_slice(&number.to_le_bytes());
+        let body = TransactionBody { account, ..template.body().clone() };
+        let signatures = vec![(quorate_types::PublicKey(account.0), quorate_types::Signature([3; 64]))];
+        pool.insert(Transaction::with_signatures(body, signatures).unwrap(), Nonce(0), NOW).unwrap();
+        pool.defer(&[account]);
+    }
+    let reject = |_: &Transaction| {
+        checked += 1;
+        false
+    };
+    assert_eq!(pool.overdue(NOW, reject), None);
+    assert_eq!(checked, block_selection::DEFERRED_MAX);
+}
+
+#[test]
 fn r38_the_first_of_each_account_stands_in_line() {
     let mut pool = small();
     let oldest = |pool: &Mempool, next: [u64; 3]| {

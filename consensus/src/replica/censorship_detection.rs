@@ -84,7 +84,6 @@ impl Replica {
     /// Processes a new summary of the mempool, which the driver sends after a change or a commit.
     pub(super) fn on_pending(&mut self, pending: Pending) {
         (self.pending, self.nothing_on) = (pending, None);
-        self.view.rate.waits(pending.is_full());
         self.watch();
     }
 

@@ -5,7 +5,6 @@ use super::censorship_detection::PassedOver;
 use super::late_votes::LateVotes;
 use super::pipelining::Overlap;
 use super::retransmission::Sent;
-use super::slow_primary::Rates;
 use super::startup_vote_check::{Recalling, Recorded, Seen};
 use super::timers::{Timeout, Timers};
 use super::turnaround::Suspicions;
@@ -76,8 +75,6 @@ pub(super) struct EpochState {
 
     /// The transactions for whose censorship primaries were suspected (R40).
     pub(super) passed_over: PassedOver,
-    /// The throughput of recent views, with which the current primary is compared (R41).
-    pub(super) rates: Rates,
     /// How often this replica has suspected a primary of proposing late (R60).
     pub(super) suspicions: Suspicions,
     /// The adaptive view timeout (R31).
@@ -125,7 +122,6 @@ impl EpochState {
             late: LateVotes::default(),
             asks: Asks::default(),
             passed_over: PassedOver::default(),
-            rates: Rates::new(settings.timeout_base_ms, quorum.n()),
             suspicions: Suspicions::default(),
             timeout: Timeout::new(settings.timeout_base_ms, settings.timeout_max_ms, quorum.f()),
             timers: Timers::default(),

@@ -37,7 +37,7 @@ impl Replica {
         let me = me.filter(|_| !self.has_lost_record);
         let before =
             std::mem::replace(&mut self.epoch, EpochState::new(now, &self.settings, context, me, last));
-        self.view = ViewState::new(View::ZERO, self.epoch.first_anchor(), now, self.pending.is_full());
+        self.view = ViewState::new(View::ZERO, self.epoch.first_anchor(), self.now);
         let has_new_key = of_new_key.is_some();
         match of_new_key {
             Some(record) => self.take_up(record, Vec::new()),

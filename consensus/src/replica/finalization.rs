@@ -155,7 +155,7 @@ impl Replica {
         if let Some(latency_ms) = latency_ms {
             self.epoch.overlap.committed(latency_ms, self.view.accepted_up_to() > height);
         }
-        self.weigh(block, accepted.is_some());
+        self.check_tip_time();
         self.forget(height);
         self.decisions.retain(|block, _| self.epoch.blocks.get(*block).is_some());
         // R32: each commit above the own tip restarts the timer.

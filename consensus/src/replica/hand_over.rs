@@ -6,9 +6,9 @@ use crate::message::{Signed, Suspect, Unsigned};
 use crate::time::Now;
 use quorate_types::TransactionId;
 
-/// The placeholder transaction id in the complaint against itself (`Suspect`) with which a primary gives up
-/// its view. Older releases count this message as an ordinary Suspect.
-const NO_TRANSACTION: TransactionId = TransactionId([0; 32]);
+/// The placeholder id in a complaint (`Suspect`) that concerns no transaction. If the primary itself sends one, it
+/// gives up its view. Older releases count that message as an ordinary Suspect.
+pub(super) const NO_TRANSACTION: TransactionId = TransactionId([0; 32]);
 
 impl Replica {
     /// Gives up the current view before a planned shutdown, so that the other validators need not wait for a

@@ -67,7 +67,7 @@ pub enum Mistake {
     /// A transaction keeps causing complaints of censorship (`Suspect`) even after f + 1 primaries have left
     /// it out (R40).
     ExcusesNothing,
-    /// The replica does not suspect a slow primary (R41).
+    /// The replica does not suspect a primary that keeps transactions waiting (R41).
     SlownessUnnoticed,
     /// A restarted replica counts its view change requests (`Ask`) from zero again (R26).
     CounterRestarts,

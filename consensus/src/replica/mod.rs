@@ -20,9 +20,9 @@
 //! | `finalization.rs` | Executing and committing certified blocks | R8, R22, R36, R42, R43 |
 //! | `view_change.rs` | Ask and ViewChange messages | R13, R18, R26–R28 |
 //! | `new_view.rs` | NewView messages, entering a view, and its anchor | R12, R16, R17, R19–R25, R29 |
-//! | `primary_suspicion.rs` | Detecting a primary that delays transactions or is silent | R39, R41 |
+//! | `primary_suspicion.rs` | Detecting a primary that delays transactions or is silent | R39 |
 //! | `censorship_detection.rs` | Detecting censorship | R38, R40 |
-//! | `slow_primary.rs` | Detecting a primary with low throughput | R41 |
+//! | `term_limit.rs` | Replacing a primary that keeps transactions waiting or backdates blocks | R41, R72 |
 //! | `turnaround.rs` | Detecting a primary that proposes late | R60 |
 //! | `hand_over.rs` | Giving up a view voluntarily | R58 |
 //! | `pipelining.rs` | Deciding whether to pipeline blocks | |
@@ -59,8 +59,8 @@ mod primary_suspicion;
 mod proposal_checks;
 mod restart;
 mod retransmission;
-mod slow_primary;
 mod startup_vote_check;
+mod term_limit;
 mod timers;
 mod turnaround;
 mod view_change;
@@ -75,6 +75,7 @@ pub use accessors::InFlight;
 pub use effect::{Effect, Halt, Input, Lost, OldEpoch, Peer, Pending};
 #[cfg(feature = "mistakes")]
 pub use mistakes::Mistake;
+pub use term_limit::OVERDUE_TIMEOUTS;
 
 use crate::evidence::Evidence;
 use crate::message::{EpochContext, Message, Verified};
@@ -87,6 +88,7 @@ use quorate_types::{BlockHash, CommitCertificate, Height, ResultHash, TimestampM
 use std::collections::BTreeMap;
 #[cfg(feature = "mistakes")]
 use std::collections::BTreeSet;
+use term_limit::Overdue;
 use view_state::ViewState;
 
 /// The number of heights beyond the window (the heights that may be in flight) for which a replica buffers
@@ -227,6 +229,8 @@ pub struct Replica {
     recent: BTreeMap<Height, (BlockHash, ResultHash)>,
     /// The latest summary of the transactions that are waiting in the mempool (R32).
     pending: Pending,
+    /// The driver's latest report of a transaction that has waited too long (R41).
+    overdue: Overdue,
     /// The parent block on top of which the mempool has no transactions left to propose. The transactions
     /// that are still pending may already be in uncommitted blocks.
     nothing_on: Option<BlockHash>,
@@ -285,7 +289,7 @@ impl Replica {
                 self.on_parameters(block, Settings { rules, ..Settings::of(&config) }); // R51
             }
             Input::Batch { parent, transactions } => self.on_batch(parent, transactions), // R6
-            Input::Pending(pending) => self.on_pending(pending),                          // R32, R38, R41
+            Input::Pending(pending) => self.on_pending(pending),                          // R32, R38
             Input::Room(height) => self.on_room(height),                                  // R38
             Input::Block(block) => self.on_block(block),                                  // R20
             Input::Certified { block, certificate } => self.on_certified(block, certificate.into_inner()), // R22
@@ -347,7 +351,7 @@ impl Replica {
     /// Takes every protocol action that has become possible, in an order in which each can enable the next.
     fn advance(&mut self) {
         self.decide();
-        self.measure();
+        self.limit_term();
         self.follow_asks();
         if self.votes_now() {
             self.adopt_anchor();

@@ -62,15 +62,14 @@ impl Replica {
 
     fn enter(&mut self, new_view: Arc<NewView>) {
         let Some(anchor) = self.anchor_of(&new_view) else { return };
-        let (number, now) = (new_view.contents.view, self.now.time);
+        let number = new_view.contents.view;
         // R12: this is durable before the first vote in the view, because every vote's record follows it.
         let record = self.persist(Record::Entered(Arc::clone(&new_view)));
-        self.epoch.rates.add(&self.view.rate);
         // R13: no withheld message of the old view is sent, except an Ask for a still higher view (R26).
         self.view = ViewState {
             new_view: Some((Arc::clone(&new_view), record)),
             own_ask: self.view.own_ask.and_then(|ask| ask.brought_into(number, anchor)),
-            ..ViewState::new(number, anchor, now, self.pending.is_full())
+            ..ViewState::new(number, anchor, self.now)
         };
         if let Some(first) = self.epoch.enter(number) {
             self.view.proposals.insert(first.block.height(), first);

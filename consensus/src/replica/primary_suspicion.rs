@@ -1,4 +1,4 @@
-//! Suspects a primary that delays transactions (R39, R41), and replaces one that has become silent.
+//! Suspects a primary that delays transactions (R39), and replaces one that has become silent.
 
 use super::retransmission::IDLE_STATUS_FACTOR;
 use super::{Phase, Replica};

@@ -5,6 +5,7 @@ use super::epoch_state::EpochState;
 use super::outbox::{Cast, Withheld};
 use super::primary::Proposing;
 use super::startup_vote_check::Recorded;
+use super::term_limit::Overdue;
 use super::view_change::OwnAsk;
 use super::view_state::ViewState;
 use super::{CommittedTip, Config, Pending, Phase, RECENT_MAX, Replica, Settings};
@@ -60,7 +61,7 @@ impl Replica {
         }
         let (settings, Config { context, me, .. }) = (Settings { rules, ..Settings::of(&config) }, config);
         let epoch = EpochState::new(now.time, &settings, context, me, tip);
-        let view = ViewState::new(View::ZERO, epoch.first_anchor(), now.time, false);
+        let view = ViewState::new(View::ZERO, epoch.first_anchor(), now);
         let mut replica = Self {
             settings,
             decisions: BTreeMap::new(),
@@ -73,6 +74,7 @@ impl Replica {
             nothing_on: None,
             round_trip_ms: 0,
             unreachable: None,
+            overdue: Overdue::Unreported,
             halted: None,
             has_lost_record: false,
             later: None,
@@ -178,7 +180,7 @@ impl Replica {
             forgotten_up_to: durable.forgotten_up_to(),
             // R10: after a restart nothing that the lease covers is proposed in this view.
             proposing: Proposing { proposed_up_to: lease, inherited: lease, ..Proposing::default() },
-            ..ViewState::new(durable.view, anchor, self.now.time, self.pending.is_full())
+            ..ViewState::new(durable.view, anchor, self.now)
         }
     }
 

@@ -4,13 +4,13 @@ use super::Phase;
 use super::censorship_detection::Watching;
 use super::outbox::{Cast, Withheld};
 use super::primary::Proposing;
-use super::slow_primary::Rate;
+use super::term_limit::Term;
 use super::timers::ViewTimer;
 use super::turnaround::Probes;
 use super::view_change::OwnAsk;
 use crate::message::{Anchor, NewView, Proposal, Suspect};
 use crate::record::{PersistId, ViewChangeRecord};
-use crate::time::Time;
+use crate::time::{Now, Time};
 use quorate_types::certificate::{CommitVote, PrepareVote};
 use quorate_types::{BlockHash, Height, PreparedCertificate, View};
 use std::collections::{BTreeMap, VecDeque};
@@ -73,8 +73,8 @@ pub(super) struct ViewState {
 
     /// The transactions that the primary may be censoring (R38).
     pub(super) watching: Watching,
-    /// The measurement of the view's throughput (R41).
-    pub(super) rate: Rate,
+    /// The times from which the primary's term is limited (R41, R72).
+    pub(super) term: Term,
     /// The measurement of how long the primary takes to propose transactions (R60).
     pub(super) probes: Probes,
     /// The timer that expires if the view makes no progress (R28, R32).
@@ -82,16 +82,15 @@ pub(super) struct ViewState {
 }
 
 impl ViewState {
-    /// Creates the state of a view that is entered at `now`. `full` is whether a full block of
-    /// transactions is pending.
-    pub(super) fn new(number: View, anchor: Anchor, now: Time, full: bool) -> Self {
+    /// Creates the state of a view that is entered at `now`.
+    pub(super) fn new(number: View, anchor: Anchor, now: Now) -> Self {
         Self {
             number,
             phase: Phase::Normal,
             anchor,
             new_view: None,
-            entered_at: now,
-            primary_heard_at: now,
+            entered_at: now.time,
+            primary_heard_at: now.time,
             proposals: BTreeMap::new(),
             chain: BTreeMap::new(),
             accepted_at: BTreeMap::new(),
@@ -108,7 +107,7 @@ impl ViewState {
             view_change: None,
             new_view_signed: None,
             watching: Watching::default(),
-            rate: Rate::new(now, full),
+            term: Term::new(now.clock),
             probes: Probes::default(),
             timer: ViewTimer::default(),
         }

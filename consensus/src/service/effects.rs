@@ -12,7 +12,7 @@ use super::wire::{
 use super::{Error, Service, Storage};
 use crate::message::{Message, Outgoing, SealedBlock, Unsigned, Verified};
 use crate::record::{PersistId, Record};
-use crate::replica::{Effect, Input, Pending};
+use crate::replica::{Effect, Input, OVERDUE_TIMEOUTS, Pending};
 use quorate_types::codec::{List, encode};
 use quorate_types::transaction::TRANSACTION_BYTES_BEFORE_V3;
 use quorate_types::{BlockHash, CertifiedHeader, CommitCertificate, Header, Nonce, merkle};
@@ -44,6 +44,8 @@ impl<S: Service, D: Storage> Host<S, D> {
     fn work(&mut self) -> Result<(), Error> {
         if self.replica.deadline().is_some_and(|due| due <= self.now.time) {
             self.inputs.push_back(Input::Tick);
+            let overdue_ms = OVERDUE_TIMEOUTS * self.settings.timeout_base_ms;
+            self.replica.set_overdue(self.pool.overdue(self.execution.next(), self.now.time, overdue_ms));
         }
         loop {
             while let Some(input) = self.inputs.pop_front() {

@@ -193,7 +193,7 @@ impl<S: Service, D: Storage> Host<S, D> {
         let next = self.execution.next().get(usize::from(self.me.0)).copied().unwrap_or_default();
         let nonce = self.pool.free_nonce(self.me, next);
         let signed = operation::sign(operation, nonce, self.settings.chain, &self.key)?;
-        self.pool.insert(self.me, next, signed.clone())?;
+        self.pool.insert(self.me, next, signed.clone(), self.now.time)?;
         self.own.insert(nonce, (ticket, signed.clone()));
         self.pool_changed = true;
         self.broadcast(&Wire::Operations(List::new(vec![signed])?));

@@ -58,7 +58,7 @@ impl<S: Service, D: Storage> Host<S, D> {
             let next = self.execution.next().get(usize::from(host.0)).copied().unwrap_or_default();
             if self.pool.has_room(host, next, transaction) {
                 self.execution.check(transaction)?;
-                self.pool.insert(host, next, transaction.clone())?;
+                self.pool.insert(host, next, transaction.clone(), self.now.time)?;
                 self.pool_changed = true;
             }
         }

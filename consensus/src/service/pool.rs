@@ -2,6 +2,7 @@
 //! host can displace another's operations.
 
 use super::error::Error;
+use crate::time::Time;
 use quorate_types::{Nonce, Transaction, TransactionId, ValidatorIndex};
 use std::collections::BTreeMap;
 
@@ -16,6 +17,7 @@ struct Waiting {
     transaction: Transaction,
     /// The operation's position in the order of arrival at this mempool.
     arrival: u64,
+    arrived_at: Time,
     /// Whether the operation is excused: so many primaries have left it out that doing so no longer counts as
     /// censorship (R40).
     excused: bool,
@@ -85,6 +87,7 @@ impl Pool {
         host: ValidatorIndex,
         next: Nonce,
         transaction: Transaction,
+        now: Time,
     ) -> Result<(), Error> {
         if !self.has_room(host, next, &transaction) {
             return Err(Error::Full);
@@ -93,7 +96,8 @@ impl Pool {
         lane.bytes += transaction.bytes().len();
         let arrival = self.arrivals;
         self.arrivals += 1;
-        lane.waiting.insert(transaction.body().nonce, Waiting { transaction, arrival, excused: false });
+        let waiting = Waiting { transaction, arrival, arrived_at: now, excused: false };
+        lane.waiting.insert(waiting.transaction.body().nonce, waiting);
         Ok(())
     }
 
@@ -120,6 +124,12 @@ impl Pool {
     pub(super) fn oldest(&self, next: &[Nonce]) -> Option<TransactionId> {
         let counted = self.ready(next).filter(|waiting| !waiting.excused);
         counted.min_by_key(|waiting| waiting.arrival).map(|waiting| waiting.transaction.id())
+    }
+
+    /// Returns an operation like those of `oldest` that has waited for at least `ms` (R41).
+    pub(super) fn overdue(&self, next: &[Nonce], now: Time, ms: u64) -> Option<TransactionId> {
+        let overdue = self.ready(next).find(|waiting| !waiting.excused && waiting.arrived_at + ms <= now);
+        overdue.map(|waiting| waiting.transaction.id())
     }
 
     /// Marks an operation so that a primary which leaves it out is no longer suspected of censorship (R40).
@@ -194,7 +204,7 @@ mod tests {
     }
 
     fn insert(pool: &mut Pool, host: u16, nonce: u64, length: usize) -> bool {
-        pool.insert(ValidatorIndex(host), NEXT[0], operation(host, nonce, length)).is_ok()
+        pool.insert(ValidatorIndex(host), NEXT[0], operation(host, nonce, length), Time(0)).is_ok()
     }
 
     fn places(taken: &[Transaction]) -> Vec<(bool, u64)> {
@@ -222,6 +232,8 @@ mod tests {
         assert_eq!(pool.get(operation(0, 3, 1).id()), Some(&operation(0, 3, 1)));
         pool.excuse(operation(0, 0, 1).id());
         assert_eq!(pool.oldest(&NEXT), Some(operation(1, 0, 1).id()), "R40");
+        let overdue = [9, 10].map(|now| pool.overdue(&NEXT, Time(now), 10));
+        assert_eq!(overdue, [None, Some(operation(1, 0, 1).id())], "R41");
         pool.excuse(operation(1, 0, 1).id());
         assert!(pool.oldest(&NEXT).is_none() && pool.has_ready(&NEXT));
         pool.settle(&[Nonce(4), Nonce(1)]);

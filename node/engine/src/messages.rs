@@ -132,6 +132,8 @@ pub(crate) struct Progress {
     pub(crate) waiting: usize,
     /// Whether the next block could hold any of the mempool's transactions.
     pub(crate) is_any_ready: bool,
+    /// A valid transaction that has waited too long (R41).
+    pub(crate) overdue: Option<TransactionId>,
     /// The governance proposals in the mempool, the oldest first.
     pub(crate) proposals: Vec<PendingProposal>,
 }

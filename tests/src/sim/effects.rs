@@ -225,6 +225,7 @@ impl World {
         self.checker.committed(node, (&block, result), &certificate, &path)?;
         if height.0 > self.outcome.commits_ms.len() as u64 {
             self.outcome.commits_ms.push(self.now_ms);
+            self.check_waiting_times(block.block())?;
         }
         self.push_job(node, Job::Commit(block, certificate, path))
     }

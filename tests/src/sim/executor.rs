@@ -175,7 +175,7 @@ impl Executor {
     }
 
     /// Adds a transaction to the mempool. Returns false if the mempool rejects it.
-    pub(super) fn insert(&mut self, transaction: &Transaction) -> bool {
+    pub(super) fn insert(&mut self, transaction: &Transaction, now_ms: u64) -> bool {
         if transaction.is_decision() {
             return self.changes.insert(&self.ledger, transaction);
         }
@@ -186,7 +186,7 @@ impl Executor {
         let height = self.ledger.tip().height.next();
         let Some(next) = self.nonces.get(&transaction.body().account) else { return false };
         let sound = check_form(transaction, clients::CHAIN, height).is_ok();
-        sound && self.pool.insert(transaction.clone(), *next, TimestampMs(0)).is_ok()
+        sound && self.pool.insert(transaction.clone(), *next, TimestampMs(now_ms)).is_ok()
     }
 
     /// Returns the pending transactions that the next block could include. Validator set changes count only
@@ -202,6 +202,11 @@ impl Executor {
         }
         let oldest = includable.find(|id| !self.pool.is_excused(*id) && !self.changes.excused.contains(id));
         Pending::Some { oldest, full: self.pool.fills(BATCH_MAX, usize::MAX) }
+    }
+
+    /// Returns a transaction that the next block could include and that arrived no later than `since_ms` (R41).
+    pub(super) fn overdue(&self, since_ms: u64) -> Option<TransactionId> {
+        self.pool.overdue(TimestampMs(since_ms), |_| true).map(Transaction::id)
     }
 
     /// Marks a transaction so that its omission no longer counts as censorship by the primary (R40).

@@ -189,7 +189,7 @@ impl World {
         // The commit is synced with the next body or commit. A real node also syncs when idle, but here the
         // power may fail first.
         self.note_durable(node);
-        if block.block().transactions.len() < BATCH_MAX {
+        if block.block().transactions.len() < BATCH_MAX && self.submissions.is_none() {
             self.reply(node, 0, Answer::Input(Box::new(Input::Room(block.height()))));
         }
         self.pending_later(node);

@@ -25,8 +25,7 @@ impl World {
     ///
     /// With both a wrong clock and Byzantine validators, more than f may fail a primary, and a Byzantine
     /// validator whose vote is needed may delay it until just before each timeout. A primary that barely
-    /// meets the timeout keeps its view, because slowness is no ground for suspicion before ten seconds
-    /// (R41).
+    /// meets the timeout keeps its view until its term ends (R41).
     fn liveness_bound_ms(&self) -> u64 {
         let faulty = |n: &&SimNode| self.silent.contains(&n.index) || n.standing != Standing::Honest;
         let unfit = if self.skewed { self.nodes.len() - 1 } else { self.nodes.iter().filter(faulty).count() };
@@ -37,7 +36,8 @@ impl World {
         let epochs = 1 + self.members.changes as u64;
         let slow = self.slow_primary || self.skewed && !self.coalition.is_empty();
         let blocks = if slow { transactions().len() as u64 } else { 0 };
-        epochs * LIVENESS_TIMEOUTS * self.base_ms + lost.sum::<u64>() + blocks * self.timeout_ms
+        let stalled_ms = blocks * self.timeout_ms + self.delay_bound_ms();
+        epochs * LIVENESS_TIMEOUTS * self.base_ms + lost.sum::<u64>() + stalled_ms
     }
 
     /// Extends the liveness deadline when a node's timeout grows after the faults have ended (healing). A

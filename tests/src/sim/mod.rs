@@ -35,6 +35,7 @@
 //! | `setup.rs` | the initial state of a run |
 //! | `world.rs` | the clock and the queue of events: safety phase, healing, liveness phase |
 //! | `liveness.rs` | the deadlines for commits after healing |
+//! | `waiting_times.rs` | the bound on the delay that faulty primaries cause |
 //! | `aftermath.rs` | the check that a healthy view survives f late faults |
 //! | `effects.rs` | the driver that carries out a core's effects |
 //! | `jobs.rs` | the timing and durability of executor jobs and vote log writes |
@@ -82,6 +83,7 @@ mod slip;
 mod sound;
 mod storage;
 mod votes;
+mod waiting_times;
 mod weather;
 mod wire;
 mod world;

@@ -7,6 +7,7 @@ use super::membership::{STORIES, Story};
 use super::scenario::Scenario;
 use super::settings::Settings;
 use super::slip::Slip;
+use super::waiting_times::FAULTY_PRIMARIES;
 use quorate_consensus::Mistake;
 use quorate_types::mistakes::Mistake as ChainMistake;
 
@@ -37,6 +38,8 @@ enum Hunt {
     Censor,
     /// A primary that is slow (`true`), or only seems so (`false`).
     Primary(bool),
+    /// Primaries that delay transactions while they commit blocks.
+    Stallers,
     /// A scripted scenario of validator set changes.
     Story(Story),
 }
@@ -117,7 +120,9 @@ impl Mutation {
             core("no-parent-plus-one", "R6", &[M::NoParentPlusOne]).scripted(13),
             core("oldest-time-too-late", "R6", &[M::OldestTimeTooLate]).scripted(13),
             slip("state-root-skips-bucket", "S2", Slip::SkipsBucket),
-            core("passed-over-unnoticed", "R38", &[M::PassedOverUnnoticed]).scripted(15).with_censor(),
+            core("passed-over-unnoticed", "R38", &[M::PassedOverUnnoticed, M::SlownessUnnoticed])
+                .scripted(15)
+                .with_censor(),
             core("child-of-last-block", "R45", &[M::ChildOfLastBlock]).by(Years),
             core("prepared-carried-over", "R45", &[M::CarriesPrepared]).by(Years),
             slip("leaver-gone-at-once", "R46", Slip::LeaverGoesAtOnce).by(Years),
@@ -151,6 +156,8 @@ impl Mutation {
         Self::ALL.into_iter().chain([
             Self { hunt: Hunt::Primary(true), ..core("turnaround-unnoticed", "R60", &[]) },
             Self { hunt: Hunt::Primary(false), ..core("suspects-after-one-probe", "R60", &[]) },
+            Self { hunt: Hunt::Stallers, ..core("term-unlimited", "R41", &[Mistake::SlownessUnnoticed]) }
+                .scripted(15),
         ])
     }
 
@@ -250,6 +257,7 @@ impl Mutation {
             Hunt::Censor => CENSOR,
             Hunt::Primary(true) => DISTANT_PRIMARY,
             Hunt::Primary(false) => GOOD_PRIMARY,
+            Hunt::Stallers => FAULTY_PRIMARIES,
             Hunt::Story(story) => STORIES[story as usize],
         }
     }

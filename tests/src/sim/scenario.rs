@@ -11,6 +11,7 @@ use super::plan::Plan;
 use super::random::Random;
 use super::roster::SetChangePlan;
 use super::settings::TIMEOUT_BASE_MS;
+use super::waiting_times::FAULTY_PRIMARIES;
 
 const HOUR_MS: i64 = 3_600_000;
 
@@ -27,7 +28,7 @@ pub struct Scenario {
 
 impl Scenario {
     /// The scenarios other than the Byzantine and those that script validator set changes.
-    const OTHERS: [Self; 25] = [
+    const OTHERS: [Self; 26] = [
         Self { name: "random", about: "whatever the seed wants", plan: Plan::random },
         guided::scenario(),
         guided::with_liars(),
@@ -65,6 +66,7 @@ impl Scenario {
         geography::CONTINENTS,
         geography::DISTANT_PRIMARY,
         geography::GOOD_PRIMARY,
+        FAULTY_PRIMARIES,
     ];
 
     /// The default scenario, with random faults.

@@ -14,6 +14,7 @@ use super::plan::Plan;
 use super::random::Random;
 use super::roster::Roster;
 use super::settings::{Outcome, Settings};
+use super::waiting_times::Submissions;
 use super::weather::Weather;
 use super::world::{Event, World};
 use quorate_consensus::message::EpochContext;
@@ -94,6 +95,7 @@ impl World {
             latency_ms: plan.latency_ms,
             base_ms: plan.base_ms() + ROUNDS * geography.as_ref().map_or(0, Geography::longest_ms),
             geography,
+            submissions: None,
             skewed: plan.is_skewed(),
             transactions: plan.transactions.unwrap_or(TRANSACTIONS).min(TRANSACTIONS),
             healed: None,
@@ -104,6 +106,14 @@ impl World {
             hasher: blake3::Hasher::new(),
             outcome: Outcome::default(),
         }
+    }
+
+    /// Makes the Byzantine validators stall as primaries, and the run check how long transactions wait.
+    pub(super) fn with_stallers(mut self) -> Self {
+        for node in &mut self.nodes {
+            node.liar = node.liar.take().map(|liar| liar.stalling(&mut self.random));
+        }
+        Self { submissions: Some(Submissions::default()), ..self }
     }
 
     pub(super) fn schedule(&mut self, plan: &Plan) {

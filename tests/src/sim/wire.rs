@@ -287,7 +287,8 @@ impl World {
     /// Adds transactions to a node's mempool, and gossips those that are new to it.
     pub(super) fn submit(&mut self, node: usize, transactions: &[Transaction]) -> Result<(), Violation> {
         let Some(process) = &mut self.nodes[node].process else { return Ok(()) };
-        let new: Vec<_> = transactions.iter().filter(|one| process.executor.insert(one)).cloned().collect();
+        let new: Vec<_> =
+            transactions.iter().filter(|one| process.executor.insert(one, self.now_ms)).cloned().collect();
         if new.is_empty() {
             return Ok(());
         }

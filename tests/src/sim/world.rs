@@ -16,11 +16,12 @@ use super::plan::Plan;
 use super::random::Random;
 use super::roster::Roster;
 use super::scenario::Scenario;
-use super::settings::{Outcome, Settings};
+use super::settings::{Outcome, Settings, TIMEOUT_BASE_MS};
+use super::waiting_times::{FAULTY_PRIMARIES, Submissions};
 use super::weather::Weather;
 use super::wire::Wire;
 use quorate_consensus::message::EpochContext;
-use quorate_consensus::{Input, Phase};
+use quorate_consensus::{Input, OVERDUE_TIMEOUTS, Phase};
 use quorate_types::quorum::Quorum;
 use quorate_types::{Height, mistakes};
 use std::collections::BTreeMap;
@@ -104,6 +105,8 @@ pub(super) struct World {
     pub(super) one_disk: bool,
     pub(super) weather: Weather,
     pub(super) geography: Option<Geography>,
+    /// The times of submission, in the scenario that bounds how long transactions wait.
+    pub(super) submissions: Option<Submissions>,
     pub(super) uplinks: Vec<Uplink>,
     pub(super) gaps: Gaps,
     /// The node that sends falsified NewViews, if any.
@@ -158,7 +161,8 @@ pub fn plan_of(seed: u64, settings: Settings, scenario: Scenario) -> Plan {
 pub fn run_variant(seed: u64, settings: Settings, scenario: Scenario, plan: &Plan) -> Outcome {
     let (mut random, own) = draw(seed, settings, scenario);
     let geography = Geography::of(scenario, &mut random, settings.replicas, &own);
-    World::new(random, settings, plan, geography).run(plan)
+    let world = World::new(random, settings, plan, geography);
+    if scenario.name == FAULTY_PRIMARIES.name { world.with_stallers() } else { world }.run(plan)
 }
 
 fn draw(seed: u64, settings: Settings, scenario: Scenario) -> (Random, Plan) {
@@ -307,7 +311,11 @@ impl World {
             Event::Tick { node, start } => {
                 let one = &mut self.nodes[node];
                 match &mut one.process {
-                    Some(process) if start == one.start => process.tick_at = None,
+                    Some(process) if start == one.start => {
+                        process.tick_at = None;
+                        let since_ms = self.now_ms.checked_sub(OVERDUE_TIMEOUTS * TIMEOUT_BASE_MS);
+                        process.replica.set_overdue(since_ms.and_then(|ms| process.executor.overdue(ms)));
+                    }
                     _ => return Ok(()),
                 }
                 self.check_contact(node);
@@ -343,6 +351,9 @@ impl World {
             Some(last) => up.iter().copied().find(|node| *node > last).unwrap_or(up[0]),
         };
         let wanted = &transactions()[transaction];
+        if let Some(submissions) = &mut self.submissions {
+            submissions.note(wanted, self.now_ms);
+        }
         if self.nodes[to].executor().is_some_and(|executor| executor.has_committed(wanted)) {
             return Ok(());
         }

@@ -265,3 +265,10 @@ fn r60_a_distant_primary_is_replaced_and_a_good_one_stays() {
         all_of(name, 7, 1);
     }
 }
+
+#[test]
+fn r41_each_faulty_primary_delays_a_transaction_by_at_most_15_timeouts() {
+    let faults = all_of("faulty-primaries", 4, 8);
+    assert!(faults.contains_key("wait near the bound"), "{faults:?}");
+    all_of("faulty-primaries", 7, 1);
+}

@@ -20,5 +20,6 @@ mod rules;
 mod seal;
 mod suspect;
 mod sync;
+mod term_limit;
 mod turnaround;
 mod view_change;

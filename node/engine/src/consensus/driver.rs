@@ -19,11 +19,11 @@ use crate::mempool::transaction_cache::VerifiedTransactions;
 use crate::messages::BatchRequest;
 use crate::messages::DiskLow;
 use crate::messages::PeerNews;
-use crate::messages::Probe;
 use crate::messages::SyncJob;
 use crate::messages::ValidatorKeys;
 use crate::messages::{CoreStatus, Look};
 use crate::messages::{Job, MempoolJob};
+use crate::messages::{Probe, Progress};
 use crate::network::transaction_broadcast::TransactionSender;
 use crate::network::wire_format::Frame;
 use crate::runtime::clock;
@@ -135,6 +135,7 @@ pub(crate) struct Core {
     /// Queries and requests from other tasks to the replica.
     pub(crate) looks: mpsc::Receiver<Look>,
     pub(crate) probes: mpsc::Receiver<Probe>,
+    pub(crate) mempool_status: watch::Receiver<Progress>,
     /// When the consensus core was last given measurements of the network links to other validators.
     pub(crate) measured_at: Option<Instant>,
     /// This node's own signed messages, queued to be fed back into the core.

@@ -199,6 +199,7 @@ impl Tasks {
         let core = Core {
             looks,
             probes,
+            mempool_status: progress.clone(),
             measured_at: None,
             replica,
             clock,

@@ -6,6 +6,7 @@ mod commits;
 mod governance_queue;
 mod jobs;
 mod links;
+mod overdue;
 mod probes;
 mod queries;
 mod submission_gate;
@@ -21,6 +22,7 @@ use crate::runtime::mailbox::{Mailbox, Recipient};
 use crate::telemetry::metrics::Stage;
 use crate::telemetry::transaction_trace;
 use governance_queue::GovernanceQueue;
+use overdue::OverdueSearch;
 use quorate_consensus::Input;
 use quorate_ledger::{BlockState, Ledger, Reader};
 use quorate_mempool::{Limits, Mempool};
@@ -57,10 +59,7 @@ pub(crate) struct MempoolService {
     early_since: Option<Instant>,
     pace: WriteThrottle,
     gate: SubmissionGate,
-    gas_excuse: block_space::GasExcuse,
-    /// Whether gas limits filled much of the last committed block, and the consensus core has not been told
-    /// of waiting transactions since.
-    was_limited_by_gas: bool,
+    overdue: OverdueSearch,
     probes: Probes,
     links: Links,
     /// Whether the core was last told that a transaction is pending.
@@ -87,8 +86,7 @@ impl MempoolService {
             early_since: None,
             pace: WriteThrottle::new(),
             gate: SubmissionGate::new(),
-            gas_excuse: block_space::GasExcuse::default(),
-            was_limited_by_gas: false,
+            overdue: OverdueSearch::default(),
             probes: Probes::default(),
             pending: false,
             checked_proposal: None,

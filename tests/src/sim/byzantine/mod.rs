@@ -29,6 +29,7 @@ mod silent;
 mod slow_primary;
 mod stage;
 mod stale_replayer;
+mod staller;
 mod sync_liar;
 mod timestamp_cheat;
 mod twins;
@@ -38,6 +39,7 @@ pub(super) use library::Library;
 pub(super) use plans::{CENSOR, SCENARIOS};
 pub(super) use stage::LIE_EVERY_MS;
 
+use super::random::Random;
 use super::wire::Wire;
 use quorate_consensus::{Message, Unsigned};
 use scene::Scene;
@@ -211,6 +213,11 @@ pub(super) struct Liar {
 impl Liar {
     pub(super) fn new(kind: Kind) -> Self {
         Self { kind, fixture: kind.fixture() }
+    }
+
+    /// Makes the validator also delay transactions while it is the primary.
+    pub(super) fn stalling(self, random: &mut Random) -> Self {
+        Self { fixture: Box::new(staller::Staller::new(self.fixture, random)), ..self }
     }
 }
 

@@ -3,7 +3,7 @@
 //! Other clients' transactions commit continuously, so no timer ever expires. The first primary leaves out a
 //! transaction that only validator D holds. D relays it to all, they suspect the primary, and the next
 //! primary includes it. A transaction that no primary includes costs f+1 views and no more. A primary that
-//! proposes just before each timeout commits much less than its predecessor, and is replaced.
+//! proposes just before each timeout while transactions wait is replaced.
 
 use quorate_consensus::Mistake;
 use quorate_tests::schedule::{Setup, Stage, all};
@@ -88,17 +88,16 @@ fn r40_goes_on_for_ever_if_nothing_is_excused() {
     assert!(views(&stage).iter().all(|view| *view > 4), "{:?}", views(&stage));
 }
 
-/// Returns a network with a constant backlog, whose first primary then starts to propose just before each
-/// timeout.
+/// Returns a network with a backlog, whose first primary proposes just before each timeout.
 fn slow(mistakes: &[Mistake]) -> Stage {
     let mut stage = stage(mistakes);
-    for _ in 0..2_500 {
+    stage.proposes_late(0, TIMEOUT_MS * 9 / 10);
+    for _ in 0..200 {
         stage.submit(&ALL);
     }
-    stage.flow(11 * TIMEOUT_MS, &all());
+    stage.flow(7 * TIMEOUT_MS, &all());
     assert_eq!(views(&stage), [0; 4]);
-    stage.proposes_late(0, TIMEOUT_MS * 9 / 10);
-    stage.flow(25 * TIMEOUT_MS, &all());
+    stage.flow(3 * TIMEOUT_MS, &all());
     stage
 }
 
@@ -106,11 +105,11 @@ fn slow(mistakes: &[Mistake]) -> Stage {
 fn r41_a_slow_primary_is_replaced() {
     let mut stage = slow(&[]);
     assert_eq!(views(&stage), [1; 4]);
-    assert_eq!(stage.progress(4), Ok(()));
+    assert_eq!(stage.heal(4), Ok(()));
     assert_eq!(stage.violations(), []);
 }
 
 #[test]
-fn r41_stays_if_slowness_is_not_measured() {
+fn r41_stays_if_its_term_is_unlimited() {
     assert_eq!(views(&slow(&[Mistake::SlownessUnnoticed])), [0; 4]);
 }

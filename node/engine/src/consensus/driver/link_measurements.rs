@@ -1,5 +1,5 @@
-//! Gives the consensus core the measurements that it cannot take itself: the network's round trip, and probe
-//! transactions, which time how fast the primary proposes.
+//! Gives the consensus core the measurements that it cannot take itself: the network's round trip, overdue
+//! transactions, and probe transactions, which time how fast the primary proposes.
 
 use super::Core;
 use crate::messages::Probe;
@@ -20,6 +20,7 @@ impl Core {
             return;
         }
         self.measured_at = Some(Instant::now());
+        self.replica.set_overdue(self.mempool_status.borrow().overdue);
         let round_trip = ValidatorLinks::of(&self.outlet.network, &self.seats).round_trip();
         self.replica.set_round_trip_ms(round_trip.as_millis() as u64);
         self.tempo.set_distance((round_trip >= DISTANT).then_some(round_trip));

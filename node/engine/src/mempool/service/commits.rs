@@ -1,6 +1,6 @@
 //! Keeps the mempool in step with the commits of the executor's thread (R62).
 
-use super::{MempoolService, block_space};
+use super::MempoolService;
 #[cfg(test)]
 use crate::injected_bugs::{Mistake, makes};
 use crate::messages::Committed;
@@ -28,8 +28,6 @@ impl MempoolService {
         self.pace.find_heavy_writers(&block.transactions, &committed.receipts);
         self.pace.committed(block, written);
         self.review_probes(block);
-        self.was_limited_by_gas = self.gas_excuse.holds()
-            && block_space::is_limited_by_gas(&block.transactions, self.tip.chain_parameters());
         let waiting = self.waiting();
         if self.had_room(block, &waiting) {
             self.answer(Input::Room(height));

@@ -34,7 +34,7 @@ fn millis(time: Duration) -> u64 {
 
 /// Returns the monotonic time by which the mempool measures ages, so that a jump of the wall clock expires no
 /// transaction.
-fn pool_time() -> TimestampMs {
+pub(super) fn pool_time() -> TimestampMs {
     TimestampMs(millis(BEGAN.elapsed()))
 }
 
@@ -95,12 +95,10 @@ impl MempoolService {
     }
 
     /// Checks whether a committed block also had room for the transaction that has waited longest, which
-    /// indicates a censoring primary (R38). Call it once for each block.
-    pub(super) fn had_room(&mut self, block: &Block, waiting: &Upcoming) -> bool {
-        self.gas_excuse.committed(waiting.oldest.as_ref().map(Transaction::id));
+    /// indicates a censoring primary (R38).
+    pub(super) fn had_room(&self, block: &Block, waiting: &Upcoming) -> bool {
         let (Some(oldest), Ok(rules)) = (&waiting.oldest, self.tip.rules()) else { return false };
-        let counted = self.gas_excuse.counted(&block.transactions);
-        BlockSpace::of(rules, counted.chain([oldest])).fits(self.tip.chain_parameters())
+        BlockSpace::of(rules, block.transactions.iter().chain([oldest])).fits(self.tip.chain_parameters())
     }
 
     /// Publishes the current state of the mempool and the chain to the consensus core and other tasks.
@@ -116,9 +114,7 @@ impl MempoolService {
         if any || self.pending {
             let parameters = self.tip.chain_parameters();
             let (count, bytes) = (parameters.block_transactions_max, parameters.block_bytes_max);
-            // R41 compares bytes while a full batch is pending throughout. A block that gas has filled interrupts that period.
-            let full = !std::mem::take(&mut self.was_limited_by_gas)
-                && self.pool.fills(count as usize, bytes as usize);
+            let full = self.pool.fills(count as usize, bytes as usize);
             let pending = if any { Pending::Some { oldest, full } } else { Pending::Nothing };
             self.answer(Input::Pending(pending));
         }
@@ -127,7 +123,8 @@ impl MempoolService {
         self.links.metrics.pool_gapped.set(self.pool.gapped() as i64);
         let (height, waiting) = (self.height(), self.pool.len());
         let proposals = self.decisions.describe(&self.pool, &self.tip);
-        self.links.progress.send_replace(Progress { height, waiting, is_any_ready: any, proposals });
+        let overdue = self.overdue(pool_time());
+        self.links.progress.send_replace(Progress { height, waiting, is_any_ready: any, overdue, proposals });
     }
 
     /// Inserts transactions into the mempool, and returns the accepted ones that came from local clients.
@@ -281,9 +278,7 @@ impl MempoolService {
 
     /// Removes the transactions that have been pending for too long.
     pub(super) fn expire(&mut self) {
-        let expired = self.pool.expire(pool_time());
-        expired.iter().for_each(|transaction| self.gas_excuse.expired(transaction.id()));
-        let given_up = expired.len();
+        let given_up = self.pool.expire(pool_time()).len();
         if given_up > 0 {
             tracing::warn!(given_up, "removed expired transactions that had waited too long in the mempool");
         }

@@ -59,7 +59,7 @@ impl MempoolService {
 
     fn is_half_full(&self, block: &Block) -> bool {
         let (parameters, Ok(rules)) = (self.tip.chain_parameters(), self.tip.rules()) else { return true };
-        let space = BlockSpace::of(rules, self.gas_excuse.counted(&block.transactions));
+        let space = BlockSpace::of(rules, block.transactions.iter());
         2 * space.transactions >= parameters.block_transactions_max as usize
             || 2 * space.bytes >= SMALL_BLOCK_BYTES.min(parameters.block_bytes_max as usize)
             || space.is_half_reserved(parameters)

@@ -178,3 +178,18 @@ fn above_the_memory_budget_an_organisation_uses_up_only_its_own_allowance() {
         assert_eq!((1..10).filter(|nonce| primary.submit(value(from, *nonce)).is_ok()).count(), accepted);
     }
 }
+
+#[test]
+fn r41_a_valid_transaction_is_overdue_even_if_the_write_throttle_holds_it_back() {
+    let mut primary = Primary::new();
+    let (held, frozen) = (call(THIRD, 0, 9_000_000), payment(FLOOD.start, 1));
+    primary.insert(frozen);
+    primary.node.commit(next_block(&primary.node.executor.ledger, vec![freeze(0, FLOOD.start)]));
+    let (mempool, began) = (&mut primary.node.mempool, jobs::pool_time().0);
+    assert_eq!(mempool.overdue(TimestampMs(began + 10_000)), None, "an invalid one is not");
+    mempool.insert_one(held.clone()).unwrap();
+    let writes = next_block(&primary.node.executor.ledger, vec![call(PAYER, 0, 9_000_000); 4]);
+    mempool.pace.committed(&writes, u64::from(u32::MAX));
+    mempool.pool.defer(&[id(THIRD)]);
+    assert_eq!(mempool.overdue(TimestampMs(jobs::pool_time().0 + 20_000)), Some(held.id()));
+}

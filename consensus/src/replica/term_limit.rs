@@ -1,0 +1,89 @@
+//! Ends the term of a primary that keeps transactions waiting (R41) or dates its blocks far in the past (R72).
+//!
+//! Nothing that a primary puts into its blocks excuses it from these rules. They use the wall clock, because a driver may
+//! pause the monotonic clock while it executes the primary's blocks. A jump of the wall clock can cause a wrong Suspect,
+//! which is safe.
+
+use super::Replica;
+use super::hand_over::NO_TRANSACTION;
+use quorate_types::{TimestampMs, TransactionId};
+
+/// The number of base view timeouts after which a pending transaction is overdue. See [`Replica::set_overdue`].
+pub const OVERDUE_TIMEOUTS: u64 = 3;
+/// A primary is suspected once some transaction has been overdue throughout this many base view timeouts.
+pub(super) const TERM_TIMEOUTS: u64 = 8;
+/// A primary is suspected if its block is dated more than this many milliseconds before its commit.
+pub(super) const LAG_MS: u64 = 30_000;
+
+/// What the driver has said about overdue transactions.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Overdue {
+    /// The driver makes no reports, so a full block of pending transactions counts as overdue.
+    Unreported,
+    Reported(Option<TransactionId>),
+}
+
+/// The wall clock times by which a view's primary is judged.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Term {
+    /// When this replica entered the view, or restarted in it.
+    began: TimestampMs,
+    /// The start of the current period in this view throughout which some transaction has been overdue.
+    overdue_since: Option<TimestampMs>,
+}
+
+impl Term {
+    pub(super) const fn new(began: TimestampMs) -> Self {
+        Self { began, overdue_since: None }
+    }
+}
+
+impl Replica {
+    /// Tells the replica one overdue transaction, or that there is none. Call it about once per base view timeout or more
+    /// often, for example before each [`Input::Tick`](super::Input::Tick).
+    ///
+    /// A transaction is overdue if the next block could include it, it arrived at least [`OVERDUE_TIMEOUTS`] base view timeouts
+    /// ago, and no [`Effect::Excuse`](super::Effect::Excuse) has named it. The replica suspects a primary under which that is
+    /// true of some transaction for eight base timeouts without a break (R41).
+    ///
+    /// Safety does not depend on these reports. Until the first one, the replica treats the oldest transaction as overdue
+    /// whenever a full block is pending.
+    pub const fn set_overdue(&mut self, transaction: Option<TransactionId>) {
+        self.overdue = Overdue::Reported(transaction);
+    }
+
+    /// Suspects the primary if transactions have been overdue for too long (R41).
+    pub(super) fn limit_term(&mut self) {
+        let overdue = match self.overdue {
+            Overdue::Unreported => self.pending.oldest().filter(|_| self.pending.is_full()),
+            Overdue::Reported(transaction) => transaction,
+        };
+        let (clock, term) = (self.now.clock, &mut self.view.term);
+        // A clock that is set back must not extend the term.
+        term.began = term.began.min(clock);
+        term.overdue_since = overdue.map(|_| term.overdue_since.map_or(clock, |since| since.min(clock)));
+        if let Some((transaction, since)) = overdue.zip(term.overdue_since)
+            && clock.0 - since.0 >= TERM_TIMEOUTS * self.settings.timeout_base_ms
+            && !mistaken!(self, SlownessUnnoticed)
+        {
+            self.end_term(transaction);
+        }
+    }
+
+    /// Suspects the primary if the block that has just been committed is dated far in the past (R72). The time before the
+    /// replica entered the view does not count, so catching up after a restart raises no suspicion.
+    pub(super) fn check_tip_time(&mut self) {
+        let dated = self.epoch.tip.timestamp_ms.max(self.view.term.began);
+        if self.now.clock.0.saturating_sub(dated.0) > LAG_MS {
+            self.end_term(NO_TRANSACTION);
+        }
+    }
+
+    /// Suspects the primary, but only once the view has committed a new block. However slow the network is, these rules
+    /// therefore cannot keep it changing views without progress.
+    fn end_term(&mut self, transaction: TransactionId) {
+        if self.votes_now() && !self.is_primary() && self.epoch.tip.height > self.view.anchor.height {
+            let _ = self.suspect_naming(transaction);
+        }
+    }
+}

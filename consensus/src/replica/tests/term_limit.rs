@@ -1,0 +1,93 @@
+//! Tests of ending the term of a primary that keeps transactions waiting or backdates blocks (R41, R72).
+
+use super::fixture::*;
+use crate::replica::term_limit::{LAG_MS, TERM_TIMEOUTS};
+use crate::{Input, Pending, SealedBlock};
+use quorate_types::TransactionId;
+
+const TERM_MS: u64 = TERM_TIMEOUTS * TIMEOUT_MS;
+
+fn commit(rig: &mut Rig, block: &SealedBlock) {
+    let effects = rig.certified(block, &c(0, block));
+    rig.settle(effects);
+    assert_eq!(rig.replica.tip().block, block.hash());
+}
+
+/// Returns a validator whose view has committed a block.
+fn working(me: u16) -> Rig {
+    let mut rig = Rig::new(me, 1);
+    commit(&mut rig, &first(0, 1));
+    rig
+}
+
+/// Advances only the wall clock, as while the node executes contracts. Returns whether the primary is then suspected.
+fn suspects_after(rig: &mut Rig, ms: u64) -> bool {
+    rig.step(Input::Tick);
+    rig.now.clock.0 += ms;
+    rig.step(Input::Tick);
+    rig.replica.view.own_suspect.is_some()
+}
+
+#[test]
+fn r41_serving_some_overdue_transactions_does_not_extend_the_term() {
+    let mut rig = working(1);
+    for byte in 1..TERM_TIMEOUTS {
+        rig.replica.set_overdue(Some(TransactionId([byte as u8; 32])));
+        assert!(!suspects_after(&mut rig, TIMEOUT_MS));
+    }
+    assert!(suspects_after(&mut rig, TIMEOUT_MS));
+}
+
+#[test]
+fn r41_the_count_restarts_when_nothing_is_overdue() {
+    let mut rig = working(1);
+    for overdue in [Some(WAITING), None, Some(WAITING)] {
+        rig.replica.set_overdue(overdue);
+        assert!(!suspects_after(&mut rig, TERM_MS - 1));
+    }
+    assert!(suspects_after(&mut rig, 1));
+}
+
+#[test]
+fn r41_a_view_first_commits_a_block_and_a_primary_does_not_suspect_itself() {
+    let (mut backup, mut primary) = (Rig::new(1, 1), working(0));
+    for rig in [&mut backup, &mut primary] {
+        rig.replica.set_overdue(Some(WAITING));
+        assert!(!suspects_after(rig, 2 * TERM_MS));
+    }
+    commit(&mut backup, &first(0, 1));
+    assert!(suspects_after(&mut backup, 0));
+}
+
+#[test]
+fn r41_a_clock_that_is_set_back_does_not_extend_the_term() {
+    let mut rig = working(1);
+    rig.replica.set_overdue(Some(WAITING));
+    rig.step(Input::Tick);
+    rig.now.clock.0 -= CLOCK / 2;
+    assert!(suspects_after(&mut rig, TERM_MS));
+}
+
+#[test]
+fn r41_a_full_block_counts_as_overdue_only_if_the_driver_makes_no_reports() {
+    let (mut silent, mut reporting) = (working(1), working(1));
+    reporting.replica.set_overdue(None);
+    let suspects = [&mut silent, &mut reporting].map(|rig| {
+        rig.step(Input::Pending(Pending::Some { oldest: Some(WAITING), full: true }));
+        suspects_after(rig, TERM_MS)
+    });
+    assert_eq!(suspects, [true, false]);
+}
+
+#[test]
+fn r72_a_backdated_block_is_committed_and_its_primary_suspected() {
+    let (mut rig, old) = (Rig::new(1, 1), first(0, 1));
+    rig.now.clock.0 += LAG_MS;
+    commit(&mut rig, &old);
+    assert!(!suspects_after(&mut rig, LAG_MS), "the time before the start does not count");
+    let recent = child(&old, 0, CLOCK + LAG_MS);
+    commit(&mut rig, &recent);
+    assert!(!suspects_after(&mut rig, 2));
+    commit(&mut rig, &child(&recent, 0, CLOCK + LAG_MS + 1));
+    assert!(suspects_after(&mut rig, 0));
+}
