@@ -1,9 +1,10 @@
 //! Tests of the ordered direct streams between peers.
 
 use super::raw::{Faults, Raw};
-use super::{CHAIN, Node, at, cluster, config, key, mesh, node, seeds, until};
+use super::{CHAIN, Node, at, cluster, config, key, mesh, node, seeds, unconnected, until};
 use crate::{DIRECT_QUEUE_BYTES_MAX, Event, FRAME_BYTES_MAX};
 use bytes::Bytes;
+use std::collections::BTreeSet;
 
 /// Returns a frame of varying length that encodes its sender and its number.
 fn numbered(sender: usize, number: usize) -> Bytes {
@@ -45,10 +46,27 @@ async fn four_nodes_exchange_ordered_frames() {
 }
 
 /// Inbound streams that libp2p-stream loses, and dials that cross, must not leave a pair without a stream.
+/// Closing one of two crossed connections may lose frames, so the nodes repeat them.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn eight_nodes_that_start_at_once_reach_each_other() {
-    let mut nodes = mesh(8).await;
-    exchange(&mut nodes, 3).await;
+    let mut nodes = unconnected(8).await;
+    for node in &nodes {
+        node.network.set_peers(nodes.iter().map(Node::address).collect());
+    }
+    until("all are connected", || nodes.iter().all(|node| node.network.connected().len() == 7)).await;
+    let mut pairs = BTreeSet::new();
+    until("every node has a frame of every other", || {
+        for node in &mut nodes {
+            node.network.broadcast(Bytes::from_static(b"again"));
+            for event in node.drain() {
+                if let Event::Direct { from, .. } = event {
+                    pairs.insert((from, node.key()));
+                }
+            }
+        }
+        pairs.len() == 8 * 7
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -1,6 +1,6 @@
 //! Tests of the allowlist, and of peers that disconnect or restart.
 
-use super::{CHAIN, Node, at, config, key, mesh, node, seeds, until};
+use super::{CHAIN, Node, at, config, deliver, key, mesh, node, seeds, until};
 use crate::{Error, Event, start};
 use bytes::Bytes;
 use std::net::SocketAddr;
@@ -71,12 +71,9 @@ async fn a_node_that_changes_its_key_is_known_by_the_new_one_only() {
     }
     let [first, second, third] = &mut nodes[..] else { panic!("three") };
     until("both are back", || first.network.connected().len() == 2).await;
-    first.network.send(second.key(), Bytes::from_static(b"with the new key"));
-    assert_eq!(second.frame(new).await, "with the new key");
-    third.network.send(new, Bytes::from_static(b"to the new key"));
-    let from = third.key();
-    assert_eq!(first.frame(from).await, "to the new key");
-    assert_eq!(second.network.connected().len(), 2);
+    deliver(first, second, "with the new key").await;
+    deliver(third, first, "to the new key").await;
+    until("only the new key is connected", || second.network.connected().len() == 2).await;
 }
 
 /// Two nodes reconnect after a restart of either the dialling or the dialled one.
@@ -95,10 +92,8 @@ async fn a_node_that_restarts_on_its_port_is_connected_again() {
         let mut new = node(again).await;
         new.connected(stays.key()).await;
         stays.connected(key).await;
-        stays.network.send(key, Bytes::from_static(b"to"));
-        assert_eq!(new.frame(stays.key()).await, "to");
-        new.network.send(stays.key(), Bytes::from_static(b"fro"));
-        assert_eq!(stays.frame(key).await, "fro");
+        deliver(&stays, &mut new, "to").await;
+        deliver(&new, &mut stays, "fro").await;
     }
 }
 

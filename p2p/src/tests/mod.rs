@@ -119,40 +119,48 @@ async fn until(what: &str, mut holds: impl FnMut() -> bool) {
     }
 }
 
-/// Starts `n` nodes in ascending order of key, and connects the pairs that `linked` selects.
-async fn cluster(n: u8, linked: impl Fn(usize, usize) -> bool) -> Vec<Node> {
-    connect(n, linked, |_, _| true).await
-}
-
-/// Starts nodes of which the first is connected to all others. Only the first knows any addresses, so dials cannot cross on a
-/// slow machine. One of two crossed connections is closed later, which fails the requests that are under way on it.
-async fn star(n: u8) -> Vec<Node> {
-    connect(n, |i, j| i == 0 || j == 0, |i, _| i == 0).await
-}
-
-async fn connect(
-    n: u8,
-    linked: impl Fn(usize, usize) -> bool,
-    knows_address: impl Fn(usize, usize) -> bool,
-) -> Vec<Node> {
+/// Starts `n` nodes without peers, in ascending order of key.
+async fn unconnected(n: u8) -> Vec<Node> {
     let mut nodes = Vec::new();
     for seed in seeds(n) {
         nodes.push(node(config(seed, CHAIN, Vec::new())).await);
     }
-    let addresses: Vec<_> = nodes.iter().map(Node::address).collect();
+    nodes
+}
+
+/// Starts `n` nodes in ascending order of key, and connects the pairs that `linked` selects.
+///
+/// The larger key of a pair learns the other's address only afterwards, so dials cannot cross on a slow machine. One
+/// of two crossed connections is closed later, which loses the frames and requests that are under way on it.
+async fn cluster(n: u8, linked: impl Fn(usize, usize) -> bool) -> Vec<Node> {
+    let nodes = unconnected(n).await;
+    let peers_of = |i: usize| -> Vec<&Node> {
+        (0..nodes.len()).filter(|j| *j != i && linked(i, *j)).map(|j| &nodes[j]).collect()
+    };
     for (i, node) in nodes.iter().enumerate() {
-        let links = addresses.iter().enumerate().filter(|(j, _)| *j != i && linked(i, *j));
-        let known = |(j, peer): (usize, &PeerAddress)| PeerAddress {
-            key: peer.key,
-            address: peer.address.clone().filter(|_| knows_address(i, j)),
-        };
-        node.network.set_peers(links.map(known).collect());
+        let entry = |peer: &Node| if node.key() < peer.key() { peer.address() } else { at(peer.seed, None) };
+        node.network.set_peers(peers_of(i).into_iter().map(entry).collect());
     }
     for (i, node) in nodes.iter().enumerate() {
-        let wanted = (0..nodes.len()).filter(|j| *j != i && linked(i, *j)).count();
-        until("all are connected", || node.network.connected().len() == wanted).await;
+        until("all are connected", || node.network.connected().len() == peers_of(i).len()).await;
+        node.network.set_peers(peers_of(i).into_iter().map(Node::address).collect());
     }
     nodes
+}
+
+/// Starts nodes of which the first is connected to all others.
+async fn star(n: u8) -> Vec<Node> {
+    cluster(n, |i, j| i == 0 || j == 0).await
+}
+
+/// Sends a frame until it arrives, as an application must if dials may have crossed.
+async fn deliver(sender: &Node, receiver: &mut Node, text: &str) {
+    let is_wanted = |event: &Event| matches!(event, Event::Direct { from, frame } if *from == sender.key() && frame == text);
+    until(text, || {
+        sender.network.send(receiver.key(), text.to_owned().into());
+        receiver.drain().iter().any(is_wanted)
+    })
+    .await;
 }
 
 async fn mesh(n: u8) -> Vec<Node> {

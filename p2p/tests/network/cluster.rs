@@ -130,8 +130,10 @@ pub(crate) async fn until(what: &str, mut holds: impl FnMut() -> bool) {
     }
 }
 
-/// Starts `n` nodes in ascending order of key, and connects the pairs that `linked` selects. All
-/// nodes dial at the same time.
+/// Starts `n` nodes in ascending order of key, and connects the pairs that `linked` selects.
+///
+/// The larger key of a pair learns the other's address only afterwards, because closing one of two crossed
+/// connections may lose frames.
 pub(crate) async fn cluster(n: u8, linked: impl Fn(usize, usize) -> bool) -> Vec<Node> {
     let mut nodes = Vec::new();
     for seed in seeds(n) {
@@ -141,10 +143,12 @@ pub(crate) async fn cluster(n: u8, linked: impl Fn(usize, usize) -> bool) -> Vec
     let of =
         |i: usize| (0..nodes.len()).filter(move |j| *j != i).filter(|j| linked(i, *j)).collect::<Vec<_>>();
     for (i, node) in nodes.iter().enumerate() {
-        node.network.set_peers(of(i).into_iter().map(|j| peers[j].clone()).collect());
+        let entry = |j: usize| if i < j { peers[j].clone() } else { silent(peers[j].key) };
+        node.network.set_peers(of(i).into_iter().map(entry).collect());
     }
     for (i, node) in nodes.iter().enumerate() {
         until("all are connected", || node.network.connected().len() == of(i).len()).await;
+        node.network.set_peers(of(i).into_iter().map(|j| peers[j].clone()).collect());
     }
     nodes
 }

@@ -20,6 +20,15 @@ fn number(frame: &Bytes) -> u32 {
     u32::from_le_bytes(frame[..4].try_into().unwrap())
 }
 
+/// Sends a frame until it arrives, as an application must if dials may have crossed.
+async fn deliver(sender: &Node, receiver: &mut Node, sent: Bytes) {
+    until("the frame arrives", || {
+        sender.network.send(receiver.key(), sent.clone());
+        receiver.read().iter().any(|event| matches!(event, Event::Direct { frame, .. } if *frame == sent))
+    })
+    .await;
+}
+
 /// The data accepted for a peer that does not read is bounded, and all of it arrives once the peer
 /// reads again.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -64,10 +73,8 @@ async fn a_peer_that_restarts_on_its_port_is_back_within_seconds() {
             restarting = Node::start(again).await;
             restarting.connected(stays.key()).await;
             stays.connected(key).await;
-            stays.network.send(key, numbered(round, 10));
-            restarting.network.send(stays.key(), numbered(round, 20));
-            assert_eq!(restarting.frame().await.1, numbered(round, 10));
-            assert_eq!(stays.frame().await.1, numbered(round, 20));
+            deliver(&stays, &mut restarting, numbered(round, 10)).await;
+            deliver(&restarting, &mut stays, numbered(round, 20)).await;
             println!("frames flow again after {:?}", start.elapsed());
         }
     }
