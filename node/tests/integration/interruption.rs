@@ -4,7 +4,7 @@ use rustix::process::{Pid, Signal, kill_process};
 use std::collections::BTreeSet;
 use std::fs;
 use std::io::Write;
-use std::net::TcpListener;
+use std::net::{SocketAddr, TcpListener};
 use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdin, Command, Stdio};
 use std::time::{Duration, Instant};
@@ -13,14 +13,21 @@ use tempfile::TempDir;
 const PROGRAM: &str = env!("CARGO_BIN_EXE_quorate");
 /// The capacity of a pipe.
 const PIPE_BYTES: usize = 64 * 1024;
+/// The command that runs the validator `v` until its standard input is closed.
+const RUN_NODE: &str = "node --home v --stop-on-stdin-eof --rpc-listen 127.0.0.1:0 --p2p-listen 127.0.0.1:0";
 
 /// A directory with a validator `v` that has an empty ledger, its `backup`, and a node directory `new`.
-pub(crate) struct Workspace(TempDir);
+pub(crate) struct Workspace {
+    directory: TempDir,
+    /// The socket at the validator's address, which never answers.
+    silent: TcpListener,
+}
 
 impl Workspace {
     pub(crate) fn new() -> Self {
-        let workspace = Self(tempfile::tempdir().unwrap());
-        workspace.succeed("keys new --home v --name v --address v.example:1");
+        let silent = TcpListener::bind("127.0.0.1:0").unwrap();
+        let workspace = Self { directory: tempfile::tempdir().unwrap(), silent };
+        workspace.succeed(&format!("keys new --home v --name v --address {}", workspace.address()));
         workspace.succeed("genesis merge v/card.json --out v/genesis.json");
         workspace.succeed("ledger export --home v --to archive");
         workspace.succeed("backup create --home v --to backup");
@@ -30,12 +37,16 @@ impl Workspace {
     }
 
     pub(crate) fn path(&self, name: &str) -> PathBuf {
-        self.0.path().join(name)
+        self.directory.path().join(name)
+    }
+
+    pub(crate) fn address(&self) -> SocketAddr {
+        self.silent.local_addr().unwrap()
     }
 
     fn command(&self, arguments: &str) -> Command {
         let mut command = Command::new(PROGRAM);
-        command.env_clear().current_dir(self.0.path()).args(arguments.split(' '));
+        command.env_clear().current_dir(&self.directory).args(arguments.split(' '));
         command
     }
 
@@ -47,13 +58,21 @@ impl Workspace {
         String::from_utf8(output.stdout).unwrap()
     }
 
+    /// Runs the node of `v` until it has written its first index of lists.
+    pub(crate) fn run_node(&self) {
+        let mut node = self.command(RUN_NODE).stdin(Stdio::piped()).spawn().unwrap();
+        wait_until(|| self.path("v/data/history/manifest").exists());
+        drop(node.stdin.take());
+        assert!(node.wait().unwrap().success());
+    }
+
     /// Runs a command for which every write to a file fails, as it does on a full disk.
     #[track_caller]
     fn fail_to_write(&self, arguments: &str) {
         let mut shell = Command::new("/bin/sh");
         shell.args(["-c", r#"trap '' XFSZ; ulimit -f 0; exec "$0" "$@""#, PROGRAM]);
         let output =
-            shell.env_clear().current_dir(self.0.path()).args(arguments.split(' ')).output().unwrap();
+            shell.env_clear().current_dir(&self.directory).args(arguments.split(' ')).output().unwrap();
         let error = String::from_utf8_lossy(&output.stderr);
         assert!(output.status.code() == Some(1) && error.contains("too large"), "{arguments}: {error}");
     }
@@ -156,12 +175,16 @@ fn an_interrupted_restore_leaves_no_directory() {
 #[test]
 fn the_next_command_removes_the_directory_of_a_killed_restore_and_not_of_a_running_one() {
     let workspace = Workspace::new();
-    let verify = "backup verify --genesis v/genesis.json --scratch new/data --from backup";
-    for next in [verify, "backup restore --home new --from backup"] {
-        let before = entries(&workspace.path("new/data"));
-        let (mut child, _input) = start_endless_restore(&workspace, "backup restore --home new");
-        let scratch = entries(&workspace.path("new/data")).difference(&before).next().unwrap().clone();
-        workspace.succeed(verify);
+    for part in ["v/data/journal/chain", "v/data/state"] {
+        fs::remove_dir_all(workspace.path(part)).unwrap();
+    }
+    for (home, next) in [("new", "backup restore --home new --from backup"), ("v", RUN_NODE)] {
+        let data = workspace.path(home).join("data");
+        let before = entries(&data);
+        let (mut child, _input) = start_endless_restore(&workspace, &format!("backup restore --home {home}"));
+        let scratch = entries(&data).difference(&before).next().unwrap().clone();
+        workspace
+            .succeed(&format!("backup verify --genesis v/genesis.json --scratch {home}/data --from backup"));
         child.kill().unwrap();
         child.wait().unwrap();
         assert!(scratch.exists());

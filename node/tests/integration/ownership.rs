@@ -24,8 +24,18 @@ fn commands_of_root_leave_the_files_with_the_nodes_user() {
     let (mut killed, _input) = start_endless_restore(&workspace, "backup restore --home new");
     killed.kill().unwrap();
     killed.wait().unwrap();
+    workspace.succeed(&format!("keys new --home next --name next --address {}", workspace.address()));
+    let check_owners = |command: &str| {
+        for path in paths() {
+            let file = path.metadata().unwrap();
+            assert_eq!((file.uid(), file.gid()), (USER, USER), "{command}: {}", path.display());
+        }
+    };
+    workspace.succeed("backup restore --home new --from backup");
+    check_owners("backup restore");
+    workspace.run_node();
+    check_owners("node");
     for command in [
-        "backup restore --home new --from backup",
         "token add wallet --read --home v",
         "token remove wallet --home v",
         "ledger import --home v --from archive",
@@ -34,11 +44,29 @@ fn commands_of_root_leave_the_files_with_the_nodes_user() {
         "ledger stats --home v",
         "ledger repair-index --home v",
         "validator seal --home v --out v.seal",
+        "genesis succeed v.seal next/card.json --old v --out next/genesis.json",
+        "genesis check next/genesis.json v.seal --old v",
     ] {
         workspace.succeed(command);
-        for path in paths() {
-            let file = path.metadata().unwrap();
-            assert_eq!((file.uid(), file.gid()), (USER, USER), "{command}: {}", path.display());
-        }
+        check_owners(command);
+    }
+}
+
+#[test]
+#[ignore = "needs root, to give files to another user"]
+fn replaced_settings_keep_their_owner_in_a_directory_of_root() {
+    assert!(rustix::process::geteuid().is_root(), "skipped: only root can give files to another user");
+    let workspace = Workspace::new();
+    let url = format!("http://{}", workspace.address());
+    for (kind, options) in
+        [("token", "--read".to_owned()), ("webhook", format!("--url {url} --rpc {url} --since 0"))]
+    {
+        let path = workspace.path(&format!("v/{kind}s.toml"));
+        workspace.succeed(&format!("{kind} add wallet --home v {options}"));
+        chown(&path, Some(USER), Some(USER)).unwrap();
+        workspace.succeed(&format!("{kind} remove wallet --home v"));
+        assert!(!fs::read_to_string(&path).unwrap().contains("wallet"), "{kind}");
+        let file = path.metadata().unwrap();
+        assert_eq!((file.uid(), file.gid()), (USER, USER), "{kind}");
     }
 }
