@@ -3,7 +3,6 @@
 //! Damaged segments are repaired with blocks from peers while the node votes (R70). The blocks in segments that were set
 //! aside at the start go to the core, as if a peer had sent them (R71).
 
-use super::AGAIN_AFTER;
 use crate::messages::Job;
 use crate::network::wire_format::{Blocks, Request};
 use crate::runtime::cpu_throttle::{CoreShare, Rest};
@@ -27,6 +26,8 @@ use tokio::sync::{mpsc, watch};
 const PAUSE_FACTOR: u32 = 10;
 /// The shortest and the longest pause between two attempts to repair the journal.
 const PAUSES: (Duration, Duration) = (Duration::from_secs(1), Duration::from_mins(10));
+/// The pause before a step that has failed on this machine is retried.
+const AGAIN_AFTER: Duration = Duration::from_secs(10);
 /// The interval at which a wait for a peer or for the core checks whether it is over.
 const LOOK_EVERY: Duration = Duration::from_millis(5);
 /// The time for which the thread waits until the core has committed the blocks that it was given.
