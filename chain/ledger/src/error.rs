@@ -174,16 +174,14 @@ impl LedgerError {
         source.get_ref()?.downcast_ref::<NoRoomToMigrate>().map(|error| error.needed)
     }
 
-    /// Returns whether a lookup failed because it needs a damaged index file, which the ledger is rebuilding. The
-    /// ledger keeps running although [`Self::is_fatal`] is true of every I/O error, so repeat the lookup later.
-    #[must_use]
-    pub fn is_index_rebuilding(&self) -> bool {
+    /// Returns whether a lookup failed because it needs a damaged index file, which the ledger is rebuilding.
+    pub(crate) fn is_index_rebuilding(&self) -> bool {
         let Self::Io { source, .. } = self else { return false };
         source.get_ref().is_some_and(|cause| cause.is::<IndexRebuilding>())
     }
 
     /// Returns whether a read failed because of damage that the node repairs while it runs, which is in an index file
-    /// or in the journal. Repeat the read later, or on another node.
+    /// or in the journal. The ledger keeps running although [`Self::is_fatal`] is true, so repeat the read later.
     #[must_use]
     pub fn is_under_repair(&self) -> bool {
         self.is_index_rebuilding() || matches!(self, Self::Journal(error) if error.is_damage())

@@ -353,6 +353,16 @@ fn a_ledger_whose_journal_is_missing_starts_at_genesis_and_keeps_its_store() {
     assert!(node.data.path().join("state.damaged-1/applied").exists());
 }
 
+#[cfg(feature = "v0_5")]
+#[test]
+fn damage_that_only_the_compression_meets_is_reported() {
+    let mut node = Node::new(3, false);
+    flip(node.data.path(), node.place(1).body);
+    node.opened.ledger.set_compact_journal(true).unwrap();
+    while node.opened.ledger.compress_journal(&mut go_on).is_ok_and(|has_more| has_more) {}
+    assert_eq!(node.opened.reader.journal_damage().segments, 1);
+}
+
 #[test]
 fn a_flipped_bit_in_the_chain_file_needs_no_operator() {
     let node = Node::new(3, false);

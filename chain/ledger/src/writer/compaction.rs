@@ -59,7 +59,12 @@ impl Worker {
     fn compress(&self, segment: u64, pace: Pace<'_>) -> Result<(), LedgerError> {
         // R69: older releases must refuse the directory before it contains a file that they cannot read.
         self.shared.shelf.format.raise(FORMAT_COMPACT)?;
-        if self.compressor.compress(segment, pace)? {
+        let compressed = self.compressor.compress(segment, pace);
+        if compressed.as_ref().is_err_and(quorate_journal::Error::is_corruption) {
+            // If the damage is in the original and not only in the copy, this reports it and so starts its repair.
+            self.shared.journal.check_segment(segment)?;
+        }
+        if compressed? {
             tracing::debug!(segment, "compressed a journal segment");
         }
         Ok(())
@@ -94,8 +99,8 @@ fn log_failure(segment: u64, error: &LedgerError) {
         tracing::warn!(
             segment,
             %error,
-            "cannot compress a journal segment, so it stays as it is until the next start. Check the disk. To check \
-             the segment, stop the node and run `quorate ledger verify`"
+            "cannot compress a journal segment, so it stays as it is until it is repaired or the node restarts. Check \
+             the disk"
         );
     } else {
         tracing::warn!(segment, %error, "cannot compress a journal segment. It is tried again in a minute");
