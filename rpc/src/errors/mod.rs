@@ -317,6 +317,10 @@ impl ApiError {
     fn message(&self) -> String {
         match self {
             Self::Rejected(Rejection::Internal(_)) => Self::Internal.to_string(),
+            // Reads get this rejection too.
+            Self::Rejected(Rejection::Busy) => {
+                "the node is too busy, or is repairing the requested data. Try again shortly, or ask another node".to_owned()
+            }
             other => other.to_string(),
         }
     }
