@@ -195,6 +195,12 @@ SLOW_STEPS = {
         tests=("tests:network:contract_load::*_under_every_kind_of_expensive_block",),
         environment={"QUORATE_PROGRAM": "{release}"},
     ),
+    "memory-overload": Step(
+        "all",
+        "ten minutes of overload with 16 KiB values, for validators with a budget of 300 MiB in control groups of 400 MiB",
+        "python3 -B tests/speed/overload.py {optimised}",
+        lanes=("scripts", "hosts"),
+    ),
     "private-recovery": Step(
         "all",
         "a wiped vault recovers 100,000 records beside a lying peer",
