@@ -6,6 +6,7 @@ use crate::error::StoreError;
 use crate::sorted_runs::{Cursor, ForwardCursor, PageReader, Pages, ReverseCursor};
 use crate::store::{Run, RunDirectory};
 use quorate_journal::{DiskFile, Lack, read_exact_at};
+use std::collections::BTreeMap;
 use std::io::ErrorKind;
 use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
@@ -172,8 +173,57 @@ impl RunFile {
     pub(super) fn get(&self, key: &[u8]) -> Result<Option<Vec<u8>>, RunError> {
         let mut page = PageReader::default();
         self.find(key, &mut page)?;
-        let is_found = page.seek(key).ok_or_else(|| self.malformed())? && page.key() == key;
-        Ok(is_found.then(|| page.value().unwrap_or_default().to_vec()))
+        Ok(self.seek_exactly(key, &mut page)?.then(|| page.value().unwrap_or_default().to_vec()))
+    }
+
+    /// Returns the keys that this run does not have. If they ascend, no page is read twice.
+    pub(super) fn absent<'a>(&self, keys: Vec<&'a [u8]>) -> Result<Vec<&'a [u8]>, RunError> {
+        // The number and the content of the last page at each depth.
+        let mut path: BTreeMap<u8, (u64, Vec<u8>)> = BTreeMap::new();
+        let mut read = |number, into: &mut [u8]| {
+            if let Some((_, content)) = path.values().find(|(known, _)| *known == number) {
+                into.copy_from_slice(content);
+                return Ok(Header::of(into));
+            }
+            let header = self.read(number, into)?;
+            path.insert(header.depth, (number, into.to_vec()));
+            Ok(header)
+        };
+        let (mut page, mut absent) = (PageReader::default(), Vec::new());
+        for key in keys {
+            self.descend(key, &mut page, &mut read)?;
+            if !self.seek_exactly(key, &mut page)? {
+                absent.push(key);
+            }
+        }
+        Ok(absent)
+    }
+
+    /// Loads the leaf that may hold `key`, and returns its number. `read` supplies the pages below the root.
+    fn descend(
+        &self,
+        key: &[u8],
+        page: &mut PageReader,
+        mut read: impl FnMut(u64, &mut [u8]) -> Result<Header, RunError>,
+    ) -> Result<u64, RunError> {
+        let root = self.root()?;
+        page.buffer(PAGE_BYTES).copy_from_slice(root);
+        let mut header = Header::of(root);
+        let mut number = self.pages - 1;
+        loop {
+            header.start(self.run.index, page);
+            if header.depth == 0 {
+                return Ok(number);
+            }
+            // A child is written before its parent, so the descent always ends.
+            number = child_for(key, page).filter(|child| *child < number).ok_or_else(|| self.malformed())?;
+            header = read(number, page.buffer(PAGE_BYTES))?;
+        }
+    }
+
+    /// Moves from the start of a leaf to `key`, and returns whether the leaf has it.
+    fn seek_exactly(&self, key: &[u8], page: &mut PageReader) -> Result<bool, RunError> {
+        Ok(page.seek(key).ok_or_else(|| self.malformed())? && page.key() == key)
     }
 
     /// Appends the keys from `last` down to `first`, both included, until `into` has `max` keys.
@@ -214,19 +264,7 @@ impl Pages for RunFile {
     }
 
     fn find(&self, key: &[u8], page: &mut PageReader) -> Result<u64, RunError> {
-        let root = self.root()?;
-        page.buffer(PAGE_BYTES).copy_from_slice(root);
-        let mut header = Header::of(root);
-        let mut number = self.pages - 1;
-        loop {
-            header.start(self.run.index, page);
-            if header.depth == 0 {
-                return Ok(number);
-            }
-            // A child is written before its parent, so the descent always ends.
-            number = child_for(key, page).filter(|child| *child < number).ok_or_else(|| self.malformed())?;
-            header = self.read(number, page.buffer(PAGE_BYTES))?;
-        }
+        self.descend(key, page, |number, into| self.read(number, into))
     }
 
     fn malformed(&self) -> RunError {

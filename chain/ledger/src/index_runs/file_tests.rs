@@ -48,6 +48,8 @@ fn every_key_is_found_at_every_depth() {
         for absent in [[0; 32], hash(count), [u8::MAX; 32]] {
             assert_eq!(file.get(&absent).unwrap(), None);
         }
+        let keys = [hash(0), hash(count), hash(count - 1)];
+        assert_eq!(file.absent(keys.iter().map(|key| &key[..]).collect()).unwrap(), [&keys[1][..]]);
         assert!(file.disk_bytes() <= file.run.live_bytes() * 21 / 20 + 2 * PAGE_BYTES as u64);
         assert_eq!(walked(file).unwrap(), u64::from(count));
     }

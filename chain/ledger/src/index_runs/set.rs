@@ -35,6 +35,19 @@ impl RunSet {
         not_found
     }
 
+    /// Returns the keys that an index does not have, in ascending order. It reads no page twice.
+    ///
+    /// # Errors
+    /// Fails if a page cannot be read or is damaged.
+    pub(crate) fn absent<'a>(
+        &self,
+        index: Index,
+        mut keys: Vec<&'a [u8]>,
+    ) -> Result<Vec<&'a [u8]>, RunError> {
+        keys.sort_unstable();
+        self.newest_first(index).try_fold(keys, |keys, file| file.absent(keys))
+    }
+
     /// Returns at most `max` keys of one account in [`Index::History`], from `last` down to `first`, both included.
     ///
     /// # Errors

@@ -35,13 +35,13 @@ struct Prover {
 }
 
 impl Reader {
-    /// Returns whether the transaction index has this id or Ethereum hash. It reads no block. For a transaction in a
-    /// pruned block, the result can be either.
+    /// Returns the ids that belong to no committed transaction, in their given order. It reads no block, and no page
+    /// of the index twice. A transaction in a pruned block may or may not count as committed.
     ///
     /// # Errors
     /// Returns `NotIndexed` if this node keeps no transaction index, and otherwise fails if the index cannot be read.
-    pub fn has_transaction(&self, id: TransactionId) -> Result<bool, LedgerError> {
-        Ok(self.shared.transaction_place(id)?.is_some())
+    pub fn uncommitted(&self, ids: &[TransactionId]) -> Result<Vec<TransactionId>, LedgerError> {
+        self.shared.unindexed(ids)
     }
 
     /// Returns the committed transaction with this id.

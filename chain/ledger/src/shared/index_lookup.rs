@@ -118,6 +118,15 @@ impl Shared {
         self.entered(Index::Transactions, &id.0)
     }
 
+    /// Returns the ids that the transaction index does not have, in their given order.
+    pub(crate) fn unindexed(&self, ids: &[TransactionId]) -> Result<Vec<TransactionId>, LedgerError> {
+        self.needs(IndexLevel::Tx, "transactions by id")?;
+        let mut keys: Vec<&[u8]> = ids.iter().map(|id| &id.0[..]).collect();
+        keys.retain(|key| self.inner().unwritten_entry(&RunKey::new(Index::Transactions, key)).is_none());
+        let absent = self.read_runs(|runs| runs.absent(Index::Transactions, keys))?;
+        Ok(ids.iter().copied().filter(|id| absent.binary_search(&&id.0[..]).is_ok()).collect())
+    }
+
     pub(crate) fn epoch_start(&self, epoch: Epoch) -> Result<Option<EpochStart>, LedgerError> {
         let last = self.tip().epoch;
         let start = self.index(Table::Epochs, &epoch.0.to_be_bytes())?;

@@ -38,11 +38,10 @@ fn a_repeated_lookup_in_a_large_block_reads_at_most_twice_as_much_as_in_a_block_
     }
     let reader = &opened.reader;
 
-    let announced = bytes_read_by(|| {
-        assert!(large.block.transactions.iter().all(|one| reader.has_transaction(one.id()).unwrap()));
-        assert!(!reader.has_transaction(transfer(9, 0, 2).id()).unwrap());
-    });
-    assert_eq!(announced, 0, "the index is still in memory, and no block is needed");
+    let unknown = [transfer(9, 0, 2).id(), transfer(9, 1, 2).id(), transfer(9, 2, 2).id()];
+    let ids: Vec<_> = large.block.transactions.iter().map(Transaction::id).chain(unknown).collect();
+    let announced = || bytes_read_by(|| assert_eq!(reader.uncommitted(&ids).unwrap(), unknown));
+    assert_eq!(announced(), 0, "the index is still in memory, and no block is needed");
 
     // The first lookup in a block reads all of it.
     let before = reader.memory().recent_blocks;
@@ -55,6 +54,10 @@ fn a_repeated_lookup_in_a_large_block_reads_at_most_twice_as_much_as_in_a_block_
         let in_large = bytes_read_by(|| assert_found(reader, &large, index));
         assert!(in_large <= 2 * in_small, "transaction {index} took {in_large} bytes instead of {in_small}");
     }
+
+    opened.ledger.checkpoint().unwrap();
+    let (read, index_bytes) = (announced() as u64, reader.store_usage().index_bytes);
+    assert!((1..index_bytes).contains(&read), "{read} bytes of {index_bytes}");
 }
 
 #[cfg(target_os = "linux")]

@@ -120,8 +120,7 @@ impl Sources {
             return None;
         }
         let reader = self.reader.clone();
-        let uncommitted =
-            move || ids.into_iter().filter(|id| !matches!(reader.has_transaction(*id), Ok(true))).collect();
+        let uncommitted = move || reader.uncommitted(&ids).unwrap_or(ids);
         Ids::new(tokio::task::spawn_blocking(uncommitted).await.ok()?).ok()
     }
 }
