@@ -127,7 +127,9 @@ pub(crate) async fn start(
         tracing::info!(admin = %server.local_addr(), "listening for admin API requests");
         servers.push(server);
     }
+    let body_bytes = usize::try_from(config.memory.request_bodies_bytes).unwrap_or(usize::MAX);
     let run = |server: RpcServer| {
+        let server = server.with_body_memory(body_bytes);
         let mut stopped = stopped.clone();
         let stop = async move { while stopped.changed().await.is_ok() {} };
         clients.spawn(fatal.task("rpc", server.run(stop)))
