@@ -131,6 +131,35 @@ fn what_is_cut_short_or_stopped_goes_on() {
 }
 
 #[test]
+fn a_resumed_export_discards_only_blocks_that_the_ledger_can_replace() {
+    let source = source();
+    let archive = exported(&source, Range::default());
+    let mut behind = empty(66);
+    import(&mut behind.ledger, exported(&source, heights(1, 7)).as_slice(), 0, &mut go_on).unwrap();
+    let resume = |ledger: &Opened, before: &[u8], range| {
+        let mut file = tempfile::tempfile().unwrap();
+        std::io::Write::write_all(&mut file, before).unwrap();
+        let result = resume_export(&ledger.reader, &genesis(), &mut file, range, &mut go_on);
+        file.rewind().unwrap();
+        let mut after = Vec::new();
+        file.read_to_end(&mut after).unwrap();
+        (result, after)
+    };
+    for place in [100, archive.len() / 2] {
+        let mut damaged = archive.clone();
+        damaged[place] ^= 1;
+        let (refused, after) = resume(&behind, &damaged, Range::default());
+        assert!(after == damaged, "block 8 exists only in the archive");
+        assert!(refused.unwrap_err().to_string().contains("Nothing was changed"));
+        for range in [Range::default(), heights(1, 2)] {
+            let (repaired, after) = resume(&source, &damaged, range);
+            assert_eq!(repaired.unwrap().last, Height(8));
+            assert!(after == archive, "damage at {place}");
+        }
+    }
+}
+
+#[test]
 fn a_stop_leaves_whole_blocks() {
     let source = source();
     let archive = exported(&source, Range::default());

@@ -1,12 +1,13 @@
 //! Exports a ledger's blocks to an archive. Each block is verified before it is written.
 
-use super::format::{ArchiveWriter, ArchivedBlock, END_BYTES, HEADER_BYTES};
+use super::format::{ArchiveWriter, ArchivedBlock, END_BYTES, HEADER_BYTES, RECORD_HEADER_BYTES};
 use super::reader::{ArchiveError, ArchiveFault, ArchiveReader};
 use crate::error::LedgerError;
 use crate::reader::{CommittedBlock, Reader};
 use crate::tools::chain_checks::{Link, LinkError, Proof};
 use crate::tools::error::ToolError;
 use crate::tools::{Progress, Stage, tell};
+use quorate_types::codec::encode;
 use quorate_types::genesis::GenesisState;
 use quorate_types::ids::{BlockHash, Height};
 use quorate_types::state::StateError;
@@ -66,7 +67,8 @@ pub fn export<W: Write>(
 ///
 /// # Errors
 /// Fails like [`export`]. After [`ToolError::OtherChain`], [`ToolError::Fork`] or an error in the existing
-/// archive's header, the file is unchanged.
+/// archive's header, the file is unchanged. It is also unchanged, and the call fails, if the ledger cannot supply
+/// the blocks that replace a damaged part, because the archive may be their only copy.
 pub fn resume_export(
     reader: &Reader,
     genesis: &GenesisState,
@@ -84,16 +86,16 @@ pub fn resume_export(
         let blocks = Blocks { reader, first, last, kept: 0 };
         return blocks.write(writer, genesis, progress, &mut |file| file.get_ref().sync_data());
     };
-    let Begun { first, blocks, bytes, key } = begun;
+    let Begun { first, blocks, bytes, total, key } = begun;
     let next = Height(first.0 + blocks);
     if let Some(from) = range.from.filter(|from| *from != first) {
         return Err(ToolError::Heights { from, to: next.previous(), tip: reader.tip().height });
     }
-    let last = last_height(reader, first, range)?.max(next.previous());
+    let mut blocks = Blocks { reader, first, last: last_height(reader, first, range)?, kept: blocks };
+    blocks.last = blocks.last.max(blocks.last_replacing(genesis, bytes..total, progress)?);
     file.set_len(bytes).map_err(failed(bytes))?;
     file.seek(SeekFrom::Start(bytes)).map_err(failed(bytes))?;
-    let writer = ArchiveWriter::go_on(BufWriter::new(&*file), key, blocks, bytes);
-    let blocks = Blocks { reader, first, last, kept: blocks };
+    let writer = ArchiveWriter::go_on(BufWriter::new(&*file), key, blocks.kept, bytes);
     blocks.write(writer, genesis, progress, &mut |file| file.get_ref().sync_data())
 }
 
@@ -121,6 +123,8 @@ struct Begun {
     first: Height,
     blocks: u64,
     bytes: u64,
+    /// The length of the whole file, in bytes.
+    total: u64,
     key: [u8; 32],
 }
 
@@ -143,8 +147,7 @@ fn begun(reader: &Reader, file: &mut File, progress: &mut dyn Progress) -> Resul
         match archive.next_block() {
             Ok(Some(archived)) => last = Some((archived.block.header.height, archived.block.hash())),
             Ok(None) => break,
-            // Any error other than I/O is a record that a crash cut short or tore, so the valid prefix ends
-            // there.
+            // Any error other than I/O is a torn or damaged record, so the valid prefix ends there.
             Err(ArchiveError { fault: ArchiveFault::Io(error), .. }) => {
                 return Err(failed(archive.offset())(error));
             }
@@ -162,7 +165,7 @@ fn begun(reader: &Reader, file: &mut File, progress: &mut dyn Progress) -> Resul
         }
     }
     let (first, blocks, bytes) = (archive.first(), archive.blocks(), archive.offset());
-    Ok(Some(Begun { first, blocks, bytes, key: *archive.key() }))
+    Ok(Some(Begun { first, blocks, bytes, total, key: *archive.key() }))
 }
 
 /// The blocks that an export writes to a block archive.
@@ -211,6 +214,33 @@ impl Blocks<'_> {
         let bytes = at + END_BYTES;
         writer.end().and_then(|mut sink| sync(&mut sink)).map_err(failed(at))?;
         Ok(Exported { first, last, kept, written, bytes })
+    }
+
+    /// Verifies the blocks whose records fill the part of the file after its valid prefix, and returns the last one's
+    /// height. Intact records can follow a damaged one, so that part is discarded only if the ledger can replace it.
+    fn last_replacing(
+        &self,
+        genesis: &GenesisState,
+        discarded: std::ops::Range<u64>,
+        progress: &mut dyn Progress,
+    ) -> Result<Height, ToolError> {
+        let next = Height(self.first.0 + self.kept);
+        let mut link = self.link(genesis, next)?;
+        let mut last = next.previous();
+        let mut length = discarded.start + END_BYTES;
+        while length < discarded.end {
+            if last >= self.reader.tip().height {
+                let fault = ArchiveFault::Io(io::Error::other(
+                    "the archive is damaged here, and this ledger has too few blocks to replace the rest. Nothing \
+                     was changed. Resume on a node that has all blocks of the archive, or export to a new file",
+                ));
+                return Err(ArchiveError { record: self.kept, offset: discarded.start, fault }.into());
+            }
+            tell(progress, Stage::Archive, length, discarded.end)?;
+            last = last.next();
+            length += (RECORD_HEADER_BYTES + encode(&self.proven(&mut link, last)?).len()) as u64;
+        }
+        Ok(last)
     }
 
     /// Returns the parent block and validator set against which the block at `next` is verified.
