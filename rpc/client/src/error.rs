@@ -123,7 +123,9 @@ impl ClientError {
             // A response that cannot be decoded may be that of a successful call.
             Self::NotANode { status, .. } => matches!(status, 200..=299 | 500..=599),
             Self::Rpc(error) => match error.reason() {
-                "busy" | "timeout" | "stopping" | "response_too_large" => true,
+                // The node can fail while it waits for the commit of a transaction that it has accepted.
+                "busy" | "timeout" | "stopping" | "response_too_large" | "internal" | "duplicate"
+                | "already_committed" => true,
                 "commit_timeout" => self.known() != Some("never"),
                 _ => false,
             },

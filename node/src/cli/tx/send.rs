@@ -171,7 +171,8 @@ fn until_known(
             Err(error) if again && is_there(&error) => return Ok(None),
             Err(error) => error,
         };
-        again |= error.may_be_done();
+        // The first attempt finds the transaction at the node only if an earlier command has submitted it.
+        again |= error.may_be_done() && !is_there(&error);
         if !again || error.known() == Some("never") || (is_over(&error) && is_nowhere()) {
             return Err(error.into());
         }
