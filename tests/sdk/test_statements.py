@@ -2,13 +2,14 @@
 
 import asyncio
 import json
+from collections.abc import Callable, Iterator
 from datetime import datetime, timedelta, timezone
 from types import SimpleNamespace
 
 import pytest
 from quorate import AsyncClient, Client, Proof, errors, steps
 
-from network import EXAMPLES, Proxy, run
+from network import EXAMPLES, Devnet, Proxy, run
 
 
 @pytest.fixture(scope="module")
@@ -42,6 +43,31 @@ def test_a_statement_is_verified_online_and_offline(devnet, client, books, tmp_p
     assert Proof.load(tmp_path / "part.proof").verify_statement(devnet.genesis) == part
     printed = devnet.cli("proof", "verify", tmp_path / "part.proof", "--genesis", devnet.genesis, "--format", "json").stdout
     assert json.loads(printed)["unproven"] == part.unproven
+
+
+@pytest.fixture
+def splitting(devnet: Devnet, books: SimpleNamespace) -> Iterator[Client]:
+    """A client of a node whose proofs hold only one movement."""
+
+    def split(request: dict, forward: Callable[[], dict]) -> dict:
+        response = forward()
+        if request["method"] != "statement" or len(movements := response["result"]["movements"]) < 2:
+            return response
+        time = datetime.fromtimestamp(0, timezone.utc) + timedelta(milliseconds=movements[-1]["timestamp_ms"])
+        message = f"Split the period at {time.isoformat(timespec='milliseconds').replace('+00:00', 'Z')} and prove each part"
+        return {"jsonrpc": "2.0", "id": 1, "error": {"code": -32602, "message": message, "data": {"reason": "bad_parameters"}}}
+
+    with Proxy(books.url, split) as proxy, devnet.client([proxy.url]) as client:
+        yield client
+
+
+def test_a_large_proof_comes_in_parts(devnet: Devnet, splitting: Client, books: SimpleNamespace) -> None:
+    parts = [proof.verify_statement(devnet.genesis) for proof in splitting.statement_proofs(books.me, books.chf)]
+    assert [(part.opening.units, part.closing.units) for part in parts] == [(0, 1250), (1250, 1255), (1255, 1055)]
+
+
+def test_a_large_statement_is_joined_from_its_parts(client: Client, splitting: Client, books: SimpleNamespace) -> None:
+    assert splitting.statement(books.me, books.chf) == client.statement(books.me, books.chf)
 
 
 def test_mistakes_with_statements_are_rejected(devnet, client, books):

@@ -4,10 +4,13 @@ mod contracts;
 mod disclosure;
 mod ended_epoch;
 mod file;
+mod saving;
 
 use contracts::Interpretation;
 pub(super) use contracts::{Explanation, explain_code, explain_storage, layout_of};
 use ended_epoch::ended_epoch;
+use saving::asks_for;
+pub(super) use saving::save_part;
 
 use super::amounts::Units;
 use super::node_address::NodeAddress;
@@ -21,7 +24,7 @@ use quorate_platform::files;
 use quorate_platform::output::{Output, table};
 use quorate_rpc_client::types::folder::{FileView, Kind};
 use quorate_rpc_client::types::statement::StatementOf;
-use quorate_rpc_client::types::{Call, SAVED_BYTES_MAX, fork_in_words};
+use quorate_rpc_client::types::{Call, fork_in_words};
 use quorate_rpc_client::{ClientError, Saved, SavedFork, SavedProof, Unproven, Verified};
 use quorate_types::proof::{LightClient, ProofError};
 use quorate_types::text::shown;
@@ -54,7 +57,7 @@ pub(crate) struct SaveArgs {
     #[arg(value_name = "NAME=VALUE")]
     params: Vec<String>,
     /// The proof file to write. An existing file is overwritten only if it is an earlier proof of the same
-    /// query.
+    /// query. A statement that is too large for one proof is saved as FILE.part1, FILE.part2 and so on.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
     #[command(flatten)]
@@ -108,39 +111,23 @@ fn save(args: &SaveArgs, output: Output) -> Result<(), CliError> {
     }
     let params = Value::Object(params);
     files::check_out(&args.out, |text| asks_for(text, &args.method, &params))?;
-    let saved = args.node.client()?.save_proof(&args.method, params)?;
-    Ok(output.answer(&save_to(&args.out, &saved)?, &json!({ "file": args.out }))?)
-}
-
-/// Writes a proof file, and returns a message that explains how to verify it. It replaces only an earlier proof of the
-/// same query.
-pub(super) fn save_to(path: &Path, saved: &SavedProof) -> Result<String, CliError> {
-    let mut text =
-        serde_json::to_string_pretty(saved).map_err(|error| CliError::Stopped(error.to_string()))?;
-    // Indentation could take a long statement over the size limit of proof files.
-    if saved.method == StatementOf::METHOD && text.len() > SAVED_BYTES_MAX {
-        text = json!(saved).to_string();
+    let (mut paths, mut messages) = (Vec::new(), Vec::new());
+    let client = args.node.client()?;
+    for (number, saved) in (1..).zip(client.save_proof_parts(&args.method, params.clone())) {
+        let written = save_part(&args.out, &params, number, &saved?)?;
+        paths.push(written.path);
+        messages.push(written.message);
     }
-    files::write_out(path, text.as_bytes(), |there| asks_for(there, &saved.method, &saved.params))?;
-    let path = path.display();
-    Ok(format!("Saved to {path}. Verify it with: quorate proof verify {path} --genesis genesis.json"))
+    let json = match &paths[..] {
+        [path] => json!({ "file": path }),
+        _ => json!({ "files": paths }),
+    };
+    Ok(output.answer(&messages.join("\n"), &json)?)
 }
 
 /// The names of the API parameters that are numbers. All others are passed as text, even if they consist of
 /// digits.
 const NUMBERS: [&str; 6] = ["height", "min_height", "max_age_ms", "page", "per_page", "limit"];
-
-/// Checks whether a file's text is a proof of this query.
-fn asks_for(text: &str, method: &str, params: &Value) -> bool {
-    let asked = |params: &Value| {
-        let mut params = params.clone();
-        params.as_object_mut().and_then(|params| params.remove("prove"));
-        params
-    };
-    SavedProof::from_json(text).is_ok_and(|kept| {
-        kept.disclosure().is_none() && kept.method == method && asked(&kept.params) == asked(params)
-    })
-}
 
 impl VerifyArgs {
     fn check_export(&self, is_statement: bool) -> Result<(), CliError> {

@@ -3,20 +3,19 @@
 use super::amounts::AssetArg;
 use super::links::AccountArg;
 use super::node_address::NodeAddress;
-use super::proof::save_to;
+use super::proof::save_part;
 use super::query::{Period, bad_response, explain_pruned, fetch};
 use super::statement_output::{Assurance, Export, verified_statement};
 use super::trust::Trust;
 use crate::error::CliError;
 use clap::Args;
-use quorate_platform::ErrorContext;
 use quorate_platform::output::Output;
 use quorate_rpc_client::types::Call;
 use quorate_rpc_client::types::statement::{STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf};
 use quorate_rpc_client::{Client, SavedProof, VerifyingClient};
 use serde::Deserialize;
 use serde_json::json;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 /// Print an account statement for one asset and period.
 ///
@@ -63,7 +62,8 @@ fn export(args: &StatementArgs, output: Output) -> Result<(), CliError> {
 
     let mut verifying = args.trust.client(&args.node)?;
     let mut whole = None;
-    for (number, saved) in (1..).zip(client.statement_proofs(&call)) {
+    let params = json!(call);
+    for (number, saved) in (1..).zip(client.save_proof_parts(StatementOf::METHOD, params.clone())) {
         let saved = saved?;
         let part = read_proof(args, verifying.as_mut(), &saved)?;
         whole = Some(match whole {
@@ -71,9 +71,7 @@ fn export(args: &StatementArgs, output: Output) -> Result<(), CliError> {
             Some(earlier) => join(earlier, part)?,
         });
         if let Some(path) = &args.proof {
-            let is_only_part = number == 1 && saved.params["to"] == json!(call.to);
-            let path = if is_only_part { path.clone() } else { new_part_path(path, number)? };
-            output.progress(&save_to(&path, &saved)?);
+            output.progress(&save_part(path, &params, number, &saved)?.message);
         }
     }
     let (statement, assurance) = whole.ok_or_else(|| bad_response("it has no proof"))?;
@@ -114,27 +112,6 @@ fn join(
         limits.extend(more);
     }
     Ok((statement, assurance))
-}
-
-/// Returns the file for one part of a proof. It fails if a file of an earlier run could be mistaken for this proof or
-/// for one of its parts.
-fn new_part_path(path: &Path, number: usize) -> Result<PathBuf, CliError> {
-    let part = |number: usize| {
-        let mut name = path.as_os_str().to_owned();
-        name.push(format!(".part{number}"));
-        PathBuf::from(name)
-    };
-    match [path.to_owned(), part(number), part(number + 1)]
-        .iter()
-        .find(|file| file.symlink_metadata().is_ok())
-    {
-        Some(file) => Err(CliError::in_file(
-            file,
-            "the proof needs several files, and this earlier file could be mistaken for one of them. Move it, or give \
-             --proof another name",
-        )),
-        None => Ok(part(number)),
-    }
 }
 
 /// Writes the account statement one page at a time, so that its length does not affect the memory use.

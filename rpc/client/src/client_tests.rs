@@ -88,6 +88,29 @@ fn a_refusal_keeps_code_reason_and_message() {
 }
 
 #[test]
+fn an_error_of_a_node_that_may_have_the_transaction_forbids_signing_again() {
+    let may_be_done = |reason| {
+        let error = json!({ "code": 1, "message": "", "data": { "reason": reason } });
+        ClientError::Rpc(serde_json::from_value(error).unwrap()).may_be_done()
+    };
+    assert_eq!(["internal", "duplicate", "already_committed"].map(may_be_done), [true; 3]);
+    assert_eq!(["unauthorised", "nonce_taken"].map(may_be_done), [false; 2]);
+}
+
+#[test]
+fn a_split_that_does_not_shorten_the_period_ends_the_proof() {
+    let message = "Split the period at 2026-03-01T00:00:00.000Z and prove each part";
+    for period in [json!({ "from": "2026-03" }), json!({ "to": "2026-02" })] {
+        let error = json!({ "code": -32602, "message": message, "data": { "reason": "bad_parameters" } });
+        let (url, _served) = serve("400 Bad Request", json!({ "error": error }).to_string());
+        let client = Client::new(&url).unwrap();
+        let mut parts = client.save_proof_parts("statement", period);
+        assert_eq!(parts.next().unwrap().unwrap_err().reason(), Some("bad_parameters"));
+        assert!(parts.next().is_none());
+    }
+}
+
+#[test]
 fn what_is_no_node_is_said_to_be_none() {
     let (url, _served) = serve("404 Not Found", "<html>".to_owned());
     let error = Client::new(&url).unwrap().status().unwrap_err();

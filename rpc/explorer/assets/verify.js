@@ -387,6 +387,8 @@
   const named = new URLSearchParams(location.search).get("proof");
   if (named?.startsWith("/explorer/proofs/")) {
     const answer = await fetch(named);
+    // That page offers the parts of a statement that is too large for one proof, or explains the error.
+    if (answer.status === 400 && named.startsWith("/explorer/proofs/statement?")) return location.replace(named);
     if (!answer.ok) return show("bad", "this node did not return the requested proof.");
     saved = await answer.text();
     check();

@@ -26,6 +26,7 @@ def generated_files() -> dict[Path, str]:
         python / "_async_methods.py": methods,
         python / "_methods.py": python_code.blocking(methods, "openapi.json"),
         python / "_client.py": python_code.blocking((python / "_async_client.py").read_text("utf-8"), "_async_client.py"),
+        python / "_consent.py": python_code.blocking((python / "_async_consent.py").read_text("utf-8"), "_async_consent.py"),
         python / "_private.py": python_code.blocking((python / "_async_private.py").read_text("utf-8"), "_async_private.py"),
         python / "_solidity.py": python_code.blocking((python / "_async_solidity.py").read_text("utf-8"), "_async_solidity.py"),
         typescript / "api.ts": typescript_code.types(api),

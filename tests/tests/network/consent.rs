@@ -1,13 +1,15 @@
-//! The command line warns before an account's first signature gives a stranger's organisation control of it.
+//! The command line, the explorer and the Rust SDK warn before an account's first signature gives a stranger's organisation control of it.
 
 use crate::command_checks::{command_line, rpc};
 use crate::devnet::Devnet;
 use crate::program::{assert_says, command, succeed, text};
+use quorate_sdk::{Client, Consent, SendOptions, sign_file, signer_from_file, steps};
 use quorate_types::state::AccountStatus;
-use quorate_types::{AccountId, AssetId, Nonce, OrganisationId};
+use quorate_types::{AccountId, Amount, AssetId, Nonce, OrganisationId};
 use serde_json::{Value, json};
 use std::fs;
 use std::process::Output;
+use std::sync::Mutex;
 
 const WARNING: &str = "this transaction gives its consent";
 
@@ -27,10 +29,23 @@ impl Registry {
         Self { devnet, organisation, admin }
     }
 
-    /// Runs `quorate tx` with a value of `QUORATE_CONSENT`.
-    fn tx(&self, consent: &str, line: &str) -> Output {
-        let arguments = command_line(&self.devnet, &format!("tx {line} {}", rpc(&self.devnet, 0)));
+    /// Runs a command with a value of `QUORATE_CONSENT`.
+    fn run(&self, consent: &str, line: &str) -> Output {
+        let arguments = command_line(&self.devnet, &format!("{line} {}", rpc(&self.devnet, 0)));
         command().env("QUORATE_CONSENT", consent).args(arguments).output().unwrap()
+    }
+
+    fn tx(&self, consent: &str, line: &str) -> Output {
+        self.run(consent, &format!("tx {line}"))
+    }
+
+    fn url(&self) -> String {
+        self.devnet.manifest().validators.remove(0).rpc
+    }
+
+    fn explorer_warns(&self, account: AccountId) -> bool {
+        let page = ureq::get(format!("{}/explorer/accounts/{account}", self.url())).call();
+        page.unwrap().body_mut().read_to_string().unwrap().contains("has not consented")
     }
 
     /// Runs `quorate tx`, which must succeed, and returns its standard error.
@@ -77,15 +92,24 @@ fn a_first_signature_is_warned_of_or_refused() {
         }
     }
     assert_says(&text(&registry.tx("no", &payment)), &["invalid value for QUORATE_CONSENT"]);
+    assert_says(&text(&registry.tx("refuse", "sign @payment.json --key @a")), &["forbids it", "--online"]);
+    let offline = registry.tx("", "sign @payment.json --key @a");
+    assert!(
+        offline.status.success() && text(&offline).contains("has not signed before"),
+        "{}",
+        text(&offline)
+    );
+    assert!(registry.explorer_warns(account));
     assert_eq!(registry.devnet.node(0).account(account).unwrap().nonce, Nonce::ZERO);
 
     let warned: Value = serde_json::from_str(&registry.commit("", &format!("{payment} --json"))).unwrap();
     assert_says(warned["warnings"][0].as_str().unwrap(), &[WARNING]);
     registry.commit("refuse", &payment);
+    assert!(!registry.explorer_warns(account));
 
     registry.register("expected", "");
     assert!(!registry.commit(&organisation, &registry.payment("expected")).contains(WARNING));
-    registry.register("agreed", "--key @agreed");
+    assert!(!registry.explorer_warns(registry.register("agreed", "--key @agreed")));
     registry.commit("refuse", &registry.payment("agreed"));
 }
 
@@ -95,7 +119,7 @@ fn the_owner_of_a_registered_address_can_empty_and_close_it() {
     let (account, safe) = (registry.register("a", ""), registry.devnet.wallets()[0].address());
     let escape = |amount: &str| {
         let steps = json!([
-            { "type": "transfer", "actor": account, "to": safe, "asset": AssetId::NATIVE, "amount": amount },
+            { "type": "transfer", "actor": account, "to": safe, "asset": AssetId::NATIVE, "amount": amount, "memo": "" },
             { "type": "set_account_status", "actor": account, "account": account, "status": "closed" },
         ]);
         fs::write(registry.devnet.beside("escape.json"), steps.to_string()).unwrap();
@@ -107,4 +131,63 @@ fn the_owner_of_a_registered_address_can_empty_and_close_it() {
     assert_says(failure["warnings"][0].as_str().unwrap(), &[WARNING]);
     assert_says(&registry.commit("", &escape("500")), &[WARNING]);
     assert_eq!(registry.devnet.node(0).account(account).unwrap().status, AccountStatus::Closed);
+}
+
+#[test]
+fn a_shared_folder_is_not_changed_without_the_writers_consent() {
+    let registry = Registry::start();
+    let writer = registry.register("a", "");
+    let files = |line: &str| registry.run("refuse", &format!("files {line} --genesis @net/genesis.json"));
+    let created = files(&format!("init --key {} --writer {writer} --json", registry.admin));
+    assert!(created.status.success(), "{}", text(&created));
+    let created: Value = serde_json::from_slice(&created.stdout).unwrap();
+    let folder = format!("--folder {}", created["folder"].as_str().unwrap());
+    for line in ["init", &format!("fsck --repair {folder}"), &format!("serve --listen 127.0.0.1:0 {folder}")]
+    {
+        assert_says(&text(&files(&format!("{line} --key @a"))), &["forbids it", WARNING]);
+    }
+    assert!(files(&format!("fsck {folder} --key @a")).status.success(), "reading signs nothing");
+}
+
+#[test]
+fn the_rust_sdk_warns_once_or_refuses() {
+    static WARNINGS: Mutex<Vec<String>> = Mutex::new(Vec::new());
+    let registry = Registry::start();
+    let (address, _) = (registry.register("a", ""), registry.register("agreed", "--key @agreed"));
+    let [key, agreed] = ["a", "agreed"].map(|name| signer_from_file(registry.devnet.beside(name)).unwrap());
+    let admin = signer_from_file(&registry.admin).unwrap();
+    let client = |consent| {
+        let builder =
+            Client::builder([registry.url()]).genesis_file(registry.devnet.beside("net/genesis.json"));
+        builder
+            .consent(consent)
+            .on_warning(|text| WARNINGS.lock().unwrap().push(text.to_owned()))
+            .build()
+            .unwrap()
+    };
+    let (strict, lenient) = (client(Consent::Refuse), client(Consent::Warn));
+    let payment = steps::transfer(admin.public_key().into(), &strict.native().units(Amount(1)), "").unwrap();
+    let prepare = async |client: &Client, key| {
+        client.account(key).prepare(vec![payment.clone()], SendOptions::default()).await
+    };
+    tokio::runtime::Runtime::new().unwrap().block_on(async {
+        prepare(&strict, agreed).await.unwrap();
+        prepare(&client(Consent::Only(registry.organisation)), key.clone()).await.unwrap();
+        let as_party = vec![payment.instruction.clone().by(address)];
+        let mut file =
+            lenient.account(admin.clone()).prepare(as_party, SendOptions::default()).await.unwrap();
+        assert_says(&strict.review(&file).await.unwrap().warnings.concat(), &[WARNING]);
+        sign_file(&mut file, &*key).await.unwrap();
+        let other = client(Consent::Only(OrganisationId([1; 32])));
+        for error in [
+            other.account(key.clone()).send(vec![payment.clone()], SendOptions::default()).await.unwrap_err(),
+            strict.account(key.clone()).skip_nonce(Nonce::ZERO).await.unwrap_err(),
+            strict.submit(&file).await.unwrap_err(),
+        ] {
+            assert_eq!(error.reason(), Some("consent_refused"), "{error}");
+        }
+        lenient.submit(&file).await.unwrap();
+    });
+    let warnings = WARNINGS.lock().unwrap();
+    assert!(matches!(&warnings[..], [only] if only.contains(WARNING)), "{warnings:?}");
 }

@@ -4,11 +4,13 @@ use crate::command_checks::{command_line, rpc};
 use crate::devnet::Devnet;
 use crate::evm::EthereumWallet;
 use crate::program::{assert_says, fail, program, run, succeed, wait_until};
+use quorate_rpc_client::types::statement::StatementOf;
 use quorate_rpc_client::types::sync::SyncOf;
 use quorate_types::Height;
 use quorate_types::crypto::SecretKey;
 use serde_json::{Value, json};
 use std::fs;
+use std::time::Duration;
 
 const GENESIS: &str = "--genesis @net/genesis.json";
 
@@ -184,18 +186,42 @@ fn a_statement_that_is_too_large_for_one_proof_is_proven_in_parts() {
     }
 
     let statement = format!("statement {}", books.payee);
-    let mut proven = books.json(&format!("{statement} {GENESIS} --proof @all.proof"));
+    let proven = books.json(&format!("{statement} {GENESIS} --proof @all.proof"));
     assert_eq!(proven["verified"], true);
-    let limits = proven.as_object_mut().unwrap().remove("unproven").unwrap();
+    let limits = &proven["unproven"];
     assert!(limits.as_array().unwrap().len() == 1 && limits.to_string().contains("provisional"), "{limits}");
-    proven["verified"] = json!(false);
-    assert_eq!(proven, books.json(&statement));
+    // The closing block differs, because the chain keeps committing empty blocks.
+    let content = |statement: &Value| {
+        json!([
+            statement["opening"],
+            statement["movements"],
+            statement["closing"]["balance"],
+            statement["period_ended"]
+        ])
+    };
+    assert_eq!(content(&proven), content(&books.json(&statement)));
 
     assert_says(&succeed(&books.verify("all.proof.part1", "")), &["Verified against the genesis document."]);
     let exists = |file| books.devnet.beside(file).exists();
     assert_eq!(["all.proof", "all.proof.part2", "all.proof.part3"].map(exists), [false, true, false]);
     fs::write(books.devnet.beside("stale.proof"), books.read("all.proof.part1")).unwrap();
     assert_says(&fail(&books.online(&format!("{statement} --proof @stale.proof"))), &["could be mistaken"]);
+
+    let saved = books.json(&format!("proof save statement address={} --out @saved.proof", books.payee));
+    assert_eq!(saved["files"].as_array().unwrap().len(), 2);
+    assert_says(&succeed(&books.verify("saved.proof.part2", "")), &["Verified against the genesis document"]);
+
+    let mut call = StatementOf::default();
+    call.address = books.payee.parse().unwrap();
+    let sdk = quorate_sdk::Client::builder([books.devnet.manifest().validators.remove(0).rpc]);
+    let sdk = sdk
+        .genesis_file(books.devnet.beside("net/genesis.json"))
+        .request_timeout(Duration::from_secs(60))
+        .build()
+        .unwrap();
+    let whole = tokio::runtime::Runtime::new().unwrap().block_on(sdk.statement(call)).unwrap();
+    assert_eq!((whole.verified, &json!(whole.unproven)), (true, limits));
+    assert_eq!(content(&json!(whole)), content(&proven));
 }
 
 #[test]

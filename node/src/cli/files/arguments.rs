@@ -3,15 +3,19 @@
 
 use crate::cli::node_address::Credentials;
 use crate::cli::trust::Trust;
+use crate::cli::tx::Consent;
 use crate::error::CliError;
 use clap::Args;
 use quorate_files::{Age, Chain, Folder, Node, Settings};
 use quorate_rpc_client::Client;
-use quorate_types::AccountId;
 use quorate_types::crypto::SecretKey;
 use quorate_types::proof::LightClient;
+use quorate_types::{AccountId, PublicKey};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
+
+/// The time after which the check of consent tries the next node.
+const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The options that select the nodes to use, and the genesis document that their responses are verified
 /// against.
@@ -61,6 +65,19 @@ impl Network {
         first.or_else(|error| answers.find_map(Result::ok).ok_or(error))
     }
 
+    /// Asks, warns or fails if a change that `keys` sign would give the consent of their own accounts or of the folder.
+    pub(super) fn check_consent(
+        &self,
+        consent: &Consent,
+        folder: Option<AccountId>,
+        keys: &[PublicKey],
+    ) -> Result<(), CliError> {
+        let node = self.first(|node| Ok(node.within(PROBE_TIMEOUT)?.status().map(|_| node)?));
+        // If no node responds, the check reports that it has failed.
+        let node = node.or_else(|_| self.first(|node| Ok(node.within(PROBE_TIMEOUT)?)))?;
+        consent.check_accounts(&node, keys.iter().copied().map(AccountId::from).chain(folder), keys)
+    }
+
     pub(super) fn trusted(&self) -> Result<LightClient, CliError> {
         let client = self.first(|node| self.trust.verifying(node))?;
         Ok(client
@@ -90,14 +107,22 @@ pub(crate) struct FolderArgs {
 }
 
 impl FolderArgs {
-    pub(super) fn open(&self, strict: bool, age: Option<Age>) -> Result<Folder, CliError> {
+    /// Opens the folder. A command that may change it passes `consent`.
+    pub(super) fn open(
+        &self,
+        strict: bool,
+        age: Option<Age>,
+        consent: Option<&Consent>,
+    ) -> Result<Folder, CliError> {
         let Self { folder, keys, network } = self;
-        let keys = keys.iter().map(|path| load_key(path)).collect::<Result<_, _>>()?;
+        let keys: Vec<_> = keys.iter().map(|path| load_key(path)).collect::<Result<_, _>>()?;
+        let signers: Vec<_> = keys.iter().map(SecretKey::public).collect();
         let (nodes, trusted, patience) = (network.nodes()?, network.trusted()?, network.patience);
-        Ok(Folder::new(
-            Chain::open(Settings { folder: *folder, nodes, trusted, keys, strict, patience })?,
-            age,
-        ))
+        let chain = Chain::open(Settings { folder: *folder, nodes, trusted, keys, strict, patience })?;
+        if let Some(consent) = consent.filter(|_| !signers.is_empty()) {
+            network.check_consent(consent, Some(*folder), &signers)?;
+        }
+        Ok(Folder::new(chain, age))
     }
 }
 

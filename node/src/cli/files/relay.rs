@@ -2,6 +2,7 @@
 //! shared folder on the ledger as ordinary files.
 
 use super::arguments::FolderArgs;
+use crate::cli::tx::Consent;
 use crate::error::CliError;
 use clap::Args;
 use quorate_config::ConfigFile;
@@ -81,6 +82,7 @@ impl RelayArgs {
     /// then runs `work` with the relay.
     fn run(
         &self,
+        output: Output,
         work: impl FnOnce(&Runtime, Relay, String) -> Result<(), CliError>,
     ) -> Result<(), CliError> {
         let mut settings = ConfigFile::default();
@@ -91,7 +93,8 @@ impl RelayArgs {
             FileError::Encrypted(why) => CliError::Usage(format!("--age: {why}")),
             error => error.into(),
         })?;
-        let relay = Relay::new(self.folder.open(self.strict, age)?);
+        let relay =
+            Relay::new(Consent::during(output, |consent| self.folder.open(self.strict, age, Some(consent)))?);
         let rights = match relay.folder().may_write_files() {
             Ok(()) => "to read and write".to_owned(),
             Err(FileError::Encrypted(why)) => format!("only to list its names, because {why}"),
@@ -135,7 +138,7 @@ pub(super) fn mount(
                 .to_owned(),
         ));
     }
-    args.run(|runtime, relay, rights| {
+    args.run(output, |runtime, relay, rights| {
         prepare(place)?;
         let signals = runtime.block_on(async { stop_signals() })?;
         let relay = relay.with_write_behind(*write_behind);
@@ -169,7 +172,7 @@ pub(super) fn serve(args: &ServeArgs, output: Output) -> Result<(), CliError> {
     let password = args.password_file.as_deref().map(read_password).transpose()?;
     let refused =
         |address: SocketAddr| move |error| CliError::Usage(format!("cannot listen on {address}: {error}"));
-    args.relay.run(|runtime, relay, rights| {
+    args.relay.run(output, |runtime, relay, rights| {
         runtime.block_on(async {
             let signals = stop_signals()?;
             let (stopped, stop) = tokio::sync::oneshot::channel();

@@ -44,7 +44,7 @@ impl Policy {
 }
 
 /// The check of one command. It runs once, although the command may sign again with another nonce.
-pub(super) struct Consent {
+pub(in crate::cli) struct Consent {
     output: Output,
     /// Whether the command was told not to ask, with `--yes`.
     is_confirmed: Cell<bool>,
@@ -53,7 +53,7 @@ pub(super) struct Consent {
 
 impl Consent {
     /// Runs a command that signs or submits a transaction.
-    pub(super) fn during<T>(
+    pub(in crate::cli) fn during<T>(
         output: Output,
         command: impl FnOnce(&Self) -> Result<T, CliError>,
     ) -> Result<T, CliError> {
@@ -85,16 +85,45 @@ impl Consent {
         body: &TransactionBody,
         signers: impl IntoIterator<Item = PublicKey>,
     ) -> Result<(), CliError> {
+        self.check_accounts(node, consenting(body), &signers.into_iter().collect::<Vec<_>>())
+    }
+
+    /// Warns or fails if a signature without a node might give consent. An account that a stranger has registered still
+    /// has the key of its address. It asks no question, because most accounts have signed before.
+    pub(super) fn check_offline(
+        &self,
+        body: &TransactionBody,
+        signers: &[PublicKey],
+    ) -> Result<(), CliError> {
+        let is_signer = |account: &AccountId| signers.iter().any(|key| AccountId::from(*key) == *account);
+        let mut warnings = Vec::new();
+        for account in consenting(body).filter(is_signer) {
+            let warning = format!(
+                "if the account {} has not signed before, this transaction gives its organisation control of it, \
+                 whoever has registered it. To check that, add --online",
+                name(account)
+            );
+            self.confirmed(true).respond(Policy::from_environment()?, &warning)?;
+            warnings.push(warning);
+        }
+        self.warnings.get_or_init(|| warnings);
+        Ok(())
+    }
+
+    /// Asks, warns or fails if one of `accounts` would consent to its organisation when `signers` act for it.
+    pub(in crate::cli) fn check_accounts(
+        &self,
+        node: &Client,
+        accounts: impl IntoIterator<Item = AccountId>,
+        signers: &[PublicKey],
+    ) -> Result<(), CliError> {
         if self.warnings.get().is_some() {
             return Ok(());
         }
         let policy = Policy::from_environment()?;
-        let signers: Vec<_> = signers.into_iter().collect();
         let mut warnings = Vec::new();
-        // A sponsor's signature is no consent.
-        let sender = (body.nonce == Nonce::ZERO).then_some(body.account);
-        for account in sender.into_iter().chain(body.parties()) {
-            let warning = match awaiting_consent(node, account, &signers) {
+        for account in accounts {
+            let warning = match awaiting_consent(node, account, signers) {
                 Ok(Some(organisation)) if policy != Policy::Only(organisation) => {
                     describe(node, account, organisation)
                 }
@@ -128,6 +157,11 @@ impl Consent {
         self.output.progress(&warning);
         Ok(())
     }
+}
+
+/// Returns the accounts whose first signature a transaction could be. A sponsor's signature is no consent.
+fn consenting(body: &TransactionBody) -> impl Iterator<Item = AccountId> {
+    (body.nonce == Nonce::ZERO).then_some(body.account).into_iter().chain(body.parties())
 }
 
 /// Returns an account's organisation if the account has not consented to it yet, and one of `signers` acts for the account.

@@ -86,14 +86,16 @@ pub(super) fn write(
 }
 
 /// Adds signatures to a transaction file, and displays it. With `units`, a node confirms the symbols and
-/// decimals of its assets.
+/// decimals of its assets. `check` can reject the file first.
 pub(super) fn sign(
     path: &Path,
     keys: &[OpenKey],
     units: Option<&Units>,
+    check: impl FnOnce(&TransactionFile) -> Result<(), CliError>,
     output: Output,
 ) -> Result<(), CliError> {
     let mut file = read(path)?;
+    check(&file)?;
     let confirmed = units.map(|units| units.labels(&file.body)).transpose()?;
     let description = file.describe(confirmed.as_deref());
     if !keys.is_empty() {

@@ -29,7 +29,7 @@ pub(super) use arguments::{SigningArgs, account_id, bad};
 use checks::{check_transfers, lost_roles};
 use clap::Subcommand;
 use commands::InstructionCommand;
-use consent::Consent;
+pub(super) use consent::Consent;
 pub(super) use contracts::{CallArgs as ContractCallArgs, salt as parse_salt};
 use contracts::{ContractCommand, check_version, with_gas};
 use idempotent::Payment;
@@ -158,12 +158,14 @@ pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), CliError> {
             let units = online.then(|| Units::of(&node, &trust)).transpose()?;
             Consent::during(output, |consent| {
                 let keys = open_keys(&keys, &unlocking)?;
-                if let Some(units) = &units {
-                    let (node, read) = (node.client()?, file::read(&file)?);
+                let signers: Vec<_> = keys.iter().map(OpenKey::public).collect();
+                let check = |read: &TransactionFile| {
+                    let Some(units) = &units else { return consent.check_offline(&read.body, &signers) };
+                    let node = node.client()?;
                     chain_of(&node, [Some(read.chain), units.proven_chain()], "the file or --genesis")?;
-                    consent.check(&node, &read.body, keys.iter().map(OpenKey::public))?;
-                }
-                file::sign(&file, &keys, units.as_ref(), output)
+                    consent.check(&node, &read.body, signers)
+                };
+                file::sign(&file, &keys, units.as_ref(), check, output)
             })
         }
         TxCommand::Submit { file, sending, abis } => {

@@ -25,7 +25,8 @@ use quorate_rpc_types::history::{BalanceHistory, BlockAt};
 use quorate_rpc_types::lists::Page;
 use quorate_rpc_types::movements::TransactionRow;
 use quorate_rpc_types::state::{Account, AccountView, BalanceView, StateAnswer};
-use quorate_types::{AccountId, AssetId, Height};
+use quorate_types::state::{Standing, StateKey, StateValue};
+use quorate_types::{AccountId, AssetId, Height, Nonce};
 
 pub(crate) async fn page(
     State(explorer): State<Explorer>,
@@ -65,6 +66,7 @@ pub(crate) async fn page(
     };
     let body = html! {
         (account_header(&labels, address, "Account"))
+        (consent_warning(&explorer, &labels, &answer.value))
         @if shared_folder::is_folder(explorer.reader(), address) {
             p { "This account is a shared folder. " a href={ "/explorer/folders/" (address) } { "Browse its files" } "." }
         }
@@ -80,6 +82,23 @@ pub(crate) async fn page(
         (past)
     };
     Ok(layout::page("Account", &body))
+}
+
+/// Warns if the account has an organisation to which it has not consented yet.
+fn consent_warning(explorer: &Explorer, labels: &Labels<'_>, account: &AccountView) -> Markup {
+    let has_agreed = || {
+        let standing = explorer.reader().get(&StateKey::Standing(account.address));
+        matches!(standing, Ok(Some(StateValue::Standing(Standing { agreed: true, .. }))))
+    };
+    html! {
+        @if let Some(organisation) = account.organisation.filter(|_| account.nonce == Nonce::ZERO && !has_agreed()) {
+            p.badge.warn {
+                "⚠ This account is registered for the organisation " (labels.organisation(organisation))
+                ", but has not consented to it. Its first transaction gives that consent, and the organisation's admins "
+                "can then replace its keys and take its funds."
+            }
+        }
+    }
 }
 
 /// Reads the account at the height or time that the visitor chose. Returns `None` if they chose neither.

@@ -6,6 +6,7 @@
 use crate::components::error_page::PageError;
 use crate::components::layout;
 use crate::context::Explorer;
+use crate::error::ExplorerError;
 use crate::extractors::Segment;
 use crate::filters::Filters;
 use crate::security_headers::POLICY;
@@ -45,10 +46,38 @@ pub(crate) async fn proof(
     RawQuery(query): RawQuery,
 ) -> Result<Response, PageError> {
     let query = query.unwrap_or_default();
-    let saved = explorer.backend.proof(&method, &query).await?;
+    let saved = match explorer.backend.proof(&method, &query).await {
+        Ok(saved) => saved,
+        Err(error) => return statement_parts(&query, &error).ok_or_else(|| error.into()),
+    };
     let name = (method == StatementOf::METHOD).then(|| statement_file_name(&query)).flatten();
     let name = name.unwrap_or_else(|| format!("quorate-{method}.json"));
     Ok(attachment(&name, "application/json", json!(saved).to_string()))
+}
+
+/// Offers the two parts of a statement that is too large for one proof. Returns `None` for any other error.
+fn statement_parts(query: &str, error: &ExplorerError) -> Option<Response> {
+    let ExplorerError::BadParameters(message) = error else { return None };
+    let time: Time = message.split_once("Split the period at ")?.1.split(' ').next()?.parse().ok()?;
+    let filters: Filters = serde_urlencoded::from_str(query).ok()?;
+    let part = |name: &str, bound| {
+        let (proof, verify) = urls(StatementOf::METHOD, &filters.clone().with(bound, time).query_string());
+        html! {
+            h2 { (name) " " (time) }
+            p.neighbours { a href=(proof) { "JSON with proofs" } a href=(verify) { "Verify in the browser" } }
+        }
+    };
+    let content = html! {
+        h1 { "This statement is proven in parts" }
+        p {
+            "The statement is too large for one proof. Download or verify both parts, of which the second starts with the "
+            "closing balance of the first. A part that is still too large is split again. "
+            code { "quorate statement --proof FILE" } " saves all parts at once."
+        }
+        (part("Before", "to"))
+        (part("From", "from"))
+    };
+    Some((error.status(), layout::page("Statement in parts", &content)).into_response())
 }
 
 /// Names an account statement's proof file after its account and period, in the same way as the CSV and JSON

@@ -5,11 +5,13 @@ use crate::error::{HistoryError, Result};
 use crate::keys::{Position, damaged};
 use crate::terms::{Postings, Term};
 use quorate_ledger::MerklePaths;
+use quorate_rpc_types::Time;
 use quorate_rpc_types::movements::TransactionRow;
 use quorate_rpc_types::statement::{
     BlockEvidence, Boundary, Counters, Evidence, PROVEN_TRANSACTIONS_MAX, Statement, StatementAnswer,
     StatementOf, balance_of,
 };
+use quorate_types::block::Header;
 use quorate_types::codec::encode;
 use quorate_types::proof::{Content, Proof};
 use quorate_types::receipt::receipts_root;
@@ -24,13 +26,21 @@ const EVIDENCE_BYTES_MAX: usize = 10 * 1024 * 1024;
 /// The time limit for collecting the proofs of an account statement. It is below the time limit of a request.
 const EVIDENCE_TIME: Duration = Duration::from_secs(15);
 
-/// Returns the error for a proof that exceeds a limit. Clients recognise it by the words "too large to be proven".
-fn too_large() -> HistoryError {
-    HistoryError::Invalid(format!(
-        "the statement is too large to be proven in one file, which holds at most {PROVEN_TRANSACTIONS_MAX} \
-         transactions, and fewer if they are large. Split the period. The closing balance of each part is the opening \
-         balance of the next"
-    ))
+/// Returns the error for a proof that exceeds a limit in `block`. Clients read the time after "Split the period at".
+fn too_large(statement: &Statement, block: &Header) -> HistoryError {
+    HistoryError::Invalid(if block.height > statement.opening.height.next() {
+        format!(
+            "the statement is too large to be proven in one file, which holds at most {PROVEN_TRANSACTIONS_MAX} \
+             transactions, and fewer if they are large. Split the period at {} and prove each part",
+            Time::from(block.timestamp_ms)
+        )
+    } else {
+        format!(
+            "the account's transactions in block {} are too large to be proven in one file, and a block cannot be \
+             split. Prove the periods before and after that block, and its transactions one by one",
+            block.height
+        )
+    })
 }
 
 impl Query<'_> {
@@ -96,15 +106,16 @@ impl Query<'_> {
             let mut postings =
                 Postings::new(store, Some(term), Position::end_of(statement.closing.height), false);
             let mut next = Position::new(statement.opening.height.next(), 0);
-            while let Some(position) = postings.seek(next)? {
+            for _ in 0..=PROVEN_TRANSACTIONS_MAX {
+                let Some(position) = postings.seek(next)? else { break };
                 positions.insert(position);
-                if positions.len() > PROVEN_TRANSACTIONS_MAX {
-                    return Err(too_large());
-                }
                 next = position.step(false);
             }
         }
         self.check_kept(Some(store), statement.opening.height)?;
+        if let Some(excess) = positions.iter().nth(PROVEN_TRANSACTIONS_MAX) {
+            return Err(too_large(statement, &self.certified(excess.height())?.header));
+        }
         Ok(positions.into_iter().collect())
     }
 
@@ -132,7 +143,7 @@ impl Query<'_> {
                 bytes +=
                     encode(&(receipt, &proof.transaction_path, &proof.receipt_path, &row.movements)).len();
                 if bytes > EVIDENCE_BYTES_MAX || Instant::now() >= deadline {
-                    return Err(too_large());
+                    return Err(too_large(statement, &committed.block.header));
                 }
                 evidence.transactions.push(proof);
             }

@@ -66,7 +66,7 @@ fn a_long_statement_is_paged_and_too_long_for_one_proof() {
     let page = query.statement(&request(json!({ "address": id(1), "limit": u32::MAX }))).unwrap();
     assert!(page.statement.movements.len() == STATEMENT_PAGE_MAX as usize && page.next.is_some());
     let error = invalid(query.statement(&request(json!({ "address": id(1), "prove": true }))));
-    assert!(error.contains("Split the period"));
+    assert!(error.contains("a block cannot be split"), "{error}");
 }
 
 #[test]
@@ -76,9 +76,15 @@ fn a_proof_of_large_transactions_is_limited_by_its_size() {
         (0..56).for_each(|_| chain.send(0, vec![put(0, b"key", &[1; 12_000]); 2]));
         chain.commit();
     }
-    let prove = |to| chain.query().statement(&request(json!({ "address": id(0), "to": to, "prove": true })));
-    prove("2026-01-01").unwrap();
-    assert!(invalid(prove("2026-02")).contains("Split the period"));
+    let prove = |from: Option<&str>, to: &str| {
+        chain.query().statement(&request(json!({ "address": id(0), "from": from, "to": to, "prove": true })))
+    };
+    let error = invalid(prove(None, "2026-02"));
+    // Every client reads the time in this way.
+    let time = error.split_once("Split the period at ").unwrap().1.split(' ').next().unwrap();
+    let (first, rest) = (prove(None, time).unwrap(), prove(Some(time), "2026-02").unwrap());
+    assert_eq!(first.statement.closing, rest.statement.opening);
+    assert_eq!([first, rest].map(|part| part.evidence.unwrap().blocks.len()), [7, 1]);
 }
 
 #[test]

@@ -183,6 +183,7 @@ impl Account {
         };
         let signers = self.signers.iter().chain(&options.co_signers).map(|signer| signer.public_key());
         self.client.check_version(&body, signers.collect()).await?;
+        self.client.check_consent(&body).await?;
         Ok(Plan { body, options })
     }
 
@@ -242,6 +243,7 @@ impl Account {
 
     pub(crate) async fn empty_transaction(&self, nonce: Nonce) -> Result<Transaction, Error> {
         let body = self.body(nonce, vec![unique_marker(self.client.0.host.random())]).await?;
+        self.client.check_consent(&body).await?;
         Ok(self.sign(vec![body], &[]).await?.remove(0))
     }
 

@@ -1,5 +1,6 @@
 //! The client, its settings, and the state that its clones share.
 
+use crate::consent_policy::Consent;
 use crate::error::{Error, ErrorKind};
 use crate::host::Host;
 use crate::lock::lock;
@@ -9,7 +10,7 @@ use quorate_genesis::Genesis;
 use quorate_rpc_types::node::StatusOf;
 use quorate_types::proof::Pin;
 use quorate_types::{AccountId, ChainId, Height};
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
@@ -32,6 +33,10 @@ pub struct Settings {
     pub timeout: Duration,
     /// The time limit of one request, apart from the time that the node is asked to wait. The default is 10 seconds.
     pub request_timeout: Duration,
+    /// The response to a transaction that would give an account's consent to its organisation.
+    pub consent: Consent,
+    /// The function that receives warnings. Without one, [`Consent::Warn`] checks nothing.
+    pub on_warning: Option<fn(&str)>,
 }
 
 impl Settings {
@@ -39,7 +44,15 @@ impl Settings {
     #[must_use]
     pub const fn new(urls: Vec<String>) -> Self {
         let (timeout, request_timeout) = (Duration::from_secs(60), Duration::from_secs(10));
-        Self { urls, genesis: None, trusted_checkpoint: None, timeout, request_timeout }
+        Self {
+            urls,
+            genesis: None,
+            trusted_checkpoint: None,
+            timeout,
+            request_timeout,
+            consent: Consent::Warn,
+            on_warning: None,
+        }
     }
 }
 
@@ -52,6 +65,10 @@ pub(crate) struct Shared {
     pub(crate) urls: Vec<String>,
     pub(crate) timeout: Duration,
     pub(crate) request_timeout: Duration,
+    pub(crate) consent: Consent,
+    pub(crate) on_warning: Option<fn(&str)>,
+    /// The accounts whose next signature needs no further check of consent.
+    pub(crate) consent_checked: Mutex<HashSet<AccountId>>,
     /// The position of the node that is tried first.
     pub(crate) preferred: AtomicUsize,
     /// The light client, if responses are verified.
@@ -88,7 +105,8 @@ impl Client {
     /// # Errors
     /// Fails if there is no URL, or if a URL, the genesis document or the trusted checkpoint is invalid.
     pub fn with_host(settings: Settings, host: impl Host) -> Result<Self, Error> {
-        let Settings { urls, genesis, trusted_checkpoint, timeout, request_timeout } = settings;
+        let Settings { urls, genesis, trusted_checkpoint, timeout, request_timeout, consent, on_warning } =
+            settings;
         if urls.is_empty() {
             return Err(Error::invalid("a client needs the URL of at least one node"));
         }
@@ -108,6 +126,9 @@ impl Client {
             urls,
             timeout,
             request_timeout,
+            consent,
+            on_warning,
+            consent_checked: Mutex::default(),
             preferred: AtomicUsize::new(0),
             chain: light.as_ref().map_or_else(OnceLock::new, |light| light.chain().into()),
             trust: light.map(|light| Mutex::new(Trust::new(light))),

@@ -140,6 +140,15 @@ impl Error {
         error
     }
 
+    /// Creates the error for a transaction that the client's [`Consent`](crate::Consent) forbids.
+    pub(crate) fn consent_refused(warning: &str) -> Self {
+        let message = format!("nothing was sent, because the consent setting forbids it: {warning}");
+        let mut error = Self::invalid(&message);
+        let data = serde_json::json!({ "reason": "consent_refused" });
+        error.0.rpc = Some(RpcError { code: 0, message, data });
+        error
+    }
+
     pub(crate) fn with_note(mut self, note: impl Display) -> Self {
         self.0.message = format!("{}. {note}", self.0.message);
         self

@@ -1,4 +1,4 @@
-//! Reads all pages of a list and whole account statements, and finds the block at a time.
+//! Reads all pages of a list, and finds the block at a time.
 
 use crate::client::Client;
 use crate::error::{Error, ErrorKind};
@@ -11,13 +11,9 @@ use quorate_rpc_types::lists::{
 use quorate_rpc_types::movements::TransactionRow;
 use quorate_rpc_types::private::{CollectionRow, ListCollections};
 use quorate_rpc_types::state::{AssetView, OrganisationView};
-use quorate_rpc_types::statement::{
-    Evidence, Line, STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf,
-};
-use quorate_rpc_types::{At, Call, RpcError, SavedProof, Time};
-use quorate_types::proof::LightClient;
-use quorate_types::{Epoch, Height};
-use serde::{Deserialize, Serialize};
+use quorate_rpc_types::statement::{Line, StatementAnswer, StatementOf};
+use quorate_rpc_types::{At, Call, RpcError, Time};
+use quorate_types::Height;
 use serde_json::json;
 
 /// The code of the API's error `pruned`.
@@ -107,7 +103,7 @@ impl<C: ListCall> Items<C> {
 }
 
 /// Moves a cursor to the next page, and returns whether there is one.
-fn advance(cursor: &mut Option<String>, next: Option<String>) -> Result<bool, Error> {
+pub(crate) fn advance(cursor: &mut Option<String>, next: Option<String>) -> Result<bool, Error> {
     if next.is_some() && next == *cursor {
         return Err(Error::new(ErrorKind::Unavailable, "the node returned the same cursor again"));
     }
@@ -121,49 +117,6 @@ fn incomplete(first: Height) -> Error {
          archive node"
     );
     RpcError { code: PRUNED, message, data: json!({ "reason": "pruned", "first": first }) }.into()
-}
-
-/// An account statement with all its movements (debits and credits), joined from all pages.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
-pub struct WholeStatement {
-    /// The balances and movements.
-    #[serde(flatten)]
-    pub statement: Statement,
-    /// Whether the statement was verified against the genesis document.
-    pub verified: bool,
-    /// A sentence for each part of the account statement that its proof does not cover. Show these wherever
-    /// you show the statement.
-    pub unproven: Vec<&'static str>,
-}
-
-impl WholeStatement {
-    /// Verifies the proof file of an account statement offline. Check that its account, asset and period are
-    /// the expected ones.
-    ///
-    /// # Errors
-    /// Fails if the file is the proof of something else, or with [`ErrorKind::Unverified`] if it is not valid.
-    pub fn verify(saved: &SavedProof, mut trusted: LightClient) -> Result<Self, Error> {
-        if saved.method != StatementOf::METHOD {
-            let method = &saved.method;
-            return Err(Error::invalid(format_args!(
-                "this is a proof of the method {method:?}, and not of a statement"
-            )));
-        }
-        saved.verify_learning(&mut trusted).map_err(|error| Error::new(ErrorKind::Unverified, error))?;
-        Self::read_verified(saved, trusted.epoch())
-    }
-
-    /// Reads a proof file whose verification has shown that its readable part is the proven statement.
-    fn read_verified(saved: &SavedProof, known: Epoch) -> Result<Self, Error> {
-        let result = &json!(saved)["result"];
-        let statement = Statement::deserialize(result).map_err(Error::unverified)?;
-        let evidence = Evidence::deserialize(&result["evidence"]).map_err(Error::unverified)?;
-        let latest = saved.proof().map_err(Error::unverified)?.block.header.epoch.max(known);
-        let mut unproven = evidence.unproven(&statement);
-        unproven.extend(evidence.opening.unproven(latest));
-        Ok(Self { statement, verified: true, unproven })
-    }
 }
 
 impl Client {
@@ -196,29 +149,5 @@ impl Client {
             }
         }
         Ok(found.height)
-    }
-
-    /// Returns a whole account statement (the balances, debits and credits of a period), which is verified if
-    /// the client has a genesis document. The fields `cursor`, `limit` and `prove` are ignored. To read a
-    /// long statement in constant memory, use [`Self::list`].
-    ///
-    /// # Errors
-    /// Fails if no node has the history of the whole period. A verifying client also fails if the period has more
-    /// transactions than [one proof](quorate_rpc_types::statement::PROVEN_TRANSACTIONS_MAX) can hold.
-    pub async fn statement(&self, mut call: StatementOf) -> Result<WholeStatement, Error> {
-        (call.cursor, call.limit, call.prove) = (None, None, false);
-        if let Some(light) = self.light_client() {
-            let saved = self.proof(StatementOf::METHOD, json!(call)).await?;
-            return WholeStatement::read_verified(&saved, light.epoch());
-        }
-        call.limit = Some(STATEMENT_PAGE_MAX);
-        let StatementAnswer { mut statement, mut next, .. } = self.ask(&call).await?;
-        while advance(&mut call.cursor, next)? {
-            let page = self.ask(&call).await?;
-            statement.movements.extend(page.statement.movements);
-            next = page.next;
-        }
-        let unproven = vec!["Nothing is verified, because the client has no genesis document."];
-        Ok(WholeStatement { statement, verified: false, unproven })
     }
 }

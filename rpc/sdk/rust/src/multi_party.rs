@@ -75,13 +75,16 @@ impl Client {
         file.check_signatures().map_err(Error::invalid)
     }
 
-    /// Describes a transaction file for a signer, with the symbols, issuers and decimals that the chain has.
+    /// Describes a transaction file for a signer, with the symbols, issuers and decimals that the chain has. It
+    /// warns of each account that the transaction would make consent to its organisation.
     ///
     /// # Errors
     /// Fails if the file is for another chain or has an invalid signature, or if no node responds.
     pub async fn review(&self, file: &TransactionFile) -> Result<Description, Error> {
         self.check_file(file).await?;
-        Ok(file.describe(Some(&self.labels(&file.body).await?)))
+        let mut description = file.describe(Some(&self.labels(&file.body).await?));
+        description.warnings.extend(self.consent_warnings(&file.body).await);
+        Ok(description)
     }
 
     /// Submits a transaction file, and returns its receipt once it has succeeded. Anyone can do this, any number of times.
@@ -91,6 +94,7 @@ impl Client {
     pub async fn submit(&self, file: &TransactionFile) -> Result<Receipt, Error> {
         self.check_file(file).await?;
         self.check_version(&file.body, file.keys()).await?;
+        self.check_consent(&file.body).await?;
         let transaction = &file.transaction().map_err(Error::invalid)?;
         let delivery = Delivery {
             client: self,

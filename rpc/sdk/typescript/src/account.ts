@@ -1,6 +1,7 @@
 /** An account that signs and sends transactions. */
 import type * as api from "./api.js";
 import type { Client } from "./client.js";
+import type { Consent } from "./consent.js";
 import { type CallOptions, type Contract, type DeployOptions, succeeded } from "./contract.js";
 import { checkNames } from "./core.js";
 import type { Driver } from "./driver.js";
@@ -44,24 +45,32 @@ function argumentsOf(steps: api.StepInput[], options: SendOptions): object {
 export class Account {
   readonly #client: Client;
   readonly #driver: Driver;
+  readonly #consent: Consent;
   readonly #signers: Signer[];
 
   /** @internal */
   constructor(
     client: Client,
     driver: Driver,
+    consent: Consent,
     signers: Signer[],
     /** The account's address. */
     readonly address: Address,
   ) {
     this.#client = client;
     this.#driver = driver;
+    this.#consent = consent;
     this.#signers = signers;
   }
 
-  #run(operation: string, args: object, coSigners: Signer[] = []): Promise<unknown> {
+  #run(operation: string, args: object, coSigners: Signer[] = [], check?: () => Promise<void>): Promise<unknown> {
     const own = { address: this.address.hex, signers: this.#signers.map((one) => one.publicKey) };
-    return this.#driver.run(operation, { ...own, ...args }, [...this.#signers, ...coSigners]);
+    return this.#driver.run(operation, { ...own, ...args }, [...this.#signers, ...coSigners], undefined, check);
+  }
+
+  /** Runs an operation that signs a transaction with these steps. */
+  #sign(operation: string, steps: api.StepInput[], args: object, coSigners?: Signer[]): Promise<unknown> {
+    return this.#run(operation, args, coSigners, () => this.#consent.check(this.address.hex, steps));
   }
 
   /** Returns the account's balance of an asset. */
@@ -88,7 +97,7 @@ export class Account {
    * Throws a `QuorateError` of one of these classes. Repeat the call only if the error's `retrySafe` is true, which it
    * always is with an idempotency key.
    *
-   * - `InvalidInput`: an argument is invalid, or the transaction needs a later protocol version than the chain has.
+   * - `InvalidInput`: an argument is invalid, the chain's protocol version is too old, or the client's `consent` forbids it.
    * - `SignerFailed`: a signer failed.
    * - `NotFound`: the sending account does not exist.
    * - `Rejected`: a node rejected the transaction, or the simulation for its gas estimate failed. `reason` gives the cause.
@@ -101,7 +110,7 @@ export class Account {
    * - `AlreadyExecuted`: a payment with the idempotency key was already made, but no node returned its receipt.
    */
   async send(steps: api.StepInput[], options: SendOptions = {}): Promise<Receipt> {
-    return new Receipt(this.#client, await this.#run("send", argumentsOf(steps, options), options.coSigners));
+    return new Receipt(this.#client, await this.#sign("send", steps, argumentsOf(steps, options), options.coSigners));
   }
 
   /**
@@ -128,12 +137,14 @@ export class Account {
   }
 
   async #sendCall({ abi }: Contract, step: api.StepInput, options: SendOptions): Promise<Receipt> {
-    return new Receipt(this.#client, succeeded(await this.#run("send_call", { ...argumentsOf([step], options), abi }, options.coSigners)));
+    return new Receipt(this.#client, succeeded(await this.#sign("send_call", [step], { ...argumentsOf([step], options), abi }, options.coSigners)));
   }
 
   /** Returns an EIP-1193 provider that sends as this account, for viem's `custom` transport or ethers' `BrowserProvider`. */
   provider(): NativeProvider {
-    return new NativeProvider((request) => this.#run("ethereum_request", { request }));
+    return new NativeProvider((request) =>
+      request.includes("eth_sendTransaction") ? this.#sign("ethereum_request", [], { request }) : this.#run("ethereum_request", { request }),
+    );
   }
 
   /**
@@ -144,7 +155,8 @@ export class Account {
    */
   async sendMany(payments: Payment[]): Promise<(Receipt | QuorateError)[]> {
     const transactions = payments.map(({ steps, ...options }) => argumentsOf(steps, options));
-    const results = await this.#run("send_many", { transactions }, payments.flatMap((one) => one.coSigners ?? []));
+    const steps = payments.flatMap((one) => one.steps);
+    const results = await this.#sign("send_many", steps, { transactions }, payments.flatMap((one) => one.coSigners ?? []));
     return (results as { error?: ErrorDetails }[]).map((one) => (one.error ? QuorateError.fromCore(one.error) : new Receipt(this.#client, one)));
   }
 
@@ -155,7 +167,7 @@ export class Account {
    * submitted, so it is safe to repeat the call.
    */
   async prepare(steps: api.StepInput[], options: SendOptions = {}): Promise<TransactionFile> {
-    return new TransactionFile(((await this.#run("prepare", argumentsOf(steps, options), options.coSigners)) as { text: string }).text);
+    return new TransactionFile(((await this.#sign("prepare", steps, argumentsOf(steps, options), options.coSigners)) as { text: string }).text);
   }
 
   /** Reports what became of the account's payment with this idempotency key. */
@@ -170,6 +182,6 @@ export class Account {
    * also fail with `InvalidInput`, `SignerFailed`, `NotFound`, `Rejected`, `Unavailable` or `Unverified`, as {@link send} does.
    */
   async skipNonce(nonce: number): Promise<boolean> {
-    return (await this.#run("skip_nonce", { nonce })) as boolean;
+    return (await this.#sign("skip_nonce", [], { nonce })) as boolean;
   }
 }

@@ -3,6 +3,7 @@ import { Account } from "./account.js";
 import type * as api from "./api.js";
 import { toHex } from "./bytes.js";
 import { type Checkpoint, FileCheckpoint } from "./checkpoints.js";
+import { Consent } from "./consent.js";
 import { Contract, type DeployOptions, deployment } from "./contract.js";
 import { Core, checkNames } from "./core.js";
 import { Driver } from "./driver.js";
@@ -33,6 +34,12 @@ export interface ClientOptions {
   timeoutMs?: number;
   /** The time limit of one request, in milliseconds. The default is 10,000. */
   requestTimeoutMs?: number;
+  /**
+   * Before a transaction gives an account's consent to its organisation, the console gets a warning. With `refuse`, the call
+   * throws `InvalidInput` with the reason `consent_refused` instead. An organisation's id consents to that organisation, and
+   * refuses every other. The default is the environment variable `QUORATE_CONSENT`.
+   */
+  consent?: string;
 }
 
 /** The options of a stream of events or blocks. */
@@ -66,10 +73,11 @@ export class Client {
   readonly native: Asset;
   readonly #core = new Core();
   readonly #driver: Driver;
+  readonly #consent: Consent;
 
   /** Creates a client of the nodes with these URLs. It uses the first one until that fails. */
   constructor(nodes: string | (string | NodeOptions)[], options: ClientOptions = {}) {
-    checkNames(options, ["genesis", "trustedCheckpoint", "ethereum", "token", "tls", "timeoutMs", "requestTimeoutMs"]);
+    checkNames(options, ["genesis", "trustedCheckpoint", "ethereum", "token", "tls", "timeoutMs", "requestTimeoutMs", "consent"]);
     const complete = (node: string | NodeOptions): NodeOptions => (typeof node === "string" ? { url: node, token: options.token, tls: options.tls } : node);
     const known = [nodes].flat().map(complete);
     const ethereum = options.ethereum === undefined ? [] : [complete(options.ethereum)];
@@ -84,6 +92,7 @@ export class Client {
     });
     this.native = new Asset(core.run("native") as AssetJson);
     this.#driver = new Driver(core, [...known, ...ethereum]);
+    this.#consent = new Consent(this, options.consent);
   }
 
   /** Calls a method of the API. Those that have proofs, except `statement`, are verified if the client has a genesis document. */
@@ -115,12 +124,34 @@ export class Client {
 
   /**
    * Returns a whole account statement, which is verified if the client has a genesis document. The node must have `history`
-   * turned on. A verified period can have at most 5,000 transactions. To read a long statement in constant memory, use {@link list}.
+   * turned on. To read a long statement in constant memory, use {@link list}.
    */
   async statement(address: AddressLike, options: StatementOptions = {}): Promise<Statement> {
     checkNames(options, ["asset", "from", "to"]);
     const params = { address, asset: options.asset && assetId(options.asset), from: options.from, to: options.to };
     return new Statement((await this.#driver.run("statement", { params })) as StatementJson);
+  }
+
+  /** Yields the proof of a statement or, if it is too large for one, the proofs of consecutive periods, oldest first. */
+  async *statementProofs(address: AddressLike, options: StatementOptions = {}): AsyncGenerator<Proof, void> {
+    checkNames(options, ["asset", "from", "to"]);
+    // The times at which the node has split the period. They have a fixed width, so they can be compared as text.
+    let [start, end] = ["", ""];
+    for (;;) {
+      const params = { address, asset: options.asset && assetId(options.asset), from: start || options.from, to: end || options.to };
+      let text: unknown;
+      try {
+        text = await this.#driver.run("proof", { method: "statement", params });
+      } catch (error) {
+        const split = error instanceof InvalidInput && /Split the period at (\S+)/.exec(error.message)?.[1];
+        if (!split || split <= start || (end && split >= end)) throw error;
+        end = split;
+        continue;
+      }
+      yield new Proof(text as string);
+      if (!end) return;
+      [start, end] = [end, ""];
+    }
   }
 
   /** Returns the chain's id, from the genesis document or else from a node. */
@@ -134,7 +165,7 @@ export class Client {
     if (all.length === 0 || !all.every((signer) => signer instanceof Signer)) {
       throw new InvalidInput("an account needs a signer, such as `await Signer.fromFile(PATH)`");
     }
-    return new Account(this, this.#driver, all, new Address(address ?? all[0]));
+    return new Account(this, this.#driver, this.#consent, all, new Address(address ?? all[0]));
   }
 
   /** Returns the vault of one node of your own organisation, for private data. Only that node receives its token and the records. */
@@ -203,7 +234,10 @@ export class Client {
     return typeof transaction === "string" ? this.call("tx_status", { id: transaction }) : this.call("signed_tx_status", { tx: toHex(transaction) });
   }
 
-  /** Calls a method such as `account`, and returns the response with everything that is needed to verify it offline. */
+  /**
+   * Calls a method such as `account`, and returns the response with everything that is needed to verify it offline. For a
+   * statement, use {@link statementProofs}.
+   */
   async proof<M extends keyof api.Methods>(method: M, params: api.Methods[M]["params"]): Promise<Proof> {
     return new Proof((await this.#driver.run("proof", { method, params })) as string);
   }
@@ -220,6 +254,7 @@ export class Client {
    * or has an invalid signature, and `NeverCommitted` that another transaction has used the file's nonce.
    */
   async submit(file: TransactionFile): Promise<Receipt> {
+    await this.#consent.check(file.content.account, file.content.instructions);
     return new Receipt(this, await this.#driver.run("submit", { file: toHex(file.data) }));
   }
 

@@ -17,9 +17,15 @@ export class Driver {
     private readonly nodes: NodeOptions[],
   ) {}
 
-  /** Runs an operation to its end, and returns its result. */
-  async run(operation: string, args: object, signers: Signer[] = [], signal?: AbortSignal): Promise<unknown> {
+  /** Runs an operation to its end, and returns its result. `check` can cancel it after its arguments are read, before any effect. */
+  async run(operation: string, args: object, signers: Signer[] = [], signal?: AbortSignal, check?: () => Promise<void>): Promise<unknown> {
     const [task, first] = this.core.start(operation, args);
+    if (check && !first.error) {
+      await check().catch((error: unknown) => {
+        this.core.exchange(task, {});
+        throw error;
+      });
+    }
     let frame = first;
     while (!("done" in frame || frame.error)) {
       const [result, body] = await this.perform(frame, signers, signal).catch((error: unknown) => [{ failure: describe(error) }] as const);

@@ -1,7 +1,9 @@
 // The TypeScript layer against a devnet. tests/sdk/check.sh starts it and runs these tests.
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
+import { createServer } from "node:http";
 import { tmpdir } from "node:os";
+import { text } from "node:stream/consumers";
 import { after, test } from "node:test";
 import { Client, InvalidInput, NotFound, Proof, Signer, SignerFailed, TransactionFailed, Unverified, steps } from "quorate";
 
@@ -86,4 +88,51 @@ test("a statement is verified online and offline, and lists have all their pages
   const ids = [];
   for await (const row of client.list("list_transactions", { sender: me, order: "asc", limit: 1 })) ids.push(row.id);
   assert.deepEqual(ids, receipts.map((receipt) => receipt.id));
+});
+
+test("a first signature for a stranger's organisation is refused or warned of once", async (context) => {
+  const [key, organisation, sponsor] = [Signer.generate(), Signer.generate().publicKey, await Signer.fromFile(`${home}/accounts/demo-1.json`)];
+  const payment = [steps.transfer({ to: admin, amount: unit("1") })];
+  const asParty = [steps.transfer({ to: admin, amount: unit("1"), actor: key })];
+  await admin.send([
+    steps.registerOrganisation({ organisation, name: "stranger" }),
+    steps.registerAccount({ account: key, organisation, roles: ["member"] }),
+    steps.transfer({ to: key, amount: unit("100") }),
+  ]);
+  const warn = context.mock.method(console, "warn", () => {});
+  const file = await (await admin.prepare(asParty)).sign(key);
+  const strict = new Client(process.env.QUORATE_RPC, { consent: "refuse" });
+  for (const attempt of [
+    () => strict.account(key).send(payment),
+    () => strict.account(sponsor).sendMany([{ steps: asParty, coSigners: [key] }]),
+    () => strict.submit(file),
+  ]) {
+    await assert.rejects(attempt, { name: "InvalidInput", reason: "consent_refused" });
+  }
+  await assert.rejects(strict.account(key).provider().request({ method: "eth_sendTransaction", params: [{}] }), /gives its consent/);
+  await new Client(process.env.QUORATE_RPC, { consent: organisation }).account(key).prepare(payment);
+  await client.submit(file);
+  assert.equal(warn.mock.callCount(), 1);
+  assert.match(warn.mock.calls[0].arguments[0], new RegExp(organisation));
+  await strict.account(key).send(payment, { sponsor, coSigners: [sponsor] });
+});
+
+test("the proof of a statement comes in parts if the node splits it", async (context) => {
+  const me = await funded();
+  await admin.transfer(me, unit("5"));
+  // A node whose proofs hold only one movement.
+  const proxy = createServer(async (request, response) => {
+    const answer = await fetch(process.env.QUORATE_RPC, { method: "POST", headers: { "content-type": "application/json" }, body: await text(request) });
+    const body = await answer.text();
+    const second = JSON.parse(body).result?.movements?.[1];
+    const message = second && `Split the period at ${new Date(second.timestamp_ms).toISOString()} and prove each part`;
+    response.end(second ? JSON.stringify({ error: { code: -32602, message, data: { reason: "bad_parameters" } } }) : body);
+  });
+  await new Promise((resolve) => proxy.listen(0, "127.0.0.1", resolve));
+  context.after(() => proxy.close().closeAllConnections());
+  const closings = [];
+  for await (const proof of new Client(`http://127.0.0.1:${proxy.address().port}`).statementProofs(me)) {
+    closings.push(proof.verifyStatement(`${home}/genesis.json`).closing.decimal);
+  }
+  assert.deepEqual(closings, ["100", "105"]);
 });

@@ -6,7 +6,7 @@ use crate::http::node::{Node, alice, bob, payment};
 use quorate_ledger::fixture::{commit, next_block};
 use quorate_rpc::{ServerConfig, Tokens};
 use quorate_rpc_client::Client;
-use quorate_rpc_types::statement::{PROVEN_TRANSACTIONS_MAX, StatementOf};
+use quorate_rpc_types::statement::PROVEN_TRANSACTIONS_MAX;
 use serde_json::{Value, json};
 
 /// Starts a node on which Alice has paid Bob 600 times, in 40 blocks. That makes three pages of a statement
@@ -64,16 +64,21 @@ fn a_statement_is_proven_up_to_a_block_that_is_too_large_for_a_proof() {
             }
         },
     );
-    let mut call = StatementOf::default();
-    call.address = alice();
     let client = Client::new(&node.url("")).unwrap();
-    let mut proofs = client.statement_proofs(&call);
+    let mut proofs = client.save_proof_parts("statement", json!({ "address": alice() }));
 
     let first = proofs.next().unwrap().unwrap();
     assert_eq!(json!(first)["result"]["closing"]["height"], 1);
     let error = proofs.next().unwrap().unwrap_err().to_string();
     assert!(error.contains("in block 2 are too large"), "{error}");
     assert!(proofs.next().is_none());
+
+    let page = get(&node, &format!("/explorer/proofs/statement?address={}", alice()));
+    let links = page.text.split('"').filter(|text| text.starts_with("/explorer/proofs/"));
+    let parts: Vec<_> = links.map(|link| get(&node, &link.replace("&amp;", "&"))).collect();
+    assert_eq!((page.status, parts.len()), (400, 2), "{}", page.text);
+    assert_eq!(parts[0].json()["result"], json!(first)["result"]);
+    assert!(parts[1].text.contains("in block 2 are too large"), "{}", parts[1].text);
 }
 
 #[test]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import ssl
 from collections.abc import AsyncIterator, Iterable, Sequence
 from datetime import date
@@ -13,6 +14,7 @@ from typing_extensions import Self
 from . import api
 from . import steps as builders
 from ._abi import CompilerOutput, compiler_text, succeeded, to_core
+from ._async_consent import AsyncConsent
 from ._async_driver import AsyncDriver
 from ._async_methods import AsyncMethods
 from ._async_private import AsyncVault
@@ -45,6 +47,7 @@ class AsyncClient:
         tls: ssl.SSLContext | None = None,
         timeout: float = 60,
         request_timeout: float = 10,
+        consent: str | None = None,
     ) -> None:
         """Creates a client, which connects on its first request.
 
@@ -57,6 +60,10 @@ class AsyncClient:
 
         `timeout` is the time in seconds for which a call tries to learn the outcome of a transaction. `request_timeout` is
         the time limit of one request, in seconds.
+
+        Before a transaction gives an account's consent to its organisation, the logger `quorate` gets a warning. With
+        `consent="refuse"`, the call raises `InvalidInput` with the reason `consent_refused` instead. An organisation's id
+        consents to that organisation, and refuses every other. The default is the environment variable `QUORATE_CONSENT`.
         """
         native = [nodes] if isinstance(nodes, (str, Node)) else list(nodes)
         listed = native if ethereum is None else [*native, ethereum]
@@ -77,6 +84,7 @@ class AsyncClient:
         self._vault_drivers: dict[Node, AsyncDriver] = {}
         #: The typed methods of the node's API.
         self.api: AsyncMethods = AsyncMethods(self._driver)
+        self._consent = AsyncConsent(self.api, consent)
         #: The chain's native asset.
         self.native: Asset = Asset.from_json(core.run("native"))
 
@@ -181,16 +189,39 @@ class AsyncClient:
 
         The node must have `history` turned on. The default asset is the native one. The times are a year, month, day or
         instant, such as `2026-03`, or a `date` or `datetime`. A year, month or day in `to` is included, and an instant
-        is excluded. A verified period can have at most 5,000 transactions. To read a long statement in constant memory,
-        use `api.iter_statement`.
+        is excluded. To read a long statement in constant memory, use `api.iter_statement`.
         """
         params = {"address": address, "asset": None if asset is None else asset_id(asset), "from": from_, "to": to}
         return Statement.from_json(await self._driver.run("statement", {"params": params}))
 
+    async def statement_proofs(
+        self, address: AddressLike, asset: Asset | None = None, *, from_: str | date | None = None, to: str | date | None = None
+    ) -> AsyncIterator[Proof]:
+        """Yields the proof of a statement or, if it is too large for one, the proofs of consecutive periods, oldest first.
+
+        The arguments are those of `statement`.
+        """
+        # The times at which the node has split the period. They have a fixed width, so they can be compared as text.
+        start = end = ""
+        while True:
+            params = {"address": address, "asset": None if asset is None else asset_id(asset), "from": start or from_, "to": end or to}
+            try:
+                proof = await self.proof("statement", **{name: value for name, value in params.items() if value is not None})
+            except InvalidInput as error:
+                split = re.search(r"Split the period at (\S+)", str(error))
+                if not split or split[1] <= start or (end and split[1] >= end):
+                    raise
+                end = split[1]
+                continue
+            yield proof
+            if not end:
+                return
+            start, end = end, ""
+
     async def proof(self, method: str, **params: Any) -> Proof:
         """Calls a method such as `account`, and returns the response with everything that is needed to verify it offline.
 
-        Write `from_` for the parameter `from`, which is a keyword in Python.
+        Write `from_` for the parameter `from`, which is a keyword in Python. For a statement, use `statement_proofs`.
         """
         params = {"from" if name == "from_" else name: value for name, value in params.items()}
         return Proof((await self._driver.run("proof", {"method": method, "params": params})).encode())
@@ -205,6 +236,7 @@ class AsyncClient:
         Raises the errors of `Account.send`, except `SignerFailed`. `InvalidInput` also means that the file is for another chain
         or has an invalid signature, and `NeverCommitted` that another transaction has used the file's nonce.
         """
+        await self._consent.check(file.content["account"], [file.content["instructions"]])
         return AsyncReceipt(self, await self._driver.run("submit", {"file": file.data.hex()}))
 
     async def events(
@@ -270,6 +302,8 @@ class AsyncAccount:
         self.address: Address = address
 
     async def _run(self, operation: str, arguments: dict[str, Any], co_signers: Sequence[Signer] = ()) -> Any:
+        if operation != "ethereum_request" or "eth_sendTransaction" in arguments["request"]:
+            await self._client._consent.check(self.address.hex, [one.get("steps") for one in arguments.get("transactions", [arguments])])
         keys = {"signers": [one.public_key for one in self._signers], "co_signers": [one.public_key for one in co_signers]}
         return await self._client._driver.run(operation, {"address": self.address, **keys, **arguments}, [*self._signers, *co_signers])
 
@@ -310,7 +344,7 @@ class AsyncAccount:
         Raises a `QuorateError` of one of these classes. Repeat the call only if the error's `retry_safe` is true, which it
         always is with an idempotency key.
 
-        - `InvalidInput`: an argument is invalid, or the transaction needs a later protocol version than the chain has.
+        - `InvalidInput`: an argument is invalid, the chain's protocol version is too old, or the client's `consent` forbids it.
         - `SignerFailed`: a signer failed.
         - `NotFound`: the sending account does not exist.
         - `Rejected`: a node rejected the transaction, or the simulation for its gas estimate failed. `reason` gives the cause.

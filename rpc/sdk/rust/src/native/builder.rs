@@ -2,10 +2,12 @@
 
 use super::http::{Tls, TokioHost};
 use crate::client::{Client, Settings};
+use crate::consent_policy::Consent;
 use crate::error::Error;
 use quorate_input::FileKind;
 use quorate_types::proof::Pin;
 use std::fs::File;
+use std::io::Write;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -14,6 +16,7 @@ use std::time::Duration;
 pub struct ClientBuilder {
     settings: Settings,
     genesis_file: Option<PathBuf>,
+    consent: Option<Consent>,
     tokens: Vec<Option<String>>,
     tls: Tls,
 }
@@ -21,11 +24,13 @@ pub struct ClientBuilder {
 impl Client {
     /// Starts to configure a client for the nodes at these URLs, in order of preference.
     pub fn builder(urls: impl IntoIterator<Item = impl Into<String>>) -> ClientBuilder {
-        let settings = Settings::new(urls.into_iter().map(Into::into).collect());
+        let mut settings = Settings::new(urls.into_iter().map(Into::into).collect());
+        settings.on_warning = Some(|warning| drop(writeln!(std::io::stderr(), "warning: {warning}")));
         ClientBuilder {
             tokens: vec![None; settings.urls.len()],
             settings,
             genesis_file: None,
+            consent: None,
             tls: Tls::default(),
         }
     }
@@ -63,6 +68,19 @@ impl ClientBuilder {
         self
     }
 
+    /// Sets the response to a transaction that would give an account's consent to its organisation. The default is
+    /// the environment variable `QUORATE_CONSENT`, or else [`Consent::Warn`].
+    pub const fn consent(mut self, consent: Consent) -> Self {
+        self.consent = Some(consent);
+        self
+    }
+
+    /// Passes warnings to a function, instead of printing them on standard error.
+    pub const fn on_warning(mut self, warn: fn(&str)) -> Self {
+        self.settings.on_warning = Some(warn);
+        self
+    }
+
     /// Sets the API token for the nodes that have been added so far and have none.
     pub fn token(mut self, token: &str) -> Self {
         self.tokens.iter_mut().filter(|own| own.is_none()).for_each(|own| *own = Some(token.to_owned()));
@@ -91,7 +109,7 @@ impl ClientBuilder {
     /// Creates the client. It connects on the first request, which must run within a Tokio runtime.
     ///
     /// # Errors
-    /// Fails if a URL, a token, a certificate or the genesis document is invalid.
+    /// Fails if a URL, a token, a certificate, the genesis document or `QUORATE_CONSENT` is invalid.
     pub fn build(mut self) -> Result<Client, Error> {
         if let Some(path) = &self.genesis_file {
             let text = File::open(path).and_then(|file| FileKind::GENESIS.read_text(&file));
@@ -100,6 +118,10 @@ impl ClientBuilder {
                     Error::invalid(format_args!("cannot read {}: {error}", path.display()))
                 })?);
         }
+        self.settings.consent = match self.consent {
+            Some(consent) => consent,
+            None => std::env::var_os("QUORATE_CONSENT").unwrap_or_default().to_string_lossy().parse()?,
+        };
         let host = TokioHost::new(&self.settings.urls, self.tokens, &self.tls)?;
         Client::with_host(self.settings, host)
     }

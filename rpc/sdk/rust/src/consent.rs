@@ -1,0 +1,114 @@
+//! Warns before an account's first signature, which gives its organisation power over it.
+//!
+//! An organisation's admin can register any unused address, so the owner may never have chosen that organisation. The
+//! TypeScript and Python SDKs apply the same rule in their own languages, because their core cannot report a warning.
+
+use crate::client::Client;
+use crate::consent_policy::Consent;
+use crate::error::Error;
+use crate::lock::lock;
+use quorate_rpc_types::state::{Account, QueryState};
+use quorate_types::proof::Hexed;
+use quorate_types::state::{Standing, StateKey, StateValue};
+use quorate_types::{AccountId, Nonce, OrganisationId, TransactionBody};
+use std::iter::once;
+
+/// When a client has checked this many accounts, it forgets them.
+const CHECKED_ACCOUNTS: usize = 65_536;
+
+impl Client {
+    /// Warns or fails if the transaction would give the consent of its sender or of a step's actor. It reads each account
+    /// once, because only a chain admin can give an existing account an organisation.
+    pub(crate) async fn check_consent(&self, body: &TransactionBody) -> Result<(), Error> {
+        let (consent, checked) = (self.0.consent, &self.0.consent_checked);
+        if consent == Consent::Warn && self.0.on_warning.is_none() {
+            return Ok(());
+        }
+        for account in once(body.account).chain(body.parties()) {
+            if lock(checked).contains(&account) {
+                continue;
+            }
+            let (warning, is_final) = match self.consent_state(account).await {
+                Ok(State::NoAccount) => continue,
+                Ok(State::Awaiting(organisation)) if consent != Consent::Only(organisation) => {
+                    let warning = describe(account, organisation);
+                    if consent != Consent::Warn {
+                        return Err(Error::consent_refused(&warning));
+                    }
+                    (Some(warning), true)
+                }
+                Ok(_) => (None, true),
+                Err(error) if consent != Consent::Warn => return Err(error),
+                Err(error) => (
+                    describe_failure(account, &error),
+                    !error.is_temporary() && !is_before_first_block(&error),
+                ),
+            };
+            let is_first = {
+                let mut checked = lock(checked);
+                if checked.len() >= CHECKED_ACCOUNTS {
+                    checked.clear();
+                }
+                // A concurrent call may have warned meanwhile.
+                !is_final || checked.insert(account)
+            };
+            if let Some((warn, warning)) = self.0.on_warning.zip(warning).filter(|_| is_first) {
+                warn(&warning);
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns a warning for each account whose consent the transaction would give.
+    pub(crate) async fn consent_warnings(&self, body: &TransactionBody) -> Vec<String> {
+        let mut warnings = Vec::new();
+        for account in once(body.account).chain(body.parties()) {
+            warnings.extend(match self.consent_state(account).await {
+                Ok(State::Awaiting(organisation)) => Some(describe(account, organisation)),
+                Ok(_) => None,
+                Err(error) => describe_failure(account, &error),
+            });
+        }
+        warnings
+    }
+
+    async fn consent_state(&self, id: AccountId) -> Result<State, Error> {
+        let Some(account) = self.state(Account::new(id)).await?.value else { return Ok(State::NoAccount) };
+        let Some(organisation) = account.organisation.filter(|_| account.nonce == Nonce::ZERO) else {
+            return Ok(State::Settled);
+        };
+        let entry = self.state(QueryState::new(Hexed(StateKey::Standing(id)))).await?.value;
+        Ok(match entry.and_then(|entry| entry.value) {
+            Some(Hexed(StateValue::Standing(Standing { agreed: true, .. }))) => State::Settled,
+            _ => State::Awaiting(organisation),
+        })
+    }
+}
+
+enum State {
+    NoAccount,
+    /// The account has no organisation, or has consented to it.
+    Settled,
+    Awaiting(OrganisationId),
+}
+
+fn describe(account: AccountId, organisation: OrganisationId) -> String {
+    format!(
+        "the account {} is registered for the organisation {organisation}, and this transaction gives its consent. The \
+         organisation's admins can then replace the account's keys and take its funds. If you did not choose that \
+         organisation, read \"Consent to an organisation\" in docs/concepts/accounts.md",
+        account.bech32m()
+    )
+}
+
+/// Returns the warning for a failed check. There is none while all accounts come from the genesis document.
+fn describe_failure(account: AccountId, error: &Error) -> Option<String> {
+    let account = account.bech32m();
+    (!is_before_first_block(error)).then(|| {
+        format!("cannot check whether this transaction gives an organisation control of {account}: {error}")
+    })
+}
+
+fn is_before_first_block(error: &Error) -> bool {
+    error.reason() == Some("not_provable")
+}

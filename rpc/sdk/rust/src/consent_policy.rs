@@ -1,0 +1,35 @@
+//! The setting that decides whether a client gives an account's consent to its organisation.
+
+use crate::error::Error;
+use quorate_types::OrganisationId;
+use std::str::FromStr;
+
+/// The response to a transaction that would give an account's consent to its organisation, whose admins can then replace
+/// the account's keys. A refused call fails with [`InvalidInput`](crate::ErrorKind::InvalidInput) and the reason
+/// `consent_refused`. A client that refuses also fails if it cannot read the account.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Consent {
+    /// Warn, and send the transaction.
+    #[default]
+    Warn,
+    /// Refuse every organisation.
+    Refuse,
+    /// Consent to this organisation without a warning, and refuse every other.
+    Only(OrganisationId),
+}
+
+impl FromStr for Consent {
+    type Err = Error;
+
+    /// Parses a value of the environment variable `QUORATE_CONSENT`, which is empty, `refuse` or an organisation's id.
+    fn from_str(text: &str) -> Result<Self, Error> {
+        match text {
+            "" => Ok(Self::Warn),
+            "refuse" => Ok(Self::Refuse),
+            id => id.parse().map(Self::Only).map_err(|_| {
+                Error::invalid("invalid value for QUORATE_CONSENT: expected `refuse` or an organisation's id")
+            }),
+        }
+    }
+}

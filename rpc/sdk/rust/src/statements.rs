@@ -1,0 +1,142 @@
+//! Reads whole account statements and their proofs. A statement that is too large for one proof is proven in parts.
+
+use crate::client::Client;
+use crate::error::{Error, ErrorKind};
+use crate::lists::advance;
+use quorate_rpc_types::statement::{Evidence, STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf};
+use quorate_rpc_types::{Call, SavedProof, Time};
+use quorate_types::Epoch;
+use quorate_types::proof::LightClient;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+/// An account statement with all its movements (debits and credits), joined from all pages.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct WholeStatement {
+    /// The balances and movements.
+    #[serde(flatten)]
+    pub statement: Statement,
+    /// Whether the statement was verified against the genesis document.
+    pub verified: bool,
+    /// A sentence for each part of the account statement that its proof does not cover. Show these wherever
+    /// you show the statement.
+    pub unproven: Vec<&'static str>,
+}
+
+impl WholeStatement {
+    /// Verifies the proof file of an account statement offline. Check that its account, asset and period are
+    /// the expected ones.
+    ///
+    /// # Errors
+    /// Fails if the file is the proof of something else, or with [`ErrorKind::Unverified`] if it is not valid.
+    pub fn verify(saved: &SavedProof, mut trusted: LightClient) -> Result<Self, Error> {
+        if saved.method != StatementOf::METHOD {
+            let method = &saved.method;
+            return Err(Error::invalid(format_args!(
+                "this is a proof of the method {method:?}, and not of a statement"
+            )));
+        }
+        saved.verify_learning(&mut trusted).map_err(|error| Error::new(ErrorKind::Unverified, error))?;
+        Self::read_verified(saved, trusted.epoch())
+    }
+
+    /// Reads a proof file whose verification has shown that its readable part is the proven statement.
+    fn read_verified(saved: &SavedProof, known: Epoch) -> Result<Self, Error> {
+        let result = &json!(saved)["result"];
+        let statement = Statement::deserialize(result).map_err(Error::unverified)?;
+        let evidence = Evidence::deserialize(&result["evidence"]).map_err(Error::unverified)?;
+        let latest = saved.proof().map_err(Error::unverified)?.block.header.epoch.max(known);
+        let mut unproven = evidence.unproven(&statement);
+        unproven.extend(evidence.opening.unproven(latest));
+        Ok(Self { statement, verified: true, unproven })
+    }
+
+    /// Appends the statement of the next period. The limits of both proofs apply to the result.
+    fn append(&mut self, Self { statement: later, mut unproven, .. }: Self) -> Result<(), Error> {
+        let statement = &mut self.statement;
+        if statement.closing != later.opening {
+            return Err(Error::unverified(
+                "a part of the statement does not start where the previous one ends",
+            ));
+        }
+        statement.to_ms = later.to_ms;
+        statement.period_ended = later.period_ended;
+        statement.closing = later.closing;
+        statement.movements.extend(later.movements);
+        unproven.retain(|limit| !self.unproven.contains(limit));
+        self.unproven.extend(unproven);
+        Ok(())
+    }
+}
+
+impl Client {
+    /// Returns a whole account statement (the balances, debits and credits of a period), which is verified if
+    /// the client has a genesis document. The fields `cursor`, `limit` and `prove` are ignored. To read a
+    /// long statement in constant memory, use [`Self::list`].
+    ///
+    /// # Errors
+    /// Fails if no node has the history of the whole period. A verifying client also fails if the account's
+    /// transactions in a single block are too large for a proof.
+    pub async fn statement(&self, mut call: StatementOf) -> Result<WholeStatement, Error> {
+        (call.cursor, call.limit, call.prove) = (None, None, false);
+        if let Some(light) = self.light_client() {
+            let (saved, mut rest) = self.prove_start(call).await?;
+            let mut whole = WholeStatement::read_verified(&saved, light.epoch())?;
+            while let Some(period) = rest {
+                let saved;
+                (saved, rest) = self.prove_start(period).await?;
+                whole.append(WholeStatement::read_verified(&saved, light.epoch())?)?;
+            }
+            return Ok(whole);
+        }
+        call.limit = Some(STATEMENT_PAGE_MAX);
+        let StatementAnswer { mut statement, mut next, .. } = self.ask(&call).await?;
+        while advance(&mut call.cursor, next)? {
+            let page = self.ask(&call).await?;
+            statement.movements.extend(page.statement.movements);
+            next = page.next;
+        }
+        let unproven = vec!["Nothing is verified, because the client has no genesis document."];
+        Ok(WholeStatement { statement, verified: false, unproven })
+    }
+
+    /// Returns the proof of an account statement or, if it is too large for one, the proofs of consecutive periods,
+    /// oldest first. They are verified if the client has a genesis document. The fields `cursor`, `limit` and `prove`
+    /// are ignored.
+    ///
+    /// # Errors
+    /// Fails in the same cases as [`Self::statement`] does for a verifying client.
+    pub async fn statement_proofs(&self, mut call: StatementOf) -> Result<Vec<SavedProof>, Error> {
+        (call.cursor, call.limit, call.prove) = (None, None, false);
+        let (mut proofs, mut rest) = (Vec::new(), Some(call));
+        while let Some(period) = rest {
+            let saved;
+            (saved, rest) = self.prove_start(period).await?;
+            proofs.push(saved);
+        }
+        Ok(proofs)
+    }
+
+    /// Proves as much of a period as one proof holds, and returns the remaining period too.
+    async fn prove_start(&self, whole: StatementOf) -> Result<(SavedProof, Option<StatementOf>), Error> {
+        let (mut part, mut rest) = (whole.clone(), None);
+        loop {
+            let time = match self.proof(StatementOf::METHOD, json!(part)).await {
+                Ok(saved) => return Ok((saved, rest)),
+                Err(error) => split_time(&error, &part).ok_or(error)?,
+            };
+            part.to = Some(time);
+            rest.insert(whole.clone()).from = Some(time);
+        }
+    }
+}
+
+/// Returns the time at which an error says to split a period, if that makes both parts shorter.
+fn split_time(error: &Error, period: &StatementOf) -> Option<Time> {
+    let word = error.rpc()?.message.split_once("Split the period at ")?.1.split(' ').next()?;
+    let time = word.parse::<Time>().ok()?.start();
+    let is_inside =
+        period.from.is_none_or(|from| from.start() < time) && period.to.is_none_or(|to| time < to.end());
+    is_inside.then(|| time.into())
+}
