@@ -10,7 +10,8 @@ use quorate_types::{TimestampMs, TransactionId};
 
 /// The number of base view timeouts after which a pending transaction is overdue. See [`Replica::set_overdue`].
 pub const OVERDUE_TIMEOUTS: u64 = 3;
-/// A primary is suspected once some transaction has been overdue throughout this many base view timeouts.
+/// A primary is suspected once some transaction has been overdue throughout this many base view timeouts. The term grows
+/// while views fail without a commit, so even the slowest network makes progress.
 pub(super) const TERM_TIMEOUTS: u64 = 8;
 /// A primary is suspected if its block is dated more than this many milliseconds before its commit.
 pub(super) const LAG_MS: u64 = 30_000;
@@ -63,26 +64,27 @@ impl Replica {
         term.began = term.began.min(clock);
         term.overdue_since = overdue.map(|_| term.overdue_since.map_or(clock, |since| since.min(clock)));
         if let Some((transaction, since)) = overdue.zip(term.overdue_since)
-            && clock.0 - since.0 >= TERM_TIMEOUTS * self.settings.timeout_base_ms
+            && clock.0 - since.0 >= TERM_TIMEOUTS * self.epoch.timeout.backoff_ms()
             && !mistaken!(self, SlownessUnnoticed)
         {
             self.end_term(transaction);
         }
     }
 
-    /// Suspects the primary if the block that has just been committed is dated far in the past (R72). The time before the
-    /// replica entered the view does not count, so catching up after a restart raises no suspicion.
+    /// Suspects the primary if its block that has just been committed is dated far in the past (R72).
+    ///
+    /// The time before the replica entered the view does not count. Even if every primary's clock seems slow to the others,
+    /// each therefore stays in office for a while.
     pub(super) fn check_tip_time(&mut self) {
-        let dated = self.epoch.tip.timestamp_ms.max(self.view.term.began);
-        if self.now.clock.0.saturating_sub(dated.0) > LAG_MS {
+        let (tip, view) = (&self.epoch.tip, &self.view);
+        let lag_ms = self.now.clock.0.saturating_sub(tip.timestamp_ms.max(view.term.began).0);
+        if lag_ms > LAG_MS && tip.height > view.anchor.height {
             self.end_term(NO_TRANSACTION);
         }
     }
 
-    /// Suspects the primary, but only once the view has committed a new block. However slow the network is, these rules
-    /// therefore cannot keep it changing views without progress.
     fn end_term(&mut self, transaction: TransactionId) {
-        if self.votes_now() && !self.is_primary() && self.epoch.tip.height > self.view.anchor.height {
+        if self.votes_now() && !self.is_primary() {
             let _ = self.suspect_naming(transaction);
         }
     }

@@ -12,6 +12,9 @@ const LATENCY_FACTOR: u64 = 4;
 /// does not leave a doubled timeout to its successor. The lower bound keeps the timeout long enough
 /// for a slow network.
 const LATENCIES_MAX: usize = 8;
+/// The number of base timeouts to which slow commits can raise the timeout of a view change. A faulty primary can slow its commits
+/// down at will, and must not buy time for a faulty successor that way.
+const INHERITED_TIMEOUTS: u64 = 3;
 
 /// The deadlines of the current view. A value of `None` means that the timer is stopped.
 #[derive(Clone, Debug, Default)]
@@ -69,6 +72,8 @@ pub(super) struct Timeout {
     /// The number of consecutive failed views that faulty primaries alone can explain, which is f.
     unfit_max: usize,
     current_ms: u64,
+    /// The timeout that failed views alone have made necessary, regardless of latencies.
+    backoff_ms: u64,
     /// The number of views that have failed since the last commit.
     failures: usize,
     latencies_ms: VecDeque<u64>,
@@ -83,6 +88,7 @@ impl Timeout {
             max_ms,
             unfit_max,
             current_ms: base_ms,
+            backoff_ms: base_ms,
             failures: 0,
             latencies_ms: VecDeque::new(),
             #[cfg(feature = "mistakes")]
@@ -94,10 +100,16 @@ impl Timeout {
     pub(super) fn bound(&mut self, base_ms: u64, max_ms: u64) {
         (self.base_ms, self.max_ms) = (base_ms, max_ms);
         self.current_ms = self.current_ms.clamp(base_ms, max_ms);
+        self.backoff_ms = self.backoff_ms.clamp(base_ms, max_ms);
     }
 
     pub(super) const fn ms(&self) -> u64 {
         self.current_ms
+    }
+
+    /// Returns the base timeout, or more while views keep failing. Unlike [`Self::ms`], no primary can raise it by itself.
+    pub(super) const fn backoff_ms(&self) -> u64 {
+        self.backoff_ms
     }
 
     /// Returns the latency of the last commit from its block's acceptance, in milliseconds, or 0
@@ -118,8 +130,10 @@ impl Timeout {
             return;
         }
         self.failures += 1;
+        self.current_ms = self.current_ms.min(self.backoff_ms.max(INHERITED_TIMEOUTS * self.base_ms));
         if self.failures > self.unfit_max {
             self.current_ms = (self.current_ms * 2).min(self.max_ms);
+            self.backoff_ms = self.current_ms;
         }
     }
 
@@ -137,6 +151,7 @@ impl Timeout {
         let needed_ms = slowest_ms.saturating_mul(LATENCY_FACTOR) - round_trip_ms.min(slowest_ms);
         let floor = self.base_ms.max(needed_ms).min(self.max_ms);
         self.current_ms = (self.current_ms / 2).max(floor);
+        self.backoff_ms = (self.backoff_ms / 2).max(self.base_ms);
     }
 }
 
@@ -164,6 +179,18 @@ mod tests {
             [16_000; 2],
             "a block of others counts, its time does not"
         );
+    }
+
+    #[test]
+    fn r31_slow_commits_do_not_buy_time_for_the_next_primary() {
+        let mut timeout = Timeout::new(1000, 120_000, 2);
+        timeout.committed(Some(29_000), 0);
+        assert_eq!((timeout.ms(), timeout.backoff_ms()), (116_000, 1000));
+        let series = [(); 4].map(|()| {
+            timeout.failed();
+            (timeout.ms(), timeout.backoff_ms())
+        });
+        assert_eq!(series, [(3000, 1000), (3000, 1000), (6000, 6000), (12_000, 12_000)]);
     }
 
     #[test]

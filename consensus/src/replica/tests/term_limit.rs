@@ -49,14 +49,23 @@ fn r41_the_count_restarts_when_nothing_is_overdue() {
 }
 
 #[test]
-fn r41_a_view_first_commits_a_block_and_a_primary_does_not_suspect_itself() {
-    let (mut backup, mut primary) = (Rig::new(1, 1), working(0));
-    for rig in [&mut backup, &mut primary] {
+fn r41_a_primary_does_not_suspect_itself() {
+    let mut primary = working(0);
+    primary.replica.set_overdue(Some(WAITING));
+    assert!(!suspects_after(&mut primary, 2 * TERM_MS));
+}
+
+#[test]
+fn r41_failed_views_lengthen_the_term_and_slow_commits_do_not() {
+    let (mut failing, mut slow) = (Rig::new(1, 1), Rig::new(1, 1));
+    (0..2).for_each(|_| failing.replica.epoch.timeout.failed());
+    slow.replica.epoch.timeout.committed(Some(10 * TIMEOUT_MS), 0);
+    let suspects = [&mut failing, &mut slow].map(|rig| {
         rig.replica.set_overdue(Some(WAITING));
-        assert!(!suspects_after(rig, 2 * TERM_MS));
-    }
-    commit(&mut backup, &first(0, 1));
-    assert!(suspects_after(&mut backup, 0));
+        suspects_after(rig, TERM_MS)
+    });
+    assert_eq!(suspects, [false, true]);
+    assert!(suspects_after(&mut failing, TERM_MS));
 }
 
 #[test]

@@ -22,7 +22,6 @@ use crate::runtime::mailbox::{Mailbox, Recipient};
 use crate::telemetry::metrics::Stage;
 use crate::telemetry::transaction_trace;
 use governance_queue::GovernanceQueue;
-use overdue::OverdueSearch;
 use quorate_consensus::Input;
 use quorate_ledger::{BlockState, Ledger, Reader};
 use quorate_mempool::{Limits, Mempool};
@@ -71,6 +70,13 @@ pub(crate) struct MempoolService {
 struct CheckedProposal {
     at: (TransactionId, Height),
     obstacle: Option<InvalidTransaction>,
+}
+
+/// The last search for an overdue transaction. It can visit every account, so its result is kept for a while.
+#[derive(Default)]
+struct OverdueSearch {
+    found: Option<TransactionId>,
+    again_at: TimestampMs,
 }
 
 impl MempoolService {

@@ -13,7 +13,7 @@ pub(super) struct Staller {
     /// It includes transactions for the first `serves_ms` of every `period_ms`.
     serves_ms: u64,
     period_ms: u64,
-    /// The delay of each proposal.
+    /// The delay of each proposal, vote and NewView.
     late_ms: u64,
 }
 
@@ -30,10 +30,16 @@ impl Staller {
 
 impl Fixture for Staller {
     fn fate(&mut self, scene: &mut Scene<'_>, to: usize, wire: &Wire) -> Fate {
-        let is_proposal =
-            matches!(wire, Wire::Consensus(message) if matches!(message.get(), Message::Proposal(_)));
+        let is_late = |message: &Message| {
+            matches!(
+                message,
+                Message::Proposal(_) | Message::Prepare(_) | Message::Commit(_) | Message::NewView(_)
+            )
+        };
         match self.other.fate(scene, to, wire) {
-            Fate::Pass if is_proposal => Fate::Delay(self.late_ms),
+            Fate::Pass if matches!(wire, Wire::Consensus(message) if is_late(message.get())) => {
+                Fate::Delay(self.late_ms)
+            }
             fate => fate,
         }
     }

@@ -1,17 +1,10 @@
 //! Finds a transaction that has waited too long, by which the consensus core limits the primary's term (R41).
 
-use super::MempoolService;
+use super::{MempoolService, OverdueSearch};
 use crate::mempool::limits::check_work;
 use quorate_consensus::OVERDUE_TIMEOUTS;
 use quorate_types::execution::check_policy;
 use quorate_types::{TimestampMs, Transaction, TransactionId};
-
-/// The latest search for an overdue transaction. It can visit every account, so its result is kept for a while.
-#[derive(Debug, Default)]
-pub(super) struct OverdueSearch {
-    found: Option<TransactionId>,
-    again_at: TimestampMs,
-}
 
 impl MempoolService {
     /// Returns a transaction that is valid for the next block and has waited too long. `now` is the mempool's time.

@@ -11,6 +11,8 @@
 //!   not full    │ no        │ absent: no timer runs (R32)
 //! ```
 //!
+//! In every case, a transaction that keeps waiting ends the primary's term (R41).
+//!
 //! A contract call is also due if the bucket covers it with a second's refill to spare. A primary could otherwise censor all
 //! calls by emitting a few logs in each block.
 //!

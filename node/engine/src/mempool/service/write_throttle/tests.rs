@@ -1,4 +1,4 @@
-//! Tests that write-heavy transactions wait without delaying others or causing a view change.
+//! Tests that write-heavy transactions wait without delaying others or counting as censored.
 
 use super::*;
 use crate::mempool::service::test_pipeline::Pipeline as Node;
