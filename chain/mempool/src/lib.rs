@@ -264,12 +264,18 @@ impl Mempool {
 
     /// Returns the transactions to relay to peers (R33, R38): `first` if it is pending, then the ready
     /// transactions that arrived no later than `since`, oldest first.
+    ///
+    /// An account's transactions are put in the order of their nonces, so a peer can use any prefix of the result.
     pub fn relayed(
         &self,
         first: Option<TransactionId>,
         since: TimestampMs,
     ) -> impl Iterator<Item = &Transaction> {
-        let old = self.oldest().take_while(move |(at, _)| *at <= since).map(|(_, transaction)| transaction);
+        let mut queues = HashMap::new();
+        let old = self.oldest().take_while(move |(at, _)| *at <= since).filter_map(move |(_, arrived)| {
+            let account = arrived.body().account;
+            queues.entry(account).or_insert_with(|| self.of_account(account)).next()
+        });
         let others = old.filter(move |transaction| Some(transaction.id()) != first);
         first.and_then(|id| self.get(id)).into_iter().chain(others)
     }

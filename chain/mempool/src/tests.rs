@@ -65,6 +65,16 @@ fn accounts_take_turns_and_nonces_keep_their_order() {
 }
 
 #[test]
+fn r33_relayed_transactions_come_after_their_predecessors_whenever_they_arrived() {
+    let mut pool = small();
+    for (from, nonce) in [(1, 2), (2, 0), (1, 1), (1, 0)] {
+        pool.insert(transaction(from, nonce, 0), Nonce(0), NOW).unwrap();
+    }
+    let relayed: Vec<_> = pool.relayed(None, NOW).cloned().collect();
+    assert_eq!(relayed, [(1, 0), (2, 0), (1, 1), (1, 2)].map(|(from, nonce)| transaction(from, nonce, 0)));
+}
+
+#[test]
 fn r41_a_transaction_is_overdue_by_its_own_arrival_and_not_by_its_turn() {
     let (mut pool, at) = (small(), TimestampMs);
     let [first, second, gapped, other] =
