@@ -12,6 +12,7 @@ use quorate_types::certificate::fixture::commit_certificate;
 use quorate_types::proof::{Fork, LightClient, Pin, ProofError};
 use quorate_types::{ChainId, Epoch, Height, View};
 use serde_json::{Value, json};
+use std::os::unix::fs::{MetadataExt, chown};
 use std::sync::{Arc, Mutex};
 use tempfile::TempDir;
 
@@ -112,6 +113,17 @@ fn a_block_forged_into_an_ended_epoch_is_neither_the_latest_nor_history() {
 fn the_last_block_of_an_epoch_is_the_latest_until_the_next_one_opens() {
     let (node, folder) = (after(&TRUTH[..4]), having_seen(&after(&TRUTH)));
     assert_eq!(balance(run(&node, &folder)), Ok(995));
+}
+
+#[test]
+#[ignore = "needs root, to give a file to another user"]
+fn a_trust_file_that_root_extends_keeps_its_owner() {
+    let folder = having_seen(&after(&TRUTH[..2]));
+    let path = folder.path().join("known.json");
+    chown(&path, Some(5), Some(6)).expect("skipped: only root can give a file to another user");
+    balance(run(&after(&TRUTH), &folder)).unwrap();
+    assert_eq!(file(&folder).load().unwrap().epoch(), Epoch(2));
+    assert_eq!(path.metadata().map(|file| (file.uid(), file.gid())).unwrap(), (5, 6));
 }
 
 #[test]
