@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Overloads four validators with 16 KiB values, each in a control group of its own, and fails if one of them is killed.
 
-It also fails if the chain stops. It needs the right to create control groups, which root has, and exits with status 77
+It also fails if the chain stops, or if the load brings no validator near its budget.
+It needs the right to create control groups, which root has, and exits with status 77
 without it. Data goes to $TMPDIR.
 """
 
@@ -46,6 +47,8 @@ DISK_BYTES = 20 * 2**30
 GENERATORS = {"demo-1": 10_000, "demo-2": 16_000}
 #: Each account overwrites 16 values in turn, so the state grows to 250 MiB.
 ACCOUNTS = 500
+#: A run counts as an overload if it commits this many transactions, and a validator reaches this part of its budget.
+COMMITTED_MIN, NEAR_BUDGET = 1_000, 0.9
 
 
 def arguments() -> argparse.Namespace:
@@ -120,6 +123,8 @@ def overload(devnet: Devnet, nodes: list[subprocess.Popen[bytes]], options: argp
             raise Failed("the disk is nearly full. Set TMPDIR to a directory on a larger disk")
     peaks = [memory_bytes(node.pid, "VmHWM") // MIB for node in nodes]
     print(f"no validator was killed. {committed} transactions were committed, and the peaks of resident memory were {peaks} MiB")
+    if committed < COMMITTED_MIN or max(peaks) < NEAR_BUDGET * options.budget_mib:
+        raise Failed("the load was too light to test the budget. Read the logs of the load generators, or raise --seconds")
 
 
 def main() -> None:
