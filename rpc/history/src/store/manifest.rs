@@ -2,7 +2,7 @@
 //! point.
 
 use super::checksum::{seal, unseal};
-use super::run::RunId;
+use super::run::{RunId, unopened};
 use crate::error::{HistoryError, Result};
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_ledger::journal::{Disk, read_exact_at, write_all_at};
@@ -47,7 +47,7 @@ pub(super) fn read(disk: &dyn Disk, directory: &Path) -> Result<(Coverage, Vec<R
         file => file?,
     };
     let mut bytes = vec![0; file.len()? as usize];
-    read_exact_at(file.as_ref(), 0, &mut bytes)?;
+    read_exact_at(file.as_ref(), 0, &mut bytes).map_err(|error| unopened("its manifest", error))?;
     match unseal(&bytes).and_then(|bytes| <(u32, Coverage, Vec<RunId>)>::try_from_slice(bytes).ok()) {
         Some((FORMAT, coverage, runs)) => Ok((coverage, runs)),
         _ => Err(HistoryError::Unusable("its manifest is damaged or from another release".to_owned())),

@@ -7,7 +7,9 @@ use super::{Coverage, Store, manifest, read};
 use crate::error::{HistoryError, Result};
 use crate::memory::MemoryLimit;
 use quorate_ledger::journal::{Disk, FsDisk};
+use quorate_ledger::sorted_runs::Pages;
 use quorate_types::Height;
+use std::io::{self, ErrorKind};
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, AtomicUsize};
 use std::sync::{Arc, Mutex, OnceLock, RwLock};
@@ -79,6 +81,20 @@ impl Store {
         let Some(run) = runs.iter().find(|run| run.is_damaged()) else { return false };
         coverage.before(run.id).is_some()
             && run.id.first_height >= first_block.0
-            && self.disk.remove(&run.id.path(&self.directory)).is_ok()
+            && self.disk.remove(&run.id.path(&self.directory)).err().as_ref().is_none_or(is_not_found)
     }
+
+    /// Fails if the file of a run was deleted, which reads of the open file do not notice.
+    pub(super) fn check_exists(&self, run: &Run) -> Result<()> {
+        let is_gone = self.disk.open(&run.id.path(&self.directory)).is_err_and(|error| is_not_found(&error));
+        // A merge takes its inputs off the list before it deletes them.
+        if is_gone && self.runs().iter().any(|listed| listed.id == run.id) {
+            return self.note_damage(Err(run.malformed()));
+        }
+        Ok(())
+    }
+}
+
+fn is_not_found(error: &io::Error) -> bool {
+    error.kind() == ErrorKind::NotFound
 }

@@ -55,7 +55,7 @@ impl Run {
             let directory = Directory::open(file.as_ref(), start..end, id.number, Arc::clone(cache))?;
             Ok(Self { id, bytes, file, directory, is_damaged: AtomicBool::new(false) })
         };
-        open().map_err(|error| unopened(id, error))
+        open().map_err(|error| unopened(&format!("the run {}", id.number), error))
     }
 
     pub(super) const fn memory_bytes(&self) -> usize {
@@ -100,16 +100,16 @@ impl Pages for Run {
 
     fn malformed(&self) -> HistoryError {
         self.is_damaged.store(true, Ordering::Relaxed);
-        HistoryError::Unusable(format!("a page of the run {} is damaged", self.id.number))
+        HistoryError::Unusable(format!("the run {} is damaged", self.id.number))
     }
 }
 
-/// Tells damage to a run, which indexing heals, from a shortage of resources, after which opening is repeated.
-fn unopened(id: RunId, error: io::Error) -> HistoryError {
+/// Tells damage to a file of the index, which indexing heals, from a shortage of resources, after which opening is repeated.
+pub(super) fn unopened(file: &str, error: io::Error) -> HistoryError {
     let is_lost =
         matches!(error.kind(), ErrorKind::NotFound | ErrorKind::InvalidData | ErrorKind::UnexpectedEof);
     if is_lost || Lack::of(&error) == Some(Lack::Disk) {
-        HistoryError::Unusable(format!("the run {} is missing or damaged", id.number))
+        HistoryError::Unusable(format!("{file} is missing or damaged"))
     } else {
         error.into()
     }
@@ -122,8 +122,7 @@ mod tests {
     #[test]
     fn an_unreadable_sector_is_damage_but_a_lack_of_memory_is_not() {
         const EIO: i32 = 5;
-        let id = RunId { number: 1, first_height: 1 };
-        assert!(matches!(unopened(id, io::Error::from_raw_os_error(EIO)), HistoryError::Unusable(_)));
-        assert!(matches!(unopened(id, ErrorKind::OutOfMemory.into()), HistoryError::Io(_)));
+        assert!(matches!(unopened("it", io::Error::from_raw_os_error(EIO)), HistoryError::Unusable(_)));
+        assert!(matches!(unopened("it", ErrorKind::OutOfMemory.into()), HistoryError::Io(_)));
     }
 }

@@ -94,3 +94,22 @@ fn a_damaged_run_costs_only_its_blocks_and_the_later_ones() {
     disk.remove(&path(&store, 0)).unwrap();
     assert!(matches!(open(&disk), Err(HistoryError::Unusable(_))));
 }
+
+#[test]
+fn the_scrub_finds_a_deleted_run_but_not_the_input_of_a_merge() {
+    let disk = MemDisk::new(0);
+    let store = empty(&disk);
+    write_run(&store, 1, |batch| add(batch, &[1], Some(&[1; 700])));
+    let merged_away = Arc::clone(&store.runs()[0]);
+    index(&store).unwrap();
+    store.check_exists(&merged_away).unwrap();
+
+    disk.remove(&store.runs()[1].id.path(Path::new(DIRECTORY))).unwrap();
+    let mut scrub = scrub::Scrub::new(std::time::Duration::from_nanos(1));
+    for _ in store.runs().iter() {
+        std::thread::sleep(scrub.pause());
+        let _ = scrub.step(&store);
+    }
+    assert!(store.check().is_err() && store.remove_damaged_run(Height(8)));
+    assert_eq!(durable(&open(&disk).unwrap()), 7);
+}
