@@ -6,7 +6,9 @@ use axum::extract::rejection::BytesRejection;
 use axum::http::{HeaderMap, StatusCode, header};
 use futures::StreamExt;
 use quorate_types::rejection::Rejection;
-use tokio::sync::{Semaphore, SemaphorePermit};
+use std::collections::HashMap;
+use std::net::IpAddr;
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 pub(crate) fn is_json(headers: &HeaderMap) -> bool {
     let declared = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or("");
@@ -34,37 +36,92 @@ pub(crate) fn incomplete() -> ApiError {
 /// A request that finds no room is rejected and not delayed, because the unread body of a waiting HTTP/2 request
 /// would block the other requests of its connection.
 #[derive(Debug)]
-pub(crate) struct LargeBodies(Semaphore);
+pub(crate) struct LargeBodies {
+    total_bytes: usize,
+    address_bytes: usize,
+    used: Mutex<Used>,
+}
+
+/// The bytes that requests hold, in total and by the client's address. An address that holds none has no entry.
+#[derive(Debug, Default)]
+struct Used {
+    total: usize,
+    by_address: HashMap<Option<IpAddr>, usize>,
+}
+
+/// One request's share of the memory for large bodies. It is released when this is dropped.
+#[derive(Debug)]
+pub(crate) struct BodyShare<'a> {
+    bodies: &'a LargeBodies,
+    address: Option<IpAddr>,
+    bytes: usize,
+}
 
 impl LargeBodies {
-    pub(crate) fn new(bytes: usize) -> Self {
-        Self(Semaphore::new(bytes.min(Semaphore::MAX_PERMITS)))
+    /// Creates a memory of `total_bytes`, of which one address may hold `address_bytes`.
+    pub(crate) fn new(total_bytes: usize, address_bytes: usize) -> Self {
+        Self { total_bytes, address_bytes, used: Mutex::default() }
     }
 
-    /// Reads a body of up to `limit` bytes. The permit accounts for the bytes beyond `free`, until it is dropped.
+    fn used(&self) -> MutexGuard<'_, Used> {
+        self.used.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Reads a body of up to `limit` bytes. The share accounts for the bytes beyond `free`.
     ///
     /// If the memory is used up, the rest of the body is discarded, so that the client receives the error.
     pub(crate) async fn read(
         &self,
+        address: Option<IpAddr>,
         body: Body,
         free: usize,
         limit: usize,
-    ) -> Result<(Body, SemaphorePermit<'_>), ApiError> {
+    ) -> Result<(Body, BodyShare<'_>), ApiError> {
         let (mut chunks, mut length) = (body.into_data_stream(), 0);
-        let mut kept = self.0.try_acquire_many(0).ok().map(|permit| (Vec::new(), permit));
+        let mut kept = Some((Vec::new(), BodyShare { bodies: self, address, bytes: 0 }));
         while let Some(chunk) = chunks.next().await {
             let chunk = chunk.map_err(|_| incomplete())?;
             length += chunk.len();
             if length > limit {
                 return Err(ApiError::BodyTooLarge(limit));
             }
-            kept = kept.and_then(|(mut bytes, mut permit)| {
-                let excess = length.saturating_sub(free) - permit.num_permits();
-                permit.merge(self.0.try_acquire_many(u32::try_from(excess).ok()?).ok()?);
+            kept = kept.and_then(|(mut bytes, share)| {
+                let share = share.grow_to(length.saturating_sub(free))?;
                 bytes.extend_from_slice(&chunk);
-                Some((bytes, permit))
+                Some((bytes, share))
             });
         }
-        kept.map(|(bytes, permit)| (bytes.into(), permit)).ok_or_else(|| Rejection::Busy.into())
+        kept.map(|(bytes, share)| (bytes.into(), share)).ok_or_else(|| Rejection::Busy.into())
+    }
+}
+
+impl BodyShare<'_> {
+    /// Enlarges the share, or releases it if there is no room.
+    fn grow_to(mut self, bytes: usize) -> Option<Self> {
+        let (bodies, more) = (self.bodies, bytes - self.bytes);
+        if more > 0 {
+            let mut used = bodies.used();
+            let of_address = used.by_address.get(&self.address).copied().unwrap_or(0) + more;
+            if used.total + more > bodies.total_bytes || of_address > bodies.address_bytes {
+                // Dropping the share takes the lock.
+                drop(used);
+                return None;
+            }
+            used.total += more;
+            used.by_address.insert(self.address, of_address);
+            self.bytes = bytes;
+        }
+        Some(self)
+    }
+}
+
+impl Drop for BodyShare<'_> {
+    fn drop(&mut self) {
+        let mut used = self.bodies.used();
+        used.total -= self.bytes;
+        let left = used.by_address.remove(&self.address).unwrap_or(0) - self.bytes;
+        if left > 0 {
+            used.by_address.insert(self.address, left);
+        }
     }
 }

@@ -1,7 +1,7 @@
 //! The checks that every request except the probes `/livez` and `/readyz` passes first: host name, origin,
 //! rate, token, body size, concurrency and timeout.
 
-use crate::body::LargeBodies;
+use crate::body::{BodyShare, LargeBodies};
 use crate::config::ServerConfig;
 use crate::connections::{Connection, Held, network};
 use crate::errors::ApiError;
@@ -26,7 +26,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::num::NonZeroU32;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
-use tokio::sync::{Semaphore, SemaphorePermit};
+use tokio::sync::Semaphore;
 use tower_http::cors::{AllowOrigin, Any as AnyOf, CorsLayer};
 
 /// The remote address of a connection.
@@ -134,7 +134,7 @@ impl Guard {
             #[cfg(feature = "v0_5")]
             has_tls: config.tls.is_some(),
             #[cfg(feature = "v0_5")]
-            private_bodies: LargeBodies::new(EXCESS_BYTES_MAX),
+            private_bodies: LargeBodies::new(EXCESS_BYTES_MAX, EXCESS_BYTES_MAX),
         }
     }
 
@@ -145,9 +145,11 @@ impl Guard {
         Self { names, tokens, is_service: true, ..Self::new(config) }
     }
 
-    /// Limits the total size of the large request bodies in progress. The largest one always fits.
+    /// Limits the total size of the large request bodies in progress. One address may use half of it, and
+    /// the largest body always fits into that half.
     pub(crate) fn limit_bodies(&self, bytes: usize) {
-        let _ = self.bodies.set(LargeBodies::new(bytes.max(self.body_bytes_max)));
+        let half = (bytes / 2).max(self.body_bytes_max);
+        let _ = self.bodies.set(LargeBodies::new(half.saturating_mul(2), half));
     }
 
     /// Removes addresses without recent requests from the rate limiter.
@@ -189,7 +191,8 @@ impl Guard {
         if request.extensions().get().is_some_and(|grant| self.may_write_records(&request, grant)) {
             let run = async {
                 let (limit, body) = (self.private_body_bytes_max(), std::mem::take(request.body_mut()));
-                let (body, _memory) = self.private_bodies.read(body, self.body_bytes_max, limit).await?;
+                let (body, _memory) =
+                    self.private_bodies.read(None, body, self.body_bytes_max, limit).await?;
                 *request.body_mut() = body;
                 DefaultBodyLimit::max(limit).apply(&mut request);
                 Ok(next.run(request).await)
@@ -205,12 +208,13 @@ impl Guard {
     }
 
     /// Reads a body that may be large, and returns its share of the memory for bodies.
-    async fn reserve_body(&self, request: &mut Request) -> Result<Option<SemaphorePermit<'_>>, ApiError> {
+    async fn reserve_body(&self, request: &mut Request) -> Result<Option<BodyShare<'_>>, ApiError> {
         let is_small =
             request.body().size_hint().upper().is_some_and(|bytes| bytes <= SMALL_BODY_BYTES as u64);
         let Some(bodies) = self.bodies.get().filter(|_| !is_small) else { return Ok(None) };
         let body = std::mem::take(request.body_mut());
-        let (body, memory) = bodies.read(body, SMALL_BODY_BYTES, self.body_bytes_max).await?;
+        let address = request.extensions().get().map(|Client(client)| network(client.ip()));
+        let (body, memory) = bodies.read(address, body, SMALL_BODY_BYTES, self.body_bytes_max).await?;
         *request.body_mut() = body;
         Ok(Some(memory))
     }
@@ -390,23 +394,28 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn only_small_bodies_are_read_while_the_memory_for_bodies_is_used_up() {
+    async fn an_address_gets_half_of_the_memory_for_bodies_and_small_ones_need_none() {
         let config = ServerConfig::new(SocketAddr::from(([127, 0, 0, 1], 0)));
         let (guard, largest) = (Guard::new(&config), config.body_bytes_max);
         guard.limit_bodies(0);
-        let read = async |bytes: usize| {
+        let read = async |host: u8, bytes: usize| {
             // A streamed body has no known length.
             let chunks = futures::stream::iter([Ok::<_, std::io::Error>(vec![1_u8; bytes])]);
             let mut request = Request::new(axum::body::Body::from_stream(chunks));
+            request.extensions_mut().insert(Client(SocketAddr::from(([10, 0, 0, host], 1))));
             let memory = guard.reserve_body(&mut request).await?;
             assert_eq!(to_bytes(request.into_body(), largest).await.unwrap().len(), bytes);
             Ok::<_, ApiError>(memory)
         };
-        let held = [read(largest).await.unwrap(), read(2 * SMALL_BODY_BYTES).await.unwrap()];
-        assert!(read(SMALL_BODY_BYTES).await.is_ok());
-        assert_eq!(read(SMALL_BODY_BYTES + 1).await.err(), Some(Rejection::Busy.into()));
-        drop(held);
-        assert!(read(largest).await.is_ok());
+        let busy = Some(ApiError::from(Rejection::Busy));
+        let first = read(1, largest).await.unwrap();
+        assert_eq!(read(1, 3 * SMALL_BODY_BYTES).await.err(), busy);
+        let _second = read(2, largest).await.unwrap();
+        assert_eq!(read(3, 4 * SMALL_BODY_BYTES).await.err(), busy);
+        let _rest = read(3, 3 * SMALL_BODY_BYTES).await.unwrap();
+        assert!(read(1, SMALL_BODY_BYTES).await.is_ok());
+        drop(first);
+        assert!(read(1, largest).await.is_ok());
     }
 
     #[tokio::test]

@@ -41,8 +41,8 @@ mod tests {
 
     #[tokio::test]
     async fn large_bodies_share_a_memory_limit_that_small_ones_do_not_need() {
-        let bodies = LargeBodies::new(EXCESS_BYTES_MAX);
-        let read = |bytes: usize| bodies.read(vec![0_u8; bytes].into(), 10, EXCESS_BYTES_MAX + 10);
+        let bodies = LargeBodies::new(EXCESS_BYTES_MAX, EXCESS_BYTES_MAX);
+        let read = |bytes: usize| bodies.read(None, vec![0_u8; bytes].into(), 10, EXCESS_BYTES_MAX + 10);
         let largest = read(EXCESS_BYTES_MAX + 10).await.unwrap();
         assert!(read(10).await.is_ok());
         assert_eq!(read(11).await.err(), Some(Rejection::Busy.into()));

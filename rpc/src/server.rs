@@ -266,7 +266,8 @@ impl Server {
     }
 
     /// Limits the total size of the bodies of all HTTP requests in progress to `bytes`, not counting the first
-    /// 8 KiB of each. Further requests fail with `busy`. Only the first call has an effect.
+    /// 8 KiB of each. One address may use half of that. Further requests fail with `busy`.
+    /// Only the first call has an effect.
     #[must_use]
     pub fn with_body_memory(self, bytes: usize) -> Self {
         self.guard.limit_bodies(bytes);
