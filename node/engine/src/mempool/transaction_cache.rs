@@ -202,11 +202,16 @@ impl VerifiedTransactions {
     }
 
     /// Queues a peer's transactions for verification, where compact proposals can already find them. Returns
-    /// `false` if the peer's queue is full, or if they are gossip for which the node has no memory.
-    pub(crate) fn arrived(&self, delivery: Delivery) -> bool {
-        let is_wanted =
-            delivery.verdict.is_none() || self.gossip().admit(delivery.from, &delivery.transactions);
-        is_wanted && self.waiting().add(delivery)
+    /// `false` if the peer's queue is full, or if all of them are gossip for which the node has no memory.
+    pub(crate) fn arrived(&self, mut delivery: Delivery) -> bool {
+        if delivery.verdict.is_some() && !self.gossip().admit(delivery.from, &mut delivery.transactions) {
+            // A batch that is not validated as a whole must not be propagated.
+            delivery.verdict = None;
+            if delivery.transactions.is_empty() {
+                return false;
+            }
+        }
+        self.waiting().add(delivery)
     }
 
     /// Returns the number of peers' transaction batches that wait for verification, and the number of their

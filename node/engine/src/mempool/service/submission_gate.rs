@@ -5,19 +5,25 @@
 //! nobody can use up an allowance with forged or repeated ones. Peers' transactions are limited before they
 //! are verified (`transaction_cache/gossip_allowance.rs`).
 
-use super::MempoolService;
-use super::block_space::claim;
 use crate::mempool::limits::LONG_ABOVE;
-use hashbrown::HashMap;
+use hashbrown::{HashMap, HashSet};
 use quorate_rpc::Rejection;
 use quorate_types::transaction::TRANSACTION_BYTES_MAX;
-use quorate_types::{OrganisationId, Transaction};
+use quorate_types::{AccountId, OrganisationId, Transaction};
 use tokio::sync::watch;
 
 /// The bytes of an organisation's short transactions that pass between two measurements of the memory, and as
-/// many of its long ones.
+/// many of its long ones. As many again are reserved for each payer's first short one, so that a flood from a few
+/// accounts does not shut out the others.
 const ALLOWANCE_BYTES: usize = 64 * 1024;
 const _: () = assert!(ALLOWANCE_BYTES >= TRANSACTION_BYTES_MAX);
+
+/// The part of an allowance that a transaction takes if it is accepted.
+pub(super) struct Charge {
+    allowance: (Option<OrganisationId>, bool),
+    payer: AccountId,
+    bytes: usize,
+}
 
 pub(super) struct SubmissionGate {
     /// Whether the node is above its memory budget. Every value that is sent renews the allowances.
@@ -25,25 +31,45 @@ pub(super) struct SubmissionGate {
     measurements: watch::Receiver<bool>,
     /// The bytes that have passed since the last measurement, by organisation and by whether they were long.
     passed: HashMap<(Option<OrganisationId>, bool), usize>,
+    /// The payers of the transactions that have passed since the last measurement.
+    payers: HashSet<AccountId>,
     rejected: u64,
 }
 
 impl SubmissionGate {
     pub(super) fn new() -> Self {
         let (above_budget, measurements) = watch::channel(false);
-        Self { above_budget, measurements, passed: HashMap::new(), rejected: 0 }
+        Self { above_budget, measurements, passed: HashMap::new(), payers: HashSet::new(), rejected: 0 }
+    }
+
+    /// Returns the channel to which each measurement of the memory reports whether the node is above its budget.
+    pub(super) fn above_budget(&self) -> watch::Sender<bool> {
+        self.above_budget.clone()
     }
 
     /// Returns whether submissions are limited, and renews the allowances after a measurement.
-    fn is_limiting(&mut self) -> bool {
+    pub(super) fn is_limiting(&mut self) -> bool {
         let is_above_budget = self.measurements.borrow_and_update();
         if is_above_budget.has_changed() {
             self.passed.clear();
+            self.payers.clear();
         }
         *is_above_budget
     }
 
-    fn reject(&mut self) -> Rejection {
+    /// Rejects a transaction if the allowance of its payer's organisation has no room for it.
+    pub(super) fn check(
+        &mut self,
+        organisation: Option<OrganisationId>,
+        transaction: &Transaction,
+    ) -> Result<Charge, Rejection> {
+        let (body, bytes) = (transaction.body(), transaction.bytes().len());
+        let (payer, is_long) = (body.sponsor.unwrap_or(body.account), bytes > LONG_ABOVE);
+        let reserve = if is_long || self.payers.contains(&payer) { 0 } else { ALLOWANCE_BYTES };
+        let allowance = (organisation, is_long);
+        if self.passed.get(&allowance).copied().unwrap_or(0) + bytes <= ALLOWANCE_BYTES + reserve {
+            return Ok(Charge { allowance, payer, bytes });
+        }
         self.rejected += 1;
         // Logged only at powers of two, so that a flood does not fill the log.
         if self.rejected.is_power_of_two() {
@@ -53,33 +79,12 @@ impl SubmissionGate {
                  safely resubmit them. Raise `memory_bytes` if this is frequent"
             );
         }
-        Rejection::Busy
-    }
-}
-
-impl MempoolService {
-    /// Returns the channel to which each measurement of the memory reports whether the node is above its budget.
-    pub(crate) fn above_budget(&self) -> watch::Sender<bool> {
-        self.gate.above_budget.clone()
+        Err(Rejection::Busy)
     }
 
-    /// Inserts a client's transaction, unless the node is short of memory and its organisation's allowance is
-    /// used up. An admin's freeze and a governance proposal need no allowance.
-    pub(super) fn insert_submitted(&mut self, transaction: Transaction) -> Result<(), Rejection> {
-        if !self.gate.is_limiting() || transaction.is_decision() || self.pool.contains(transaction.id()) {
-            return self.insert_one(transaction);
-        }
-        let (claim, bytes) = (claim(&self.tip, &transaction)?, transaction.bytes().len());
-        if claim.is_freeze() {
-            return self.insert_one(transaction);
-        }
-        let allowance = (claim.organisation(), bytes > LONG_ABOVE);
-        let passed = self.gate.passed.get(&allowance).copied().unwrap_or(0) + bytes;
-        if passed > ALLOWANCE_BYTES {
-            return Err(self.gate.reject());
-        }
-        self.insert_one(transaction)?;
-        self.gate.passed.insert(allowance, passed);
-        Ok(())
+    /// Charges an accepted transaction to its organisation's allowance.
+    pub(super) fn charge(&mut self, Charge { allowance, payer, bytes }: Charge) {
+        *self.passed.entry(allowance).or_default() += bytes;
+        self.payers.insert(payer);
     }
 }

@@ -25,14 +25,16 @@ impl GossipAllowance {
         self.passed = is_above_budget.then(HashMap::new);
     }
 
-    /// Charges a gossiped batch to its sender. Returns `false` if the batch must be ignored.
-    pub(super) fn admit(&mut self, from: NetworkKey, batch: &[Transaction]) -> bool {
+    /// Charges a gossiped batch to its sender. If its long transactions do not fit, removes them and returns `false`.
+    pub(super) fn admit(&mut self, from: NetworkKey, batch: &mut Vec<Transaction>) -> bool {
         let Some(passed) = &mut self.passed else { return true };
         let long: usize = batch.iter().map(|one| one.bytes().len()).filter(|bytes| *bytes > LONG_ABOVE).sum();
         let passed = passed.entry(from).or_default();
         let fits = *passed + long <= ALLOWANCE_BYTES;
         if fits {
             *passed += long;
+        } else {
+            batch.retain(|one| one.bytes().len() <= LONG_ABOVE);
         }
         fits
     }
@@ -50,8 +52,12 @@ mod tests {
         let mut allowance = GossipAllowance::default();
         for (is_above_budget, admitted) in [(true, 16), (true, 16), (false, 99)] {
             allowance.renew(is_above_budget);
-            assert_eq!((0..99).filter(|_| allowance.admit(flooder, &long)).count(), admitted);
-            assert!(allowance.admit(flooder, &short) && allowance.admit(other, &long));
+            assert_eq!((0..99).filter(|_| allowance.admit(flooder, &mut long.clone())).count(), admitted);
+            let mut mixed = [long.clone(), short.clone()].concat();
+            assert_eq!(allowance.admit(flooder, &mut mixed), !is_above_budget);
+            assert_eq!(mixed.contains(&long[0]), !is_above_budget);
+            assert!(mixed.contains(&short[0]), "a payment passes beside a flood");
+            assert!(allowance.admit(other, &mut long.clone()));
         }
     }
 }
