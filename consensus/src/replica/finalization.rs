@@ -3,7 +3,7 @@
 
 use super::blocks::{Broken, Execution};
 use super::effect::{Effect, Halt};
-use super::{AHEAD_MAX, CommittedTip, DECIDED_MAX, RECENT_MAX, Replica};
+use super::{AHEAD_MAX, CommittedTip, DECIDED_MAX, Phase, RECENT_MAX, Replica};
 use crate::message::SealedBlock;
 use quorate_types::certificate::PATH_HEADERS_MAX;
 use quorate_types::{BlockHash, CommitCertificate, Height};
@@ -149,7 +149,9 @@ impl Replica {
             self.recent.pop_first();
         }
         self.drop_overridden();
-        let accepted = self.view.accepted_at.get(&height).copied();
+        // Faulty validators could release withheld votes during a view change, to prolong it.
+        let is_normal = self.view.phase == Phase::Normal;
+        let accepted = self.view.accepted_at.get(&height).copied().filter(|_| is_normal);
         let latency_ms = accepted.map(|accepted| self.now.time.0.saturating_sub(accepted.0));
         self.epoch.timeout.committed(latency_ms, self.round_trip_ms);
         if let Some(latency_ms) = latency_ms {
@@ -159,7 +161,9 @@ impl Replica {
         self.forget(height);
         self.decisions.retain(|block, _| self.epoch.blocks.get(*block).is_some());
         // R32: each commit above the own tip restarts the timer.
-        self.view.timer.stop();
+        if is_normal {
+            self.view.timer.stop();
+        }
         self.withdraw_ask();
         if opens {
             self.release_old_epoch();

@@ -45,7 +45,7 @@ impl Replica {
     ///
     /// A transaction is overdue if the next block could include it, it arrived at least [`OVERDUE_TIMEOUTS`] base view timeouts
     /// ago, and no [`Effect::Excuse`](super::Effect::Excuse) has named it. The replica suspects a primary under which that is
-    /// true of some transaction for eight base timeouts without a break (R41).
+    /// true of some transaction for eight base timeouts without a break, or longer after failed views (R41).
     ///
     /// Safety does not depend on these reports. Until the first one, the replica treats the oldest transaction as overdue
     /// whenever a full block is pending.

@@ -151,7 +151,8 @@ impl Timeout {
         let needed_ms = slowest_ms.saturating_mul(LATENCY_FACTOR) - round_trip_ms.min(slowest_ms);
         let floor = self.base_ms.max(needed_ms).min(self.max_ms);
         self.current_ms = (self.current_ms / 2).max(floor);
-        self.backoff_ms = (self.backoff_ms / 2).max(self.base_ms);
+        // Slow commits keep a backoff that has proved necessary, but never raise it.
+        self.backoff_ms = (self.backoff_ms / 2).max(floor.min(self.backoff_ms));
     }
 }
 
@@ -191,6 +192,9 @@ mod tests {
             (timeout.ms(), timeout.backoff_ms())
         });
         assert_eq!(series, [(3000, 1000), (3000, 1000), (6000, 6000), (12_000, 12_000)]);
+        (0..3).for_each(|_| timeout.committed(Some(7_000), 0));
+        timeout.failed();
+        assert_eq!(timeout.ms(), 12_000, "a slow network keeps its backoff");
     }
 
     #[test]

@@ -2,7 +2,7 @@
 
 use super::fixture::*;
 use crate::replica::term_limit::{LAG_MS, TERM_TIMEOUTS};
-use crate::{Input, Pending, SealedBlock};
+use crate::{Input, Pending, Phase, SealedBlock};
 use quorate_types::TransactionId;
 
 const TERM_MS: u64 = TERM_TIMEOUTS * TIMEOUT_MS;
@@ -66,6 +66,21 @@ fn r41_failed_views_lengthen_the_term_and_slow_commits_do_not() {
     });
     assert_eq!(suspects, [false, true]);
     assert!(suspects_after(&mut failing, TERM_MS));
+}
+
+#[test]
+fn r32_a_commit_does_not_prolong_a_view_change() {
+    let (mut rig, block) = (Rig::new(2, 1), first(0, 1));
+    rig.accept(&block);
+    for from in [0, 3] {
+        rig.settled(from, ask(1, 1, 0));
+    }
+    rig.wait(TIMEOUT_MS - 1);
+    let timer = |rig: &Rig| (rig.replica.view.timer.progress, rig.replica.timeout_ms());
+    let before = timer(&rig);
+    assert!(before.0.is_some() && rig.replica.phase() != Phase::Normal);
+    commit(&mut rig, &block);
+    assert_eq!(timer(&rig), before);
 }
 
 #[test]
