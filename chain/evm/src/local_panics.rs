@@ -11,7 +11,7 @@ const LOCAL_CAUSES: [&str; 7] = [
     "memory allocator returned an error",
     "failed to generate random data",
     "ThreadRng",
-    "Once instance has previously been poisoned",
+    "instance has previously been poisoned",
 ];
 
 /// Returns the message of a panic if it shows a shortage of threads, memory, files or random numbers, or a library that
@@ -32,7 +32,7 @@ mod tests {
     use quorate_types::state::{StateError, StateKey, StateReader, StateValue};
     use quorate_types::{Address, Height, ResultHash, TimestampMs, Word};
     use std::hint::black_box;
-    use std::sync::Once;
+    use std::sync::{LazyLock, Once};
 
     /// A size in bytes that no machine can allocate.
     const TOO_LARGE: usize = usize::MAX / 4;
@@ -76,9 +76,11 @@ mod tests {
     #[test]
     fn a_shortage_never_becomes_a_receipt() {
         static LIBRARY: Once = Once::new();
+        static TABLE: LazyLock<()> = LazyLock::new(start_a_thread);
         let initialise = || LIBRARY.call_once(start_a_thread);
+        let look_up = || *TABLE;
         // The second initialisation finds that the first one has failed.
-        for shortage in [initialise, initialise, || reserve(TOO_LARGE)] as [fn(); 3] {
+        for shortage in [initialise, initialise, look_up, look_up, || reserve(TOO_LARGE)] as [fn(); 5] {
             let result = call_with(shortage);
             assert!(matches!(&result, Err(StateError::Store(why)) if why.contains("lacks")), "{result:?}");
         }
