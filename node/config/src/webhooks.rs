@@ -6,9 +6,9 @@ use quorate_platform::ErrorContext;
 use quorate_platform::files::{read_optional, unnamed_in};
 use quorate_webhooks::{Target, TargetSettings};
 use serde::{Deserialize, Serialize};
-use std::fs::File;
+use std::fs::{File, Metadata, Permissions};
 use std::io::{self, Write};
-use std::os::unix::fs::{MetadataExt, fchown};
+use std::os::unix::fs::{MetadataExt, PermissionsExt, fchown};
 use std::path::Path;
 
 /// The name of the file with the webhook targets, both in the node's directory and among the copies that a
@@ -34,8 +34,9 @@ pub fn load(directory: &Path) -> Result<Vec<Target>, ConfigError> {
 /// Changes the webhook targets in a node's directory durably. Nothing is written if `change` fails or leaves
 /// an invalid target.
 ///
-/// Only its owner can read the new file. If root writes it, that is the owner of the old file, or the owner of the
-/// directory if there was none or it was root's. Comments are not preserved.
+/// Only its owner can read the new file. If root writes it, it keeps the owner and group of the old file, and the mode
+/// 0640 if it had that. If there was no old file, or root had not shared it with a group, it goes to the owner of the
+/// directory. Comments are not preserved.
 ///
 /// # Errors
 /// Also fails if the file cannot be read or written, or if it is a symbolic link.
@@ -65,9 +66,13 @@ pub fn edit<E: From<ConfigError>>(
 
 fn write(directory: &File, home: &Path, text: &str) -> io::Result<()> {
     let mut file = unnamed_in(home, 0o600)?;
-    let old = home.join(FILE).symlink_metadata().ok().filter(|old| old.uid() != 0);
-    let owner = old.map_or_else(|| directory.metadata(), Ok)?;
     if file.as_file().metadata()?.uid() == 0 {
+        let old = home.join(FILE).symlink_metadata().ok().filter(Metadata::is_file);
+        let is_shared = old.as_ref().is_some_and(|old| old.mode() & 0o077 == 0o040);
+        if is_shared {
+            file.as_file().set_permissions(Permissions::from_mode(0o640))?;
+        }
+        let owner = old.filter(|old| is_shared || old.uid() != 0).map_or_else(|| directory.metadata(), Ok)?;
         fchown(file.as_file(), Some(owner.uid()), Some(owner.gid()))?;
     }
     file.write_all(text.as_bytes())?;

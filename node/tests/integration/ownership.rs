@@ -2,7 +2,7 @@
 
 use crate::interruption::{Workspace, entries, start_endless_restore};
 use std::fs;
-use std::os::unix::fs::{MetadataExt, chown};
+use std::os::unix::fs::{MetadataExt, PermissionsExt, chown};
 use std::path::PathBuf;
 
 const USER: u32 = 54_321;
@@ -62,11 +62,14 @@ fn replaced_settings_keep_their_owner_in_a_directory_of_root() {
         [("token", "--read".to_owned()), ("webhook", format!("--url {url} --rpc {url} --since 0"))]
     {
         let path = workspace.path(&format!("v/{kind}s.toml"));
-        workspace.succeed(&format!("{kind} add wallet --home v {options}"));
-        chown(&path, Some(USER), Some(USER)).unwrap();
-        workspace.succeed(&format!("{kind} remove wallet --home v"));
-        assert!(!fs::read_to_string(&path).unwrap().contains("wallet"), "{kind}");
-        let file = path.metadata().unwrap();
-        assert_eq!((file.uid(), file.gid()), (USER, USER), "{kind}");
+        for (user, mode) in [(USER, 0o600), (0, 0o640)] {
+            workspace.succeed(&format!("{kind} add wallet --home v {options}"));
+            chown(&path, Some(user), Some(USER)).unwrap();
+            fs::set_permissions(&path, PermissionsExt::from_mode(mode)).unwrap();
+            workspace.succeed(&format!("{kind} remove wallet --home v"));
+            assert!(!fs::read_to_string(&path).unwrap().contains("wallet"), "{kind}");
+            let file = path.metadata().unwrap();
+            assert_eq!((file.uid(), file.gid(), file.mode() & 0o777), (user, USER, mode), "{kind}");
+        }
     }
 }
