@@ -118,7 +118,8 @@ impl Exported {
         }
         Err(CliError::Usage(format!(
             "the export is incomplete, because the vault has not fetched {} of the records yet. Export again when \
-             `quorate private status` reports none missing",
+             `quorate private status` reports none missing. A damaged record of a collection that you have left cannot \
+             be fetched, so restore the vault's files or delete the record with `quorate private erase`",
             self.missing.len()
         )))
     }
