@@ -36,10 +36,11 @@ use downloads::{Downloads, Fetch};
 use missing::Missing;
 use obstacle::Obstacle;
 use past_state::PastStates;
-use quorate_journal::{Repairer, SegmentRepair};
+use quorate_journal::{Lack, Repairer, SegmentRepair};
 use quorate_types::block::Block;
 use quorate_types::codec::encode;
 use quorate_types::genesis::GenesisState;
+use quorate_types::{Height, TimestampMs};
 use set_aside::{KeptBodies, SetAside};
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -64,6 +65,12 @@ impl std::fmt::Debug for JournalRepair {
     }
 }
 
+/// Records the last block that the segments which were set aside are known to hold, and the bounds of their blocks.
+fn report_set_aside(shared: &Shared, last: Height, bounds: (Height, TimestampMs)) {
+    let mut status = shared.repair.lock();
+    (status.set_aside_up_to, status.set_aside_bounds) = (last, bounds);
+}
+
 impl JournalRepair {
     /// Creates the repair service of a ledger. A ledger must have at most one.
     ///
@@ -75,8 +82,13 @@ impl JournalRepair {
         let _ = past_state::remove(&scratch);
         let repairer = ledger.journal.repairer();
         // Reading the segments takes long, and until then at least the next block counts as missing.
-        let has_set_aside = repairer.aside_segments().is_ok_and(|segments| !segments.is_empty());
-        ledger.shared.repair.lock().set_aside_up_to = has_set_aside.then(|| ledger.tip().height.next());
+        if repairer.aside_segments().is_ok_and(|segments| !segments.is_empty()) {
+            report_set_aside(
+                &ledger.shared,
+                ledger.tip().height.next(),
+                (Height(u64::MAX), TimestampMs(u64::MAX)),
+            );
+        }
         Self {
             shared: Arc::clone(&ledger.shared),
             reader: ledger.reader(),
@@ -97,27 +109,43 @@ impl JournalRepair {
     pub fn repair(&self, segments: &[u64], peers: usize, fetch: Fetch<'_>, pace: Pace<'_>) {
         let mut downloads = Downloads::new(&self.reader, peers, fetch);
         let mut states = PastStates::new(&self.shared, &self.reader, self.genesis.as_deref(), &self.scratch);
+        let before = self.shared.repair.lock().obstacle.clone();
+        let report = |first: Option<&(&u64, Obstacle)>| {
+            let reason = first.map(|(segment, obstacle)| (**segment, obstacle.for_clients()));
+            self.shared.repair.lock().obstacle.clone_from(&reason);
+            reason
+        };
         let mut first_obstacle = None;
         for segment in segments {
-            match self.repair_segment(*segment, &mut downloads, &mut states, pace) {
+            let on_start = || drop(report(first_obstacle.as_ref()));
+            match self.repair_segment(*segment, &mut downloads, &mut states, &on_start, pace) {
                 Ok(()) => tracing::info!(segment, "a segment of the journal is whole again"),
                 Err(_) if pace().is_break() => return,
                 Err(_) if *segment < self.shared.journal.first().segment => {}
                 Err(obstacle) => first_obstacle = first_obstacle.or(Some((segment, obstacle))),
             }
         }
-        let reason = first_obstacle.as_ref().map(|(_, obstacle)| obstacle.for_clients());
-        let before = std::mem::replace(&mut self.shared.repair.lock().obstacle, reason.clone());
+        let is_shortage = |obstacle: &Obstacle| match obstacle {
+            Obstacle::Failed(error) => error.lack().is_some_and(Lack::passes),
+            obstacle => matches!(obstacle, Obstacle::DiskSpace(_)),
+        };
+        if first_obstacle.as_ref().is_some_and(|(_, obstacle)| !is_shortage(obstacle)) {
+            self.shared.repair.lock().failed_attempts += 1;
+        }
+        let reason = report(first_obstacle.as_ref());
         if let Some((segment, obstacle)) = first_obstacle.filter(|_| before != reason) {
             tracing::error!(segment, %obstacle, "cannot repair a segment of the journal yet");
         }
     }
 
+    /// Repairs one segment. `on_start` is called once the disk space and the blocks are available, before the long
+    /// part of the work, during which the obstacle of an earlier attempt must not be reported.
     fn repair_segment(
         &self,
         number: u64,
         downloads: &mut Downloads<'_>,
         states: &mut PastStates<'_>,
+        on_start: &dyn Fn(),
         pace: Pace<'_>,
     ) -> Result<(), Obstacle> {
         let mut segment = self.repairer.begin(number, pace)?;
@@ -132,12 +160,11 @@ impl JournalRepair {
         if self.shared.shelf.directory.free_bytes()? < needed {
             return Err(Obstacle::DiskSpace(needed.div_ceil(1 << 20)));
         }
-        if last_executed.is_some() && missing.len() > 1 {
-            // Restoring a state can take hours, which one unavailable block would waste.
-            for block in &missing {
-                downloads.next(block, &mut 0, pace)?.ok_or(Obstacle::Unavailable(block.height))?;
-            }
+        // Restoring a state can take hours, which one unavailable block would waste.
+        for block in &missing {
+            downloads.next(block, &mut 0, pace)?.ok_or(Obstacle::Unavailable(block.height))?;
         }
+        on_start();
         for block in &missing {
             // The state changes of a block whose body is damaged cannot be read for a later execution.
             let states = (Some(block.height) <= last_executed).then_some(&mut *states);
@@ -181,7 +208,7 @@ impl JournalRepair {
         let set_aside =
             self.set_aside.take().map_or_else(|| SetAside::read(&self.repairer, tip, pace), Ok)?;
         let set_aside = self.set_aside.insert(set_aside);
-        self.shared.repair.lock().set_aside_up_to = Some(set_aside.last_commit);
+        report_set_aside(&self.shared, set_aside.last_commit, (set_aside.last_commit, set_aside.last_time));
         set_aside.remove_below(self.reader.first_block(), durable)?;
         set_aside.blocks_above(tip, &self.kept_bodies, pace)
     }

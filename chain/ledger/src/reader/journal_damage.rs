@@ -8,11 +8,15 @@ impl Reader {
     #[must_use]
     pub fn journal_damage(&self) -> JournalDamage {
         let reported = self.shared.repair.lock().clone();
-        let segments = self.shared.journal.damaged_segments().len() as u64;
+        let (segments, tip) = (self.shared.journal.damaged_segments(), self.tip().height);
+        let obstacle = reported.obstacle.filter(|(segment, _)| segments.contains(segment));
+        let last = reported.set_aside_up_to.max(reported.stored_up_to);
         JournalDamage {
-            segments,
-            obstacle: reported.obstacle.filter(|_| segments > 0),
-            set_aside_up_to: reported.set_aside_up_to.filter(|last| *last > self.tip().height),
+            segments: segments.len() as u64,
+            obstacle: obstacle.map(|(_, reason)| reason),
+            failed_attempts: if segments.is_empty() { 0 } else { reported.failed_attempts },
+            set_aside_up_to: (last > tip).then_some(last),
+            set_aside_bounds: (reported.set_aside_up_to > tip).then_some(reported.set_aside_bounds),
         }
     }
 }

@@ -1,6 +1,6 @@
 //! The reported state of the journal's repair.
 
-use quorate_types::Height;
+use quorate_types::{Height, TimestampMs};
 
 /// The known damage in a ledger's journal, and the progress of its repair. The default value reports no damage.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -8,8 +8,30 @@ use quorate_types::Height;
 pub struct JournalDamage {
     /// Number of journal segments that wait for their repair. Some blocks in them cannot be read.
     pub segments: u64,
-    /// The reason why the last attempt to repair a segment failed, if it did. It names no file.
+    /// The reason why the last attempt to repair a segment failed, until a later one makes progress. It names no file.
     pub obstacle: Option<String>,
-    /// The last committed block in the segments that were set aside at a start, until the ledger has it again.
+    /// Number of failed repair attempts since the ledger was opened, or 0 while no segment is damaged. An attempt that
+    /// lacked disk space, memory or file descriptors does not count.
+    pub failed_attempts: u64,
+    /// The last block that the ledger is known to have had before damage made it open at a lower height, until the
+    /// ledger has that block again.
     pub set_aside_up_to: Option<Height>,
+    /// Upper bounds for the height and the time of the committed blocks above the tip that are still on disk, in
+    /// segments that were set aside. Both are the largest possible values until those segments have been read.
+    pub set_aside_bounds: Option<(Height, TimestampMs)>,
+}
+
+/// The findings of opening and of the repair, from which a reader derives the current [`JournalDamage`].
+#[derive(Clone, Debug, Default)]
+pub(crate) struct RepairStatus {
+    /// A segment whose last repair has failed, and the reason.
+    pub(crate) obstacle: Option<(u64, String)>,
+    /// See [`JournalDamage::failed_attempts`].
+    pub(crate) failed_attempts: u64,
+    /// The height of the state store's last checkpoint before the ledger was opened.
+    pub(crate) stored_up_to: Height,
+    /// The last committed block that the segments which were set aside are known to hold.
+    pub(crate) set_aside_up_to: Height,
+    /// Upper bounds for the height and the time of the committed blocks in the segments that were set aside.
+    pub(crate) set_aside_bounds: (Height, TimestampMs),
 }

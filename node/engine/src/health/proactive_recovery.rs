@@ -37,6 +37,9 @@ const SAID_BYTES_MAX: usize = 4 * 1024;
 const LACKING_PAUSE: Duration = Duration::from_secs(10);
 /// The interval at which a ledger audit checks whether the journal is repaired. Peers connect within this time.
 const REPAIR_PAUSE: Duration = Duration::from_secs(5);
+/// The number of repair attempts that must fail after the first [`REPAIR_PAUSE`] before a ledger audit fails. The first one may
+/// have begun before any peer was connected.
+const FAILED_ATTEMPTS: u64 = 2;
 /// The number of times that a ledger audit waits for a repair of the journal and starts again.
 const REPAIRS_AWAITED: u32 = 16;
 
@@ -167,10 +170,12 @@ fn verdict(
 
 /// Waits until the repair of the journal has succeeded or failed. Returns `None` if the node stops first.
 fn is_repaired(reader: &Reader, rest: &mut Rest) -> Option<bool> {
+    let mut earlier_failures = None;
     loop {
         rest.sleep(REPAIR_PAUSE).continue_value()?;
         let damage = reader.journal_damage();
-        if damage.segments == 0 || damage.obstacle.is_some() {
+        let limit = *earlier_failures.get_or_insert(damage.failed_attempts) + FAILED_ATTEMPTS;
+        if damage.segments == 0 || damage.failed_attempts >= limit {
             return Some(damage.segments == 0);
         }
     }
