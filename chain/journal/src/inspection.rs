@@ -7,14 +7,14 @@ use std::sync::Arc;
 
 use super::catalog::{Catalog, Segment, Shared};
 use super::compressed::SegmentFile;
-use super::disk::{Disk, DiskFile, DiskLock, read_exact_at};
+use super::disk::{Disk, DiskLock};
 use super::error::{Corruption, Error};
 use super::format::{SegmentHeader, segment_path};
 use super::layout::{ALIGNMENT, Position, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES, segment_number};
 use super::owner::Owner;
 use super::reader::{Entry, Reader, SCAN_WINDOW_BYTES, Slot, Window, slot};
 use super::recovery::{Tail, TornTail, lock};
-use super::remains::next_record;
+use super::remains::{broken, next_record};
 use super::segments::{is_unfinished, missing_successor, segment_header};
 
 /// One result of a [`Survey`], the read-only scan for damage through a journal.
@@ -301,7 +301,10 @@ fn parts(disk: &dyn Disk, dir: &Path, owner: Owner) -> Result<VecDeque<Part>, Er
             Err(error @ Error::Version { .. }) => return Err(error),
             Err(error) => {
                 damage.push(error);
-                let segment = guessed(file.as_ref(), (owner, *number), before.as_ref())?;
+                let identity = before.as_ref().map(|before| before.identity);
+                let segment =
+                    broken(&opened, (owner, *number), identity).map_err(Error::io("read", &path))?;
+                let segment = Segment { first_sequence: 1, ..segment };
                 Part { number: *number, path, segment, first_sequence: None, damage, tail: None }
             }
         };
@@ -316,22 +319,4 @@ fn parts(disk: &dyn Disk, dir: &Path, owner: Owner) -> Result<VecDeque<Part>, Er
         last.damage.push(missing_successor(dir, last.number));
     }
     Ok(parts)
-}
-
-/// Reconstructs a segment whose header is damaged, so that its records can still be verified. The journal's
-/// identity comes from the previous segment, or else from the remains of the header.
-fn guessed(
-    file: &dyn DiskFile,
-    (owner, number): (Owner, u64),
-    before: Option<&SegmentHeader>,
-) -> Result<Segment, Error> {
-    let path = Path::new("segment");
-    let bytes = file.len().map_err(Error::io("stat", path))?;
-    let mut identity = [0; 16];
-    if let Some(before) = before {
-        identity = before.identity;
-    } else if bytes >= SEGMENT_HEADER_BYTES {
-        read_exact_at(file, 40, &mut identity).map_err(Error::io("read", path))?;
-    }
-    Ok(Segment::of(&SegmentHeader { number, bytes, first_sequence: 1, identity, owner }))
 }

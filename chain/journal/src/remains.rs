@@ -96,6 +96,12 @@ impl Remains {
         Ok(())
     }
 
+    /// Returns whether any record can be read and verified.
+    pub(super) fn has_record(&self) -> bool {
+        self.walk(&mut |_, _, _| ControlFlow::Break(()))
+            .is_err_and(|error| error.kind() == io::ErrorKind::Interrupted)
+    }
+
     /// Returns the kind and payload of the record at an offset that [`Self::walk`] has found.
     pub(super) fn read(&self, offset: u64) -> io::Result<(u8, Vec<u8>)> {
         let (file, mut window) = (self.file.as_deref().ok_or(io::ErrorKind::NotFound)?, Window::default());
@@ -106,8 +112,9 @@ impl Remains {
     }
 }
 
-/// Describes a segment whose header or length is wrong, so that its records can still be verified.
-fn broken(
+/// Describes a segment whose header or length is wrong, so that its records can still be verified. Without an
+/// `identity`, the remains of the header supply it.
+pub(super) fn broken(
     opened: &SegmentFile,
     (owner, number): (Owner, u64),
     identity: Option<[u8; 16]>,

@@ -32,7 +32,7 @@ const SYNC_BYTES: u64 = 4 * 1024 * 1024;
 #[derive(Clone, Debug)]
 pub struct Repairer {
     pub(super) reader: Reader,
-    identity: [u8; 16],
+    pub(super) identity: [u8; 16],
     pub(super) owner: Owner,
 }
 

@@ -5,6 +5,7 @@
 
 use std::path::{Path, PathBuf};
 
+use super::catalog::Form;
 use super::disk::Disk;
 use super::error::Error;
 use super::format::segment_path;
@@ -76,7 +77,14 @@ impl AsideSegment {
     }
 
     fn open(&self) -> Result<Remains, Error> {
-        Remains::open(self.disk(), &self.path, (self.repairer.owner, self.number), None)
+        let open =
+            |identity| Remains::open(self.disk(), &self.path, (self.repairer.owner, self.number), identity);
+        // The file's own identity comes first, because the journal gets a new one if all its segments are set aside.
+        let own = open(None)?;
+        if own.segment.form != Form::Broken || own.has_record() {
+            return Ok(own);
+        }
+        open(Some(self.repairer.identity))
     }
 
     /// Passes the offset, kind and payload of each intact record to `visit`. `pace` may sleep or cancel.

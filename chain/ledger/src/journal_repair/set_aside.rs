@@ -9,7 +9,7 @@ use borsh::BorshDeserialize;
 use quorate_journal::{AsideSegment, Position, Reader, Repairer};
 use quorate_types::block::{Block, Header};
 use quorate_types::codec::decode;
-use quorate_types::ids::{BlockHash, Height};
+use quorate_types::ids::{BlockHash, Height, TimestampMs};
 use std::collections::BTreeMap;
 
 /// Number of blocks that are returned at once.
@@ -32,14 +32,16 @@ pub(super) struct SetAside {
     segments: Vec<Segment>,
     /// The highest block whose commit is intact in one of the segments.
     pub(super) last_commit: Height,
+    /// The latest time of an intact body in one of the segments.
+    pub(super) last_time: TimestampMs,
     are_bodies_taken: bool,
 }
 
 /// One segment that was set aside.
 struct Segment {
     file: AsideSegment,
-    /// The lowest height of an intact record.
-    lowest: Height,
+    /// The lowest height of an intact record, if there is one.
+    lowest: Option<Height>,
     /// The highest height that the segment may hold.
     highest: Height,
     /// The offsets of the records. They are in memory only while the ledger is within the segment's heights.
@@ -51,6 +53,8 @@ struct Segment {
 struct Offsets {
     bodies: BTreeMap<(Height, BlockHash), u64>,
     commits: BTreeMap<Height, u64>,
+    /// The latest time of a body.
+    last_time: TimestampMs,
 }
 
 impl Offsets {
@@ -58,8 +62,9 @@ impl Offsets {
         let mut offsets = Self::default();
         let mut visit = |offset: u64, kind: u8, mut payload: &[u8]| {
             if kind == BODY {
-                let header = Header::deserialize(&mut payload).ok();
-                offsets.bodies.extend(header.map(|header| ((header.height, header.hash()), offset)));
+                let Ok(header) = Header::deserialize(&mut payload) else { return };
+                offsets.bodies.insert((header.height, header.hash()), offset);
+                offsets.last_time = offsets.last_time.max(header.timestamp_ms);
             } else if is_commit(kind) {
                 offsets.commits.extend(Height::deserialize(&mut payload).ok().map(|height| (height, offset)));
             }
@@ -77,7 +82,7 @@ impl Segment {
         find: impl FnOnce(&Offsets) -> Option<u64>,
         pace: Pace<'_>,
     ) -> Result<Option<(u8, Vec<u8>)>, LedgerError> {
-        if !(self.lowest..=self.highest).contains(&height) {
+        if self.lowest.is_none_or(|lowest| !(lowest..=self.highest).contains(&height)) {
             return Ok(None);
         }
         let offsets = self.offsets.take().map_or_else(|| Offsets::read(&self.file, pace), Ok)?;
@@ -90,35 +95,38 @@ impl SetAside {
     /// Reads all segments that were set aside, to learn their heights. `tip` is the ledger's height.
     pub(super) fn read(repairer: &Repairer, tip: Height, pace: Pace<'_>) -> Result<Self, LedgerError> {
         let (mut segments, mut last_commit) = (Vec::new(), Height::ZERO);
+        let mut last_time = TimestampMs(0);
         for file in repairer.aside_segments()? {
-            let Offsets { bodies, commits } = Offsets::read(&file, pace)?;
+            let Offsets { bodies, commits, last_time: time } = Offsets::read(&file, pace)?;
+            last_time = last_time.max(time);
             let heights = bodies.keys().map(|(height, _)| *height).chain(commits.keys().copied());
-            let lowest = heights.clone().min().unwrap_or(Height(u64::MAX));
+            let lowest = heights.clone().min();
             let highest = heights.max().unwrap_or_default();
             last_commit = last_commit.max(commits.keys().next_back().copied().unwrap_or_default());
             segments.push(Segment { file, lowest, highest, offsets: None });
         }
-        // A file without an intact record is kept until the chain has passed all the others.
+        // A file without an intact record is read again at each start, until the chain has passed all the others.
         let end = segments.iter().map(|segment| segment.highest).fold(tip, Height::max);
         for segment in segments.iter_mut().filter(|segment| segment.highest == Height::ZERO) {
             segment.highest = end;
         }
-        Ok(Self { segments, last_commit, are_bodies_taken: false })
+        Ok(Self { segments, last_commit, last_time, are_bodies_taken: false })
     }
 
     /// Deletes the segments whose blocks are all below the ledger's `durable` height. A segment with blocks below the
-    /// ledger's `first` one is kept for the operator instead, because the ledger has not regained those.
+    /// ledger's `first` one is kept for the operator instead, because the ledger has not regained those. So is a
+    /// segment without an intact record, because its blocks are unknown.
     pub(super) fn remove_below(&mut self, first: Height, durable: Height) -> Result<(), LedgerError> {
         while let Some(index) = self.segments.iter().position(|segment| segment.highest < durable) {
             let Segment { file, lowest, .. } = self.segments.remove(index);
-            if first == Height(1) || (first..durable).contains(&lowest) {
+            if lowest.is_some_and(|lowest| lowest >= first) {
                 file.remove()?;
             } else {
                 let kept = file.keep()?;
                 tracing::warn!(
                     path = %kept.display(),
                     first = first.0,
-                    "a damaged part of the journal has blocks that the ledger no longer has. Delete the file if you \
+                    "a damaged part of the journal may have blocks that the ledger lacks. Delete the file if you \
                      do not need them"
                 );
             }

@@ -77,11 +77,16 @@ impl Upkeep {
         let steps: BTreeSet<_> =
             self.pruning.highest.values().map(|last| last.next()).chain([older]).collect();
         for step in steps.range(first.next()..).take_while(|step| **step <= older.min(limit).min(counted)) {
-            if let Some(time) = self.options.retain_time
-                && let Some(last) = self.reader.header(step.previous())?
-                && u128::from(tip.timestamp_ms.0.saturating_sub(last.timestamp_ms.0)) <= time.as_millis()
-            {
-                break;
+            if let Some(time) = self.options.retain_time {
+                let last = match self.reader.header(step.previous()) {
+                    // The age of a damaged block is unknown, so it is pruned with the next one that has expired.
+                    Err(error) if error.is_under_repair() => continue,
+                    last => last?,
+                };
+                let age_ms = last.map(|last| tip.timestamp_ms.0.saturating_sub(last.timestamp_ms.0));
+                if age_ms.is_some_and(|age_ms| u128::from(age_ms) <= time.as_millis()) {
+                    break;
+                }
             }
             first = *step;
         }

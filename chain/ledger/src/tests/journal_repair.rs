@@ -97,6 +97,13 @@ impl Node {
         JournalRepair::new(&self.opened.ledger, Arc::new(genesis()), self.data.path().join("scratch"), 0)
     }
 
+    /// Makes a snapshot every few blocks, and prunes as far as `options` allow.
+    fn upkeep(&self, options: UpkeepOptions) {
+        let options = UpkeepOptions { distance_bytes: 9_000, ..options };
+        let mut upkeep = Upkeep::new(&self.opened.ledger, Arc::new(genesis()), options);
+        while upkeep.step(&mut go_on).unwrap() {}
+    }
+
     /// Runs a pass of the scrub, and returns the damage that is known afterwards.
     fn scrub(&self) -> JournalDamage {
         while !matches!(self.opened.ledger.scrub(), Ok(false)) {
@@ -219,21 +226,20 @@ fn r70_nothing_unproven_is_written_and_a_block_that_nobody_supplies_is_reported(
         let [(block, ..), (child, _, certificate), _] = peer.blocks(from).try_into().unwrap();
         vec![(block, List::new(vec![child.header]).unwrap(), certificate)]
     };
-    assert!(node.repair(&[&by_child]).obstacle.unwrap().contains("does not fit"));
+    let remains = node.repair(&[&by_child]);
+    assert!(remains.obstacle.unwrap().contains("does not fit"));
+    assert_eq!(remains.failed_attempts, 3);
     assert_eq!(fs::read(segment(node.data.path(), place.commit.segment)).unwrap(), damaged);
 
-    assert_eq!(node.repair(&[&no_quorum, &by_child, &|from| peer.blocks(from)]), JournalDamage::default());
+    let remains = node.repair(&[&by_child, &no_quorum, &by_child, &|from| peer.blocks(from)]);
+    assert_eq!(remains, JournalDamage::default());
     node.assert_whole(&peer);
 }
 
 /// Returns a node that has pruned its first blocks, and keeps some below its oldest snapshot.
 fn pruned() -> Node {
     let node = Node::new(3, false);
-    let options =
-        UpkeepOptions { retain_blocks: Some(TIP - 3), distance_bytes: 9_000, ..UpkeepOptions::default() };
-    let mut upkeep = Upkeep::new(&node.opened.ledger, Arc::new(genesis()), options);
-    while upkeep.step(&mut go_on).unwrap() {}
-    drop(upkeep);
+    node.upkeep(UpkeepOptions { retain_blocks: Some(TIP - 3), ..UpkeepOptions::default() });
     node
 }
 
@@ -327,7 +333,12 @@ fn r71_a_ledger_that_cannot_be_restored_needs_only_its_damaged_blocks_from_peers
             let mut blocks = service.set_aside_blocks(&mut go_on).unwrap();
             if blocks.is_empty() {
                 let next = node.opened.ledger.tip().height.next();
-                assert_eq!(node.opened.reader.journal_damage().set_aside_up_to.is_some(), next < Height(TIP));
+                let damage = node.opened.reader.journal_damage();
+                assert!(damage.set_aside_up_to >= Some(next), "{damaged:?}");
+                // The last body is the uncommitted one.
+                let last = Height(if damaged.contains(&TIP) { TIP - 1 } else { TIP });
+                let bounds = (next < Height(TIP)).then_some((last, uncommitted.header.timestamp_ms));
+                assert_eq!(damage.set_aside_bounds, bounds);
                 fetched.push(next.0);
                 blocks.push(peer.blocks(next).remove(0));
             }
@@ -351,6 +362,80 @@ fn a_ledger_whose_journal_is_missing_starts_at_genesis_and_keeps_its_store() {
     let node = Node::new(3, false).restart(|data| fs::remove_dir_all(data.join("journal/chain")).unwrap());
     assert_eq!(node.opened.ledger.tip().height, Height::ZERO);
     assert!(node.data.path().join("state.damaged-1/applied").exists());
+    node.service().set_aside_blocks(&mut go_on).unwrap();
+    let reported = JournalDamage { set_aside_up_to: Some(Height(TIP)), ..JournalDamage::default() };
+    assert_eq!(node.opened.reader.journal_damage(), reported, "no file is left that state sync must spare");
+}
+
+#[test]
+fn r71_a_segment_without_its_header_is_read_and_one_without_any_intact_record_is_kept() {
+    let peer = Node::new(3, false);
+    for is_readable in [true, false] {
+        let node = Node::new(3, false);
+        let last = node.place(TIP).commit.segment;
+        let mut node = node.restart(|data| {
+            let mut bytes = fs::read(segment(data, last)).unwrap();
+            if is_readable {
+                bytes[..512].fill(0);
+            } else {
+                bytes.fill(0xff);
+            }
+            fs::write(segment(data, last), bytes).unwrap();
+        });
+        let mut service = node.service();
+        while node.opened.ledger.tip().height < Height(TIP) {
+            let found = service.set_aside_blocks(&mut go_on).unwrap().into_iter().next();
+            assert_eq!(found.is_some(), is_readable);
+            let next = node.opened.ledger.tip().height.next();
+            node.commit(found.unwrap_or_else(|| peer.blocks(next).remove(0)));
+        }
+        let block = next_block(&node.opened.ledger);
+        fixture::commit(&mut node.opened.ledger, &block, &[0, 1, 2]).unwrap();
+        service.set_aside_blocks(&mut go_on).unwrap();
+        assert!(node.opened.ledger.journal.repairer().aside_segments().unwrap().is_empty());
+        assert_eq!(segment(node.data.path(), last).with_extension("1.kept").exists(), !is_readable);
+    }
+}
+
+#[test]
+fn a_lost_segment_does_not_stop_pruning_by_time() {
+    let node = Node::new(3, false);
+    node.upkeep(UpkeepOptions::default());
+    let lost = node.place(3).body.segment;
+    let node = node.restart(|data| fs::remove_file(segment(data, lost)).unwrap());
+    let retain_time = Some(std::time::Duration::from_millis(1));
+    node.upkeep(UpkeepOptions { retain_time, ..UpkeepOptions::default() });
+    assert!(node.opened.ledger.journal.first().segment > lost);
+    assert_eq!(node.opened.reader.journal_damage(), JournalDamage::default());
+}
+
+#[test]
+fn an_obstacle_is_reported_no_longer_than_its_cause_lasts() {
+    let (mut node, peer) = (Node::new(3, false), Node::new(3, false));
+    let (reader, record) = (node.opened.reader.clone(), node.place(9).commit);
+    flip(node.data.path(), record);
+    node.scrub();
+    assert!(node.repair(&[]).obstacle.is_some());
+
+    // Cancel the next attempt as soon as it reports no obstacle, which must be before its end.
+    let mut pace =
+        || if reader.journal_damage().obstacle.is_some() { go_on() } else { ControlFlow::Break(()) };
+    node.service().repair(&[record.segment], 1, &mut |_, from| peer.blocks(from), &mut pace);
+    let damage = reader.journal_damage();
+    assert_eq!((damage.segments, damage.obstacle), (1, None));
+}
+
+#[test]
+fn the_obstacle_of_a_pruned_segment_is_not_reported_for_other_damage() {
+    let mut node = Node::new(3, false);
+    node.upkeep(UpkeepOptions::default());
+    flip(node.data.path(), node.place(1).body);
+    node.scrub();
+    assert!(node.repair(&[]).obstacle.is_some());
+    node.upkeep(UpkeepOptions { retain_blocks: Some(1), ..UpkeepOptions::default() });
+    flip(node.data.path(), node.place(TIP).body);
+    let damage = node.scrub();
+    assert_eq!((damage.segments, damage.obstacle), (1, None));
 }
 
 #[cfg(feature = "v0_5")]

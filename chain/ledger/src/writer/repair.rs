@@ -26,6 +26,7 @@ impl WithExecutor<LedgerOptions> {
     /// Returns the same errors as [`Ledger::open`].
     pub fn open_for_repair(&self, data: &Path, genesis: &GenesisState) -> Result<Opened, LedgerError> {
         let store = data.join("state");
+        let stored = SledStore::noted_in(&store);
         let mut opened = self.open_damaged(data, genesis);
         // Bringing an old saved tree up to date reads blocks that nothing else needs.
         if first_unusable(&opened).is_some()
@@ -49,6 +50,9 @@ impl WithExecutor<LedgerOptions> {
             opened = self.open_damaged(data, genesis);
         }
         let mut opened = opened?;
+        // If the journal has lost its end, only the store shows how far the ledger was.
+        opened.ledger.shared.repair.lock().stored_up_to =
+            stored.map(|applied| applied.height).unwrap_or_default();
         if let Some(from) = set_aside_from {
             opened.report.rebuilt =
                 Some(format!("the journal was damaged or missing from segment {from} on"));
