@@ -80,7 +80,7 @@ groups:
       - alert: LedgerDamaged
         expr: >-
           quorate_journal_damaged_segments + quorate_journal_set_aside_blocks + quorate_store_damaged_index_files
-          + quorate_bases_damaged + quorate_ledger_stopped > 0
+          + quorate_bases_damaged + quorate_history_index_damaged + quorate_ledger_stopped > 0
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has found damage in its ledger. Run `quorate why` for the state of the repair, and check the disk."

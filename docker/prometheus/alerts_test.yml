@@ -193,6 +193,7 @@ tests:
       - { series: 'quorate_journal_set_aside_blocks{instance="a"}', values: "0x3" }
       - { series: 'quorate_store_damaged_index_files{instance="a"}', values: "0x3" }
       - { series: 'quorate_bases_damaged{instance="a"}', values: "0x3" }
+      - { series: 'quorate_history_index_damaged{instance="a"}', values: "0x3" }
       - { series: 'quorate_ledger_stopped{instance="a"}', values: "0x3" }
     alert_rule_test:
       - eval_time: 2m

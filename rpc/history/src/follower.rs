@@ -45,9 +45,12 @@ impl Follower {
         let (indexed, receiver) = watch::channel(None);
         let stop = Arc::new(AtomicBool::new(false));
         let with_history = options.history;
-        let worker = Worker { reader, options, indexed, stop: Arc::clone(&stop) };
+        let is_damaged = Arc::new(AtomicBool::new(false));
+        let worker =
+            Worker { reader, options, indexed, stop: Arc::clone(&stop), is_damaged: Arc::clone(&is_damaged) };
         let thread = thread::Builder::new().name("index".to_owned()).spawn(move || worker.run())?;
-        let history = History { indexed: receiver, with_history, thread: thread.thread().clone() };
+        let history =
+            History { indexed: receiver, with_history, is_damaged, thread: thread.thread().clone() };
         Ok(Self { history, stop, thread: Some(thread) })
     }
 
@@ -71,6 +74,7 @@ struct Worker {
     options: Options,
     indexed: watch::Sender<Option<Indexed>>,
     stop: Arc<AtomicBool>,
+    is_damaged: Arc<AtomicBool>,
 }
 
 /// How the work on the index begins.
@@ -157,7 +161,14 @@ impl Worker {
 
     /// Opens the index if it fits the ledger and the settings.
     fn open(&self) -> Result<Store> {
-        let store = Store::open(&self.options.directory, self.options.reserve_bytes, self.memory_limit())?;
+        let recorded = Store::recorded_coverage(&self.options.directory);
+        let opened = Store::open(&self.options.directory, self.options.reserve_bytes, self.memory_limit());
+        let lacks_run = recorded.is_some_and(|recorded| match &opened {
+            Ok(store) => store.coverage() != recorded,
+            Err(error) => matches!(error, HistoryError::Unusable(_)),
+        });
+        self.is_damaged.fetch_or(lacks_run, Ordering::Relaxed);
+        let store = opened?;
         let Coverage { chain, history, floor, durable, block } = store.coverage();
         let first = self.reader.first_block().previous();
         let problem = match durable {
@@ -253,6 +264,8 @@ impl Worker {
             merger.thread().unpark();
             followed
         });
+        let is_damaged = store.check().is_err() || matches!(failure.get(), Some(HistoryError::Unusable(_)));
+        self.is_damaged.fetch_or(is_damaged, Ordering::Relaxed);
         let ended = store.check().and(failure.into_inner().map_or(followed, Err));
         match ended {
             // The older runs are intact, so the next opening continues from them.
@@ -342,6 +355,7 @@ impl Pass<'_> {
                 height = height.next();
                 self.publish(height);
             } else {
+                self.worker.is_damaged.store(false, Ordering::Relaxed);
                 thread::park_timeout(POLL);
             }
             if is_unsaved(height) && self.store.is_full() {

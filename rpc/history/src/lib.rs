@@ -47,6 +47,7 @@ use quorate_types::Height;
 use std::fmt;
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::Thread;
 use std::time::Duration;
 use store::Store;
@@ -117,6 +118,7 @@ struct Indexed {
 pub struct History {
     indexed: watch::Receiver<Option<Indexed>>,
     with_history: bool,
+    is_damaged: Arc<AtomicBool>,
     thread: Thread,
 }
 
@@ -133,6 +135,12 @@ impl History {
     #[must_use]
     pub fn height(&self) -> Option<Height> {
         self.indexed.borrow().as_ref().map(|indexed| indexed.height)
+    }
+
+    /// Returns whether a file of the index was found missing or damaged, and the index has not caught up since.
+    #[must_use]
+    pub fn is_damaged(&self) -> bool {
+        self.is_damaged.load(Ordering::Relaxed)
     }
 
     /// Returns the size of the index on disk, in bytes.

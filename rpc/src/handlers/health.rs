@@ -32,10 +32,15 @@ impl NodeView {
     /// Reports the node's health like [`Self::health`], with the causes and warnings in `diagnosis`.
     #[must_use]
     pub fn health_with(&self, diagnosis: &Diagnosis) -> Health {
+        self.health_with_index(diagnosis, false)
+    }
+
+    /// Reports the node's health like [`Self::health_with`], given the condition of the index of lists and history.
+    pub(crate) fn health_with_index(&self, diagnosis: &Diagnosis, is_index_damaged: bool) -> Health {
         let (mut node, tip) = self.seated();
         node.halted = node.halted.or_else(|| self.ledger_failure());
         let bases = self.reader.shelf().status();
-        let damage = damage::notes(&self.reader, &bases);
+        let damage = damage::notes(&self.reader, &bases, is_index_damaged);
         let mut health = Facts { damage, ..Facts::new(&node, diagnosis, &tip, now()) }.judge();
         health.notes.extend(bases.waits.map(|why| format!("This node is waiting because {why}.")));
         health

@@ -39,7 +39,8 @@ const fn max_behind() -> u64 {
 
 impl Api {
     pub(crate) fn health(&self) -> Health {
-        let health = self.view.health_with(&self.diagnosis());
+        let is_index_damaged = self.history.get().is_some_and(quorate_history::History::is_damaged);
+        let health = self.view.health_with_index(&self.diagnosis(), is_index_damaged);
         #[cfg(feature = "v0_5")]
         if let Some(vault) = self.vault.get() {
             return Health { notes: [health.notes, vault.notes()].concat(), ..health };

@@ -30,6 +30,15 @@ pub(crate) struct Situation {
     pub(crate) is_joining: bool,
 }
 
+impl Situation {
+    /// Counts the blocks above the tip in journal segments that were set aside (R71) among the node's blocks. `last`
+    /// bounds their height and time.
+    pub(crate) fn with_set_aside(self, last: Option<(Height, TimestampMs)>) -> Self {
+        let Some((height, time)) = last else { return self };
+        Self { tip: Point { height, time: time.max(self.tip.time) }, is_joining: false, ..self }
+    }
+}
+
 /// Checks whether state transfer may delete the node's blocks.
 pub(crate) fn permits(retention: &Retention, situation: Situation) -> bool {
     #[cfg(test)]
@@ -102,6 +111,24 @@ mod tests {
                 [false, true, true]
             );
         }
+    }
+
+    #[test]
+    fn r71_blocks_that_were_set_aside_are_given_up_like_any_others() {
+        let genesis = Point { height: Height::ZERO, time: TimestampMs(0) };
+        let rewound = Situation { tip: genesis, is_joining: true, ..STRANDED }
+            .with_set_aside(Some((BEHIND.tip.height, BEHIND.tip.time)));
+        for (blocks, time, expired) in [
+            (Some(1_000), None, true),
+            (Some(1_001), None, false),
+            (None, Some("119min"), true),
+            (None, Some("2h"), false),
+        ] {
+            assert_eq!(permits(&retention(blocks, time, None), rewound), expired, "{blocks:?} {time:?}");
+        }
+        let agreed = retention(None, None, Some(true));
+        assert!(permits(&agreed, rewound));
+        assert!(!permits(&agreed, Situation { is_stranded: false, ..rewound }));
     }
 
     #[test]

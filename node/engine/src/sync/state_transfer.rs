@@ -73,6 +73,12 @@ impl Witnesses {
         self.count(pruned.iter().copied()) >= needed
             && (is_stuck || tip == Height::ZERO && pruned.len() == offers.len())
     }
+
+    /// Checks whether an honest peer offers a snapshot above `tip`.
+    pub(crate) fn are_ahead(&self, offers: &Offers, tip: Height) -> bool {
+        let ahead = offers.iter().filter(|(_, offer)| offer.bases.iter().any(|base| base.height > tip));
+        self.count(ahead.map(|(peer, _)| peer)) >= self.enough
+    }
 }
 
 pub(crate) struct Sources {
@@ -318,6 +324,13 @@ mod tests {
             witnesses.choices(chain.reader.shelf(), Need::Behind(Height::ZERO), &offers(peers)).len()
         };
         assert_eq!((chosen(&[(1, 400), (8, 400), (9, 400)]), chosen(&[(1, 400), (2, 400)])), (0, 1));
+    }
+
+    #[test]
+    fn peers_are_ahead_only_on_the_word_of_enough_validators() {
+        let ahead = |peers: &[(u8, u64)], tip| witnesses(true).are_ahead(&offers(peers), Height(tip));
+        assert!(ahead(&[(1, 1), (2, 1)], 4) && !ahead(&[(1, 1), (9, 1)], 4));
+        assert!(!ahead(&[(1, 1), (2, 1)], u64::MAX), "no snapshot is above the tip");
     }
 
     #[test]

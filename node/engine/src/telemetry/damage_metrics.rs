@@ -11,6 +11,8 @@ pub(crate) struct DamageMetrics {
     repair_blocked: Gauge,
     set_aside_blocks: Gauge,
     stopped: Gauge,
+    /// Set by the task that measures the index of lists and history.
+    pub(crate) history_damaged: Gauge,
     scrub_state_percent: Gauge,
     scrub_height: Gauge,
     scrub_passes: Gauge,
@@ -22,11 +24,12 @@ impl DamageMetrics {
         registry.register("journal_damaged_segments", help, self.damaged_segments.clone());
         let help = "1 if the last attempt to repair a journal segment has failed";
         registry.register("journal_repair_blocked", help, self.repair_blocked.clone());
-        let help =
-            "Number of blocks that the ledger has to regain because a start has set damaged segments aside";
+        let help = "Number of blocks that the ledger has to regain because damage made it start from an earlier block";
         registry.register("journal_set_aside_blocks", help, self.set_aside_blocks.clone());
         let help = "1 if the ledger has stopped because of damage or a failure of the state store";
         registry.register("ledger_stopped", help, self.stopped.clone());
+        let help = "1 while the index of lists and history is rebuilt after damage";
+        registry.register("history_index_damaged", help, self.history_damaged.clone());
         let help = "Share of the state that the current or last pass of the scrub has checked";
         registry.register("scrub_state_percent", help, self.scrub_state_percent.clone());
         let help = "Height up to which the current or last pass of the scrub has checked the blocks";

@@ -26,12 +26,12 @@ use crate::error::{HistoryError, Result};
 use crate::memory::MemoryLimit;
 use directory::SectionCache;
 use memtable::Memtable;
-use quorate_ledger::journal::Disk;
+use quorate_ledger::journal::{Disk, FsDisk};
 use quorate_ledger::sorted_runs::{Cursor, ForwardCursor, Merged, ReverseCursor};
 use quorate_types::{BlockHash, Height};
 use run::Run;
 use run_writer::RunWriter;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 
@@ -77,6 +77,11 @@ fn free_bytes_needed(reserve: u64, size: u64, bytes: u64) -> u64 {
 }
 
 impl Store {
+    /// Returns the coverage that the manifest in `directory` records, if this release can read it.
+    pub(crate) fn recorded_coverage(directory: &Path) -> Option<Coverage> {
+        manifest::read(&FsDisk, directory).ok().map(|(coverage, _)| coverage)
+    }
+
     pub(crate) fn coverage(&self) -> Coverage {
         read(&self.committed).0
     }

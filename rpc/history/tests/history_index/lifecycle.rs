@@ -59,7 +59,32 @@ fn the_scrub_finds_a_damaged_page_that_no_query_reads() {
     fs::write(&path, &damaged).unwrap();
     chain.start_index(true);
     until("the run is replaced", || !fs::read(&path).is_ok_and(|bytes| bytes == damaged));
+    until("the report of the damage has ended", || !chain.history().is_damaged());
     check_lists(&chain);
+}
+
+#[test]
+fn damage_is_reported_until_the_index_is_rebuilt() {
+    let harms: [fn(&std::path::Path); 2] = [
+        |run| fs::remove_file(run).unwrap(),
+        |run| {
+            let mut bytes = fs::read(run).unwrap();
+            bytes[40] ^= 1;
+            fs::write(run, bytes).unwrap();
+        },
+    ];
+    for harm in harms {
+        let mut chain = Chain::new(20);
+        chain.start_index(false);
+        let _ = chain.query();
+        assert!(!chain.history().is_damaged());
+        chain.stop_index();
+        runs(&chain).iter().for_each(|run| harm(run));
+        // Without disk space, the rebuild cannot end.
+        chain.reserve_bytes = u64::MAX;
+        chain.start_index(false);
+        until("the damage is reported", || chain.history().is_damaged());
+    }
 }
 
 #[test]

@@ -1,9 +1,9 @@
-//! Builds the health report's notes about damage in this node's ledger. Each makes the node's health `degraded`.
+//! Builds the health report's notes about damage in this node's data. Each makes the node's health `degraded`.
 
 use quorate_ledger::{BaseStatus, Reader};
 
 /// Returns a note for each kind of damage that the node knows of.
-pub(super) fn notes(reader: &Reader, snapshots: &BaseStatus) -> Vec<String> {
+pub(super) fn notes(reader: &Reader, snapshots: &BaseStatus, is_history_damaged: bool) -> Vec<String> {
     let (journal, mut notes) = (reader.journal_damage(), Vec::new());
     if journal.segments > 0 {
         let repair = match journal.obstacle {
@@ -32,6 +32,13 @@ pub(super) fn notes(reader: &Reader, snapshots: &BaseStatus) -> Vec<String> {
             files(indexes)
         ));
     }
+    if is_history_damaged {
+        notes.push(
+            "This node's index of lists and history is damaged, so those queries may fail. It is rebuilding the index. \
+             Check its disk."
+                .to_owned(),
+        );
+    }
     for (id, _) in snapshots.bases.iter().filter(|(_, damage)| damage.is_some()) {
         notes.push(format!(
             "The state snapshot at height {} is damaged. This node is repairing it.",
@@ -49,7 +56,7 @@ fn files(count: u64) -> String {
 mod tests {
     use crate::test_chain::TestChain;
     use crate::view::{NodeStatus, NodeView, Presence};
-    use crate::{ApiError, Rejection};
+    use crate::{ApiError, Diagnosis, Rejection};
     use quorate_ledger::LedgerOptions;
     use quorate_rpc_types::node::HealthStatus;
     use std::os::unix::fs::FileExt;
@@ -63,6 +70,9 @@ mod tests {
         let status = watch::channel(NodeStatus { validators, ..NodeStatus::default() }).1;
         let view = NodeView { status, ..chain.api.view.clone() };
         assert_eq!(view.health().status, HealthStatus::Ok);
+        let health = view.health_with_index(&Diagnosis::default(), true);
+        assert_eq!(health.status, HealthStatus::Degraded);
+        assert!(health.reason.unwrap().contains("index of lists and history is damaged"));
 
         let segment = chain.directory.path().join("journal/chain/0000000001.journal");
         std::fs::File::options().write(true).open(segment).unwrap().write_all_at(b"damage", 600).unwrap();

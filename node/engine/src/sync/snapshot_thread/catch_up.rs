@@ -41,9 +41,18 @@ fn restrict_offers<'a>(
     ))
 }
 
-/// Explains why the node cannot catch up, if all peers have pruned its next block.
-fn stranded_because(offers: &Offers, tip: Height, other_way: &str) -> Option<String> {
-    let first = offers.values().map(|offer| offer.first).min().filter(|first| *first > tip.next())?;
+/// Explains why the node cannot catch up, if all peers have pruned its next block or that block `is_lost`.
+fn stranded_because(offers: &Offers, tip: Height, is_lost: bool, other_way: &str) -> Option<String> {
+    let first = offers.values().map(|offer| offer.first).min()?;
+    if first <= tip.next() {
+        return is_lost.then(|| {
+            format!(
+                "no peer has supplied block {}, which this node has lost through damage. Add a node that has it \
+                 with --peer, restore a backup, or {other_way}",
+                tip.next()
+            )
+        });
+    }
     Some(format!(
         "its peers have pruned the blocks below {first}, which this node needs to catch up. Add an archive \
          node with --peer, import an archive, or {other_way}"
@@ -62,8 +71,9 @@ impl Thread {
         let witnesses = self.sources.witnesses(known);
         let mut offers = self.sources.offers(&witnesses, &self.rest);
         let consumers = self.consumers_to_wait_for(need, &offers, &witnesses);
+        let is_lost = self.is_next_block_lost(need, &offers, &witnesses);
         if let Err(other_way) = restrict_offers(offers.values_mut(), &consumers, tip.height) {
-            self.stuck = stranded_because(&offers, tip.height, &other_way);
+            self.stuck = stranded_because(&offers, tip.height, is_lost, &other_way);
             return false;
         }
         let (mut is_refused, mut is_proven) = (false, false);
@@ -82,7 +92,7 @@ impl Thread {
             Ok(Err(None)) if is_refused => {
                 let other_way = "start with --state-transfer, which deletes this node's blocks and \
                      continues from a peer's state snapshot";
-                stranded_because(&offers, tip.height, other_way)
+                stranded_because(&offers, tip.height, is_lost, other_way)
             }
             Ok(Err(why)) => why,
             Err(error) => Some(reason(&error)),
@@ -93,13 +103,28 @@ impl Thread {
         shelf.first() > self.with.reader.tip().height.next()
     }
 
+    /// Checks whether the next block cannot be obtained.
+    fn is_stranded(&self, need: Need, offers: &Offers, witnesses: &Witnesses) -> bool {
+        let tip = self.with.reader.tip().height;
+        witnesses.is_stranded(offers, tip, need == Need::Stuck(tip))
+            || self.is_next_block_lost(need, offers, witnesses)
+    }
+
+    /// Checks whether damage has cost this node its next block (R71), and peers that are ahead do not supply it. Their
+    /// copies may be damaged too, which their offers do not show.
+    fn is_next_block_lost(&self, need: Need, offers: &Offers, witnesses: &Witnesses) -> bool {
+        let tip = self.with.reader.tip().height;
+        need == Need::Stuck(tip)
+            && self.with.reader.journal_damage().set_aside_up_to.is_some()
+            && witnesses.are_ahead(offers, tip)
+    }
+
     /// Returns the registered block stream readers (consumers) whose blocks state sync must not skip.
     /// Webhooks do not count if the next block cannot be obtained, because they must not keep a validator out
     /// of consensus. They then stop and report the missing blocks.
     fn consumers_to_wait_for(&self, need: Need, offers: &Offers, witnesses: &Witnesses) -> Vec<Consumer> {
         let mut consumers = self.with.upkeep.consumers_needing(Height(u64::MAX));
-        let tip = self.with.reader.tip().height;
-        if witnesses.is_stranded(offers, tip, need == Need::Stuck(tip)) {
+        if self.is_stranded(need, offers, witnesses) {
             consumers.retain(|consumer| !quorate_webhooks::is_webhook(consumer));
         }
         consumers
@@ -142,14 +167,10 @@ impl Thread {
                 height: choice.id.height.max(self.reached(&tip).unwrap_or_default()),
                 time: header.map_or_else(now, |header| header.timestamp_ms.max(self.confirmed_time(&tip))),
             },
-            is_stranded: witnesses.is_stranded(offers, tip.height, is_stuck),
+            is_stranded: self.is_stranded(need, offers, witnesses),
             is_joining: self.is_joining,
         };
-        // The blocks that were set aside are above the tip, so only the operator can give them up.
-        let has_set_aside = self.with.reader.journal_damage().set_aside_up_to.is_some();
-        if has_set_aside && !(self.retention.may_discard_retained && situation.is_stranded) {
-            return false;
-        }
+        let situation = situation.with_set_aside(self.with.reader.journal_damage().set_aside_bounds);
         choice.id.height > tip.height && !has_resumed && permits(&self.retention, situation)
     }
 
@@ -229,6 +250,17 @@ mod tests {
     use crate::test_support::Chain;
     use quorate_ledger::BaseId;
     use quorate_types::Epoch;
+
+    #[test]
+    fn a_lost_block_that_no_archive_supplies_is_explained() {
+        let offers = Offers::from([(
+            quorate_p2p::NetworkKey([1; 32]),
+            Offer { first: Height(1), bases: List::default() },
+        )]);
+        assert_eq!(stranded_because(&offers, Height(4), false, "agree"), None);
+        let why = stranded_because(&offers, Height(4), true, "agree").unwrap();
+        assert!(why.starts_with("no peer has supplied block 5") && why.ends_with("or agree"), "{why}");
+    }
 
     #[test]
     fn state_transfer_never_skips_a_block_that_a_consumer_needs() {
