@@ -109,6 +109,7 @@ impl MemoryKeeper {
         let total = process.map_or(counted + self.budget.store_cache_bytes, |process| process.total);
         metrics.memory.set_use(total, &parts);
         metrics.store.set(reader.store_usage());
+        metrics.damage.history_damaged.set(history.is_damaged().into());
 
         let is_above_budget = total > self.budget.total_bytes;
         above_budget.send_replace(is_above_budget);
