@@ -44,7 +44,7 @@ pub(super) enum Line {
     },
 }
 
-/// Write an encrypted backup of the records of one collection, or of all collections.
+/// Write an encrypted backup of one collection or of all.
 ///
 /// The program `age` must be installed. It encrypts the records as they arrive, so no plaintext is written to disk. Erasing a
 /// record does not remove it from existing exports, so keep them only as long as you must.
