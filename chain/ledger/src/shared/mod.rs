@@ -38,6 +38,7 @@ mod version_reader;
 
 pub use memory::LedgerMemory;
 pub use repair_status::JournalDamage;
+use repair_status::RepairStatus;
 pub use version_reader::VersionReader;
 
 use crate::consumers::Registry;
@@ -80,7 +81,7 @@ pub(super) struct Shared {
     /// The current set of index runs (files of sorted index entries).
     runs: RwLock<Arc<RunSet>>,
     /// The outcome of the last attempt to repair the journal. The journal itself counts its damaged segments.
-    pub(super) repair: Mutex<JournalDamage>,
+    pub(super) repair: Mutex<RepairStatus>,
     /// The reason why the rebuild of a damaged index file has to wait, if one does.
     pub(super) index_obstacle: Mutex<Option<String>>,
     failure: OnceLock<String>,
@@ -151,7 +152,7 @@ impl Shared {
             tip: RwLock::new(Rank::Tip, tip),
             leaves: Mutex::new(Rank::Leaves, Cache::new(leaf_bytes)),
             runs: RwLock::new(Rank::Runs, runs),
-            repair: Mutex::new(Rank::Progress, JournalDamage::default()),
+            repair: Mutex::new(Rank::Progress, RepairStatus::default()),
             index_obstacle: Mutex::new(Rank::Progress, None),
             failure: OnceLock::new(),
         }
