@@ -77,6 +77,18 @@ def test_every_way_to_sign_can_be_refused(devnet: Devnet, client: Client, organi
         devnet.client(consent="no")
 
 
+def test_a_node_that_lacks_the_account_does_not_pass_the_check(devnet: Devnet, organisation: str, caplog: pytest.LogCaptureFixture) -> None:
+    key = register(devnet, organisation)
+    missing = {"jsonrpc": "2.0", "id": 1, "error": {"code": 1, "message": "no", "data": {"reason": "not_found"}}}
+    with Proxy(devnet.urls[0], lambda request, forward: missing if request["method"] == "account" else forward()) as proxy:
+        with Client([proxy.url], consent="refuse") as strict, pytest.raises(errors.NotFound):
+            pay(devnet, strict, key)
+        with Client([proxy.url]) as client:
+            for _ in range(2):
+                client.account(key).prepare([steps.transfer(devnet.other, client.native(1))])
+    assert caplog.text.count("cannot check") == 2
+
+
 def test_a_failed_check_stops_only_a_client_that_refuses(devnet: Devnet, organisation: str, caplog: pytest.LogCaptureFixture) -> None:
     key = register(devnet, organisation)
     forbidden = {"jsonrpc": "2.0", "id": 1, "error": {"code": 1, "message": "no", "data": {"reason": "forbidden"}}}

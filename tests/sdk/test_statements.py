@@ -66,6 +66,14 @@ def test_a_large_proof_comes_in_parts(devnet: Devnet, splitting: Client, books: 
     assert [(part.opening.units, part.closing.units) for part in parts] == [(0, 1250), (1250, 1255), (1255, 1055)]
 
 
+def test_a_part_that_ends_early_is_rejected(books: SimpleNamespace) -> None:
+    message = "Split the period at 2026-03-01T00:00:00.000Z and prove each part"
+    split = {"error": {"code": -32602, "message": message, "data": {"reason": "bad_parameters"}}}
+    proxy = Proxy(books.url, lambda request, _: {"result": {"period_ended": False}} if "to" in request["params"] else split)
+    with proxy, Client([proxy.url]) as client, pytest.raises(errors.Unverified, match="ends before its period"):
+        next(client.statement_proofs(books.me))
+
+
 def test_a_large_statement_is_joined_from_its_parts(client: Client, splitting: Client, books: SimpleNamespace) -> None:
     assert splitting.statement(books.me, books.chf) == client.statement(books.me, books.chf)
 

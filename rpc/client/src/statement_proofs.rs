@@ -13,8 +13,8 @@ impl Client {
     /// The proofs are not verified yet. Check each with [`SavedProof::verify`], and check that its opening block is the
     /// closing block of the previous one.
     ///
-    /// An item is an error in the same cases as [`Self::save_proof`], or if the account's transactions in a single block
-    /// are too large for a proof. An error ends the iteration.
+    /// An item is an error in the same cases as [`Self::save_proof`], if the account's transactions in a single block
+    /// are too large for a proof, or if a part before the last is provisional. An error ends the iteration.
     pub fn save_proof_parts<'a>(
         &'a self,
         method: &'a str,
@@ -25,7 +25,14 @@ impl Client {
             let whole = remaining.take()?;
             let mut part = whole.clone();
             loop {
-                let result = self.save_proof(method, part.clone());
+                let result = self.save_proof(method, part.clone()).and_then(|saved| {
+                    if remaining.is_some() && json!(saved)["result"]["period_ended"] != true {
+                        return Err(ClientError::Saved(
+                            "a part of the statement ends before its period does".into(),
+                        ));
+                    }
+                    Ok(saved)
+                });
                 let Some(time) = result.as_ref().err().and_then(|error| split_time(error, &part)) else {
                     remaining.take_if(|_| result.is_err());
                     return Some(result);

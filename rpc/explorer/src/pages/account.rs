@@ -94,8 +94,8 @@ fn consent_warning(explorer: &Explorer, labels: &Labels<'_>, account: &AccountVi
         @if let Some(organisation) = account.organisation.filter(|_| account.nonce == Nonce::ZERO && !has_agreed()) {
             p.badge.warn {
                 "⚠ This account is registered for the organisation " (labels.organisation(organisation))
-                ", but has not consented to it. Its first transaction gives that consent, and the organisation's admins "
-                "can then replace its keys and take its funds."
+                ", but has not consented to it. Its first transaction gives that consent. From then on at the latest, "
+                "the organisation's admins can replace its keys and take its funds."
             }
         }
     }

@@ -24,26 +24,31 @@ use std::time::{Duration, Instant};
 /// their binary encoding. As JSON they take up to three times as much, which still fits into a response.
 const EVIDENCE_BYTES_MAX: usize = 10 * 1024 * 1024;
 /// The time limit for collecting the proofs of an account statement. It is below the time limit of a request.
+/// The SDKs extend their own time limit by as much.
 const EVIDENCE_TIME: Duration = Duration::from_secs(15);
 
-/// Returns the error for a proof that exceeds a limit in `block`. Clients read the time after "Split the period at".
-fn too_large(statement: &Statement, block: &Header) -> HistoryError {
-    HistoryError::Invalid(if block.height > statement.opening.height.next() {
-        format!(
-            "the statement is too large to be proven in one file, which holds at most {PROVEN_TRANSACTIONS_MAX} \
-             transactions, and fewer if they are large. Split the period at {} and prove each part",
-            Time::from(block.timestamp_ms)
-        )
-    } else {
-        format!(
-            "the account's transactions in block {} are too large to be proven in one file, and a block cannot be \
-             split. Prove the periods before and after that block, and its transactions one by one",
-            block.height
-        )
-    })
-}
-
 impl Query<'_> {
+    /// Returns the error for a proof that exceeds a limit in `block`. Clients read the time after "Split the period at".
+    fn too_large(&self, statement: &Statement, block: &Header) -> Result<HistoryError> {
+        if block.height <= statement.opening.height.next() {
+            return Ok(HistoryError::Invalid(format!(
+                "the account's transactions in block {} are too large to be proven in one file, and a block cannot be \
+                 split. Prove the periods before and after that block, and its transactions one by one",
+                block.height
+            )));
+        }
+        let time = Time::from(block.timestamp_ms);
+        // A part that ends before the asset exists has no statement.
+        let advice = match self.state_at(block.height.previous())?.get(&StateKey::Asset(statement.asset))? {
+            Some(_) => format!("Split the period at {time} and prove each part"),
+            None => format!("The asset did not exist before {time}, so start the period when it was created"),
+        };
+        Ok(HistoryError::Invalid(format!(
+            "the statement is too large to be proven in one file, which holds at most {PROVEN_TRANSACTIONS_MAX} \
+             transactions, and fewer if they are large. {advice}"
+        )))
+    }
+
     pub(super) fn certified(&self, height: Height) -> Result<CertifiedHeader> {
         self.reader.certified(height)?.ok_or_else(|| self.pruned(None))
     }
@@ -114,7 +119,7 @@ impl Query<'_> {
         }
         self.check_kept(Some(store), statement.opening.height)?;
         if let Some(excess) = positions.iter().nth(PROVEN_TRANSACTIONS_MAX) {
-            return Err(too_large(statement, &self.certified(excess.height())?.header));
+            return Err(self.too_large(statement, &self.certified(excess.height())?.header)?);
         }
         Ok(positions.into_iter().collect())
     }
@@ -142,8 +147,9 @@ impl Query<'_> {
                 bytes += transaction.bytes().len();
                 bytes +=
                     encode(&(receipt, &proof.transaction_path, &proof.receipt_path, &row.movements)).len();
-                if bytes > EVIDENCE_BYTES_MAX || Instant::now() >= deadline {
-                    return Err(too_large(statement, &committed.block.header));
+                // No split makes the first block faster.
+                if bytes > EVIDENCE_BYTES_MAX || (!blocks.is_empty() && Instant::now() >= deadline) {
+                    return Err(self.too_large(statement, &committed.block.header)?);
                 }
                 evidence.transactions.push(proof);
             }

@@ -1,6 +1,6 @@
 //! Requests that ask for too much get a page or a clear error.
 
-use crate::chain::{Chain, create, id, pay, put};
+use crate::chain::{Chain, create, euro, id, pay, put};
 use crate::model::request;
 use quorate_history::HistoryError;
 use quorate_rpc_types::history::POINTS_MAX;
@@ -85,6 +85,12 @@ fn a_proof_of_large_transactions_is_limited_by_its_size() {
     let (first, rest) = (prove(None, time).unwrap(), prove(Some(time), "2026-02").unwrap());
     assert_eq!(first.statement.closing, rest.statement.opening);
     assert_eq!([first, rest].map(|part| part.evidence.unwrap().blocks.len()), [7, 1]);
+
+    chain.send(0, vec![create("EUR", 1)]);
+    chain.commit();
+    let young = request(json!({ "address": id(0), "asset": euro(0), "prove": true }));
+    let error = invalid(chain.query().statement(&young));
+    assert!(error.contains("start the period when it was created") && !error.contains("Split"), "{error}");
 }
 
 #[test]

@@ -5,7 +5,7 @@
 
 use crate::client::Client;
 use crate::consent_policy::Consent;
-use crate::error::Error;
+use crate::error::{Error, ErrorKind};
 use crate::lock::lock;
 use quorate_rpc_types::state::{Account, QueryState};
 use quorate_types::proof::Hexed;
@@ -28,9 +28,8 @@ impl Client {
             if lock(checked).contains(&account) {
                 continue;
             }
-            let (warning, is_final) = match self.consent_state(account).await {
-                Ok(State::NoAccount) => continue,
-                Ok(State::Awaiting(organisation)) if consent != Consent::Only(organisation) => {
+            let (warning, is_final) = match self.awaiting_consent(account).await {
+                Ok(Some(organisation)) if consent != Consent::Only(organisation) => {
                     let warning = describe(account, organisation);
                     if consent != Consent::Warn {
                         return Err(Error::consent_refused(&warning));
@@ -41,7 +40,9 @@ impl Client {
                 Err(error) if consent != Consent::Warn => return Err(error),
                 Err(error) => (
                     describe_failure(account, &error),
-                    !error.is_temporary() && !is_before_first_block(&error),
+                    !error.is_temporary()
+                        && error.kind() != ErrorKind::NotFound
+                        && !is_before_first_block(&error),
                 ),
             };
             let is_first = {
@@ -63,33 +64,29 @@ impl Client {
     pub(crate) async fn consent_warnings(&self, body: &TransactionBody) -> Vec<String> {
         let mut warnings = Vec::new();
         for account in once(body.account).chain(body.parties()) {
-            warnings.extend(match self.consent_state(account).await {
-                Ok(State::Awaiting(organisation)) => Some(describe(account, organisation)),
-                Ok(_) => None,
+            warnings.extend(match self.awaiting_consent(account).await {
+                Ok(organisation) => organisation.map(|organisation| describe(account, organisation)),
                 Err(error) => describe_failure(account, &error),
             });
         }
         warnings
     }
 
-    async fn consent_state(&self, id: AccountId) -> Result<State, Error> {
-        let Some(account) = self.state(Account::new(id)).await?.value else { return Ok(State::NoAccount) };
+    /// Returns the account's organisation if the account has not consented to it yet. A missing account is an error,
+    /// because the node may lag behind the one that receives the transaction.
+    async fn awaiting_consent(&self, id: AccountId) -> Result<Option<OrganisationId>, Error> {
+        let missing =
+            || Error::new(ErrorKind::NotFound, format_args!("the node has no account {}", id.bech32m()));
+        let account = self.state(Account::new(id)).await?.value.ok_or_else(missing)?;
         let Some(organisation) = account.organisation.filter(|_| account.nonce == Nonce::ZERO) else {
-            return Ok(State::Settled);
+            return Ok(None);
         };
         let entry = self.state(QueryState::new(Hexed(StateKey::Standing(id)))).await?.value;
         Ok(match entry.and_then(|entry| entry.value) {
-            Some(Hexed(StateValue::Standing(Standing { agreed: true, .. }))) => State::Settled,
-            _ => State::Awaiting(organisation),
+            Some(Hexed(StateValue::Standing(Standing { agreed: true, .. }))) => None,
+            _ => Some(organisation),
         })
     }
-}
-
-enum State {
-    NoAccount,
-    /// The account has no organisation, or has consented to it.
-    Settled,
-    Awaiting(OrganisationId),
 }
 
 fn describe(account: AccountId, organisation: OrganisationId) -> String {

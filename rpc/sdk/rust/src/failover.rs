@@ -3,6 +3,7 @@
 use crate::client::Client;
 use crate::error::{Error, ErrorKind};
 use crate::host::{Request, Response};
+use quorate_rpc_types::statement::StatementOf;
 use quorate_rpc_types::{Call, RpcError, fits};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -16,6 +17,8 @@ const ROUNDS: usize = 3;
 pub(crate) const PAUSE: Duration = Duration::from_millis(250);
 /// The longest pause between two rounds of a read.
 pub(crate) const LONGEST_PAUSE: Duration = Duration::from_secs(2);
+/// The time for which a node collects the proof of a statement before it says where to split the period.
+const STATEMENT_PROOF_TIME: Duration = Duration::from_secs(15);
 
 /// A JSON-RPC response.
 #[derive(Deserialize)]
@@ -66,10 +69,12 @@ impl Client {
                 "a client does not send {method}, because its nodes may belong to other organisations. Use client.vault"
             )));
         }
-        let timeout = self
-            .0
-            .request_timeout
-            .saturating_add(Duration::from_millis(params["wait_ms"].as_u64().unwrap_or(0)));
+        let wait = if method == StatementOf::METHOD && params["prove"] == true {
+            STATEMENT_PROOF_TIME
+        } else {
+            Duration::from_millis(params["wait_ms"].as_u64().unwrap_or(0))
+        };
+        let timeout = self.0.request_timeout.saturating_add(wait);
         let response = self.post_call(node, method, params, timeout).await?;
         result_of(self.decode(node, &response)?)
             .unwrap_or_else(|| Err(self.unavailable(node, "it sent neither a result nor an error")))

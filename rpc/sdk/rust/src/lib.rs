@@ -48,6 +48,8 @@ mod nonces;
 pub mod private;
 mod reads;
 mod receipt;
+#[cfg(test)]
+mod scripted_node_tests;
 mod statements;
 mod status;
 pub mod steps;

@@ -123,6 +123,9 @@ impl Client {
         let (mut part, mut rest) = (whole.clone(), None);
         loop {
             let time = match self.proof(StatementOf::METHOD, json!(part)).await {
+                Ok(saved) if rest.is_some() && json!(saved)["result"]["period_ended"] != true => {
+                    return Err(Error::unverified("a part of the statement ends before its period does"));
+                }
                 Ok(saved) => return Ok((saved, rest)),
                 Err(error) => split_time(&error, &part).ok_or(error)?,
             };

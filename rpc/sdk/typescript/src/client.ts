@@ -7,7 +7,7 @@ import { Consent } from "./consent.js";
 import { Contract, type DeployOptions, deployment } from "./contract.js";
 import { Core, checkNames } from "./core.js";
 import { Driver } from "./driver.js";
-import { InvalidInput, Rejected, Unavailable } from "./errors.js";
+import { InvalidInput, Rejected, Unavailable, Unverified } from "./errors.js";
 import type { NodeOptions, TlsOptions } from "./platform.js";
 import { type GenesisSource, Proof, genesisHex } from "./proof.js";
 import { Receipt, TransactionEvent } from "./records.js";
@@ -148,6 +148,8 @@ export class Client {
         end = split;
         continue;
       }
+      const { result } = JSON.parse(text as string) as { result?: { period_ended?: boolean } };
+      if (end && !result?.period_ended) throw new Unverified("a part of the statement ends before its period does");
       yield new Proof(text as string);
       if (!end) return;
       [start, end] = [end, ""];

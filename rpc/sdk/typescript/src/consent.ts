@@ -35,12 +35,12 @@ export class Consent {
     try {
       organisation = await this.#awaitingConsent(address);
     } catch (error) {
-      if (error instanceof NotFound) return;
       if (this.#setting || !(error instanceof QuorateError)) throw error;
       // Before the first block, all accounts come from the genesis document.
       if (error.reason === "not_provable") return;
       this.#warn(address, `cannot check whether this transaction gives an organisation control of ${new Address(address)}: ${error.message}`);
-      if (!error.temporary) this.#remember(address);
+      // A node that lacks the account may lag behind the one that receives the transaction.
+      if (!error.temporary && !(error instanceof NotFound)) this.#remember(address);
       return;
     }
     if (organisation !== null && organisation !== this.#setting) {

@@ -110,6 +110,7 @@ test("a first signature for a stranger's organisation is refused or warned of on
     await assert.rejects(attempt, { name: "InvalidInput", reason: "consent_refused" });
   }
   await assert.rejects(strict.account(key).provider().request({ method: "eth_sendTransaction", params: [{}] }), /gives its consent/);
+  await assert.rejects(strict.account(sponsor).prepare([steps.transfer({ to: admin, amount: unit("1"), actor: organisation })]), { name: "NotFound" });
   await new Client(process.env.QUORATE_RPC, { consent: organisation }).account(key).prepare(payment);
   await client.submit(file);
   assert.equal(warn.mock.callCount(), 1);
@@ -120,10 +121,11 @@ test("a first signature for a stranger's organisation is refused or warned of on
 test("the proof of a statement comes in parts if the node splits it", async (context) => {
   const me = await funded();
   await admin.transfer(me, unit("5"));
+  let endsEarly = false;
   // A node whose proofs hold only one movement.
   const proxy = createServer(async (request, response) => {
     const answer = await fetch(process.env.QUORATE_RPC, { method: "POST", headers: { "content-type": "application/json" }, body: await text(request) });
-    const body = await answer.text();
+    const body = (await answer.text()).replace('"period_ended":true', `"period_ended":${!endsEarly}`);
     const second = JSON.parse(body).result?.movements?.[1];
     const message = second && `Split the period at ${new Date(second.timestamp_ms).toISOString()} and prove each part`;
     response.end(second ? JSON.stringify({ error: { code: -32602, message, data: { reason: "bad_parameters" } } }) : body);
@@ -135,4 +137,6 @@ test("the proof of a statement comes in parts if the node splits it", async (con
     closings.push(proof.verifyStatement(`${home}/genesis.json`).closing.decimal);
   }
   assert.deepEqual(closings, ["100", "105"]);
+  endsEarly = true;
+  await assert.rejects(new Client(`http://127.0.0.1:${proxy.address().port}`).statementProofs(me).next(), /ends before its period/);
 });

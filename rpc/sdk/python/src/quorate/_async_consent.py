@@ -38,15 +38,14 @@ class AsyncConsent:
     async def _check_account(self, address: str) -> None:
         try:
             organisation = await self._awaiting_consent(address)
-        except NotFound:
-            return
         except QuorateError as error:
             if self._setting:
                 raise
             # Before the first block, all accounts come from the genesis document.
             if error.reason != "not_provable":
                 self._warn(address, f"cannot check whether this transaction gives an organisation control of {Address(address)}: {error}")
-                if not error.temporary:
+                # A node that lacks the account may lag behind the one that receives the transaction.
+                if not error.temporary and not isinstance(error, NotFound):
                     self._remember(address)
             return
         if organisation not in (None, self._setting):

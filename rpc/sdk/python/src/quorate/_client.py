@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import ssl
@@ -31,7 +32,7 @@ from ._signers import Signer
 from ._statements import Statement
 from ._transaction_file import Description, TransactionFile
 from ._values import Address, AddressLike, Amount, Asset, asset_id
-from .errors import InvalidInput, QuorateError, from_core
+from .errors import InvalidInput, QuorateError, Unverified, from_core
 
 
 class Client:
@@ -214,6 +215,8 @@ class Client:
                     raise
                 end = split[1]
                 continue
+            if end and not json.loads(proof.content).get("result", {}).get("period_ended"):
+                raise Unverified("a part of the statement ends before its period does")
             yield proof
             if not end:
                 return

@@ -1,0 +1,82 @@
+//! Tests the client against a node whose responses the test chooses.
+
+use crate::{BoxFuture, Client, Consent, ErrorKind, Host, Request, Response, Settings};
+use quorate_types::codec::List;
+use quorate_types::{AccountId, ChainId, Height, Nonce, TransactionBody};
+use serde_json::{Value, json};
+use std::sync::Mutex;
+use std::time::Duration;
+
+/// Returns the response to a request's parameters and time limit.
+struct Node(fn(&Value, Duration) -> Value);
+
+impl Host for Node {
+    fn request(&self, request: Request) -> BoxFuture<'_, Result<Response, String>> {
+        let call: Value = serde_json::from_slice(&request.body).unwrap();
+        let body = self.0(&call["params"], request.timeout).to_string().into_bytes();
+        Box::pin(async { Ok(Response::new(200, body)) })
+    }
+
+    fn sleep(&self, _: Duration) -> BoxFuture<'_, ()> {
+        Box::pin(async {})
+    }
+
+    fn elapsed(&self) -> Duration {
+        Duration::ZERO
+    }
+
+    fn unix_ms(&self) -> u64 {
+        0
+    }
+
+    fn random(&self) -> u64 {
+        0
+    }
+}
+
+fn settings() -> Settings {
+    Settings::new(vec!["http://127.0.0.1:1".into()])
+}
+
+fn error(reason: &str, message: &str) -> Value {
+    json!({ "error": { "code": 1, "message": message, "data": { "reason": reason } } })
+}
+
+#[tokio::test]
+async fn a_node_that_lacks_the_account_does_not_pass_the_check_of_consent() {
+    static WARNINGS: Mutex<Vec<String>> = Mutex::new(Vec::new());
+    let client = |consent| {
+        let on_warning: fn(&str) = |text| WARNINGS.lock().unwrap().push(text.to_owned());
+        let settings = Settings { consent, on_warning: Some(on_warning), ..settings() };
+        Client::with_host(settings, Node(|_, _| error("not_found", "no such account"))).unwrap()
+    };
+    let body = TransactionBody {
+        chain: ChainId([1; 32]).into(),
+        account: AccountId([2; 32]),
+        nonce: Nonce::ZERO,
+        valid_until: Height::ZERO,
+        sponsor: None,
+        instructions: List::new(vec![crate::steps::require_height_below(Height(9))]).unwrap(),
+    };
+    assert_eq!(client(Consent::Refuse).check_consent(&body).await.unwrap_err().kind(), ErrorKind::NotFound);
+    let lenient = client(Consent::Warn);
+    for _ in 0..2 {
+        lenient.check_consent(&body).await.unwrap();
+    }
+    assert_eq!(WARNINGS.lock().unwrap().concat().matches("cannot check").count(), 2);
+}
+
+#[tokio::test]
+async fn a_statement_waits_for_the_split_and_rejects_a_part_that_ends_early() {
+    let node = Node(|params, timeout| {
+        assert_eq!(timeout, settings().request_timeout + Duration::from_secs(15));
+        if params["to"].is_null() {
+            error("bad_parameters", "Split the period at 2026-03-01T00:00:00.000Z and prove each part")
+        } else {
+            json!({ "result": { "period_ended": false } })
+        }
+    });
+    let call = serde_json::from_value(json!({ "address": AccountId([2; 32]) })).unwrap();
+    let error = Client::with_host(settings(), node).unwrap().statement_proofs(call).await.unwrap_err();
+    assert!(error.to_string().contains("ends before its period"), "{error}");
+}
