@@ -21,6 +21,7 @@ use quorate_types::{AccountId, Block, TimestampMs, Transaction, TransactionId};
 use std::path::Path;
 use std::sync::LazyLock;
 use std::time::{Duration, Instant};
+use tokio::sync::watch;
 
 /// No primary is suspected for leaving out a governance proposal that expires within this many milliseconds.
 const EXPIRY_MARGIN_MS: u64 = 10_000;
@@ -165,6 +166,27 @@ impl MempoolService {
         let _ = self.links.inserted.try_recv();
         self.show();
         clients
+    }
+
+    /// Returns the channel to which each measurement of the memory reports whether the node is above its budget.
+    pub(crate) fn above_budget(&self) -> watch::Sender<bool> {
+        self.gate.above_budget()
+    }
+
+    /// Inserts a client's transaction, unless the node is short of memory and its organisation's allowance is
+    /// used up. An admin's freeze and a governance proposal need no allowance.
+    fn insert_submitted(&mut self, transaction: Transaction) -> Result<(), Rejection> {
+        if !self.gate.is_limiting() || transaction.is_decision() || self.pool.contains(transaction.id()) {
+            return self.insert_one(transaction);
+        }
+        let claim = claim(&self.tip, &transaction)?;
+        if claim.is_freeze() {
+            return self.insert_one(transaction);
+        }
+        let charge = self.gate.check(claim.organisation(), &transaction)?;
+        self.insert_one(transaction)?;
+        self.gate.charge(charge);
+        Ok(())
     }
 
     /// Inserts a transaction whose signatures are verified, after checking it against the current state.
