@@ -42,6 +42,7 @@ FULL_ONLY = [
     "tests:network:recovery::r54_*",
     "tests:network:seats::r46_keys_are_renewed_*",
     "tests:network:seats::r46b_*",
+    "tests:network:statements::a_statement_that_is_too_large_*",
     "tests:network:succession::r49_three_of_four_burn_*",
     "tests:network:succession::r49_what_the_survivor_never_saw_*",
     # Storage faults at many positions.

@@ -165,7 +165,11 @@ fn above_the_memory_budget_an_organisation_uses_up_only_its_own_allowance() {
     assert_eq!(primary.submit(value(FLOOD.start, 1)), Err(Rejection::Duplicate));
     let payments = (1..1_000).take_while(|nonce| primary.submit(payment(FLOOD.start + 2, *nonce)).is_ok());
     assert!((200..600).contains(&payments.count()));
-    assert_eq!(primary.submit(payment(FLOOD.start + 6, 1)), Ok(()), "another payer's first one has a reserve");
+    assert_eq!(
+        primary.submit(payment(FLOOD.start + 6, 1)),
+        Ok(()),
+        "another payer's first one has a reserve"
+    );
     // Only the first freeze could use that reserve.
     for nonce in 0..3 {
         assert_eq!(primary.submit(freeze(nonce, FLOOD.start)), Ok(()));
