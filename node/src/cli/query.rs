@@ -30,14 +30,15 @@ use quorate_rpc_client::types::contracts::{AnyAddress, ContractSettingsOf};
 use quorate_rpc_client::types::epochs::Epochs;
 use quorate_rpc_client::types::node::{NetInfo, StatusOf, UnconfirmedTxs};
 use quorate_rpc_client::types::search::{Cursor, TxSearch};
-use quorate_rpc_client::types::state::{Account, Asset, ConsensusParams, Data};
+use quorate_rpc_client::types::state::{Account, AccountView, Asset, ConsensusParams, Data, QueryState};
 use quorate_rpc_client::types::status::{PendingNonce, TxState, TxStatus};
 use quorate_rpc_client::types::sync::{Search, SyncOf};
 use quorate_rpc_client::types::{At, Call};
 use quorate_types::codec::Bytes;
 use quorate_types::instruction::DATA_KEY_BYTES_MAX;
-use quorate_types::proof::LightClient;
-use quorate_types::{AccountId, AssetId, Epoch, Height, TransactionId};
+use quorate_types::proof::{Hexed, LightClient};
+use quorate_types::state::{Standing, StateKey, StateValue};
+use quorate_types::{AccountId, AssetId, Epoch, Height, Nonce, TransactionId};
 use serde_json::{Value, json};
 use state_queries::{state, validators};
 
@@ -235,7 +236,11 @@ pub(crate) fn run(command: &QueryCommand, output: Output) -> Result<(), CliError
         QueryCommand::Account { address, moment, node, trust } => {
             let address = address.find(&node.client()?)?;
             let call = |height| Account { height, ..Account::new(address) };
-            state(node, trust, Some(moment), call, text_output::account, output)
+            let text = |view: &_, height| {
+                let consent = consent_row(view, height, node, trust);
+                Ok(text_output::account(view, consent, &Units::of(node, trust)?))
+            };
+            state_with_height(node, trust, Some(moment), call, text, output)
         }
         QueryCommand::Address { address, moment, node, trust } => state(
             node,
@@ -319,6 +324,28 @@ fn token_row(
     }
     let call = contracts::address_at(AnyAddress::Account(AccountId(id.0)), At::Height(height));
     Ok(read(node, trust, call)?.value.as_ref().map(contracts::token_row))
+}
+
+/// Returns a warning for an account that has an organisation, but had not consented to it at this height.
+fn consent_row(
+    account: &AccountView,
+    height: Height,
+    node: &NodeAddress,
+    trust: &Trust,
+) -> Option<(&'static str, String)> {
+    if account.organisation.is_none() || account.nonce != Nonce::ZERO {
+        return None;
+    }
+    let key = Hexed(StateKey::Standing(account.address));
+    let standing = read(node, trust, QueryState { height: At::Height(height), ..QueryState::new(key) });
+    let finding = match standing.map(|read| read.value.and_then(|entry| entry.value)) {
+        Ok(Some(Hexed(StateValue::Standing(Standing { agreed: true, .. })))) => return None,
+        Ok(_) => "the account has not consented to this organisation".to_owned(),
+        Err(error) => format!("cannot check whether the account has consented to this organisation: {error}"),
+    };
+    let effect = "Its first transaction gives that consent. From then on at the latest, the organisation's admins can \
+                  replace its keys and take its funds";
+    Some(("warning", format!("{finding}. {effect}")))
 }
 
 fn mempool(node: &NodeAddress, output: Output) -> Result<(), CliError> {

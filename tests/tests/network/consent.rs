@@ -48,6 +48,12 @@ impl Registry {
         page.unwrap().body_mut().read_to_string().unwrap().contains("has not consented")
     }
 
+    fn query_warns(&self, account: AccountId, options: &str) -> bool {
+        let output = self.run("", &format!("query account {account} {options}"));
+        assert!(output.status.success() && !text(&output).contains("cannot check"), "{}", text(&output));
+        text(&output).contains("has not consented")
+    }
+
     /// Runs `quorate tx`, which must succeed, and returns its standard error.
     fn commit(&self, consent: &str, line: &str) -> String {
         let output = self.tx(consent, &format!("{line} --wait"));
@@ -99,17 +105,19 @@ fn a_first_signature_is_warned_of_or_refused() {
         "{}",
         text(&offline)
     );
-    assert!(registry.explorer_warns(account));
+    assert!(registry.explorer_warns(account) && registry.query_warns(account, ""));
+    assert!(registry.query_warns(account, "--genesis @net/genesis.json"));
     assert_eq!(registry.devnet.node(0).account(account).unwrap().nonce, Nonce::ZERO);
 
     let warned: Value = serde_json::from_str(&registry.commit("", &format!("{payment} --json"))).unwrap();
     assert_says(warned["warnings"][0].as_str().unwrap(), &[WARNING]);
     registry.commit("refuse", &payment);
-    assert!(!registry.explorer_warns(account));
+    assert!(!registry.explorer_warns(account) && !registry.query_warns(account, ""));
 
     registry.register("expected", "");
     assert!(!registry.commit(&organisation, &registry.payment("expected")).contains(WARNING));
-    assert!(!registry.explorer_warns(registry.register("agreed", "--key @agreed")));
+    let agreed = registry.register("agreed", "--key @agreed");
+    assert!(!registry.explorer_warns(agreed) && !registry.query_warns(agreed, ""));
     registry.commit("refuse", &registry.payment("agreed"));
 }
 
@@ -125,11 +133,22 @@ fn the_owner_of_a_registered_address_can_empty_and_close_it() {
         fs::write(registry.devnet.beside("escape.json"), steps.to_string()).unwrap();
         format!("steps @escape.json --key {} --key @a", registry.admin)
     };
-    let failure: Value =
-        serde_json::from_slice(&registry.tx("", &(escape("499") + " --wait --json")).stderr).unwrap();
+    assert_says(&text(&registry.tx("refuse", &(escape("499") + " --wait"))), &["but failed"]);
+    assert!(registry.query_warns(account, ""));
+    // A sender consents even if its transaction fails.
+    assert_says(&text(&registry.tx("refuse", "steps @escape.json --key @a")), &["forbids it", WARNING]);
+
+    let steps = json!([
+        { "type": "transfer", "actor": account, "to": safe, "asset": AssetId::NATIVE, "amount": "500", "memo": "" },
+        { "type": "set_account_status", "account": safe, "status": "closed" },
+    ]);
+    fs::write(registry.devnet.beside("other.json"), steps.to_string()).unwrap();
+    let closes_another = format!("steps @other.json --key {} --key @a --wait --json", registry.admin);
+    let failure: Value = serde_json::from_slice(&registry.tx("", &closes_another).stderr).unwrap();
     assert_says(failure["error"]["message"].as_str().unwrap(), &["but failed"]);
     assert_says(failure["warnings"][0].as_str().unwrap(), &[WARNING]);
-    assert_says(&registry.commit("", &escape("500")), &[WARNING]);
+
+    assert!(!registry.commit("refuse", &escape("500")).contains(WARNING));
     assert_eq!(registry.devnet.node(0).account(account).unwrap().status, AccountStatus::Closed);
 }
 

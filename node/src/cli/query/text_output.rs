@@ -114,7 +114,11 @@ pub(super) fn transaction(answer: &TransactionAnswer, units: &Units) -> String {
     table(&rows)
 }
 
-pub(super) fn account(account: &AccountView, units: &Units) -> String {
+pub(super) fn account(
+    account: &AccountView,
+    consent: Option<(&'static str, String)>,
+    units: &Units,
+) -> String {
     let mut rows = vec![
         ("address", account.address.bech32m()),
         ("in hex", account.address.to_string()),
@@ -128,6 +132,7 @@ pub(super) fn account(account: &AccountView, units: &Units) -> String {
     if let Some(organisation) = account.organisation {
         rows.push(("organisation", organisation.to_string()));
     }
+    rows.extend(consent);
     for key in &account.keys {
         rows.push(("key", format!("{}, weight {} of {}", key.key, key.weight, account.threshold)));
     }

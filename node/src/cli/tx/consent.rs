@@ -9,9 +9,9 @@ use quorate_platform::output::Output;
 use quorate_rpc_client::types::state::{Organisation, QueryState};
 use quorate_rpc_client::{Client, ClientError};
 use quorate_types::proof::Hexed;
-use quorate_types::state::{Standing, StateKey, StateValue};
+use quorate_types::state::{AccountStatus, Standing, StateKey, StateValue};
 use quorate_types::text::shown;
-use quorate_types::{AccountId, Nonce, OrganisationId, PublicKey, TransactionBody};
+use quorate_types::{AccountId, Instruction, Nonce, OrganisationId, PublicKey, TransactionBody};
 use serde_json::json;
 use std::cell::{Cell, OnceCell};
 use std::io::{self, IsTerminal, Write};
@@ -160,8 +160,16 @@ impl Consent {
 }
 
 /// Returns the accounts whose first signature a transaction could be. A sponsor's signature is no consent.
+///
+/// A party that the transaction closes is left out, because it ends up empty and closed, or the transaction fails and gives
+/// no consent. The sender consents even by a failed transaction.
 fn consenting(body: &TransactionBody) -> impl Iterator<Item = AccountId> {
-    (body.nonce == Nonce::ZERO).then_some(body.account).into_iter().chain(body.parties())
+    let stays_open = move |party: &AccountId| {
+        let close = Instruction::SetAccountStatus { account: *party, status: AccountStatus::Closed };
+        body.instructions.iter().all(|step| step.instruction != close)
+    };
+    let sender = (body.nonce == Nonce::ZERO).then_some(body.account);
+    sender.into_iter().chain(body.parties().into_iter().filter(stays_open))
 }
 
 /// Returns an account's organisation if the account has not consented to it yet, and one of `signers` acts for the account.
