@@ -56,7 +56,7 @@ pub(crate) enum CliError {
     /// A transaction was sent, but its outcome could not be determined.
     #[error(
         "cannot tell whether transaction {id} with nonce {nonce} will be committed: {source}. Repeating the command can \
-         pay twice, unless it has an --idempotency-key. To see what became of it, run: quorate tx status {id}"
+         send a second transaction, such as a second payment. To see what became of this one, run: quorate tx status {id}"
     )]
     Unknown {
         /// The transaction's id.

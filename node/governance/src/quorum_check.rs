@@ -122,8 +122,8 @@ impl Reachability {
     /// The validators whose identity keys are in `without` need not pass, if the others form a quorum.
     ///
     /// # Errors
-    /// Names the validators that would stop, or that would keep the proposal waiting. For a protocol upgrade, which cannot
-    /// be reversed, these include the validators whose release is unknown.
+    /// Returns a reason that names the validators that would stop, or that would keep the proposal waiting. For a protocol
+    /// upgrade, which cannot be reversed, these include the validators whose release is unknown.
     pub fn check_releases(
         &self,
         set: &ValidatorSet,
@@ -141,11 +141,24 @@ impl Reachability {
         let obstacles: Vec<_> = seats.clone().filter_map(obstacle).collect();
         if size.n() - obstacles.len() < size.q() {
             return Err(format!(
-                "the proposal was not submitted, because {} of {} validators must run a release that supports it, but {}. \
+                "{} of {} validators must run a release that supports it, but {}. \
                  Upgrade or start those validators first, and use the --rpc of a node that is connected to them",
                 size.q(),
                 size.n(),
                 obstacles.join(", ")
+            ));
+        }
+        let left_out: Vec<_> = seats
+            .clone()
+            .filter(|seat| without.contains(&seat.identity) || obstacle(seat).is_some())
+            .collect();
+        if size.n() - left_out.len() < size.q() {
+            return Err(format!(
+                "a quorum of {} of {} validators must remain, but it would continue without {}. Name fewer validators \
+                 with --without",
+                size.q(),
+                size.n(),
+                shown(&validator_names(left_out))
             ));
         }
         let (mut outdated, mut options) = (Vec::new(), Vec::new());
@@ -159,7 +172,7 @@ impl Reachability {
             return Ok(());
         }
         Err(format!(
-            "the proposal was not submitted, because it stops every outdated validator, and {}. Upgrade or start \
+            "it stops every outdated validator, and {}. Upgrade or start \
              those validators first. To continue without them, add {}",
             outdated.join(", "),
             options.join(" ")
@@ -223,10 +236,19 @@ mod tests {
     fn r51_a_proposal_stops_a_validator_only_if_the_operator_names_it() {
         for last in ["0.4.0", ""] {
             let releases = ["0.6.0", "0.6.0", "0.5.0", last];
-            let why = check_releases(releases, 3, &[2]).unwrap_err();
+            let why = check_releases(releases, 3, &[]).unwrap_err();
             assert!(why.ends_with("add --without validator-3"), "{why}");
             assert_eq!(check_releases(releases, 3, &[3]), Ok(()));
         }
+    }
+
+    #[test]
+    fn r51_a_quorum_must_remain_without_the_named_validators() {
+        for (last, rules, without) in [("0.6.0", 3, &[2, 3][..]), ("", 2, &[2, 3]), ("0.4.0", 3, &[2])] {
+            let why = check_releases(["0.6.0", "0.6.0", "0.6.0", last], rules, without).unwrap_err();
+            assert!(why.contains("would continue without validator-2, validator-3"), "{why}");
+        }
+        assert_eq!(check_releases(["0.6.0"; 4], 3, &[3, 3]), Ok(()));
     }
 
     #[test]

@@ -65,6 +65,7 @@ fn a_quorum_of_the_members_sets_parameters_and_names_an_admin() {
     let looked = succeed(&["validator", "apply", "--rpc", &rpc, &files[0]]);
     assert!(looked.contains("2 more must approve"), "{looked}");
     files.push(approve(&devnet, 3, &[&files[0]]));
+    let overtaken = approve(&devnet, 1, &["--admin", &"cd".repeat(32)]);
     succeed(&apply(&files));
     let parameters = call(&node, "consensus_params");
     assert_eq!((&parameters["max_idle_ms"], &parameters["window"]), (&json!(500), &json!(4)));
@@ -72,7 +73,8 @@ fn a_quorum_of_the_members_sets_parameters_and_names_an_admin() {
     let height = node.status().unwrap().height;
     wait_until("blocks without transactions", || node.status().unwrap().height.0 > height.0 + 2);
     let said = refused(&apply(&files));
-    assert!(said.contains("too old"), "what was decided is not decided again: {said}");
+    assert!(said.contains("already in effect") && !said.contains("must approve"), "{said}");
+    assert_says(&refused(&apply(&[overtaken])), &["too old", "validator-1 must approve again"]);
 
     // A change without approvals must be rejected.
     let member: AccountId = devnet.wallets()[1].address();
@@ -86,6 +88,7 @@ fn a_quorum_of_the_members_sets_parameters_and_names_an_admin() {
     succeed(&apply(&files));
     let account: Value = node.call("account", &json!({ "address": member })).unwrap();
     assert!(account["roles"].as_array().unwrap().contains(&json!("admin")), "{account}");
+    assert_says(&refused(&apply(&files)), &["already in effect"]);
 }
 
 /// Returns an upgrade to protocol version 3 with the approvals of the first three validators.
@@ -122,6 +125,8 @@ fn an_upgrade_that_would_wait_is_refused_and_a_waiting_one_is_reported() {
             home.display()
         )));
     }
+    let review = succeed(&line("validator apply @0.yes @1.yes @2.yes"));
+    assert_says(&review, &["cannot be submitted yet", "validator-2 is not connected"]);
     let key = devnet.manifest().accounts[1].key_file.clone();
     let refusal = fail(&line(&format!("validator apply @0.yes @1.yes @2.yes --key {}", key.display())));
     assert_says(

@@ -3,6 +3,7 @@
 use super::approval::{self, seat_change, sent_by};
 use super::change::{ASK_EVERY, LOOK_FOR};
 use super::decided::Decided;
+use super::review::why_obsolete;
 use crate::cli::account_keys::Unlocking;
 use crate::cli::node_address::NodeAddress;
 use crate::cli::tx;
@@ -43,16 +44,40 @@ fn check_releases(args: &ApplyArgs, chain: &ChainState, proposal: &Instruction) 
         match reachable.check_releases(&chain.set, chain.rules.version, proposal, &without) {
             // A node that has just started does not know its peers' releases yet.
             Err(_) if is_any_unknown && began.elapsed() < LOOK_FOR => std::thread::sleep(5 * ASK_EVERY),
-            checked => return checked.map_err(CliError::Usage),
+            Err(why) => {
+                return Err(CliError::Usage(format!("the proposal was not submitted, because {why}")));
+            }
+            Ok(()) => return Ok(()),
         }
     }
+}
+
+/// Returns the next step for a proposal that a quorum has approved.
+fn how_to_submit(chain: &ChainState, proposal: &Instruction) -> Result<String, CliError> {
+    let command = sent_by(chain, proposal);
+    if seat_change(proposal).is_err()
+        && let Err(why) =
+            Reachability::ask(chain)?.check_releases(&chain.set, chain.rules.version, proposal, &[])
+    {
+        return Ok(format!(
+            "A quorum has approved, but the proposal cannot be submitted yet, because {why}\nThen run:  {command}"
+        ));
+    }
+    Ok(format!("A quorum has approved. To submit the proposal, run:  {command}"))
 }
 
 pub(super) fn run(args: &ApplyArgs, output: Output) -> Result<(), CliError> {
     let chain = ChainState::ask(&args.node.client()?)?;
     let decided = Decided::of(&chain, &approval::read_all(&args.approvals, &chain)?, now())?;
-    let shown = table(&decided.rows(&chain)?);
+    let mut shown = table(&decided.rows(&chain)?);
     let next = match (decided.complete(), &args.key) {
+        (Err(_), _)
+            if let Some((decision, _)) = decided.instruction.decision()
+                && let Some(why) = why_obsolete(decision, &chain)? =>
+        {
+            shown = table(&chain.changes(&decided.instruction)?);
+            why
+        }
         (Err(missing), _) => missing.to_string(),
         // Validator set changes have their own commands, which check that the next set can commit.
         (Ok(instruction), Some(key)) if seat_change(&instruction).is_err() => {
@@ -60,9 +85,7 @@ pub(super) fn run(args: &ApplyArgs, output: Output) -> Result<(), CliError> {
             check_releases(args, &chain, &instruction)?;
             return tx::send_alone(&chain.node, &Unlocking::default().open(key)?, &instruction, output);
         }
-        (Ok(instruction), _) => {
-            format!("A quorum has approved. To submit the proposal, run:  {}", sent_by(&chain, &instruction))
-        }
+        (Ok(instruction), _) => how_to_submit(&chain, &instruction)?,
     };
     // Without a key, the command only displays the approvals.
     if args.key.is_none() {

@@ -14,7 +14,7 @@ use quorate_types::contracts::ContractSettings;
 use quorate_types::decision::Decision;
 use quorate_types::execution::{RULES_LATEST, check_parameters};
 use quorate_types::parameters::Parameters;
-use quorate_types::state::AccountStatus;
+use quorate_types::state::{AccountStatus, Roles};
 use quorate_types::text::shown;
 use quorate_types::validator::{SeatChange, Validator};
 
@@ -30,6 +30,34 @@ pub(super) fn review(decision: Decision<'_>, chain: &ChainState) -> Result<Vec<S
         Decision::Seat(change) => review_validator_change(change, chain),
         Decision::Admin(account) => review_admin(account, chain),
         Decision::Contracts(settings) => review_contracts(settings, chain),
+    }
+}
+
+/// Explains why new approvals are of no use for a governance proposal, if that is so. It skips validator set changes, whose
+/// own commands check them.
+pub(super) fn why_obsolete(decision: Decision<'_>, chain: &ChainState) -> Result<Option<String>, CliError> {
+    let is_in_effect = match decision {
+        Decision::Seat(_) => return Ok(None),
+        Decision::Parameters(parameters, rules) => {
+            (parameters, rules) == (&chain.parameters, chain.rules.version)
+        }
+        Decision::Contracts(settings) => {
+            require_contract_support(chain).is_ok() && settings == chain.contracts()?
+        }
+        Decision::Admin(address) => chain.node.account(address).is_ok_and(|account| {
+            account.roles.has(Roles::ADMIN)
+                && account.status == AccountStatus::Active
+                && account.organisation.is_none()
+        }),
+    };
+    if is_in_effect {
+        return Ok(Some(
+            "the proposal is already in effect, so there is nothing to approve or submit".to_owned(),
+        ));
+    }
+    match review(decision, chain) {
+        Err(CliError::Usage(why)) => Ok(Some(format!("the proposal cannot be approved now: {why}"))),
+        reviewed => reviewed.map(|_| None),
     }
 }
 
