@@ -7,6 +7,7 @@ use crate::errors::ApiError;
 use std::collections::HashMap;
 use std::net::IpAddr;
 use std::num::NonZeroU32;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use tokio::sync::Semaphore;
@@ -28,6 +29,8 @@ pub(crate) struct CallRate {
     /// The time that one call takes from an allowance.
     interval: Duration,
     clients: Mutex<Clients>,
+    /// The number of calls that have had to wait, for the metrics.
+    delayed_calls: Arc<AtomicU64>,
 }
 
 #[derive(Debug)]
@@ -46,15 +49,23 @@ struct Allowance {
 }
 
 impl CallRate {
-    pub(crate) fn new(per_second: NonZeroU32) -> Self {
+    pub(crate) fn new(per_second: NonZeroU32, delayed_calls: Arc<AtomicU64>) -> Self {
         let clients = Clients { allowances: HashMap::new(), forget_at: Instant::now() + FORGET_EVERY };
-        Self { interval: Duration::from_secs(1) / per_second.get(), clients: Mutex::new(clients) }
+        Self {
+            interval: Duration::from_secs(1) / per_second.get(),
+            clients: Mutex::new(clients),
+            delayed_calls,
+        }
     }
 
     /// Waits until `client` may make this number of calls.
     pub(crate) async fn delay(&self, client: IpAddr, calls: usize) {
         let allowance = self.allowance(client);
+        let arrived = Instant::now();
         let mut full_at = allowance.full_at.lock().await;
+        if full_at.saturating_duration_since(arrived) + self.cost(calls) > BURST {
+            self.delayed_calls.fetch_add(calls as u64, Ordering::Relaxed);
+        }
         let now = Instant::now();
         let later = now.max(*full_at) + self.cost(calls);
         if later > now + BURST {
@@ -104,7 +115,7 @@ mod tests {
     use tokio::time::{sleep, timeout};
 
     fn ten_per_second() -> CallRate {
-        CallRate::new(NonZeroU32::new(10).unwrap())
+        CallRate::new(NonZeroU32::new(10).unwrap(), Arc::default())
     }
 
     fn address(last: u8) -> IpAddr {
@@ -124,6 +135,7 @@ mod tests {
         let calls = [(1, 10), (1, 1), (1, 300), (2, 10), (1, 1)];
         let delays = join_all(calls.map(|(client, calls)| delay_ms(&rate, client, calls))).await;
         assert_eq!(delays, [0, 100, 30_100, 0, 30_200]);
+        assert_eq!(rate.delayed_calls.load(Ordering::Relaxed), 302);
 
         assert_eq!(delay_ms(&rate, 1, 1).await, 100, "an address with a used allowance is remembered");
         assert_eq!(rate.clients.lock().unwrap().allowances.len(), 1, "the quiet address is forgotten");

@@ -145,10 +145,12 @@ impl JsonRpc {
     }
 
     pub(crate) fn with_methods(config: &ServerConfig, api: Api, methods: Methods) -> Self {
+        let rate = NonZeroU32::new(config.requests_per_second)
+            .map(|rate| Arc::new(CallRate::new(rate, Arc::clone(&api.delayed_calls))));
         Self {
             api,
             methods,
-            rate: NonZeroU32::new(config.requests_per_second).map(|rate| Arc::new(CallRate::new(rate))),
+            rate,
             body_bytes_max: config.body_bytes_max,
             batch_max: config.batch_max,
             response_bytes_max: config.response_bytes_max,

@@ -15,6 +15,7 @@ use quorate_rpc_types::recovery::RecoveryView;
 use quorate_rpc_types::sync::SyncView;
 use quorate_types::ValidatorIndex;
 use std::fmt::{Display, Write};
+use std::sync::atomic::Ordering;
 
 /// The number of recent blocks over which each validator's signatures are counted.
 const SIGNED_MAX: usize = 100;
@@ -41,11 +42,13 @@ async fn metrics(State(api): State<Api>) -> Response {
         text.gauge("index_lag_blocks", "Committed blocks that the index of lists and history lacks.", lag);
         text.gauge("index_bytes", "Size of the index of lists and history on disk.", index.disk_bytes());
     }
+    let help = "Calls in batches and on WebSockets that the API's rate limit has delayed.";
+    text.counter("rpc_delayed_calls", help, api.delayed_calls.load(Ordering::Relaxed));
     let text = text.0 + &(api.view.metrics.0)() + "# EOF\n";
     ([(CONTENT_TYPE, "application/openmetrics-text; version=1.0.0; charset=utf-8")], text).into_response()
 }
 
-/// A buffer of gauges in the OpenMetrics text format. Write errors are ignored, because writing to a `String`
+/// A buffer of metrics in the OpenMetrics text format. Write errors are ignored, because writing to a `String`
 /// cannot fail.
 #[derive(Default)]
 struct Text(String);
@@ -58,6 +61,11 @@ impl Text {
     fn gauge(&mut self, name: &str, help: &str, value: u64) {
         self.head(name, help);
         let _ = writeln!(self.0, "quorate_{name} {value}");
+    }
+
+    fn counter(&mut self, name: &str, help: &str, value: u64) {
+        let _ = writeln!(self.0, "# HELP quorate_{name} {help}\n# TYPE quorate_{name} counter");
+        let _ = writeln!(self.0, "quorate_{name}_total {value}");
     }
 
     /// Writes a gauge with one sample for each validator for which `value` returns one.

@@ -47,6 +47,7 @@ use recent_submissions::HandedOver;
 use serde_json::value::RawValue;
 use std::net::{IpAddr, Ipv4Addr};
 use std::ops::Deref;
+use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use tokio::sync::{Semaphore, watch};
@@ -84,6 +85,8 @@ pub(crate) struct Shared {
     pub(crate) waiting: Arc<Semaphore>,
     /// Limits the number of event subscriptions.
     pub(crate) subscriptions: Arc<Semaphore>,
+    /// The number of calls that the rate limits of all ports have delayed.
+    pub(crate) delayed_calls: Arc<AtomicU64>,
     pub(crate) check_timeout: Duration,
     pub(crate) commit_timeout: Duration,
     pub(crate) recent: Recent,
@@ -139,6 +142,7 @@ impl Api {
             reads: Reads::new(view.reader.clone(), config.reads_max),
             waiting: Arc::new(Semaphore::new(config.waiting_max)),
             subscriptions: Arc::new(Semaphore::new(config.subscriptions_max)),
+            delayed_calls: Arc::default(),
             check_timeout: config.check_timeout,
             commit_timeout: config.commit_timeout,
             recent: Recent::default(),

@@ -259,4 +259,10 @@ fn saturated_and_stalled_links_are_named_without_degrading_health() {
         "{text}"
     );
     assert_eq!(status, HealthStatus::Ok);
+
+    let mut after_burst = link(2, true, false);
+    after_burst.sent_bytes_per_second = 900;
+    let (_, text) =
+        diagnosed(&hearing([true; 4]), &Diagnosis { links: vec![after_burst], ..Diagnosis::default() });
+    assert!(text.contains("(validator-2) is saturated"), "{text}");
 }

@@ -78,9 +78,13 @@ pub(super) fn links(diagnosis: &Diagnosis, tip: &Tip) -> impl Iterator<Item = St
     let stalled = those(|link| link.stalled, |_| String::new()).map(|names| {
         format!("The link to {names} is stalled: it is open, but no data is acknowledged. Either the network drops all packets, or that node is paused.")
     });
-    let sent = |link: &LinkView| format!(" at {:.1} Mbit/s", link.sent_bytes_per_second as f64 / 125e3);
+    // The rate is an average over a second, so it can be near zero although a short burst has had to wait.
+    let sent = |link: &LinkView| match link.sent_bytes_per_second as f64 / 125e3 {
+        ..0.1 => String::new(),
+        rate => format!(" at {rate:.1} Mbit/s"),
+    };
     let saturated = those(|link| link.saturated && !link.stalled, sent).map(|names| {
-        format!("The link to {names} is saturated, so transactions or blocks wait for it. The limit can be at either end. If this lasts, add bandwidth or spread the clients over more validators. `quorate why --links` shows the details.")
+        format!("The link to {names} is saturated, so transactions or blocks wait for it. The limit can be at either end, and can also be a busy processor. If this lasts, add bandwidth or spread the clients over more validators. `quorate why --links` shows the details.")
     });
     stalled.into_iter().chain(saturated)
 }
