@@ -73,7 +73,9 @@ pub enum Error {
     )]
     Poisoned,
     /// The requested journal position is in a segment that pruning has deleted.
-    #[error("the journal record at {position} was pruned. The first remaining record is at {first}")]
+    #[error(
+        "the journal record at {position} was pruned, or its file is missing. The first remaining record is at {first}"
+    )]
     Pruned {
         /// The requested position.
         position: Position,

@@ -164,6 +164,17 @@ impl MemDisk {
         Ok(out)
     }
 
+    /// Sets whether reads of a file fail with `EIO`. Its content does not change.
+    ///
+    /// # Errors
+    /// Returns `NotFound` if the file does not exist.
+    pub fn fail_reads(&self, path: &Path, fails: bool) -> io::Result<()> {
+        let mut state = self.lock_state();
+        let number = *state.names.get(path).ok_or(io::ErrorKind::NotFound)?;
+        state.files.get_mut(&number).ok_or(io::ErrorKind::NotFound)?.is_unreadable = fails;
+        Ok(())
+    }
+
     /// Durably overwrites part of a file, to simulate bit rot.
     ///
     /// # Errors
@@ -350,7 +361,8 @@ impl DiskFile for MemFile {
 
     fn read_at(&self, offset: u64, into: &mut [u8]) -> io::Result<usize> {
         self.with(|state, number| {
-            Ok(state.files.get(&number).ok_or(io::ErrorKind::NotFound)?.read(offset, into))
+            let file = state.files.get(&number).ok_or(io::ErrorKind::NotFound)?;
+            if file.is_unreadable { Err(rustix::io::Errno::IO.into()) } else { Ok(file.read(offset, into)) }
         })
     }
 

@@ -1,5 +1,6 @@
 //! Reading records: by position, and in order.
 
+use std::collections::BTreeSet;
 use std::io;
 use std::path::PathBuf;
 use std::sync::{Arc, PoisonError};
@@ -8,7 +9,7 @@ use super::catalog::{Form, Segment, Shared, Size};
 use super::disk::{DiskFile, read_exact_at};
 use super::error::{Corruption, Error};
 use super::format::{RecordHeader, SegmentHeader, is_zero, segment_path};
-use super::layout::{ALIGNMENT, Position, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES};
+use super::layout::{ALIGNMENT, Position, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES, segment_number};
 
 /// Bytes a [`Scan`] reads at once.
 pub const SCAN_WINDOW_BYTES: usize = 256 * 1024;
@@ -206,6 +207,21 @@ impl Reader {
         let mut damaged = self.shared.damaged();
         damaged.retain(|number| *number >= first);
         damaged.iter().copied().collect()
+    }
+
+    /// Adds the segments whose files were deleted to [`Self::damaged_segments`], because reads of an open file do not
+    /// notice that. It does nothing while a segment is pruned or replaced, or if the directory cannot be listed.
+    pub fn mark_deleted(&self) {
+        let Ok(_names) = self.shared.names.try_lock() else { return };
+        // This comes before the listing, because the writer creates a file before it publishes the segment.
+        let expected = self.first().segment..=self.end().segment;
+        let names = match self.shared.disk.list(&self.shared.dir) {
+            Ok(names) => names,
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Vec::new(),
+            Err(_) => return,
+        };
+        let present: BTreeSet<u64> = names.iter().filter_map(|name| segment_number(name)).collect();
+        self.shared.damaged().extend(expected.filter(|number| !present.contains(number)));
     }
 
     /// Declares that the journal should start at segment `first`. The absent segments from there on then count as

@@ -1,5 +1,5 @@
 //! Writes committed blocks (the tail) into the state store in the background, in small slices. Between
-//! slices, it merges index files and rebuilds damaged ones.
+//! slices, it merges index files, rebuilds damaged ones, and looks for deleted files.
 
 mod index_repair;
 
@@ -25,6 +25,8 @@ const PAUSE: Duration = Duration::from_millis(1);
 const LINGER: Duration = Duration::from_secs(2);
 /// The shortest time between two searches for a damaged index file that can be rebuilt.
 const REPAIR_POLL: Duration = Duration::from_secs(1);
+/// The time between two checks that the journal segments and index files still exist.
+const FILES_POLL: Duration = Duration::from_secs(3);
 /// While commits wait to be written, they get this multiple of the time that the rebuild of an index file gets.
 const REPAIR_PAUSE_FACTOR: u32 = 4;
 /// Number of blocks after which a checkpoint (a sync) of the state store is due.
@@ -258,6 +260,7 @@ impl WriteBehind {
     pub(super) fn run(&self) {
         let mut is_repairing = self.shared.runs().damaged().next().is_some();
         let mut repair_at = Instant::now();
+        let mut files_at = Instant::now();
         while let Some(work) = self.wait_for_work(is_repairing) {
             let done = match work {
                 Work::Write => self.write(SLICE),
@@ -265,6 +268,10 @@ impl WriteBehind {
             };
             // The failed call has already recorded the error and stopped the ledger.
             let Ok(_) = done else { break };
+            if Instant::now() >= files_at {
+                self.shared.look_for_deleted_files();
+                files_at = Instant::now() + FILES_POLL;
+            }
             let began = Instant::now();
             if began >= repair_at {
                 let Ok(has_advanced) = self.repair(SLICE.run_entries) else { break };

@@ -9,6 +9,8 @@ use std::sync::Arc;
 pub(super) struct FileState {
     pub(super) bytes: u64,
     pub(super) durable_bytes: u64,
+    /// Whether reads fail with an error of the medium.
+    pub(super) is_unreadable: bool,
     /// Each open handle holds a clone, so the reference count gives the number of handles.
     pub(super) handles: Arc<()>,
     pub(super) sectors: BTreeMap<u64, Box<Sector>>,

@@ -116,10 +116,19 @@ impl JournalRepair {
             reason
         };
         let mut first_obstacle = None;
+        self.shared.log_journal_damage();
         for segment in segments {
+            // An attempt that only repeats a failed one is not logged.
+            if before.is_none() {
+                tracing::info!(segment, "repairing a damaged journal segment from the peers");
+            }
             let on_start = || drop(report(first_obstacle.as_ref()));
             match self.repair_segment(*segment, &mut downloads, &mut states, &on_start, pace) {
-                Ok(()) => tracing::info!(segment, "a segment of the journal is whole again"),
+                Ok(()) => {
+                    tracing::info!(segment, "repaired a damaged journal segment");
+                    // Further damage in this segment then counts as new.
+                    self.shared.log_journal_damage();
+                }
                 Err(_) if pace().is_break() => return,
                 Err(_) if *segment < self.shared.journal.first().segment => {}
                 Err(obstacle) => first_obstacle = first_obstacle.or(Some((segment, obstacle))),

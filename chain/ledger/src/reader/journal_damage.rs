@@ -4,6 +4,13 @@ use super::Reader;
 use crate::shared::JournalDamage;
 
 impl Reader {
+    /// Returns how often a journal segment or an index file has been found damaged or missing since the ledger was
+    /// opened, including those that have been repaired since. This call does no I/O.
+    #[must_use]
+    pub fn damaged_files_found(&self) -> u64 {
+        self.shared.repair.lock().files_found
+    }
+
     /// Returns the damage that opening, the scrub or a read has found in the journal. This call does no I/O.
     #[must_use]
     pub fn journal_damage(&self) -> JournalDamage {

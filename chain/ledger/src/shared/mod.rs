@@ -21,7 +21,7 @@
 //! | `slots.rs` | the chunked list that holds a cache's entries |
 //! | `memory.rs` | measuring the memory of these parts, and resizing the caches |
 //! | `change_counter.rs` | the size of the recent blocks' state changes |
-//! | `repair_status.rs` | the reported state of the journal's repair |
+//! | `repair_status.rs` | the reported state of the journal's repair, and the logging of newly found damage |
 //! | `leaves.rs` | reading the Merkle tree's leaves at a height |
 //! | `version_reader.rs` | reading the state after an executed block |
 //! | `index_lookup.rs` | index lookups, and the detection of lost entries |

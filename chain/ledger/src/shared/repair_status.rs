@@ -1,5 +1,6 @@
-//! The reported state of the journal's repair.
+//! The reported state of the journal's repair, and the logging of newly found damage.
 
+use super::Shared;
 use quorate_types::{Height, TimestampMs};
 
 /// The known damage in a ledger's journal, and the progress of its repair. The default value reports no damage.
@@ -26,6 +27,10 @@ pub struct JournalDamage {
 pub(crate) struct RepairStatus {
     /// A segment whose last repair has failed, and the reason.
     pub(crate) obstacle: Option<(u64, String)>,
+    /// The damaged segments that have been logged and counted, in ascending order.
+    logged: Vec<u64>,
+    /// See [`Reader::damaged_files_found`](crate::Reader::damaged_files_found).
+    pub(crate) files_found: u64,
     /// See [`JournalDamage::failed_attempts`].
     pub(crate) failed_attempts: u64,
     /// The height of the state store's last checkpoint before the ledger was opened.
@@ -34,4 +39,26 @@ pub(crate) struct RepairStatus {
     pub(crate) set_aside_up_to: Height,
     /// Upper bounds for the height and the time of the committed blocks in the segments that were set aside.
     pub(crate) set_aside_bounds: (Height, TimestampMs),
+}
+
+impl Shared {
+    /// Logs and counts each journal segment that has been found damaged since the last call.
+    pub(crate) fn log_journal_damage(&self) {
+        let mut status = self.repair.lock();
+        let mut found = self.journal.damaged_segments();
+        let logged = std::mem::replace(&mut status.logged, found.clone());
+        found.retain(|segment| logged.binary_search(segment).is_err());
+        status.files_found += found.len() as u64;
+        drop(status);
+        for segment in found {
+            tracing::warn!(segment, "a journal segment is damaged or missing. Check the disk");
+        }
+    }
+
+    /// Marks the journal segments and index files that were deleted as damaged, and logs new damage in the journal.
+    pub(crate) fn look_for_deleted_files(&self) {
+        self.runs().mark_deleted();
+        self.journal.mark_deleted();
+        self.log_journal_damage();
+    }
 }

@@ -180,3 +180,20 @@ fn the_scrub_finds_an_index_file_that_was_deleted_while_it_was_open() {
     settle(&opened.ledger);
     assert!(store.disk.contents(&path).unwrap() == intact && damaged_files(&opened) == 0);
 }
+
+#[test]
+fn an_idle_ledger_without_a_scrub_notices_deleted_files() {
+    let data = tempfile::tempdir().unwrap();
+    let options = LedgerOptions { scrub_interval: Duration::ZERO, ..LedgerOptions::default() };
+    let mut opened = options.with_native_executor().open_for_repair(data.path(), &genesis()).unwrap();
+    committed_to(&mut opened.ledger, 8);
+    opened.ledger.checkpoint().unwrap();
+    let run = std::fs::read_dir(data.path().join("state/runs")).unwrap().next().unwrap().unwrap().path();
+    std::fs::remove_file(run).unwrap();
+    std::fs::remove_file(data.path().join("journal/chain/0000000001.journal")).unwrap();
+    while opened.reader.damaged_files_found() < 2 {
+        assert_eq!(opened.reader.failure(), None);
+        std::thread::sleep(Duration::from_millis(10));
+    }
+    assert_eq!(opened.reader.journal_damage().segments, 1);
+}

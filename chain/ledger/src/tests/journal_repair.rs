@@ -193,6 +193,46 @@ fn missing_segments_are_repaired_while_the_ledger_commits() {
 }
 
 #[test]
+fn segments_that_are_deleted_while_they_are_open_are_repaired_and_counted_once() {
+    let (mut node, peer) = (Node::new(3, false), Node::new(3, false));
+    let reader = node.opened.reader.clone();
+    for round in 1..=2 {
+        for number in [2, node.place(TIP).commit.segment] {
+            fs::remove_file(segment(node.data.path(), number)).unwrap();
+        }
+        node.opened.ledger.shared.look_for_deleted_files();
+        assert_eq!((reader.journal_damage().segments, reader.damaged_files_found()), (2, 2 * round));
+        assert_eq!(node.repair(&[]).segments, 2);
+        assert_eq!(node.repair(&[&|from| peer.blocks(from)]), JournalDamage::default());
+        assert_eq!(reader.damaged_files_found(), 2 * round);
+    }
+    drop(reader);
+    node.assert_whole(&peer);
+}
+
+#[cfg(feature = "v0_5")]
+#[test]
+fn verify_does_not_call_a_missing_first_segment_pruned() {
+    let mut node = Node::new(3, false);
+    node.opened.ledger.set_compact_journal(true).unwrap();
+    // The commit refers to values in its block's body, which lies in the previous segment.
+    let ledger = &mut node.opened.ledger;
+    let block = fixture::next_block(ledger, vec![long_values(ledger)]);
+    ledger.append_body(&block).unwrap();
+    let last = ledger.journal.end().segment;
+    ledger.journal.start_segment().unwrap();
+    fixture::commit(ledger, &block, &[0, 1, 2]).unwrap();
+    ledger.checkpoint().unwrap();
+    let Node { opened, data } = node;
+    drop(opened);
+    (1..=last).for_each(|number| fs::remove_file(segment(data.path(), number)).unwrap());
+    let options = tools::VerifyOptions::default();
+    let verified = tools::verify(data.path(), &genesis(), &options, &mut |_, _, _| go_on()).unwrap();
+    let findings = format!("{:?}", verified.findings);
+    assert!(findings.contains(".journal does not exist") && !findings.contains("pruned"), "{findings}");
+}
+
+#[test]
 fn r70_nothing_unproven_is_written_and_a_block_that_nobody_supplies_is_reported() {
     let (node, peer) = (Node::new(3, false), Node::new(3, false));
     let place = node.place(1);

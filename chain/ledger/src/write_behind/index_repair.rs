@@ -52,7 +52,7 @@ impl IndexRepair {
     }
 
     fn advance_any(&mut self, shared: &Shared, runs: &mut Writer, max: usize) -> Result<bool, StoreError> {
-        for run in self.update_jobs(runs) {
+        for run in self.update_jobs(shared, runs) {
             // A job that fails is dropped, which removes its files.
             let Some(mut job) = self.0.remove(&run) else { continue };
             match advance(shared, runs, run, &mut job.rebuild, max)? {
@@ -77,7 +77,7 @@ impl IndexRepair {
     }
 
     /// Keeps one job for each damaged run. Returns those runs in the order in which to try them.
-    fn update_jobs(&mut self, runs: &mut Writer) -> Vec<Run> {
+    fn update_jobs(&mut self, shared: &Shared, runs: &mut Writer) -> Vec<Run> {
         let damaged: BTreeMap<_, _> =
             runs.runs().damaged().map(|(run, what)| (run, what.to_owned())).collect();
         // Pruning may have removed a damaged run.
@@ -85,6 +85,7 @@ impl IndexRepair {
         for (run, what) in damaged {
             self.0.entry(run).or_insert_with(|| {
                 tracing::warn!(what, "an index file is damaged, so it is being rebuilt from the journal");
+                shared.repair.lock().files_found += 1;
                 Job { rebuild: runs.begin_rebuild(run), obstacle: None }
             });
         }

@@ -54,6 +54,7 @@ impl WithExecutor<LedgerOptions> {
         opened.ledger.shared.repair.lock().stored_up_to =
             stored.map(|applied| applied.height).unwrap_or_default();
         if let Some(from) = set_aside_from {
+            opened.ledger.shared.repair.lock().files_found += 1;
             opened.report.rebuilt =
                 Some(format!("the journal was damaged or missing from segment {from} on"));
         }

@@ -1,12 +1,15 @@
 //! The Prometheus metrics of damage in the ledger, and of the scrub that looks for it.
 
+use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::gauge::Gauge;
 use prometheus_client::registry::Registry;
 use quorate_ledger::Reader;
+use std::sync::atomic::Ordering;
 
-/// The gauges of the journal's repair and of the scrub. A clone shares them.
+/// The metrics of the journal's repair and of the scrub. A clone shares them.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct DamageMetrics {
+    files_found: Counter,
     damaged_segments: Gauge,
     repair_blocked: Gauge,
     set_aside_blocks: Gauge,
@@ -20,6 +23,8 @@ pub(crate) struct DamageMetrics {
 
 impl DamageMetrics {
     pub(super) fn register(&self, registry: &mut Registry) {
+        let help = "Journal segments and index files of blocks that were found damaged or missing, including repaired ones";
+        registry.register("ledger_damaged_files", help, self.files_found.clone());
         let help = "Number of journal segments that await their repair from peers";
         registry.register("journal_damaged_segments", help, self.damaged_segments.clone());
         let help = "1 if the last attempt to repair a journal segment has failed";
@@ -42,6 +47,7 @@ impl DamageMetrics {
     pub(crate) fn set(&self, reader: &Reader) {
         let (damage, scrub) = (reader.journal_damage(), reader.scrub());
         let set_aside = damage.set_aside_up_to.unwrap_or_default().0.saturating_sub(reader.tip().height.0);
+        self.files_found.inner().fetch_max(reader.damaged_files_found(), Ordering::Relaxed);
         self.damaged_segments.set(damage.segments.cast_signed());
         self.repair_blocked.set(damage.obstacle.is_some().into());
         self.set_aside_blocks.set(set_aside.cast_signed());

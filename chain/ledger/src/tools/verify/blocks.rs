@@ -4,6 +4,7 @@ use super::execute::Execution;
 use super::findings::{Findings, Part};
 use super::store::StoreCheck;
 use super::{ToolError, VerifyOptions};
+use crate::error::LedgerError;
 use crate::executor::WithExecutor;
 use crate::journal_records::{self, CommitRecord, LongCommit, read_body};
 use crate::snapshot::Shelf;
@@ -151,7 +152,7 @@ impl Blocks {
                     Ok(found) => {
                         self.commit(&found.commit, entry.position, &place(), store, findings)?;
                         if self.tip() == found.commit.height {
-                            self.others(&found, &place(), store, findings);
+                            self.others(&found, survey, &place(), store, findings);
                         }
                     }
                     Err(_) => findings.add(
@@ -174,12 +175,26 @@ impl Blocks {
 
     /// Passes the state changes that a commit keeps in other journal records to the check of the state store,
     /// and reports missing ones.
-    fn others(&self, found: &LongCommit, place: &str, store: &mut StoreCheck, findings: &mut Findings) {
+    fn others(
+        &self,
+        found: &LongCommit,
+        survey: &Survey,
+        place: &str,
+        store: &mut StoreCheck,
+        findings: &mut Findings,
+    ) {
         let height = found.commit.height;
         for changes in found.others(&self.journal) {
             match changes {
                 Ok(changes) => store.changes(height, &changes),
                 Err(error) => {
+                    let error = match error {
+                        // The ledger keeps this block, so pruning has not removed the file.
+                        LedgerError::Journal(journal::Error::Pruned { position, .. }) => {
+                            format!("the file {} does not exist", survey.path(position).display())
+                        }
+                        error => error.to_string(),
+                    };
                     let what =
                         format!("{place}: block {height}: some of its state changes are missing: {error}");
                     findings.add(Part::Journal, Some(height), what);
