@@ -1,6 +1,6 @@
 //! [`HistoryError`], the error type of this crate.
 
-use quorate_ledger::{LedgerError, StreamError};
+use quorate_ledger::{Lack, LedgerError, StreamError};
 use quorate_types::Height;
 use quorate_types::state::{StateError, tree};
 
@@ -53,6 +53,13 @@ pub enum HistoryError {
 }
 
 pub(crate) type Result<T> = std::result::Result<T, HistoryError>;
+
+impl HistoryError {
+    /// Returns whether the disk has reported a failure, which may pass or may be a bad sector.
+    pub(crate) fn is_disk_failure(&self) -> bool {
+        matches!(self, Self::Io(error) if Lack::of(error) == Some(Lack::Disk))
+    }
+}
 
 impl From<StateError> for HistoryError {
     fn from(error: StateError) -> Self {

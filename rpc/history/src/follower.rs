@@ -162,7 +162,12 @@ impl Worker {
     /// Opens the index if it fits the ledger and the settings.
     fn open(&self) -> Result<Store> {
         let recorded = Store::recorded_coverage(&self.options.directory);
-        let opened = Store::open(&self.options.directory, self.options.reserve_bytes, self.memory_limit());
+        let Options { directory, reserve_bytes, .. } = &self.options;
+        let opened = Store::open(directory, *reserve_bytes, self.memory_limit(), self.reader.first_block());
+        // A rebuild replaces a bad sector, and keeps the files from which a pruned node needs its oldest state.
+        let opened = opened.map_err(|error| {
+            if error.is_disk_failure() { HistoryError::Unusable(error.to_string()) } else { error }
+        });
         let lacks_run = recorded.is_some_and(|recorded| match &opened {
             Ok(store) => store.coverage() != recorded,
             Err(error) => matches!(error, HistoryError::Unusable(_)),
@@ -190,9 +195,9 @@ impl Worker {
     /// blocks above the oldest one.
     fn first_height_of_old_index(&self, margin: u64) -> Result<Option<Height>> {
         old_index::set_aside(&self.options.directory)?;
-        let old = OldIndex::open(&self.options.directory, self.memory_limit())?;
         // The ledger has no state root for a height below its oldest block.
         let lowest = Height(self.reader.first_block().0.saturating_add(margin));
+        let old = OldIndex::open(&self.options.directory, self.memory_limit(), lowest)?;
         Ok(old.and_then(|old| old.first_height(self.reader.chain(), lowest)))
     }
 
@@ -270,6 +275,15 @@ impl Worker {
         match ended {
             // The older runs are intact, so the next opening continues from them.
             Err(HistoryError::Unusable(reason)) if store.remove_damaged_run(self.reader.first_block()) => {
+                Err(HistoryError::State(reason))
+            }
+            // The previous index is not at fault, so the next attempt starts from it again instead of giving it up.
+            Err(HistoryError::Unusable(reason))
+                if store.has_read_error() && old_index::exists(&self.options.directory) =>
+            {
+                self.indexed.send_replace(None);
+                let incomplete = Coverage { durable: None, block: None, ..store.coverage() };
+                Store::create(&self.options.directory, 0, self.memory_limit(), incomplete)?;
                 Err(HistoryError::State(reason))
             }
             ended => ended,

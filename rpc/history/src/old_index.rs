@@ -69,24 +69,37 @@ pub(crate) fn remove(directory: &Path) {
     }
 }
 
-/// Treats every failure to read the old index as damage, except a shortage that may pass.
+/// Treats every failure to read the old index as damage, except a shortage or a failure of the disk. Those may pass,
+/// and damage costs the history that only this index can restore.
 fn judged(error: HistoryError) -> HistoryError {
     match error {
         HistoryError::Io(error) if Lack::of(&error).is_some_and(Lack::passes) => error.into(),
+        error if error.is_disk_failure() => unreadable(),
         error => HistoryError::Unusable(format!("the previous index cannot be read: {error}")),
     }
+}
+
+/// Returns the error after which the rebuild is tried again with the same old index.
+fn unreadable() -> HistoryError {
+    HistoryError::State(
+        "the disk fails to read the previous index in data/history/old. Check the disk. If the error persists, stop the \
+         node and remove that directory, which gives up the history before the oldest state snapshot"
+            .to_owned(),
+    )
 }
 
 pub(crate) struct OldIndex(Store);
 
 impl OldIndex {
-    /// Opens the predecessor of the index in `directory`, with a small part of that index's memory. Returns `None` if it is
-    /// missing or damaged.
-    pub(crate) fn open(directory: &Path, memory_limit: MemoryLimit) -> Result<Option<Self>> {
+    /// Opens the predecessor of the index in `directory`, with a small part of that index's memory. It must keep
+    /// the state at `height`. Returns `None` if it is missing or damaged.
+    pub(crate) fn open(directory: &Path, memory_limit: MemoryLimit, height: Height) -> Result<Option<Self>> {
         if !exists(directory) {
             return Ok(None);
         }
-        match Store::open(&directory.join(NAME), 0, MemoryLimit(memory_limit.0 / 4)).map_err(judged) {
+        match Store::open(&directory.join(NAME), 0, MemoryLimit(memory_limit.0 / 4), height.next())
+            .map_err(judged)
+        {
             Err(HistoryError::Unusable(_)) => Ok(None),
             opened => Ok(Some(Self(opened?))),
         }
@@ -103,7 +116,9 @@ impl OldIndex {
     pub(crate) fn entries(&self, keys: &[StateKey], height: Height) -> Result<Vec<(StateKey, StateValue)>> {
         let mut entries = Vec::new();
         for key in keys {
-            let found = past_tree::entry(&self.0, &key.hash(), height).map_err(judged)?;
+            let found = past_tree::entry(&self.0, &key.hash(), height);
+            let found =
+                found.map_err(|error| if self.0.has_read_error() { unreadable() } else { judged(error) })?;
             entries.extend(found.map(|(_, value)| (key.clone(), value)));
         }
         Ok(entries)
@@ -126,4 +141,17 @@ pub(crate) fn possible_keys(
         Ok(changes.filter(|change| change.value.is_none()).map(|change| change.key.clone()).collect())
     });
     Ok(kept.chain(deleted))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_failure_of_the_disk_does_not_give_up_the_old_index() {
+        const EIO: i32 = 5;
+        let gives_up = |error: io::Error| matches!(judged(error.into()), HistoryError::Unusable(_));
+        assert!(!gives_up(io::Error::from_raw_os_error(EIO)));
+        assert!(gives_up(io::ErrorKind::InvalidData.into()));
+    }
 }

@@ -65,7 +65,8 @@ impl Pass<'_> {
         snapshot: Height,
     ) -> Result<()> {
         let (worker, header) = (self.worker, &certified.header);
-        let old = OldIndex::open(&worker.options.directory, worker.memory_limit())?.ok_or_else(gone)?;
+        let old = OldIndex::open(&worker.options.directory, worker.memory_limit(), header.height)?
+            .ok_or_else(gone)?;
         for keys in possible_keys(&worker.reader, header.height, snapshot)? {
             for keys in keys?.chunks(OLD_INDEX_BATCH).take_while(|_| !(self.is_over)()) {
                 self.add(indexer, header.height, header.timestamp_ms, old.entries(keys, header.height)?)?;

@@ -55,8 +55,7 @@ struct Summary {
     checksum: u32,
 }
 
-/// The page directory of an open run (sorted index file). Methods that return `None` have found it damaged or
-/// unreadable.
+/// The page directory of an open run (sorted index file). Its methods report damage as [`ErrorKind::InvalidData`].
 #[derive(Debug)]
 pub(super) struct Directory {
     run: u64,
@@ -145,38 +144,38 @@ impl Directory {
         Ok(Self { run, pages, memory_bytes, summaries, cache })
     }
 
-    fn section(&self, file: &dyn DiskFile, number: usize) -> Option<Arc<Section>> {
+    fn section(&self, file: &dyn DiskFile, number: usize) -> io::Result<Arc<Section>> {
         if let Some(section) = self.cache.get(&(self.run, number)) {
-            return Some(section);
+            return Ok(section);
         }
-        let summary = self.summaries.get(number)?;
+        let summary = self.summaries.get(number).ok_or(ErrorKind::InvalidData)?;
         let mut bytes = vec![0; summary.length as usize];
-        read_exact_at(file, summary.offset, &mut bytes).ok()?;
+        read_exact_at(file, summary.offset, &mut bytes)?;
         if crc32fast::hash(&bytes) != summary.checksum {
-            return None;
+            return Err(ErrorKind::InvalidData.into());
         }
-        let section = Arc::new(Section::decode(bytes)?);
+        let section = Arc::new(Section::decode(bytes).ok_or(ErrorKind::InvalidData)?);
         let memory_bytes = section.bytes.len() + size_of_val(section.pages.as_slice());
         self.cache.insert((self.run, number), Arc::clone(&section), memory_bytes);
-        Some(section)
+        Ok(section)
     }
 
     /// Returns the number of the first page whose last key is not below `key`, or the number of pages if there is none.
-    pub(super) fn page_of(&self, file: &dyn DiskFile, key: &[u8]) -> Option<usize> {
+    pub(super) fn page_of(&self, file: &dyn DiskFile, key: &[u8]) -> io::Result<usize> {
         let number = self.summaries.partition_point(|summary| *summary.last_key < *key);
         if number == self.summaries.len() {
-            return Some(self.pages);
+            return Ok(self.pages);
         }
         let Section { bytes, pages } = &*self.section(file, number)?;
         let before = pages.partition_point(|(last, _)| bytes[last.start.into()..last.end.into()] < *key);
-        Some(number * SECTION_PAGES + before)
+        Ok(number * SECTION_PAGES + before)
     }
 
     /// Returns the range of a page in the file.
-    pub(super) fn range_of(&self, file: &dyn DiskFile, page: usize) -> Option<Range<u64>> {
+    pub(super) fn range_of(&self, file: &dyn DiskFile, page: usize) -> io::Result<Range<u64>> {
         let (number, at) = (page / SECTION_PAGES, page % SECTION_PAGES);
         let pages = &self.section(file, number)?.pages;
-        let end = pages.get(at)?.1;
-        Some(at.checked_sub(1).map_or(self.summaries[number].first_page, |before| pages[before].1)..end)
+        let end = pages.get(at).ok_or(ErrorKind::InvalidData)?.1;
+        Ok(at.checked_sub(1).map_or(self.summaries[number].first_page, |before| pages[before].1)..end)
     }
 }

@@ -1,5 +1,5 @@
 //! Merges runs (sorted index files) of similar size so that their number stays logarithmic, and rewrites old
-//! runs to drop pruned history.
+//! runs to drop pruned history. A run whose file was deleted is rewritten from the open file.
 
 use super::run::Run;
 use super::run_writer::RunWriter;
@@ -71,8 +71,9 @@ impl Store {
         let sizes: Vec<_> = runs.iter().map(|run| run.bytes).collect();
         let starts: Vec<_> = runs.iter().map(|run| run.id.first_height).chain([durable.next().0]).collect();
         let pruned = choose_pruned(&sizes, &starts, floor.0).filter(|_| coverage.history);
-        // A group that is too large for the disk must not keep the other one from being merged.
-        for chosen in pruned.into_iter().chain(choose(&sizes)) {
+        let deleted = runs.iter().position(|run| self.is_deleted(run)).map(|at| at..at + 1);
+        // A group that is too large for the disk must not keep another one from being merged.
+        for chosen in deleted.into_iter().chain(pruned).chain(choose(&sizes)) {
             if self.has_room(sizes[chosen.clone()].iter().sum())? {
                 return self.merge_runs(&runs, chosen, floor, is_stopping);
             }
@@ -116,7 +117,13 @@ impl Store {
             runs.splice(chosen, [merged]);
         })?;
         for run in inputs {
-            self.disk.remove(&run.id.path(&self.directory))?;
+            if self.is_deleted(run) {
+                tracing::warn!(
+                    file = run.id.name(),
+                    "a file of the index of lists and history was deleted, and has been written again"
+                );
+            }
+            self.remove_file(run)?;
         }
         Ok(true)
     }

@@ -7,7 +7,6 @@ use super::{Coverage, Store, manifest, read};
 use crate::error::{HistoryError, Result};
 use crate::memory::MemoryLimit;
 use quorate_ledger::journal::{Disk, FsDisk};
-use quorate_ledger::sorted_runs::Pages;
 use quorate_types::Height;
 use std::io::{self, ErrorKind};
 use std::path::Path;
@@ -16,9 +15,15 @@ use std::sync::{Arc, Mutex, OnceLock, RwLock};
 
 impl Store {
     /// Opens an existing store, and removes the files that an interrupted flush or merge has left. If a run is
-    /// missing or damaged and indexing can continue from the older ones, the store ends before that run.
-    pub(crate) fn open(directory: &Path, reserve_bytes: u64, memory_limit: MemoryLimit) -> Result<Self> {
-        Self::open_on(Arc::new(FsDisk), directory, reserve_bytes, memory_limit)
+    /// missing, damaged or unreadable, and indexing can continue from the older ones with the blocks from `first_block`
+    /// on, the store ends before that run.
+    pub(crate) fn open(
+        directory: &Path,
+        reserve_bytes: u64,
+        memory_limit: MemoryLimit,
+        first_block: Height,
+    ) -> Result<Self> {
+        Self::open_on(Arc::new(FsDisk), directory, reserve_bytes, memory_limit, first_block)
     }
 
     pub(super) fn open_on(
@@ -26,21 +31,25 @@ impl Store {
         directory: &Path,
         reserve_bytes: u64,
         memory_limit: MemoryLimit,
+        first_block: Height,
     ) -> Result<Self> {
         let (coverage, ids) = manifest::read(disk.as_ref(), directory)?;
         manifest::remove_runs(disk.as_ref(), directory, &ids)?;
         let sections = Arc::new(Cache::new(memory_limit.page_keys()));
         let mut runs = Vec::new();
         for id in &ids {
-            match (Run::open(disk.as_ref(), &id.path(directory), *id, &sections), coverage.before(*id)) {
-                (Err(HistoryError::Unusable(reason)), Some(shorter)) => {
+            let shorter = coverage.before(*id).filter(|_| id.first_height >= first_block.0);
+            match (Run::open(disk.as_ref(), &id.path(directory), *id, &sections), shorter) {
+                (Err(reason), Some(shorter))
+                    if matches!(reason, HistoryError::Unusable(_)) || reason.is_disk_failure() =>
+                {
                     tracing::warn!(
-                        reason,
+                        %reason,
                         from = id.first_height,
                         "indexing lists and history again from a block"
                     );
                     manifest::write(disk.as_ref(), directory, shorter, &ids[..runs.len()])?;
-                    return Self::open_on(disk, directory, reserve_bytes, memory_limit);
+                    return Self::open_on(disk, directory, reserve_bytes, memory_limit, first_block);
                 }
                 (run, _) => runs.push(Arc::new(run?)),
             }
@@ -71,7 +80,7 @@ impl Store {
         FsDisk.create_dir_all(directory)?;
         manifest::remove_runs(&FsDisk, directory, &[])?;
         manifest::write(&FsDisk, directory, coverage, &[])?;
-        Self::open(directory, reserve_bytes, memory_limit)
+        Self::open(directory, reserve_bytes, memory_limit, Height::ZERO)
     }
 
     /// Removes the oldest run in which a read has met damage, if indexing can continue from the runs before it with
@@ -81,17 +90,25 @@ impl Store {
         let Some(run) = runs.iter().find(|run| run.is_damaged()) else { return false };
         coverage.before(run.id).is_some()
             && run.id.first_height >= first_block.0
-            && self.disk.remove(&run.id.path(&self.directory)).err().as_ref().is_none_or(is_not_found)
+            && self.remove_file(run).is_ok()
     }
 
-    /// Fails if the file of a run was deleted, which reads of the open file do not notice.
-    pub(super) fn check_exists(&self, run: &Run) -> Result<()> {
-        let is_gone = self.disk.open(&run.id.path(&self.directory)).is_err_and(|error| is_not_found(&error));
-        // A merge takes its inputs off the list before it deletes them.
-        if is_gone && self.runs().iter().any(|listed| listed.id == run.id) {
-            return self.note_damage(Err(run.malformed()));
+    /// Removes the file of a run, unless it is gone already.
+    pub(super) fn remove_file(&self, run: &Run) -> io::Result<()> {
+        match self.disk.remove(&run.id.path(&self.directory)) {
+            Err(error) if is_not_found(&error) => Ok(()),
+            removed => removed,
         }
-        Ok(())
+    }
+
+    /// Returns whether the file of a run was deleted, which reads of the open file do not notice.
+    pub(super) fn is_deleted(&self, run: &Run) -> bool {
+        self.disk.open(&run.id.path(&self.directory)).is_err_and(|error| is_not_found(&error))
+    }
+
+    /// Returns whether the disk has failed a read of a run. The damage that the read has reported may then pass.
+    pub(crate) fn has_read_error(&self) -> bool {
+        self.runs().iter().any(|run| run.has_read_error())
     }
 }
 

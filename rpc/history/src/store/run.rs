@@ -41,6 +41,8 @@ pub(super) struct Run {
     file: Arc<dyn DiskFile>,
     directory: Directory,
     is_damaged: AtomicBool,
+    /// Whether the disk has failed a read, in which case the file may be intact.
+    has_read_error: AtomicBool,
 }
 
 impl Run {
@@ -53,7 +55,14 @@ impl Run {
             read_exact_at(file.as_ref(), end, &mut length)?;
             let start = end.checked_sub(u64::from_le_bytes(length)).ok_or(ErrorKind::InvalidData)?;
             let directory = Directory::open(file.as_ref(), start..end, id.number, Arc::clone(cache))?;
-            Ok(Self { id, bytes, file, directory, is_damaged: AtomicBool::new(false) })
+            Ok(Self {
+                id,
+                bytes,
+                file,
+                directory,
+                is_damaged: AtomicBool::new(false),
+                has_read_error: AtomicBool::new(false),
+            })
         };
         open().map_err(|error| unopened(&format!("the run {}", id.number), error))
     }
@@ -67,15 +76,26 @@ impl Run {
         self.is_damaged.load(Ordering::Relaxed)
     }
 
-    /// Reads a page, or returns `None` if it is damaged or unreadable.
-    fn read(&self, number: usize, page: &mut PageReader) -> Option<()> {
+    pub(super) fn has_read_error(&self) -> bool {
+        self.has_read_error.load(Ordering::Relaxed)
+    }
+
+    fn read(&self, number: usize, page: &mut PageReader) -> io::Result<()> {
         let file = self.file.as_ref();
-        let range = self.directory.range_of(file, number).filter(|range| range.end <= self.bytes)?;
-        let bytes = page.buffer(usize::try_from(range.end.checked_sub(range.start)?).ok()?);
-        read_exact_at(file, range.start, bytes).ok()?;
-        let length = unseal(bytes)?.len();
+        let range = self.directory.range_of(file, number)?;
+        let length = range.end.checked_sub(range.start).filter(|_| range.end <= self.bytes);
+        let length = length.and_then(|length| usize::try_from(length).ok());
+        let bytes = page.buffer(length.ok_or(ErrorKind::InvalidData)?);
+        read_exact_at(file, range.start, bytes)?;
+        let length = unseal(bytes).ok_or(ErrorKind::InvalidData)?.len();
         page.start(Encoding::Variable, 0..length, usize::MAX);
-        Some(())
+        Ok(())
+    }
+
+    /// Marks the run as damaged after a failed read.
+    fn unread(&self, error: &io::Error) -> HistoryError {
+        self.has_read_error.fetch_or(Lack::of(error).is_some(), Ordering::Relaxed);
+        self.malformed()
     }
 }
 
@@ -87,11 +107,12 @@ impl Pages for Run {
     }
 
     fn load(&self, number: u64, page: &mut PageReader) -> Result<()> {
-        self.read(number as usize, page).ok_or_else(|| self.malformed())
+        self.read(number as usize, page).map_err(|error| self.unread(&error))
     }
 
     fn find(&self, key: &[u8], page: &mut PageReader) -> Result<u64> {
-        let number = self.directory.page_of(self.file.as_ref(), key).ok_or_else(|| self.malformed())? as u64;
+        let number =
+            self.directory.page_of(self.file.as_ref(), key).map_err(|error| self.unread(&error))? as u64;
         if number < self.count() {
             self.load(number, page)?;
         }
@@ -104,25 +125,12 @@ impl Pages for Run {
     }
 }
 
-/// Tells damage to a file of the index, which indexing heals, from a shortage of resources, after which opening is repeated.
+/// Tells certain damage to a file of the index from an error of the system, which may pass.
 pub(super) fn unopened(file: &str, error: io::Error) -> HistoryError {
-    let is_lost =
-        matches!(error.kind(), ErrorKind::NotFound | ErrorKind::InvalidData | ErrorKind::UnexpectedEof);
-    if is_lost || Lack::of(&error) == Some(Lack::Disk) {
-        HistoryError::Unusable(format!("{file} is missing or damaged"))
-    } else {
-        error.into()
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_unreadable_sector_is_damage_but_a_lack_of_memory_is_not() {
-        const EIO: i32 = 5;
-        assert!(matches!(unopened("it", io::Error::from_raw_os_error(EIO)), HistoryError::Unusable(_)));
-        assert!(matches!(unopened("it", ErrorKind::OutOfMemory.into()), HistoryError::Io(_)));
+    match error.kind() {
+        ErrorKind::NotFound | ErrorKind::InvalidData | ErrorKind::UnexpectedEof => {
+            HistoryError::Unusable(format!("{file} is missing or damaged"))
+        }
+        _ => error.into(),
     }
 }

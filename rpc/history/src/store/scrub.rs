@@ -43,7 +43,6 @@ impl Scrub {
             (self.due, self.run, self.page) = (began.checked_add(self.interval), 0, 0);
             return Ok(());
         };
-        store.check_exists(run)?;
         let first = if run.id.number == self.run { self.page } else { 0 };
         let (end, mut page) = (run.count().min(first + STEP_PAGES), PageReader::default());
         store.note_damage((first..end).try_for_each(|number| run.load(number, &mut page)))?;

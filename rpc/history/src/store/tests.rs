@@ -97,7 +97,8 @@ fn the_layout_of_a_run_is_that_of_format_3() {
         flipped[at] ^= 0x10;
         for damaged in [&flipped, &bytes[..at]] {
             std::fs::write(&path, damaged).unwrap();
-            let read = Store::open(directory.path(), 0, LIMIT).and_then(|it| it.scan(&[0], &[2], false, 9));
+            let read = Store::open(directory.path(), 0, LIMIT, Height::ZERO)
+                .and_then(|it| it.scan(&[0], &[2], false, 9));
             assert!(matches!(read, Err(HistoryError::Unusable(_))), "byte {at}: {read:?}");
         }
     }

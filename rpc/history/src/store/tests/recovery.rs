@@ -9,7 +9,7 @@ const DIRECTORY: &str = "/history";
 const HEIGHTS: u8 = 9;
 
 fn open(disk: &MemDisk) -> Result<Store> {
-    Store::open_on(Arc::new(disk.clone()), Path::new(DIRECTORY), 0, LIMIT)
+    Store::open_on(Arc::new(disk.clone()), Path::new(DIRECTORY), 0, LIMIT, Height::ZERO)
 }
 
 fn empty(disk: &MemDisk) -> Store {
@@ -96,20 +96,36 @@ fn a_damaged_run_costs_only_its_blocks_and_the_later_ones() {
 }
 
 #[test]
-fn the_scrub_finds_a_deleted_run_but_not_the_input_of_a_merge() {
+fn runs_that_are_deleted_while_they_are_open_are_written_again() {
     let disk = MemDisk::new(0);
     let store = empty(&disk);
-    write_run(&store, 1, |batch| add(batch, &[1], Some(&[1; 700])));
-    let merged_away = Arc::clone(&store.runs()[0]);
     index(&store).unwrap();
-    store.check_exists(&merged_away).unwrap();
+    store.runs().iter().for_each(|run| store.remove_file(run).unwrap());
+    while store.merge(Height::ZERO, &|| false).unwrap() {}
+    let again = open(&disk).unwrap();
+    assert_eq!(durable(&again), HEIGHTS);
+    check(&again, &disk);
+}
 
-    disk.remove(&store.runs()[1].id.path(Path::new(DIRECTORY))).unwrap();
-    let mut scrub = scrub::Scrub::new(std::time::Duration::from_nanos(1));
-    for _ in store.runs().iter() {
-        std::thread::sleep(scrub.pause());
-        let _ = scrub.step(&store);
-    }
-    assert!(store.check().is_err() && store.remove_damaged_run(Height(8)));
-    assert_eq!(durable(&open(&disk).unwrap()), 7);
+#[test]
+fn a_read_error_removes_no_run_whose_blocks_are_pruned() {
+    let disk = MemDisk::new(0);
+    let store = empty(&disk);
+    index(&store).unwrap();
+    let path = store.runs()[1].id.path(Path::new(DIRECTORY));
+    let open_from =
+        |first| Store::open_on(Arc::new(disk.clone()), Path::new(DIRECTORY), 0, LIMIT, Height(first));
+    disk.fail_reads(&path, true).unwrap();
+    assert!(!store.has_read_error());
+    store.scan(&[0], &[2], false, 1).unwrap_err();
+    assert!(store.has_read_error());
+    assert!(open_from(9).unwrap_err().is_disk_failure());
+
+    disk.fail_reads(&path, false).unwrap();
+    let again = open_from(9).unwrap();
+    assert_eq!(durable(&again), HEIGHTS);
+    check(&again, &disk);
+
+    disk.fail_reads(&path, true).unwrap();
+    assert_eq!(durable(&open_from(8).unwrap()), 7, "these blocks can be indexed again");
 }
