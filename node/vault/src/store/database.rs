@@ -39,17 +39,31 @@ pub(crate) struct Store {
     pub(super) has_stale_log: Cell<bool>,
 }
 
+/// Returns the size of a file of the vault, or 0 if it does not exist.
+fn size(directory: &Path, name: &str) -> Result<u64> {
+    match fs::metadata(directory.join(name)) {
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(0),
+        found => Ok(found?.len()),
+    }
+}
+
+fn has_keys(directory: &Path) -> Result<bool> {
+    Ok(size(directory, "record-keys")? > ID_BYTES)
+}
+
+fn database_is_lost() -> VaultError {
+    let problem = "`records.sqlite` is missing or empty, but other files of the vault exist. Put it back, or move \
+                   the vault's directory away so that the vault fetches its records from the other members";
+    VaultError::Storage(problem.into())
+}
+
 /// Fails if the database is missing or empty, although other files show that it has existed. SQLite would delete
 /// the log of a new database, and the vault would reuse all keys.
 fn check_database_is_present(directory: &Path) -> Result<()> {
-    let size = |name: &str| match fs::metadata(directory.join(name)) {
-        Err(error) if error.kind() == ErrorKind::NotFound => Ok(0),
-        found => found.map(|file| file.len()),
-    };
-    if size("records.sqlite")? == 0 && (size("records.sqlite-wal")? > 0 || size("record-keys")? > ID_BYTES) {
-        let problem = "`records.sqlite` is missing or empty, but other files of the vault exist. Put it back, or move \
-                       the vault's directory away so that the vault fetches its records from the other members";
-        return Err(VaultError::Storage(problem.into()));
+    // SQLite treats a file of one byte as empty too.
+    let is_empty = size(directory, "records.sqlite")? <= 1;
+    if is_empty && (size(directory, "records.sqlite-wal")? > 0 || has_keys(directory)?) {
+        return Err(database_is_lost());
     }
     Ok(())
 }
@@ -75,6 +89,8 @@ impl Store {
             _ => error.into(),
         })?;
         match database.query_row("PRAGMA user_version", [], |row| row.get(0))? {
+            // Another program, such as `sqlite3`, has replaced the lost database with one without tables.
+            0 if has_keys(path)? => return Err(database_is_lost()),
             0 => {
                 let schema = include_str!("schema.sql");
                 database

@@ -113,9 +113,15 @@ async fn a_vault_without_its_database_refuses_to_start_and_changes_nothing() {
     for survivor in [KEYS, "records.sqlite-wal"] {
         let mut image = DiskImage::from([(survivor.into(), whole[OsStr::new(survivor)].clone())]);
         assert_refused(&mut world, &image, "`records.sqlite` is missing");
-        image.insert("records.sqlite".into(), Vec::new());
-        assert_refused(&mut world, &image, "`records.sqlite` is missing");
+        for empty in [&b""[..], b"\n"] {
+            image.insert("records.sqlite".into(), empty.to_vec());
+            assert_refused(&mut world, &image, "`records.sqlite` is missing");
+        }
     }
+    world.sites[0].replace_disk(&DiskImage::from([(KEYS.into(), whole[OsStr::new(KEYS)].clone())]));
+    let path = world.sites[0].settings.directory.join("records.sqlite");
+    rusqlite::Connection::open(path).unwrap().execute_batch("VACUUM").unwrap();
+    assert!(start_error(&mut world, 0).contains("`records.sqlite` is missing or empty"));
 }
 
 #[tokio::test(start_paused = true)]
