@@ -4,6 +4,7 @@ use crate::error::DevnetError;
 use crate::manifest::Manifest;
 use crate::readiness;
 use crate::topology::Plan;
+use crate::validator_process::{has_exited, log_tail};
 use quorate_platform::ErrorContext;
 use serde::{Deserialize, Serialize};
 use std::io::{BufRead, BufReader, ErrorKind, Read, Write};
@@ -104,13 +105,15 @@ pub(crate) fn start(dir: &Path, index: u16, request: &Request) -> Result<u32, De
     let deadline = Instant::now() + START_TIMEOUT;
     while node.status().is_err() {
         let current = Manifest::load(dir)?.validators.into_iter().find(|seat| seat.index == index);
-        let gone = current.is_none_or(|seat| seat.pid != pid);
+        let gone = has_exited(pid) || current.is_none_or(|seat| seat.pid != pid);
         if gone || Instant::now() >= deadline {
             let log = dir.join(Plan::name(index)).join("node.log");
             let name = Plan::name(index);
+            let problem = if gone { "has exited" } else { "its API does not respond" };
             let text = format!(
-                "{name} was started (process {pid}), but its API does not respond. See {} for the cause",
-                log.display()
+                "{name} was started (process {pid}), but {problem}. The last lines of {} are:\n{}",
+                log.display(),
+                log_tail(&log).trim_end()
             );
             return Err(DevnetError::State(text));
         }

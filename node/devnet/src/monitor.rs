@@ -165,8 +165,8 @@ impl<'a> Supervisor<'a> {
         if self.ready || running >= self.plan.quorum() {
             return Ok(());
         }
-        let validator = self.validators.get(usize::from(index));
-        let (log, tail) = validator.map(|v| (v.log(), v.log_tail())).unwrap_or_default();
+        let log = self.validators.get(usize::from(index)).map(Validator::log).unwrap_or_default();
+        let tail = validator_process::log_tail(&log);
         Err(DevnetError::State(format!(
             "{name} exited ({status}) during startup, and too few validators remain for a quorum. The last \
              lines of {} are:\n{}",

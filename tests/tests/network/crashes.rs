@@ -16,6 +16,15 @@ const ROUNDS: usize = 2;
 const COMMITS: usize = 12;
 
 #[test]
+fn a_restart_that_fails_shows_the_cause() {
+    let devnet = Devnet::start(1);
+    devnet.kill(0);
+    std::fs::write(devnet.home(0).join("config.toml"), "misspelt_setting = 1").unwrap();
+    let refused = fail(&["devnet", "--dir", devnet.dir().to_str().unwrap(), "--restart", "0"]);
+    assert!(refused.contains("but has exited") && refused.contains("misspelt_setting"), "{refused}");
+}
+
+#[test]
 fn a_killed_primary_is_replaced_and_catches_up() {
     let mut devnet = Devnet::start(4);
     let chain = devnet.chain();
