@@ -20,7 +20,7 @@ use super::request_server::Server;
 use crate::consensus::message_verifier::{Frames, Judge, Verifier};
 use crate::error::EngineError;
 use crate::mempool::intake::IntakeHandle;
-use crate::mempool::transaction_cache::{Delivery, VerifiedTransactions};
+use crate::mempool::transaction_cache::{Delivery, DueVerdict, VerifiedTransactions};
 use crate::messages::PeerNews;
 use crate::network::wire_format::{Batch, Frame};
 use crate::runtime::failure::Fatal;
@@ -135,7 +135,8 @@ impl Dispatcher {
         }
         match decode::<Batch>(&bytes).map(Batch::into_inner) {
             Ok(transactions) => {
-                self.inlet.bring(Delivery { from, transactions, verdict: Some(verdict), bytes });
+                let verdict = Some(DueVerdict { handle: verdict, is_whole: true });
+                self.inlet.bring(Delivery { from, transactions, verdict, bytes });
             }
             Err(_) => verdict.reject(),
         }

@@ -8,7 +8,7 @@ mod gossip_allowance;
 mod unverified;
 mod verified;
 
-pub(crate) use unverified::Delivery;
+pub(crate) use unverified::{Delivery, DueVerdict};
 
 #[cfg(test)]
 use crate::injected_bugs::{Mistake, makes};
@@ -204,10 +204,10 @@ impl VerifiedTransactions {
     /// Queues a peer's transactions for verification, where compact proposals can already find them. Returns
     /// `false` if the peer's queue is full, or if all of them are gossip for which the node has no memory.
     pub(crate) fn arrived(&self, mut delivery: Delivery) -> bool {
-        if delivery.verdict.is_some() && !self.gossip().admit(delivery.from, &mut delivery.transactions) {
-            // A batch that is not validated as a whole must not be propagated.
-            delivery.verdict = None;
-            if delivery.transactions.is_empty() {
+        // Trimmed gossip keeps its verdict, because the sender of a forgery in any other delivery is banned.
+        if let Some(verdict) = &mut delivery.verdict {
+            verdict.is_whole = self.gossip().admit(delivery.from, &mut delivery.transactions);
+            if !verdict.is_whole && delivery.transactions.is_empty() {
                 return false;
             }
         }
@@ -350,9 +350,12 @@ fn judge(chain: ChainId, transactions: &[&Transaction], metrics: &Metrics) -> Ve
 mod tests {
     use super::unverified::ARRIVED_BYTES_MAX;
     use super::*;
-    use crate::test_support::{CHAIN, proposal, transaction, transactions};
+    use crate::test_support::{CHAIN, pair, proposal, transaction, transactions};
     use bytes::Bytes;
+    use quorate_p2p::Event;
     use quorate_types::crypto::{Domain, SecretKey};
+    use std::time::Duration;
+    use tokio::time::timeout;
 
     const PEERS: [NetworkKey; 2] = [NetworkKey([1; 32]), NetworkKey([2; 32])];
 
@@ -362,6 +365,30 @@ mod tests {
 
     fn delivery(from: NetworkKey, transactions: &[Transaction]) -> Delivery {
         Delivery { from, transactions: transactions.to_vec(), verdict: None, bytes: Bytes::new() }
+    }
+
+    #[tokio::test]
+    async fn trimmed_gossip_remains_gossip_and_is_not_propagated() {
+        let [(_network, mut events), (peer, _events)] = pair().await;
+        // A subscription arrives slightly after the connection.
+        let mut number = 0_u32;
+        let handle = loop {
+            number += 1;
+            peer.publish(number.to_le_bytes().to_vec().into()).unwrap();
+            if let Ok(Some(Event::Gossip { verdict, .. })) =
+                timeout(Duration::from_millis(20), events.recv()).await
+            {
+                break verdict;
+            }
+        };
+        let (known, short) = (VerifiedTransactions::default(), transactions(0..1, 200));
+        known.apply_measurement(true);
+        let batch = [transactions(1..20, 16_384), short.clone()].concat();
+        let verdict = Some(DueVerdict { handle, is_whole: true });
+        assert!(known.arrived(Delivery { verdict, ..delivery(PEERS[0], &batch) }));
+        let queued = known.next().unwrap();
+        assert_eq!(queued.transactions, short);
+        assert_eq!(queued.verdict.map(|verdict| verdict.is_whole), Some(false));
     }
 
     #[test]

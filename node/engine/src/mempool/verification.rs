@@ -139,13 +139,13 @@ impl Verification {
     /// transactions before relaying them.
     fn settle(&self, Checked { delivery, sound, is_premature }: Checked) {
         match (delivery.verdict, sound) {
-            (Some(verdict), true) if !is_premature => verdict.accept(),
+            (Some(verdict), true) if verdict.is_whole && !is_premature => verdict.handle.accept(),
             (_, true) => {}
             (verdict, false) => {
                 self.known.forget(delivery.from);
                 match verdict {
                     // After a few rejections, the peer's gossip is ignored for a while.
-                    Some(verdict) => verdict.reject(),
+                    Some(verdict) => verdict.handle.reject(),
                     None => self.courier.network().refuse(
                         delivery.from,
                         "it forwarded invalid transactions, which a correct node never does",

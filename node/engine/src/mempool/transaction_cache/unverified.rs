@@ -19,11 +19,19 @@ const ARRIVED_BYTES_MIN: usize = 16 * 1024 * 1024;
 pub(crate) struct Delivery {
     pub(crate) from: NetworkKey,
     pub(crate) transactions: Vec<Transaction>,
-    /// For a gossiped batch, the handle that decides whether it is propagated.
-    pub(crate) verdict: Option<GossipVerdict>,
+    /// The verdict that is due if the batch came by gossip.
+    pub(crate) verdict: Option<DueVerdict>,
     /// The frame from which the transactions were decoded. It counts against the peer's receive limit until
     /// it is dropped.
     pub(crate) bytes: Bytes,
+}
+
+/// The handle that decides whether a gossiped batch is propagated.
+#[derive(Debug)]
+pub(crate) struct DueVerdict {
+    pub(crate) handle: GossipVerdict,
+    /// Whether all of the batch's transactions are validated. Only then may it be propagated.
+    pub(crate) is_whole: bool,
 }
 
 #[derive(Debug)]
