@@ -63,7 +63,7 @@ struct Thread {
     rest: Rest,
     pacer: Pacer,
     retention: Retention,
-    /// Whether the node started with an empty ledger and has not caught up since.
+    /// Whether the node started with an empty ledger, which damage had not caused, and has not caught up since.
     is_joining: bool,
     scrub_interval: Duration,
     /// The current tip, and the time since which it has not advanced although peers are ahead.
@@ -101,7 +101,8 @@ impl SnapshotService {
         let thread = Thread {
             sources: Sources::new(self.network.clone(), config),
             told: (self.reader.tip().height, now),
-            is_joining: self.reader.tip().height == Height::ZERO,
+            is_joining: self.reader.tip().height == Height::ZERO
+                && self.reader.journal_damage().set_aside_up_to.is_none(),
             with: self,
             rest,
             pacer: Pacer::new(config.workers),
@@ -201,7 +202,8 @@ impl Thread {
         if matches!(made, Ok(false)) {
             self.pacer.caught_up();
         }
-        self.failed = made.as_ref().err().map(reason);
+        // Damage has its own report, which ends with the repair and not only with the next attempt here.
+        self.failed = made.as_ref().err().filter(|error| !error.is_under_repair()).map(reason);
         if made.is_err() {
             self.make_at = Instant::now() + AGAIN_AFTER;
         } else if self.with.reader.shelf().is_bare() {

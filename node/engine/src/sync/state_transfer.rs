@@ -68,16 +68,19 @@ impl Witnesses {
     pub(crate) fn is_stranded(&self, offers: &Offers, tip: Height, is_stuck: bool) -> bool {
         let pruned: Vec<_> =
             offers.iter().filter(|(_, offer)| offer.first > tip.next()).map(|(peer, _)| peer).collect();
-        let needed =
-            if self.is_validator { self.enough } else { self.count(offers.keys()).clamp(1, self.enough) };
-        self.count(pruned.iter().copied()) >= needed
+        self.count(pruned.iter().copied()) >= self.needed(offers)
             && (is_stuck || tip == Height::ZERO && pruned.len() == offers.len())
     }
 
-    /// Checks whether an honest peer offers a snapshot above `tip`.
+    /// Checks whether enough peers offer a snapshot above `tip`.
     pub(crate) fn are_ahead(&self, offers: &Offers, tip: Height) -> bool {
         let ahead = offers.iter().filter(|(_, offer)| offer.bases.iter().any(|base| base.height > tip));
-        self.count(ahead.map(|(peer, _)| peer)) >= self.enough
+        self.count(ahead.map(|(peer, _)| peer)) >= self.needed(offers)
+    }
+
+    /// Returns the number of peers that must agree about the available blocks. An observer may have only a few.
+    fn needed(&self, offers: &Offers) -> usize {
+        if self.is_validator { self.enough } else { self.count(offers.keys()).clamp(1, self.enough) }
     }
 }
 

@@ -14,6 +14,9 @@ use std::time::{Duration, Instant};
 
 /// A node that receives no block for this long, although peers are ahead, accepts a proven snapshot from any peer.
 const STUCK_AFTER: Duration = Duration::from_secs(10);
+/// A node that damage has set back gives up on its next block once no peer has supplied it for this long. A peer that
+/// has the block may be restarting, or may pause the repair of its own copy for ten minutes.
+const GIVE_UP_AFTER: Duration = Duration::from_mins(15);
 /// The interval between two log lines while blocks are fetched.
 const TELL_EVERY: Duration = Duration::from_secs(5);
 
@@ -83,7 +86,8 @@ impl Thread {
                 Some(_) => self.is_still_wanted(choice, header, need, &witnesses),
             };
             (is_refused, is_proven) = (is_refused || !is_wanted, is_proven || header.is_some());
-            self.with.is_transferring.send_replace(is_wanted && witnesses.vouch_for(choice));
+            // Block sync must go on while a block counts as lost, because its arrival saves the node's history.
+            self.with.is_transferring.send_replace(is_wanted && !is_lost && witnesses.vouch_for(choice));
             is_wanted
         };
         let choices = witnesses.choices(shelf, need, &offers);
@@ -108,6 +112,7 @@ impl Thread {
         let tip = self.with.reader.tip().height;
         witnesses.is_stranded(offers, tip, need == Need::Stuck(tip))
             || self.is_next_block_lost(need, offers, witnesses)
+                && self.behind.is_some_and(|(_, since)| since.elapsed() >= GIVE_UP_AFTER)
     }
 
     /// Checks whether damage has cost this node its next block (R71), and peers that are ahead do not supply it. Their
