@@ -161,12 +161,12 @@ impl Consent {
 
 /// Returns the accounts whose first signature a transaction could be. A sponsor's signature is no consent.
 ///
-/// A party that the transaction closes is left out, because it ends up empty and closed, or the transaction fails and gives
+/// A party that closes its own account is left out, because it ends up empty and closed, or the transaction fails and gives
 /// no consent. The sender consents even by a failed transaction.
 fn consenting(body: &TransactionBody) -> impl Iterator<Item = AccountId> {
     let stays_open = move |party: &AccountId| {
         let close = Instruction::SetAccountStatus { account: *party, status: AccountStatus::Closed };
-        body.instructions.iter().all(|step| step.instruction != close)
+        body.instructions.iter().all(|step| step.instruction != close || step.actor != Some(*party))
     };
     let sender = (body.nonce == Nonce::ZERO).then_some(body.account);
     sender.into_iter().chain(body.parties().into_iter().filter(stays_open))
