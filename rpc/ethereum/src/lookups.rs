@@ -86,7 +86,8 @@ pub(crate) async fn transaction(context: &Arc<Context>, hash: Word) -> Result<Op
     }
 }
 
-#[cfg(all(test, target_os = "linux"))]
+#[cfg(test)]
+#[cfg(target_os = "linux")]
 mod tests {
     use super::*;
     use quorate_ledger::fixture::{block_by, bytes_read_by, commit, next_block};

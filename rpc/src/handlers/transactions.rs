@@ -79,7 +79,8 @@ pub(super) fn show_transaction(
     Ok(BlockAnswer { value, proof: proven.then(prove).transpose()?.map(Box::new) })
 }
 
-#[cfg(all(test, target_os = "linux"))]
+#[cfg(test)]
+#[cfg(target_os = "linux")]
 mod tests {
     use super::*;
     use crate::test_chain::TestChain;
