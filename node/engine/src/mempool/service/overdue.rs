@@ -16,7 +16,7 @@ impl MempoolService {
             let timeout_ms = u64::from(parameters.timeout_base_ms);
             let since = TimestampMs(now.0.checked_sub(OVERDUE_TIMEOUTS * timeout_ms)?);
             let is_valid = |transaction: &Transaction| {
-                self.is_readable(transaction)
+                (!transaction.is_decision() || self.is_readable(transaction))
                     && check_policy(transaction, parameters).is_ok()
                     && check_work(transaction, rules, parameters).is_ok()
                     && self.admission().check(transaction).is_ok()
