@@ -3,7 +3,7 @@
 
 use super::page::{Address, Header, PAGE_BYTES};
 use crate::error::StoreError;
-use crate::sorted_runs::{Cursor, ForwardCursor, PageReader, Pages, ReverseCursor};
+use crate::sorted_runs::{Cursor, ForwardCursor, Listing, PageReader, Pages, ReverseCursor};
 use crate::store::{Run, RunDirectory};
 use quorate_journal::{DiskFile, Lack, read_exact_at};
 use std::collections::BTreeMap;
@@ -112,10 +112,14 @@ impl RunFile {
         self.damage.get().map(String::as_str)
     }
 
-    /// Marks the file for a rebuild if it was deleted, which reads of the open file do not notice.
-    pub(super) fn mark_if_deleted(&self) {
-        let opened = self.directory.disk().open(&self.directory.path_of(&self.run));
-        if opened.is_err_and(|error| error.kind() == ErrorKind::NotFound) {
+    /// Lists the directory that holds the files of all index runs.
+    pub(super) fn list_directory(&self) -> Listing {
+        Listing::of(self.directory.disk(), self.directory.path())
+    }
+
+    /// Marks the file for a rebuild if `listing` shows that it was deleted.
+    pub(super) fn mark_if_deleted(&self, listing: &Listing) {
+        if listing.lacks(&self.directory.path_of(&self.run)) {
             self.damaged("is missing");
         }
     }

@@ -68,7 +68,8 @@ impl RunSet {
 
     /// Marks the runs whose files were deleted as damaged. They stay readable until they are rebuilt.
     pub(crate) fn mark_deleted(&self) {
-        self.files.values().for_each(|file| file.mark_if_deleted());
+        let Some(listing) = self.files.values().next().map(|file| file.list_directory()) else { return };
+        self.files.values().for_each(|file| file.mark_if_deleted(&listing));
     }
 
     pub(super) fn is_damaged(&self, run: &Run) -> bool {

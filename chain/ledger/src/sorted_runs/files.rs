@@ -1,4 +1,4 @@
-//! Writes the file of a new run, and removes the files that no manifest lists.
+//! Writes the file of a new run, finds deleted files, and removes the files that no manifest lists.
 
 use quorate_journal::{Disk, DiskFile, write_all_at};
 use std::collections::BTreeSet;
@@ -68,6 +68,27 @@ impl Drop for NewFile {
             // If this fails, the next opening removes the file.
             let _ = self.disk.remove(&self.path);
         }
+    }
+}
+
+/// The files of a directory at one moment. It reveals the deletion of an open file, which reads do not notice.
+#[derive(Debug)]
+pub struct Listing(Option<BTreeSet<PathBuf>>);
+
+impl Listing {
+    /// Lists a directory. A directory that does not exist counts as empty.
+    #[must_use]
+    pub fn of(disk: &dyn Disk, directory: &Path) -> Self {
+        Self(match disk.list(directory) {
+            Ok(names) => Some(names.iter().map(|name| directory.join(name)).collect()),
+            Err(error) => (error.kind() == io::ErrorKind::NotFound).then(BTreeSet::new),
+        })
+    }
+
+    /// Returns whether the file at `path` was absent, or `false` if the directory could not be listed.
+    #[must_use]
+    pub fn lacks(&self, path: &Path) -> bool {
+        self.0.as_ref().is_some_and(|paths| !paths.contains(path))
     }
 }
 

@@ -14,7 +14,7 @@
 //! | `page.rs` | encoding and searching the entries of one page |
 //! | `cursor.rs` | moving through one run in either direction |
 //! | `merged.rs` | reading several runs as one |
-//! | `files.rs` | writing a new file, and removing the files that no manifest lists |
+//! | `files.rs` | writing a new file, finding deleted files, and removing the files that no manifest lists |
 
 mod cursor;
 mod files;
@@ -22,6 +22,6 @@ mod merged;
 mod page;
 
 pub use cursor::{Cursor, ForwardCursor, Pages, ReverseCursor};
-pub use files::{NewFile, remove_unlisted};
+pub use files::{Listing, NewFile, remove_unlisted};
 pub use merged::Merged;
 pub use page::{Encoding, PageReader};

@@ -6,7 +6,7 @@ use super::run_writer::RunWriter;
 use super::{RUNS_MAX, Store, read};
 use crate::error::Result;
 use crate::keys::Pruner;
-use quorate_ledger::sorted_runs::{ForwardCursor, Merged};
+use quorate_ledger::sorted_runs::{ForwardCursor, Listing, Merged};
 use quorate_types::Height;
 use std::ops::Range;
 use std::sync::Arc;
@@ -71,7 +71,9 @@ impl Store {
         let sizes: Vec<_> = runs.iter().map(|run| run.bytes).collect();
         let starts: Vec<_> = runs.iter().map(|run| run.id.first_height).chain([durable.next().0]).collect();
         let pruned = choose_pruned(&sizes, &starts, floor.0).filter(|_| coverage.history);
-        let deleted = runs.iter().position(|run| self.is_deleted(run)).map(|at| at..at + 1);
+        let listing = Listing::of(self.disk.as_ref(), &self.directory);
+        let deleted =
+            runs.iter().position(|run| listing.lacks(&run.id.path(&self.directory))).map(|at| at..at + 1);
         // A group that is too large for the disk must not keep another one from being merged.
         for chosen in deleted.into_iter().chain(pruned).chain(choose(&sizes)) {
             if self.has_room(sizes[chosen.clone()].iter().sum())? {
@@ -116,8 +118,9 @@ impl Store {
             coverage.floor = coverage.floor.max(floor);
             runs.splice(chosen, [merged]);
         })?;
+        let listing = Listing::of(self.disk.as_ref(), &self.directory);
         for run in inputs {
-            if self.is_deleted(run) {
+            if listing.lacks(&run.id.path(&self.directory)) {
                 tracing::warn!(
                     file = run.id.name(),
                     "a file of the index of lists and history was deleted, and has been written again"

@@ -96,22 +96,13 @@ impl Store {
     /// Removes the file of a run, unless it is gone already.
     pub(super) fn remove_file(&self, run: &Run) -> io::Result<()> {
         match self.disk.remove(&run.id.path(&self.directory)) {
-            Err(error) if is_not_found(&error) => Ok(()),
+            Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
             removed => removed,
         }
-    }
-
-    /// Returns whether the file of a run was deleted, which reads of the open file do not notice.
-    pub(super) fn is_deleted(&self, run: &Run) -> bool {
-        self.disk.open(&run.id.path(&self.directory)).is_err_and(|error| is_not_found(&error))
     }
 
     /// Returns whether the disk has failed a read of a run. The damage that the read has reported may then pass.
     pub(crate) fn has_read_error(&self) -> bool {
         self.runs().iter().any(|run| run.has_read_error())
     }
-}
-
-fn is_not_found(error: &io::Error) -> bool {
-    error.kind() == ErrorKind::NotFound
 }
