@@ -31,10 +31,14 @@ pub(crate) struct Coverage {
 }
 
 impl Coverage {
-    /// Returns the coverage of the runs before `run`, if indexing can continue from them. That needs history, because
-    /// only its state roots show that the shortened index fits the ledger. The lists alone are quicker to rebuild anyway.
-    pub(super) fn before(self, run: RunId) -> Option<Self> {
-        let can_continue = self.history && self.durable.is_some() && run.first_height > self.floor.0;
+    /// Returns the coverage of the runs before `run`, if indexing can continue from them with the blocks from
+    /// `first_block` on. That needs history, because only its state roots show that the shortened index fits the ledger.
+    /// The lists alone are quicker to rebuild anyway.
+    pub(super) fn before(self, run: RunId, first_block: Height) -> Option<Self> {
+        let can_continue = self.history
+            && self.durable.is_some()
+            && run.first_height > self.floor.0
+            && run.first_height >= first_block.0;
         can_continue.then(|| Self { durable: Some(Height(run.first_height - 1)), block: None, ..self })
     }
 }

@@ -38,7 +38,7 @@ impl Store {
         let sections = Arc::new(Cache::new(memory_limit.page_keys()));
         let mut runs = Vec::new();
         for id in &ids {
-            let shorter = coverage.before(*id).filter(|_| id.first_height >= first_block.0);
+            let shorter = coverage.before(*id, first_block);
             match (Run::open(disk.as_ref(), &id.path(directory), *id, &sections), shorter) {
                 (Err(reason), Some(shorter))
                     if matches!(reason, HistoryError::Unusable(_)) || reason.is_disk_failure() =>
@@ -88,9 +88,7 @@ impl Store {
     pub(crate) fn remove_damaged_run(&self, first_block: Height) -> bool {
         let (coverage, runs) = read(&self.committed).clone();
         let Some(run) = runs.iter().find(|run| run.is_damaged()) else { return false };
-        coverage.before(run.id).is_some()
-            && run.id.first_height >= first_block.0
-            && self.remove_file(run).is_ok()
+        coverage.before(run.id, first_block).is_some() && self.remove_file(run).is_ok()
     }
 
     /// Removes the file of a run, unless it is gone already.
