@@ -11,6 +11,7 @@ mod amounts;
 mod backup;
 mod bench;
 mod confirmation;
+mod consent_rule;
 mod contract;
 mod contract_output;
 mod devnet;

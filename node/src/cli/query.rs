@@ -18,6 +18,7 @@ use state_queries::state_with_height;
 pub(super) use state_queries::{Read, age, checked_state, read};
 
 use super::amounts::{AssetArg, Units};
+use super::consent_rule::organisation_without_consent;
 use super::links::AccountArg;
 use super::node_address::NodeAddress;
 use super::trust::Trust;
@@ -36,9 +37,8 @@ use quorate_rpc_client::types::sync::{Search, SyncOf};
 use quorate_rpc_client::types::{At, Call};
 use quorate_types::codec::Bytes;
 use quorate_types::instruction::DATA_KEY_BYTES_MAX;
-use quorate_types::proof::{Hexed, LightClient};
-use quorate_types::state::{Standing, StateKey, StateValue};
-use quorate_types::{AccountId, AssetId, Epoch, Height, Nonce, TransactionId};
+use quorate_types::proof::LightClient;
+use quorate_types::{AccountId, AssetId, Epoch, Height, TransactionId};
 use serde_json::{Value, json};
 use state_queries::{state, validators};
 
@@ -333,14 +333,13 @@ fn consent_row(
     node: &NodeAddress,
     trust: &Trust,
 ) -> Option<(&'static str, String)> {
-    if account.organisation.is_none() || account.nonce != Nonce::ZERO {
-        return None;
-    }
-    let key = Hexed(StateKey::Standing(account.address));
-    let standing = read(node, trust, QueryState { height: At::Height(height), ..QueryState::new(key) });
-    let finding = match standing.map(|read| read.value.and_then(|entry| entry.value)) {
-        Ok(Some(Hexed(StateValue::Standing(Standing { agreed: true, .. })))) => return None,
-        Ok(_) => "the account has not consented to this organisation".to_owned(),
+    let entry = |call: QueryState| {
+        let call = QueryState { height: At::Height(height), ..call };
+        read(node, trust, call).map(|read| read.value.and_then(|entry| entry.value))
+    };
+    let finding = match organisation_without_consent(account, entry) {
+        Ok(None) => return None,
+        Ok(Some(_)) => "the account has not consented to this organisation".to_owned(),
         Err(error) => format!("cannot check whether the account has consented to this organisation: {error}"),
     };
     let effect = "Its first transaction gives that consent. From then on at the latest, the organisation's admins can \

@@ -3,13 +3,13 @@
 //! An organisation's admin can register any unused address, so the owner may never have chosen that organisation.
 
 use crate::cli::confirmation::confirm;
+use crate::cli::consent_rule::organisation_without_consent;
 use crate::cli::links::name;
 use crate::error::CliError;
 use quorate_platform::output::Output;
 use quorate_rpc_client::types::state::{Organisation, QueryState};
 use quorate_rpc_client::{Client, ClientError};
-use quorate_types::proof::Hexed;
-use quorate_types::state::{AccountStatus, Standing, StateKey, StateValue};
+use quorate_types::state::AccountStatus;
 use quorate_types::text::shown;
 use quorate_types::{AccountId, Instruction, Nonce, OrganisationId, PublicKey, TransactionBody};
 use serde_json::json;
@@ -183,14 +183,12 @@ fn awaiting_consent(
         [] => AccountId::from(*signer) == id,
         keys => keys.iter().any(|listed| listed.key == *signer),
     };
-    let has_agreed = || {
-        let standing =
-            node.ask(&QueryState::new(Hexed(StateKey::Standing(id)))).map(|found| found.value.value);
-        matches!(standing, Ok(Some(Hexed(StateValue::Standing(Standing { agreed: true, .. })))))
-    };
-    Ok(account
-        .organisation
-        .filter(|_| account.nonce == Nonce::ZERO && signers.iter().any(acts) && !has_agreed()))
+    if !signers.iter().any(acts) {
+        return Ok(None);
+    }
+    // An entry that cannot be read counts as no consent.
+    let entry = |call: QueryState| Ok(node.ask(&call).ok().and_then(|found| found.value.value));
+    organisation_without_consent(&account, entry)
 }
 
 fn describe(node: &Client, account: AccountId, organisation: OrganisationId) -> String {
