@@ -137,8 +137,23 @@ impl Reachability {
             Some(program) => Some(format!("{} runs release {}", shown(&seat.name), shown(program))),
             None => is_upgrade.then(|| format!("{} is not connected to the queried node", shown(&seat.name))),
         };
-        let (size, seats) = (set.quorum(), set.validators().iter());
-        let obstacles: Vec<_> = seats.clone().filter_map(obstacle).collect();
+        let (mut obstacles, mut left_out) = (Vec::new(), Vec::new());
+        // The validators with an obstacle that `without` does not name, and the options that would name them.
+        let (mut outdated, mut options) = (Vec::new(), Vec::new());
+        for seat in set.validators() {
+            let is_named = without.contains(&seat.identity);
+            if let Some(why) = obstacle(seat) {
+                if !is_named {
+                    outdated.push(why.clone());
+                    options.push(format!("--without {}", quoted(&*seat.name)));
+                }
+                obstacles.push(why);
+                left_out.push(seat);
+            } else if is_named {
+                left_out.push(seat);
+            }
+        }
+        let size = set.quorum();
         if size.n() - obstacles.len() < size.q() {
             return Err(format!(
                 "{} of {} validators must run a release that supports it, but {}. \
@@ -148,10 +163,6 @@ impl Reachability {
                 obstacles.join(", ")
             ));
         }
-        let left_out: Vec<_> = seats
-            .clone()
-            .filter(|seat| without.contains(&seat.identity) || obstacle(seat).is_some())
-            .collect();
         if size.n() - left_out.len() < size.q() {
             return Err(format!(
                 "a quorum of {} of {} validators must remain, but it would continue without {}. Name fewer validators \
@@ -160,13 +171,6 @@ impl Reachability {
                 size.n(),
                 shown(&validator_names(left_out))
             ));
-        }
-        let (mut outdated, mut options) = (Vec::new(), Vec::new());
-        for seat in seats.filter(|seat| !without.contains(&seat.identity)) {
-            if let Some(why) = obstacle(seat) {
-                outdated.push(why);
-                options.push(format!("--without {}", quoted(&*seat.name)));
-            }
         }
         if outdated.is_empty() {
             return Ok(());
