@@ -5,6 +5,7 @@ mod contract_metrics;
 mod damage_metrics;
 pub(crate) mod memory_metrics;
 pub(crate) mod metrics;
+mod network_metrics;
 mod store_metrics;
 pub(crate) mod transaction_trace;
 mod webhook_metrics;
