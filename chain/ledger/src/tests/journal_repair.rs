@@ -1,5 +1,8 @@
 //! Tests of finding damage in the journal, and of repairing it with the blocks of peers.
 
+mod reports;
+mod set_aside;
+
 use super::*;
 use crate::journal::{Entry, Position};
 use crate::journal_records::{BODY, CHANGES};
@@ -210,28 +213,6 @@ fn segments_that_are_deleted_while_they_are_open_are_repaired_and_counted_once()
     node.assert_whole(&peer);
 }
 
-#[cfg(feature = "v0_5")]
-#[test]
-fn verify_does_not_call_a_missing_first_segment_pruned() {
-    let mut node = Node::new(3, false);
-    node.opened.ledger.set_compact_journal(true).unwrap();
-    // The commit refers to values in its block's body, which lies in the previous segment.
-    let ledger = &mut node.opened.ledger;
-    let block = fixture::next_block(ledger, vec![long_values(ledger)]);
-    ledger.append_body(&block).unwrap();
-    let last = ledger.journal.end().segment;
-    ledger.journal.start_segment().unwrap();
-    fixture::commit(ledger, &block, &[0, 1, 2]).unwrap();
-    ledger.checkpoint().unwrap();
-    let Node { opened, data } = node;
-    drop(opened);
-    (1..=last).for_each(|number| fs::remove_file(segment(data.path(), number)).unwrap());
-    let options = tools::VerifyOptions::default();
-    let verified = tools::verify(data.path(), &genesis(), &options, &mut |_, _, _| go_on()).unwrap();
-    let findings = format!("{:?}", verified.findings);
-    assert!(findings.contains(".journal does not exist") && !findings.contains("pruned"), "{findings}");
-}
-
 #[test]
 fn r70_nothing_unproven_is_written_and_a_block_that_nobody_supplies_is_reported() {
     let (node, peer) = (Node::new(3, false), Node::new(3, false));
@@ -284,29 +265,6 @@ fn pruned() -> Node {
 }
 
 #[test]
-fn r71_segments_whose_blocks_a_pruned_ledger_cannot_regain_are_never_deleted() {
-    let (node, peer) = (pruned(), Node::new(3, false));
-    let lost = node.opened.ledger.journal.first().segment
-        ..=node.place(node.opened.reader.first_block().0).commit.segment;
-    let name = format!("journal/chain/{:010}.1.kept", lost.end() + 1);
-    let intact = fs::read(segment(node.data.path(), lost.end() + 1)).unwrap();
-    let mut node = node.restart(|data| {
-        lost.for_each(|number| fs::remove_file(segment(data, number)).unwrap());
-        fs::remove_dir_all(data.join("state")).unwrap();
-    });
-    let mut service = node.service();
-    assert!(
-        node.opened.reader.journal_damage().set_aside_up_to.is_some(),
-        "it is reported before it is read"
-    );
-    while let Some(block) = service.set_aside_blocks(&mut go_on).unwrap().into_iter().next() {
-        node.commit(block);
-    }
-    assert_eq!(node.opened.ledger.tip().block, peer.opened.ledger.tip().block);
-    assert_eq!(fs::read(node.data.path().join(name)).unwrap(), intact);
-}
-
-#[test]
 fn damage_that_only_further_indexes_meet_costs_no_store() {
     let node = Node::new(3, false);
     let (damaged, Node { opened, data }) = (node.place(2).body, node);
@@ -355,89 +313,6 @@ fn a_damaged_uncommitted_body_is_stored_again_with_its_commit() {
 }
 
 #[test]
-fn r71_a_ledger_that_cannot_be_restored_needs_only_its_damaged_blocks_from_peers() {
-    let peer = Node::new(3, false);
-    for (damaged, loses_store) in [(&[TIP][..], false), (&[2, 9], true), (&[5], false), (&[2, TIP], false)] {
-        let mut node = Node::new(4, false);
-        let uncommitted = next_block(&node.opened.ledger);
-        node.opened.ledger.append_body(&uncommitted).unwrap();
-        let records: Vec<_> = damaged.iter().map(|height| node.place(*height).commit).collect();
-        let mut node = node.restart(|data| {
-            records.iter().for_each(|record| flip(data, *record));
-            if loses_store {
-                fs::remove_dir_all(data.join("state")).unwrap();
-            }
-        });
-        let (mut service, mut fetched) = (node.service(), Vec::new());
-        while node.opened.ledger.tip().height < Height(TIP) {
-            let mut blocks = service.set_aside_blocks(&mut go_on).unwrap();
-            if blocks.is_empty() {
-                let next = node.opened.ledger.tip().height.next();
-                let damage = node.opened.reader.journal_damage();
-                assert!(damage.set_aside_up_to >= Some(next), "{damaged:?}");
-                // The last body is the uncommitted one.
-                let last = Height(if damaged.contains(&TIP) { TIP - 1 } else { TIP });
-                let bounds = (next < Height(TIP)).then_some((last, uncommitted.header.timestamp_ms));
-                assert_eq!(damage.set_aside_bounds, bounds);
-                fetched.push(next.0);
-                blocks.push(peer.blocks(next).remove(0));
-            }
-            blocks.into_iter().for_each(|block| node.commit(block));
-        }
-        assert_eq!(fetched, damaged);
-        assert_eq!(service.set_aside_bodies(&mut go_on).unwrap(), std::slice::from_ref(&uncommitted));
-        for _ in 0..2 {
-            let block = next_block(&node.opened.ledger);
-            fixture::commit(&mut node.opened.ledger, &block, &[0, 1, 2]).unwrap();
-        }
-        assert_eq!(service.set_aside_blocks(&mut go_on).unwrap(), []);
-        assert!(node.opened.ledger.journal.repairer().aside_segments().unwrap().is_empty());
-        drop(service);
-        node.assert_whole(&peer);
-    }
-}
-
-#[test]
-fn a_ledger_whose_journal_is_missing_starts_at_genesis_and_keeps_its_store() {
-    let node = Node::new(3, false).restart(|data| fs::remove_dir_all(data.join("journal/chain")).unwrap());
-    assert_eq!(node.opened.ledger.tip().height, Height::ZERO);
-    assert!(node.data.path().join("state.damaged-1/applied").exists());
-    node.service().set_aside_blocks(&mut go_on).unwrap();
-    let reported = JournalDamage { set_aside_up_to: Some(Height(TIP)), ..JournalDamage::default() };
-    assert_eq!(node.opened.reader.journal_damage(), reported, "no file is left that state sync must spare");
-}
-
-#[test]
-fn r71_a_segment_without_its_header_is_read_and_one_without_any_intact_record_is_kept() {
-    let peer = Node::new(3, false);
-    for is_readable in [true, false] {
-        let node = Node::new(3, false);
-        let last = node.place(TIP).commit.segment;
-        let mut node = node.restart(|data| {
-            let mut bytes = fs::read(segment(data, last)).unwrap();
-            if is_readable {
-                bytes[..512].fill(0);
-            } else {
-                bytes.fill(0xff);
-            }
-            fs::write(segment(data, last), bytes).unwrap();
-        });
-        let mut service = node.service();
-        while node.opened.ledger.tip().height < Height(TIP) {
-            let found = service.set_aside_blocks(&mut go_on).unwrap().into_iter().next();
-            assert_eq!(found.is_some(), is_readable);
-            let next = node.opened.ledger.tip().height.next();
-            node.commit(found.unwrap_or_else(|| peer.blocks(next).remove(0)));
-        }
-        let block = next_block(&node.opened.ledger);
-        fixture::commit(&mut node.opened.ledger, &block, &[0, 1, 2]).unwrap();
-        service.set_aside_blocks(&mut go_on).unwrap();
-        assert!(node.opened.ledger.journal.repairer().aside_segments().unwrap().is_empty());
-        assert_eq!(segment(node.data.path(), last).with_extension("1.kept").exists(), !is_readable);
-    }
-}
-
-#[test]
 fn a_lost_segment_does_not_stop_pruning_by_time() {
     let node = Node::new(3, false);
     node.upkeep(UpkeepOptions::default());
@@ -447,45 +322,6 @@ fn a_lost_segment_does_not_stop_pruning_by_time() {
     node.upkeep(UpkeepOptions { retain_time, ..UpkeepOptions::default() });
     assert!(node.opened.ledger.journal.first().segment > lost);
     assert_eq!(node.opened.reader.journal_damage(), JournalDamage::default());
-}
-
-#[test]
-fn an_obstacle_is_reported_no_longer_than_its_cause_lasts() {
-    let (mut node, peer) = (Node::new(3, false), Node::new(3, false));
-    let (reader, record) = (node.opened.reader.clone(), node.place(9).commit);
-    flip(node.data.path(), record);
-    node.scrub();
-    assert!(node.repair(&[]).obstacle.is_some());
-
-    // Cancel the next attempt as soon as it reports no obstacle, which must be before its end.
-    let mut pace =
-        || if reader.journal_damage().obstacle.is_some() { go_on() } else { ControlFlow::Break(()) };
-    node.service().repair(&[record.segment], 1, &mut |_, from| peer.blocks(from), &mut pace);
-    let damage = reader.journal_damage();
-    assert_eq!((damage.segments, damage.obstacle), (1, None));
-}
-
-#[test]
-fn the_obstacle_of_a_pruned_segment_is_not_reported_for_other_damage() {
-    let mut node = Node::new(3, false);
-    node.upkeep(UpkeepOptions::default());
-    flip(node.data.path(), node.place(1).body);
-    node.scrub();
-    assert!(node.repair(&[]).obstacle.is_some());
-    node.upkeep(UpkeepOptions { retain_blocks: Some(1), ..UpkeepOptions::default() });
-    flip(node.data.path(), node.place(TIP).body);
-    let damage = node.scrub();
-    assert_eq!((damage.segments, damage.obstacle), (1, None));
-}
-
-#[cfg(feature = "v0_5")]
-#[test]
-fn damage_that_only_the_compression_meets_is_reported() {
-    let mut node = Node::new(3, false);
-    flip(node.data.path(), node.place(1).body);
-    node.opened.ledger.set_compact_journal(true).unwrap();
-    while node.opened.ledger.compress_journal(&mut go_on).is_ok_and(|has_more| has_more) {}
-    assert_eq!(node.opened.reader.journal_damage().segments, 1);
 }
 
 #[test]
@@ -514,21 +350,4 @@ fn a_flipped_bit_in_the_chain_file_needs_no_operator() {
     let node = Node::open(data);
     assert_eq!((node.opened.ledger.tip().height, &node.opened.report.rebuilt), (Height(TIP), &None));
     assert!(data_directory::is_of(node.data.path(), CHAIN).unwrap());
-}
-
-#[test]
-fn a_scrub_resumes_after_a_restart_and_remembers_the_damage() {
-    let node = Node::new(3, false);
-    flip(node.data.path(), node.place(1).body);
-    while node.opened.reader.scrub().height < Height(9) {
-        let _ = node.opened.ledger.scrub();
-    }
-    node.opened.ledger.scrub.save();
-    let before = node.opened.reader.scrub();
-    let node = node.restart(|_| {});
-    assert_eq!(node.opened.reader.journal_damage().segments, 0);
-    assert!(node.opened.ledger.scrub.resume());
-    assert_eq!((node.opened.reader.scrub(), node.opened.reader.journal_damage().segments), (before, 1));
-    while node.opened.ledger.scrub().unwrap() {}
-    assert_eq!(node.opened.reader.scrub().height, Height(TIP));
 }

@@ -1,0 +1,81 @@
+//! Tests of how damage in the journal, and an obstacle to its repair, are reported.
+
+use super::*;
+
+#[cfg(feature = "v0_5")]
+#[test]
+fn verify_does_not_call_a_missing_first_segment_pruned() {
+    let mut node = Node::new(3, false);
+    node.opened.ledger.set_compact_journal(true).unwrap();
+    // The commit refers to values in its block's body, which lies in the previous segment.
+    let ledger = &mut node.opened.ledger;
+    let block = fixture::next_block(ledger, vec![long_values(ledger)]);
+    ledger.append_body(&block).unwrap();
+    let last = ledger.journal.end().segment;
+    ledger.journal.start_segment().unwrap();
+    fixture::commit(ledger, &block, &[0, 1, 2]).unwrap();
+    ledger.checkpoint().unwrap();
+    let Node { opened, data } = node;
+    drop(opened);
+    (1..=last).for_each(|number| fs::remove_file(segment(data.path(), number)).unwrap());
+    let options = tools::VerifyOptions::default();
+    let verified = tools::verify(data.path(), &genesis(), &options, &mut |_, _, _| go_on()).unwrap();
+    let findings = format!("{:?}", verified.findings);
+    assert!(findings.contains(".journal does not exist") && !findings.contains("pruned"), "{findings}");
+}
+
+#[test]
+fn an_obstacle_is_reported_no_longer_than_its_cause_lasts() {
+    let (mut node, peer) = (Node::new(3, false), Node::new(3, false));
+    let (reader, record) = (node.opened.reader.clone(), node.place(9).commit);
+    flip(node.data.path(), record);
+    node.scrub();
+    assert!(node.repair(&[]).obstacle.is_some());
+
+    // Cancel the next attempt as soon as it reports no obstacle, which must be before its end.
+    let mut pace =
+        || if reader.journal_damage().obstacle.is_some() { go_on() } else { ControlFlow::Break(()) };
+    node.service().repair(&[record.segment], 1, &mut |_, from| peer.blocks(from), &mut pace);
+    let damage = reader.journal_damage();
+    assert_eq!((damage.segments, damage.obstacle), (1, None));
+}
+
+#[test]
+fn the_obstacle_of_a_pruned_segment_is_not_reported_for_other_damage() {
+    let mut node = Node::new(3, false);
+    node.upkeep(UpkeepOptions::default());
+    flip(node.data.path(), node.place(1).body);
+    node.scrub();
+    assert!(node.repair(&[]).obstacle.is_some());
+    node.upkeep(UpkeepOptions { retain_blocks: Some(1), ..UpkeepOptions::default() });
+    flip(node.data.path(), node.place(TIP).body);
+    let damage = node.scrub();
+    assert_eq!((damage.segments, damage.obstacle), (1, None));
+}
+
+#[cfg(feature = "v0_5")]
+#[test]
+fn damage_that_only_the_compression_meets_is_reported() {
+    let mut node = Node::new(3, false);
+    flip(node.data.path(), node.place(1).body);
+    node.opened.ledger.set_compact_journal(true).unwrap();
+    while node.opened.ledger.compress_journal(&mut go_on).is_ok_and(|has_more| has_more) {}
+    assert_eq!(node.opened.reader.journal_damage().segments, 1);
+}
+
+#[test]
+fn a_scrub_resumes_after_a_restart_and_remembers_the_damage() {
+    let node = Node::new(3, false);
+    flip(node.data.path(), node.place(1).body);
+    while node.opened.reader.scrub().height < Height(9) {
+        let _ = node.opened.ledger.scrub();
+    }
+    node.opened.ledger.scrub.save();
+    let before = node.opened.reader.scrub();
+    let node = node.restart(|_| {});
+    assert_eq!(node.opened.reader.journal_damage().segments, 0);
+    assert!(node.opened.ledger.scrub.resume());
+    assert_eq!((node.opened.reader.scrub(), node.opened.reader.journal_damage().segments), (before, 1));
+    while node.opened.ledger.scrub().unwrap() {}
+    assert_eq!(node.opened.reader.scrub().height, Height(TIP));
+}
