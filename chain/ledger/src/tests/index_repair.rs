@@ -2,7 +2,7 @@
 
 use super::storage::committed_to;
 use super::*;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// The height at which every index file has a page beside its root, which only opening reads.
 const HEIGHT: u64 = 120;
@@ -56,6 +56,16 @@ fn settle(ledger: &Ledger) {
 
 fn damaged_files(opened: &Opened) -> u64 {
     opened.reader.store_usage().damaged_index_files
+}
+
+/// Waits until the ledger's background threads make a condition hold. Panics if the ledger fails, or after two minutes.
+fn wait_until(opened: &Opened, what: &str, holds: impl Fn() -> bool) {
+    let began = Instant::now();
+    while !holds() {
+        assert_eq!(opened.reader.failure(), None);
+        assert!(began.elapsed() < Duration::from_mins(2), "never: {what}");
+        std::thread::sleep(Duration::from_millis(10));
+    }
 }
 
 #[test]
@@ -151,10 +161,7 @@ fn an_idle_ledger_rebuilds_its_lost_index_files_in_the_background() {
     drop(opened);
     std::fs::remove_dir_all(data.path().join("state/runs")).unwrap();
     let opened = Ledger::open(data.path(), &genesis()).unwrap();
-    while damaged_files(&opened) > 0 {
-        assert_eq!(opened.reader.failure(), None);
-        std::thread::sleep(Duration::from_millis(10));
-    }
+    wait_until(&opened, "the index files are rebuilt", || damaged_files(&opened) == 0);
     assert_eq!((refusals(&opened.reader, 1), &opened.report.rebuilt), (0, &None));
     assert!(!data.path().join("state.damaged-1").exists());
 }
@@ -191,9 +198,6 @@ fn an_idle_ledger_without_a_scrub_notices_deleted_files() {
     let run = std::fs::read_dir(data.path().join("state/runs")).unwrap().next().unwrap().unwrap().path();
     std::fs::remove_file(run).unwrap();
     std::fs::remove_file(data.path().join("journal/chain/0000000001.journal")).unwrap();
-    while opened.reader.damaged_files_found() < 2 {
-        assert_eq!(opened.reader.failure(), None);
-        std::thread::sleep(Duration::from_millis(10));
-    }
+    wait_until(&opened, "both deletions are noticed", || opened.reader.damaged_files_found() >= 2);
     assert_eq!(opened.reader.journal_damage().segments, 1);
 }

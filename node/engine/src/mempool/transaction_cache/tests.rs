@@ -2,7 +2,7 @@
 
 use super::unverified::ARRIVED_BYTES_MAX;
 use super::*;
-use crate::test_support::{CHAIN, pair, proposal, transaction, transactions};
+use crate::test_support::{CHAIN, PATIENCE, pair, proposal, transaction, transactions};
 use bytes::Bytes;
 use quorate_p2p::Event;
 use quorate_types::crypto::{Domain, SecretKey};
@@ -24,15 +24,18 @@ async fn trimmed_gossip_remains_gossip_and_is_not_propagated() {
     let [(_network, mut events), (peer, _events)] = pair().await;
     // A subscription arrives slightly after the connection.
     let mut number = 0_u32;
-    let handle = loop {
-        number += 1;
-        peer.publish(number.to_le_bytes().to_vec().into()).unwrap();
-        if let Ok(Some(Event::Gossip { verdict, .. })) =
-            timeout(Duration::from_millis(20), events.recv()).await
-        {
-            break verdict;
+    let gossip = async {
+        loop {
+            number += 1;
+            peer.publish(number.to_le_bytes().to_vec().into()).unwrap();
+            if let Ok(Some(Event::Gossip { verdict, .. })) =
+                timeout(Duration::from_millis(20), events.recv()).await
+            {
+                break verdict;
+            }
         }
     };
+    let handle = timeout(PATIENCE, gossip).await.unwrap();
     let (known, short) = (VerifiedTransactions::default(), transactions(0..1, 200));
     known.apply_measurement(true);
     let batch = [transactions(1..20, 16_384), short.clone()].concat();
