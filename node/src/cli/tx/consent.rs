@@ -201,3 +201,29 @@ fn describe(node: &Client, account: AccountId, organisation: OrganisationId) -> 
         name(account)
     )
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_types::codec::List;
+    use quorate_types::{ChainId, Step};
+
+    #[test]
+    fn only_a_party_that_closes_its_own_account_is_exempt() {
+        let [sender, party, admin] = [1, 2, 3].map(|byte| AccountId([byte; 32]));
+        let set = |status| Instruction::SetAccountStatus { account: party, status };
+        // The party acts in the first step, and `closer` closes the party's account in the second.
+        let is_checked = |closer: Option<AccountId>| {
+            let steps = vec![
+                Step { actor: Some(party), instruction: set(AccountStatus::Frozen) },
+                Step { actor: closer, instruction: set(AccountStatus::Closed) },
+            ];
+            let mut body =
+                TransactionBody::new(ChainId([1; 32]), sender, Nonce(1), vec![set(AccountStatus::Frozen)])
+                    .unwrap();
+            body.instructions = List::new(steps).unwrap();
+            consenting(&body).any(|account| account == party)
+        };
+        assert_eq!([Some(party), Some(admin), None].map(is_checked), [false, true, true]);
+    }
+}
