@@ -14,8 +14,8 @@ use std::time::{Duration, Instant};
 
 /// A node that receives no block for this long, although peers are ahead, accepts a proven snapshot from any peer.
 const STUCK_AFTER: Duration = Duration::from_secs(10);
-/// A node that damage has set back gives up on its next block once no peer has supplied it for this long. A peer that
-/// has the block may be restarting, or may pause the repair of its own copy for ten minutes.
+/// A node gives up on its next block once no peer has supplied it for this long. A peer that has the block may be
+/// restarting, or may pause the repair of its own copy for ten minutes.
 const GIVE_UP_AFTER: Duration = Duration::from_mins(15);
 /// The interval between two log lines while blocks are fetched.
 const TELL_EVERY: Duration = Duration::from_secs(5);
@@ -50,8 +50,8 @@ fn stranded_because(offers: &Offers, tip: Height, is_lost: bool, other_way: &str
     if first <= tip.next() {
         return is_lost.then(|| {
             format!(
-                "no peer has supplied block {}, which this node has lost through damage. Add a node that has it \
-                 with --peer, restore a backup, or {other_way}",
+                "no peer has supplied block {}, and their copies may be damaged. Add a node that has it with \
+                 --peer, restore a backup, or {other_way}",
                 tip.next()
             )
         });
@@ -60,6 +60,18 @@ fn stranded_because(offers: &Offers, tip: Height, is_lost: bool, other_way: &str
         "its peers have pruned the blocks below {first}, which this node needs to catch up. Add an archive \
          node with --peer, import an archive, or {other_way}"
     ))
+}
+
+/// Tells the operator how the node can continue from a snapshot. `must_wait` says that this is already permitted,
+/// but the node has not given up on its next block yet.
+fn way_to_snapshot(must_wait: bool) -> String {
+    let effect = "deletes this node's blocks and continues from a peer's state snapshot";
+    if must_wait {
+        let minutes = GIVE_UP_AFTER.as_secs() / 60;
+        format!("wait. After {minutes} minutes without a block or a restart, state sync {effect}")
+    } else {
+        format!("start with --state-transfer, which {effect}")
+    }
 }
 
 impl Thread {
@@ -94,9 +106,8 @@ impl Thread {
         self.stuck = match self.sources.take(shelf, choices, known, &self.rest, is_wanted) {
             Ok(Ok(())) => return true,
             Ok(Err(None)) if is_refused => {
-                let other_way = "start with --state-transfer, which deletes this node's blocks and \
-                     continues from a peer's state snapshot";
-                stranded_because(&offers, tip.height, is_lost, other_way)
+                let other_way = way_to_snapshot(is_lost && self.retention.may_discard_retained);
+                stranded_because(&offers, tip.height, is_lost, &other_way)
             }
             Ok(Err(why)) => why,
             Err(error) => Some(reason(&error)),
@@ -111,16 +122,20 @@ impl Thread {
     fn is_stranded(&self, need: Need, offers: &Offers, witnesses: &Witnesses) -> bool {
         let tip = self.with.reader.tip().height;
         witnesses.is_stranded(offers, tip, need == Need::Stuck(tip))
-            || self.is_next_block_lost(need, offers, witnesses)
-                && self.behind.is_some_and(|(_, since)| since.elapsed() >= GIVE_UP_AFTER)
+            || self.is_next_block_lost(need, offers, witnesses) && self.has_waited_too_long()
     }
 
-    /// Checks whether damage has cost this node its next block (R71), and peers that are ahead do not supply it. Their
-    /// copies may be damaged too, which their offers do not show.
+    fn has_waited_too_long(&self) -> bool {
+        self.behind.is_some_and(|(_, since)| since.elapsed() >= GIVE_UP_AFTER)
+    }
+
+    /// Checks whether peers that are ahead do not supply the next block. Their copies may be damaged, which their
+    /// offers do not show. A node that knows that damage has set it back (R71) suspects this without a long wait.
     fn is_next_block_lost(&self, need: Need, offers: &Offers, witnesses: &Witnesses) -> bool {
         let tip = self.with.reader.tip().height;
+        let is_set_back = self.with.reader.journal_damage().set_aside_up_to.is_some();
         need == Need::Stuck(tip)
-            && self.with.reader.journal_damage().set_aside_up_to.is_some()
+            && (is_set_back || self.has_waited_too_long())
             && witnesses.are_ahead(offers, tip)
     }
 
@@ -265,6 +280,12 @@ mod tests {
         assert_eq!(stranded_because(&offers, Height(4), false, "agree"), None);
         let why = stranded_because(&offers, Height(4), true, "agree").unwrap();
         assert!(why.starts_with("no peer has supplied block 5") && why.ends_with("or agree"), "{why}");
+    }
+
+    #[test]
+    fn an_operator_who_has_permitted_state_sync_is_told_to_wait() {
+        assert!(way_to_snapshot(false).starts_with("start with --state-transfer"));
+        assert!(way_to_snapshot(true).starts_with("wait. After 15 minutes"));
     }
 
     #[test]
