@@ -7,6 +7,7 @@
 
 mod abi_files;
 mod account_keys;
+mod allocator;
 mod amounts;
 mod backup;
 mod bench;

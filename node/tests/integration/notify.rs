@@ -22,6 +22,10 @@ struct Managed {
 
 impl Managed {
     fn start(log: impl Into<Stdio>) -> Self {
+        Self::start_with(log, |_| ())
+    }
+
+    fn start_with(log: impl Into<Stdio>, adapt: impl FnOnce(&mut Command)) -> Self {
         let home = tempfile::tempdir().unwrap();
         let make =
             |arguments: &[&str]| assert!(quorate(home.path()).args(arguments).status().unwrap().success());
@@ -33,6 +37,7 @@ impl Managed {
         let mut node = quorate(home.path());
         node.args(["node", "--home", ".", "--stop-on-stdin-eof"]).env("NOTIFY_SOCKET", &path).stderr(log);
         node.args(["--rpc-listen", "127.0.0.1:0", "--p2p-listen", "127.0.0.1:0"]);
+        adapt(&mut node);
         Self { node: node.spawn().unwrap(), manager, _home: home }
     }
 
@@ -58,6 +63,26 @@ fn the_manager_hears_when_a_node_serves_how_it_is_and_when_it_stops() {
     let status = node.hear();
     assert!(status.starts_with("STATUS=height 0. "), "{status}");
     assert!(node.stop());
+}
+
+/// Checks that the process which the manager has started is the one that runs with the allocator's setting.
+#[test]
+#[cfg(target_os = "linux")]
+fn a_node_with_a_small_budget_returns_freed_memory_at_once() {
+    for (budget_mib, chosen, expected) in
+        [(511, None, Some("0")), (511, Some("7"), Some("7")), (512, None, None)]
+    {
+        let node = Managed::start_with(Stdio::null(), |node| {
+            node.arg(format!("--memory-bytes={}", budget_mib << 20)).env_remove("MIMALLOC_PURGE_DELAY");
+            node.envs(chosen.map(|delay| ("MIMALLOC_PURGE_DELAY", delay)));
+        });
+        assert_eq!([node.hear(), node.hear()], ["STATUS=opening the ledger\n", "READY=1\n"]);
+        let variables = std::fs::read(format!("/proc/{}/environ", node.node.id())).unwrap();
+        let variables = String::from_utf8_lossy(&variables);
+        let delay = variables.split('\0').find_map(|variable| variable.strip_prefix("MIMALLOC_PURGE_DELAY="));
+        assert_eq!(delay, expected, "{budget_mib} MiB");
+        assert!(node.stop());
+    }
 }
 
 /// Checks that a node keeps working while its log output is blocked, as with a stopped terminal or an unread
