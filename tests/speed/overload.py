@@ -49,6 +49,9 @@ GENERATORS = {"demo-1": 10_000, "demo-2": 16_000}
 ACCOUNTS = 500
 #: A run counts as an overload if it commits this many transactions, and a validator reaches this part of its budget.
 COMMITTED_MIN, NEAR_BUDGET = 1_000, 0.9
+#: A generator does not resubmit what a mempool has evicted, so all its accounts can end up behind nonce gaps. After
+#: this time without a commit, the rounds start again, which fills the gaps.
+GAP_SECONDS = 10
 
 
 def arguments() -> argparse.Namespace:
@@ -105,7 +108,7 @@ def overload(devnet: Devnet, nodes: list[subprocess.Popen[bytes]], options: argp
     """Keeps the load generators running, and watches the validators."""
     rounds: dict[str, subprocess.Popen[bytes]] = {}
     began = advanced = time.monotonic()
-    committed = 0
+    committed, restarted_at = 0, 0
     while (elapsed := time.monotonic() - began) < options.seconds:
         for funder in GENERATORS:
             if funder not in rounds or rounds[funder].poll() is not None:
@@ -117,6 +120,10 @@ def overload(devnet: Devnet, nodes: list[subprocess.Popen[bytes]], options: argp
             print(f"{elapsed:3.0f} s, {committed} committed, {report(devnet, nodes)}", flush=True)
         finally:
             check_alive(devnet, nodes)
+        if time.monotonic() - advanced > GAP_SECONDS and restarted_at < committed:
+            restarted_at = committed
+            for generator in rounds.values():
+                generator.kill()
         if time.monotonic() - advanced > method.STALL_SECONDS:
             raise Failed(f"nothing was committed for {method.STALL_SECONDS} s")
         if shutil.disk_usage(devnet.directory).free < FREE_BYTES_MIN:

@@ -170,7 +170,8 @@ def thread_seconds(pid: int) -> dict[tuple[str, str], float]:
 def memory_bytes(pid: int, field: str) -> int:
     """Returns a size from /proc/PID/status, such as the resident memory `VmRSS` or its highest value `VmHWM`."""
     lines = Path(f"/proc/{pid}/status").read_text().splitlines()
-    return 1024 * next(int(line.split()[1]) for line in lines if line.startswith(f"{field}:"))
+    # A process that is exiting has no memory figures.
+    return 1024 * next((int(line.split()[1]) for line in lines if line.startswith(f"{field}:")), 0)
 
 
 def disk_bytes(directory: Path) -> int:
