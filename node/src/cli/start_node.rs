@@ -296,11 +296,8 @@ pub(crate) fn run(args: NodeArgs) -> Result<(), CliError> {
     let configured_in = clean.clone().unwrap_or_else(|| home.clone());
     let has_peer_option = args.peers.is_some();
     let settings = ConfigFile::load(&configured_in)?.overridden_by(flags(args));
-    let purging = purge_at_once(&settings.memory()?);
+    purge_at_once(&settings.memory()?)?;
     let (log, _written) = Log::start(&settings)?;
-    if let Err(error) = purging {
-        tracing::warn!(%error, "cannot restart with MIMALLOC_PURGE_DELAY=0, so this node needs more memory");
-    }
     warn_of_misspelt_variables();
     let _owner = OwnerGuard::new(home.join("data"));
     remove_abandoned(&home.join("data"));

@@ -20,10 +20,16 @@ const LOG_PAUSE: Duration = Duration::from_millis(300);
 pub fn restart_process() -> EngineError {
     tracing::info!("restarting the node process");
     std::thread::sleep(LOG_PAUSE);
+    restart_process_with(&[])
+}
+
+/// Replaces this process like [`restart_process`], but at once and with further environment variables. If that
+/// fails, the process must exit, because its handling of signals may have been reset.
+pub fn restart_process_with(variables: &[(&str, &str)]) -> EngineError {
     let mut arguments = std::env::args_os();
     let name = arguments.next().unwrap_or_else(|| OsString::from("quorate"));
     EngineError::system("cannot restart the node process")(
-        Command::new(program()).arg0(name).args(arguments).exec(),
+        Command::new(program()).arg0(name).args(arguments).envs(variables.iter().copied()).exec(),
     )
 }
 
