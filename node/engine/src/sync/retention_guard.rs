@@ -24,7 +24,7 @@ pub(crate) struct Situation {
     pub(crate) tip: Point,
     /// A height and a time that the chain has certainly reached.
     pub(crate) chain: Point,
-    /// Whether enough trusted peers have pruned the node's next block, and no other peer delivers it.
+    /// Whether no peer delivers the node's next block, and enough trusted ones have pruned it or the node has given up on it.
     pub(crate) is_stranded: bool,
     /// Whether the node started with an empty ledger and has not caught up since.
     pub(crate) is_joining: bool,

@@ -5,6 +5,7 @@
 
 mod catch_up;
 mod journal_repair;
+mod missing_block;
 mod pacing;
 
 use super::block_sync::Fetcher;
@@ -15,6 +16,7 @@ use crate::network::peer_status::PeerStatuses;
 use crate::runtime::cpu_throttle::{CoreShare, Rest};
 use crate::runtime::failure::Fatal;
 use journal_repair::JournalRepairs;
+use missing_block::MissingBlock;
 use pacing::Pacer;
 use quorate_config::{NodeConfig, Retention};
 use quorate_ledger::transfer::Need;
@@ -68,6 +70,7 @@ struct Thread {
     scrub_interval: Duration,
     /// The current tip, and the time since which it has not advanced although peers are ahead.
     behind: Option<(Height, Instant)>,
+    missing: MissingBlock,
     /// The earliest time for the next attempt at state transfer. The following fields are the next times to
     /// repair, create and scrub snapshots.
     transfer_at: Instant,
@@ -109,6 +112,7 @@ impl SnapshotService {
             retention: config.retention,
             scrub_interval,
             behind: None,
+            missing: MissingBlock::default(),
             transfer_at: now,
             repair_at: now,
             make_at: now,

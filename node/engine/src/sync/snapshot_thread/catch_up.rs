@@ -1,5 +1,6 @@
 //! Decides when a node that is behind continues from a peer's state snapshot instead of fetching every block.
 
+use super::missing_block::{GIVE_UP_AFTER, MissingBlock};
 use super::{AGAIN_AFTER, ASK_EVERY, Thread, is_due, reason};
 use crate::messages::ValidatorKeys;
 use crate::network::peer_status;
@@ -14,9 +15,6 @@ use std::time::{Duration, Instant};
 
 /// A node that receives no block for this long, although peers are ahead, accepts a proven snapshot from any peer.
 const STUCK_AFTER: Duration = Duration::from_secs(10);
-/// A node gives up on its next block once no peer has supplied it for this long. A peer that has the block may be
-/// restarting, or may pause the repair of its own copy for ten minutes.
-const GIVE_UP_AFTER: Duration = Duration::from_mins(15);
 /// The interval between two log lines while blocks are fetched.
 const TELL_EVERY: Duration = Duration::from_secs(5);
 
@@ -62,16 +60,14 @@ fn stranded_because(offers: &Offers, tip: Height, is_lost: bool, other_way: &str
     ))
 }
 
-/// Tells the operator how the node can continue from a snapshot. `must_wait` says that this is already permitted,
-/// but the node has not given up on its next block yet.
-fn way_to_snapshot(must_wait: bool) -> String {
-    let effect = "deletes this node's blocks and continues from a peer's state snapshot";
-    if must_wait {
-        let minutes = GIVE_UP_AFTER.as_secs() / 60;
-        format!("wait. After {minutes} minutes without a block or a restart, state sync {effect}")
-    } else {
-        format!("start with --state-transfer, which {effect}")
-    }
+/// Tells the operator how the node can continue from a snapshot. `is_agreed` says that the option is already set.
+fn way_to_snapshot(is_agreed: bool) -> String {
+    let step = if is_agreed { "wait for state sync" } else { "start with --state-transfer" };
+    format!(
+        "{step}, which deletes this node's blocks and continues from a peer's state snapshot. Unless the peers have \
+         pruned the block, that begins after {} minutes without a restart",
+        GIVE_UP_AFTER.as_secs() / 60
+    )
 }
 
 impl Thread {
@@ -82,11 +78,11 @@ impl Thread {
         let Some(need) = self.need(tip.height).filter(|_| is_due(&mut self.transfer_at, ASK_EVERY)) else {
             return false;
         };
-        let (shelf, known) = (self.with.reader.shelf(), (tip.epoch, &*tip.validators));
+        let known = (tip.epoch, &*tip.validators);
         let witnesses = self.sources.witnesses(known);
         let mut offers = self.sources.offers(&witnesses, &self.rest);
-        let consumers = self.consumers_to_wait_for(need, &offers, &witnesses);
         let is_lost = self.is_next_block_lost(need, &offers, &witnesses);
+        let consumers = self.consumers_to_wait_for(need, &offers, &witnesses);
         if let Err(other_way) = restrict_offers(offers.values_mut(), &consumers, tip.height) {
             self.stuck = stranded_because(&offers, tip.height, is_lost, &other_way);
             return false;
@@ -102,11 +98,12 @@ impl Thread {
             self.with.is_transferring.send_replace(is_wanted && !is_lost && witnesses.vouch_for(choice));
             is_wanted
         };
+        let shelf = self.with.reader.shelf();
         let choices = witnesses.choices(shelf, need, &offers);
         self.stuck = match self.sources.take(shelf, choices, known, &self.rest, is_wanted) {
             Ok(Ok(())) => return true,
             Ok(Err(None)) if is_refused => {
-                let other_way = way_to_snapshot(is_lost && self.retention.may_discard_retained);
+                let other_way = way_to_snapshot(self.retention.may_discard_retained);
                 stranded_because(&offers, tip.height, is_lost, &other_way)
             }
             Ok(Err(why)) => why,
@@ -122,21 +119,18 @@ impl Thread {
     fn is_stranded(&self, need: Need, offers: &Offers, witnesses: &Witnesses) -> bool {
         let tip = self.with.reader.tip().height;
         witnesses.is_stranded(offers, tip, need == Need::Stuck(tip))
-            || self.is_next_block_lost(need, offers, witnesses) && self.has_waited_too_long()
-    }
-
-    fn has_waited_too_long(&self) -> bool {
-        self.behind.is_some_and(|(_, since)| since.elapsed() >= GIVE_UP_AFTER)
+            || need == Need::Stuck(tip) && self.missing.is_given_up()
     }
 
     /// Checks whether peers that are ahead do not supply the next block. Their copies may be damaged, which their
-    /// offers do not show. A node that knows that damage has set it back (R71) suspects this without a long wait.
-    fn is_next_block_lost(&self, need: Need, offers: &Offers, witnesses: &Witnesses) -> bool {
+    /// offers do not show. A node that damage has set back (R71) suspects this before it gives up on the block.
+    fn is_next_block_lost(&mut self, need: Need, offers: &Offers, witnesses: &Witnesses) -> bool {
         let tip = self.with.reader.tip().height;
-        let is_set_back = self.with.reader.journal_damage().set_aside_up_to.is_some();
-        need == Need::Stuck(tip)
-            && (is_set_back || self.has_waited_too_long())
-            && witnesses.are_ahead(offers, tip)
+        let is_missing = need == Need::Stuck(tip) && witnesses.are_ahead(offers, tip);
+        let is_supplied = |height| self.with.journal.is_supplied(height, &self.rest);
+        self.missing.update(is_missing.then_some(tip.next()), Instant::now(), is_supplied);
+        self.missing.is_given_up()
+            || is_missing && self.with.reader.journal_damage().set_aside_up_to.is_some()
     }
 
     /// Returns the registered block stream readers (consumers) whose blocks state sync must not skip.
@@ -233,6 +227,7 @@ impl Thread {
         // R36: another node's state must not hide the reason why this node has halted.
         if lacks == 0 || self.with.core.borrow().halted.is_some() {
             (self.behind, self.stuck, self.told) = (None, None, (tip, Instant::now()));
+            self.missing = MissingBlock::default();
             return None;
         }
         if self.behind.take_if(|(at, _)| *at != tip).is_some() {
@@ -280,12 +275,6 @@ mod tests {
         assert_eq!(stranded_because(&offers, Height(4), false, "agree"), None);
         let why = stranded_because(&offers, Height(4), true, "agree").unwrap();
         assert!(why.starts_with("no peer has supplied block 5") && why.ends_with("or agree"), "{why}");
-    }
-
-    #[test]
-    fn an_operator_who_has_permitted_state_sync_is_told_to_wait() {
-        assert!(way_to_snapshot(false).starts_with("start with --state-transfer"));
-        assert!(way_to_snapshot(true).starts_with("wait. After 15 minutes"));
     }
 
     #[test]

@@ -94,6 +94,13 @@ impl JournalRepairs {
         Ok(())
     }
 
+    /// Checks whether any connected peer answers with the block at this height and a valid proof.
+    pub(super) fn is_supplied(&self, height: Height, rest: &Rest) -> bool {
+        let context = Arc::clone(&self.context.borrow());
+        let answers = self.network.connected().into_iter().filter_map(|peer| self.fetch(peer, height, rest));
+        answers.flat_map(|blocks| certified(blocks, height, &context).unwrap_or_default()).next().is_some()
+    }
+
     /// Requests the blocks from a height on. Returns `None` if the peer fails or the node stops.
     fn fetch(&self, peer: NetworkKey, from: Height, rest: &Rest) -> Option<Vec<UnverifiedBlock>> {
         let (network, (answer, answered)) = (self.network.clone(), channel());
