@@ -15,5 +15,8 @@ pub(super) fn purge_at_once(budget: &MemoryBudget) -> Result<(), CliError> {
     if budget.total_bytes >= PURGE_DELAY_FROM_BYTES || std::env::var_os(PURGE_DELAY).is_some() {
         return Ok(());
     }
-    Err(restart_process_with(&[(PURGE_DELAY, "0")]).into())
+    let error = restart_process_with(&[(PURGE_DELAY, "0")]);
+    Err(CliError::Usage(format!(
+        "{error}. A node with this memory budget skips that step if you set {PURGE_DELAY}=0"
+    )))
 }
