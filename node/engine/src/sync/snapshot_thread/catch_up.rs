@@ -64,8 +64,8 @@ fn stranded_because(offers: &Offers, tip: Height, is_lost: bool, other_way: &str
 fn way_to_snapshot(is_agreed: bool) -> String {
     let step = if is_agreed { "wait for state sync" } else { "start with --state-transfer" };
     format!(
-        "{step}, which deletes this node's blocks and continues from a peer's state snapshot. Unless the peers have \
-         pruned the block, that begins after {} minutes without a restart",
+        "{step}, which deletes this node's blocks and continues from a state snapshot once enough validators offer \
+         one. Unless they have pruned the block, that begins after {} minutes without a restart",
         GIVE_UP_AFTER.as_secs() / 60
     )
 }
@@ -118,19 +118,19 @@ impl Thread {
     /// Checks whether the next block cannot be obtained.
     fn is_stranded(&self, need: Need, offers: &Offers, witnesses: &Witnesses) -> bool {
         let tip = self.with.reader.tip().height;
-        witnesses.is_stranded(offers, tip, need == Need::Stuck(tip))
-            || need == Need::Stuck(tip) && self.missing.is_given_up()
+        witnesses.is_stranded(offers, tip, need == Need::Stuck(tip)) || self.missing.is_given_up(tip.next())
     }
 
     /// Checks whether peers that are ahead do not supply the next block. Their copies may be damaged, which their
     /// offers do not show. A node that damage has set back (R71) suspects this before it gives up on the block.
     fn is_next_block_lost(&mut self, need: Need, offers: &Offers, witnesses: &Witnesses) -> bool {
         let tip = self.with.reader.tip().height;
-        let is_missing = need == Need::Stuck(tip) && witnesses.are_ahead(offers, tip);
-        let is_supplied = |height| self.with.journal.is_supplied(height, &self.rest);
-        self.missing.update(is_missing.then_some(tip.next()), Instant::now(), is_supplied);
-        self.missing.is_given_up()
-            || is_missing && self.with.reader.journal_damage().set_aside_up_to.is_some()
+        if need != Need::Stuck(tip) || !witnesses.are_ahead(offers, tip) {
+            return false;
+        }
+        let next = tip.next();
+        self.missing.note(next, Instant::now(), || self.with.journal.fetch_for_core(next, &self.rest));
+        self.missing.is_given_up(next) || self.with.reader.journal_damage().set_aside_up_to.is_some()
     }
 
     /// Returns the registered block stream readers (consumers) whose blocks state sync must not skip.
@@ -275,6 +275,12 @@ mod tests {
         assert_eq!(stranded_because(&offers, Height(4), false, "agree"), None);
         let why = stranded_because(&offers, Height(4), true, "agree").unwrap();
         assert!(why.starts_with("no peer has supplied block 5") && why.ends_with("or agree"), "{why}");
+    }
+
+    #[test]
+    fn an_operator_who_has_permitted_state_sync_is_told_to_wait() {
+        assert!(way_to_snapshot(false).starts_with("start with --state-transfer"));
+        assert!(way_to_snapshot(true).starts_with("wait for state sync"));
     }
 
     #[test]

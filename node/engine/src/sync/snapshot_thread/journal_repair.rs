@@ -1,7 +1,7 @@
 //! Connects the repair of the journal to the peers, the executor and the consensus core.
 //!
 //! Damaged segments are repaired with blocks from peers while the node votes (R70). The blocks in segments that were set
-//! aside at the start go to the core, as if a peer had sent them (R71).
+//! aside at the start go to the core, as if a peer had sent them (R71). So does a missing block that a last request obtains.
 
 use crate::messages::Job;
 use crate::network::wire_format::{Blocks, Request};
@@ -94,11 +94,24 @@ impl JournalRepairs {
         Ok(())
     }
 
-    /// Checks whether any connected peer answers with the block at this height and a valid proof.
-    pub(super) fn is_supplied(&self, height: Height, rest: &Rest) -> bool {
+    /// Asks the peers in turn for the blocks from a height on, and passes the first valid ones to the core. Returns
+    /// whether there were any.
+    pub(super) fn fetch_for_core(&self, from: Height, rest: &Rest) -> bool {
+        let mut answers =
+            self.network.connected().into_iter().filter_map(|peer| self.fetch(peer, from, rest));
+        answers.any(|blocks| self.pass_to_core(blocks, from).is_some())
+    }
+
+    /// Verifies the blocks from a height on and passes them to the core. Returns the last height, or `None` if there
+    /// is no block, a proof is invalid or an epoch has ended meanwhile.
+    fn pass_to_core(&self, blocks: Vec<UnverifiedBlock>, from: Height) -> Option<Height> {
         let context = Arc::clone(&self.context.borrow());
-        let answers = self.network.connected().into_iter().filter_map(|peer| self.fetch(peer, height, rest));
-        answers.flat_map(|blocks| certified(blocks, height, &context).unwrap_or_default()).next().is_some()
+        let blocks = certified(blocks, from, &context).ok()?;
+        let last = blocks.last()?.0.height();
+        for (block, certificate) in blocks {
+            let _ = self.core.send(Input::Certified { block, certificate });
+        }
+        Some(last)
     }
 
     /// Requests the blocks from a height on. Returns `None` if the peer fails or the node stops.
@@ -122,13 +135,8 @@ impl JournalRepairs {
         loop {
             let blocks = self.repair.set_aside_blocks(&mut || rest.none())?;
             let Some(from) = blocks.first().map(|(block, ..)| block.header.height) else { break };
-            let context = Arc::clone(&self.context.borrow());
-            // This fails if an epoch has ended meanwhile. A block with an invalid proof is left to block sync.
-            let blocks = certified(blocks, from, &context).unwrap_or_default();
-            let Some(last) = blocks.last().map(|(block, _)| block.height()) else { break };
-            for (block, certificate) in blocks {
-                let _ = self.core.send(Input::Certified { block, certificate });
-            }
+            // A block with an invalid proof is left to block sync.
+            let Some(last) = self.pass_to_core(blocks, from) else { break };
             let until = Instant::now() + COMMITTED_WITHIN;
             while self.reader.tip().height < last && Instant::now() < until {
                 rest.sleep(LOOK_EVERY).continue_value().ok_or(LedgerError::Interrupted)?;

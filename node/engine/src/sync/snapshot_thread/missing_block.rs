@@ -6,40 +6,44 @@ use std::time::{Duration, Instant};
 /// A node gives up on its next block once no peer has supplied it for this long. A peer that has the block may be
 /// restarting, or may pause the repair of its own copy for ten minutes.
 pub(super) const GIVE_UP_AFTER: Duration = Duration::from_mins(15);
+/// The time for which an observation counts. It bridges rounds in which a peer answers late, and spaces the requests
+/// for a block that has been given up.
+const VALID_FOR: Duration = Duration::from_mins(1);
 
 /// The wait for the node's next block.
 #[derive(Default)]
-pub(super) struct MissingBlock {
-    /// The block's height, and the time since which it has been missing without interruption.
-    since: Option<(Height, Instant)>,
-    is_given_up: bool,
+pub(super) struct MissingBlock(Option<Wait>);
+
+struct Wait {
+    height: Height,
+    since: Instant,
+    /// The last time at which enough peers were ahead.
+    noted_at: Instant,
+    /// The last time after the wait at which a request to all peers failed.
+    given_up_at: Option<Instant>,
 }
 
 impl MissingBlock {
-    /// Records which block is missing although enough peers are ahead. When the wait is over, `is_supplied` must ask
+    /// Notes that a block is missing although enough peers are ahead. When the wait is over, `is_supplied` must ask
     /// them for it, because the node may be stuck for a reason of its own. The wait then starts again.
-    pub(super) fn update(
-        &mut self,
-        missing: Option<Height>,
-        now: Instant,
-        is_supplied: impl FnOnce(Height) -> bool,
-    ) {
-        self.since.take_if(|(height, _)| Some(*height) != missing);
-        self.is_given_up = false;
-        let Some(height) = missing else { return };
-        let (_, since) = *self.since.get_or_insert((height, now));
-        if now.duration_since(since) < GIVE_UP_AFTER {
+    pub(super) fn note(&mut self, height: Height, now: Instant, is_supplied: impl FnOnce() -> bool) {
+        let is_recent = |at: Instant| now.duration_since(at) <= VALID_FOR;
+        self.0.take_if(|wait| wait.height != height || !is_recent(wait.noted_at));
+        let wait = self.0.get_or_insert(Wait { height, since: now, noted_at: now, given_up_at: None });
+        wait.noted_at = now;
+        if now.duration_since(wait.since) < GIVE_UP_AFTER || wait.given_up_at.is_some_and(is_recent) {
             return;
         }
-        if is_supplied(height) {
-            self.since = None;
+        if is_supplied() {
+            self.0 = None;
         } else {
-            self.is_given_up = true;
+            wait.given_up_at = Some(now);
         }
     }
 
-    pub(super) const fn is_given_up(&self) -> bool {
-        self.is_given_up
+    /// Checks whether the node has given up on the block at this height.
+    pub(super) fn is_given_up(&self, height: Height) -> bool {
+        self.0.as_ref().is_some_and(|wait| wait.height == height && wait.given_up_at.is_some())
     }
 }
 
@@ -47,24 +51,24 @@ impl MissingBlock {
 mod tests {
     use super::*;
 
-    /// Returns whether the block is given up after these steps. Each has a minute, the missing height and whether a
-    /// peer supplies that block on request.
-    fn is_given_up(steps: &[(u64, Option<u64>, bool)]) -> bool {
-        let (start, mut block) = (Instant::now(), MissingBlock::default());
-        for (minute, height, is_supplied) in steps {
-            block.update(height.map(Height), start + Duration::from_mins(*minute), |_| *is_supplied);
-        }
-        block.is_given_up()
-    }
-
     #[test]
     fn a_block_is_given_up_only_after_an_uninterrupted_wait_and_a_last_request() {
-        let (first, last) = ((0, Some(5), false), (15, Some(5), false));
-        assert!(is_given_up(&[first, last]));
-        assert!(!is_given_up(&[first, (14, Some(5), false)]));
-        assert!(!is_given_up(&[first, (1, None, false), last]), "too few peers were ahead meanwhile");
-        assert!(!is_given_up(&[first, (15, Some(6), false)]), "the tip has advanced");
-        assert!(!is_given_up(&[first, last, (16, Some(5), true)]), "a peer has the block again");
-        assert!(!is_given_up(&[first, (15, Some(5), true), (16, Some(5), false)]), "the wait starts again");
+        let (start, mut block) = (Instant::now(), MissingBlock::default());
+        // Notes the block in each of the minutes, and returns whether it is then given up.
+        let mut note = |height, minutes: std::ops::RangeInclusive<u64>, is_supplied| {
+            for minute in minutes {
+                block.note(Height(height), start + Duration::from_mins(minute), || is_supplied);
+            }
+            block.is_given_up(Height(height))
+        };
+        assert!(!note(5, 0..=14, false));
+        assert!(note(5, 15..=15, false));
+        assert!(note(5, 16..=16, true), "the peers are not asked again at once");
+        assert!(!note(5, 17..=17, true), "a peer has the block");
+        assert!(!note(5, 18..=32, false), "the wait has started again");
+        assert!(!note(5, 34..=48, false), "too few peers were ahead for two minutes");
+        assert!(!note(6, 49..=63, false), "the tip has advanced");
+        assert!(note(6, 64..=64, false));
+        assert!(!block.is_given_up(Height(7)));
     }
 }
