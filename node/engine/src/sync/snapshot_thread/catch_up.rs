@@ -126,6 +126,7 @@ impl Thread {
     fn is_next_block_lost(&mut self, need: Need, offers: &Offers, witnesses: &Witnesses) -> bool {
         let tip = self.with.reader.tip().height;
         if need != Need::Stuck(tip) || !witnesses.are_ahead(offers, tip) {
+            self.missing.doubt(Instant::now());
             return false;
         }
         let next = tip.next();

@@ -6,9 +6,10 @@ use std::time::{Duration, Instant};
 /// A node gives up on its next block once no peer has supplied it for this long. A peer that has the block may be
 /// restarting, or may pause the repair of its own copy for ten minutes.
 pub(super) const GIVE_UP_AFTER: Duration = Duration::from_mins(15);
-/// The time for which an observation counts. It bridges rounds in which a peer answers late, and spaces the requests
-/// for a block that has been given up.
-const VALID_FOR: Duration = Duration::from_mins(1);
+/// The wait ends once too few peers have been ahead for this long. A single round can miss a peer that answers late.
+const DOUBT_FOR: Duration = Duration::from_mins(1);
+/// The interval between two requests to all peers for a block that has been given up.
+const ASK_AGAIN_AFTER: Duration = Duration::from_mins(5);
 
 /// The wait for the node's next block.
 #[derive(Default)]
@@ -17,8 +18,8 @@ pub(super) struct MissingBlock(Option<Wait>);
 struct Wait {
     height: Height,
     since: Instant,
-    /// The last time at which enough peers were ahead.
-    noted_at: Instant,
+    /// The time since which every round has found too few peers ahead.
+    doubted_since: Option<Instant>,
     /// The last time after the wait at which a request to all peers failed.
     given_up_at: Option<Instant>,
 }
@@ -27,11 +28,10 @@ impl MissingBlock {
     /// Notes that a block is missing although enough peers are ahead. When the wait is over, `is_supplied` must ask
     /// them for it, because the node may be stuck for a reason of its own. The wait then starts again.
     pub(super) fn note(&mut self, height: Height, now: Instant, is_supplied: impl FnOnce() -> bool) {
-        let is_recent = |at: Instant| now.duration_since(at) <= VALID_FOR;
-        self.0.take_if(|wait| wait.height != height || !is_recent(wait.noted_at));
-        let wait = self.0.get_or_insert(Wait { height, since: now, noted_at: now, given_up_at: None });
-        wait.noted_at = now;
-        if now.duration_since(wait.since) < GIVE_UP_AFTER || wait.given_up_at.is_some_and(is_recent) {
+        self.0.take_if(|wait| wait.height != height);
+        let wait = self.0.get_or_insert(Wait { height, since: now, doubted_since: None, given_up_at: None });
+        wait.doubted_since = None;
+        if now < wait.given_up_at.map_or(wait.since + GIVE_UP_AFTER, |at| at + ASK_AGAIN_AFTER) {
             return;
         }
         if is_supplied() {
@@ -39,6 +39,11 @@ impl MissingBlock {
         } else {
             wait.given_up_at = Some(now);
         }
+    }
+
+    /// Notes a round in which too few peers were ahead.
+    pub(super) fn doubt(&mut self, now: Instant) {
+        self.0.take_if(|wait| now >= *wait.doubted_since.get_or_insert(now) + DOUBT_FOR);
     }
 
     /// Checks whether the node has given up on the block at this height.
@@ -51,24 +56,48 @@ impl MissingBlock {
 mod tests {
     use super::*;
 
-    #[test]
-    fn a_block_is_given_up_only_after_an_uninterrupted_wait_and_a_last_request() {
+    /// What the node observes in one round.
+    #[derive(Clone, Copy)]
+    enum Round {
+        /// Enough peers are ahead, and none supplies block 5.
+        Missing,
+        /// The same, but a peer supplies the block if it is asked.
+        Supplied,
+        /// Another block is missing.
+        Other,
+        TooFewAhead,
+    }
+    use Round::{Missing, Other, Supplied, TooFewAhead};
+
+    /// Returns whether block 5, which is missing in minute 0, is given up after further rounds in these minutes.
+    fn is_given_up(rounds: &[(u64, Round)]) -> bool {
         let (start, mut block) = (Instant::now(), MissingBlock::default());
-        // Notes the block in each of the minutes, and returns whether it is then given up.
-        let mut note = |height, minutes: std::ops::RangeInclusive<u64>, is_supplied| {
-            for minute in minutes {
-                block.note(Height(height), start + Duration::from_mins(minute), || is_supplied);
+        for (minute, round) in std::iter::once(&(0, Missing)).chain(rounds) {
+            let now = start + Duration::from_mins(*minute);
+            match round {
+                Missing => block.note(Height(5), now, || false),
+                Supplied => block.note(Height(5), now, || true),
+                Other => block.note(Height(6), now, || false),
+                TooFewAhead => block.doubt(now),
             }
-            block.is_given_up(Height(height))
-        };
-        assert!(!note(5, 0..=14, false));
-        assert!(note(5, 15..=15, false));
-        assert!(note(5, 16..=16, true), "the peers are not asked again at once");
-        assert!(!note(5, 17..=17, true), "a peer has the block");
-        assert!(!note(5, 18..=32, false), "the wait has started again");
-        assert!(!note(5, 34..=48, false), "too few peers were ahead for two minutes");
-        assert!(!note(6, 49..=63, false), "the tip has advanced");
-        assert!(note(6, 64..=64, false));
-        assert!(!block.is_given_up(Height(7)));
+        }
+        block.is_given_up(Height(5))
+    }
+
+    #[test]
+    fn a_block_is_given_up_only_after_the_wait_and_a_last_request() {
+        assert!(!is_given_up(&[(14, Missing)]));
+        assert!(is_given_up(&[(15, Missing)]));
+        assert!(!is_given_up(&[(15, Supplied), (16, Missing), (30, Missing)]), "the wait starts again");
+        assert!(!is_given_up(&[(14, Other), (15, Missing)]));
+        assert!(is_given_up(&[(15, Missing), (19, Supplied)]), "the peers are not asked again at once");
+        assert!(!is_given_up(&[(15, Missing), (20, Supplied)]));
+    }
+
+    #[test]
+    fn the_wait_ends_only_if_too_few_peers_are_ahead_for_a_minute() {
+        assert!(is_given_up(&[(1, TooFewAhead), (2, Missing), (3, TooFewAhead), (15, Missing)]));
+        assert!(!is_given_up(&[(1, TooFewAhead), (2, TooFewAhead), (15, Missing)]));
+        assert!(!is_given_up(&[(15, Missing), (16, TooFewAhead), (17, TooFewAhead)]));
     }
 }
