@@ -132,6 +132,23 @@ fn the_files_of_solc_hardhat_and_foundry_give_the_same_artifact() {
 }
 
 #[test]
+fn an_unusable_item_does_not_block_the_rest() {
+    let tier = json!([{ "internalType": "enum Fees.Tier", "name": "t", "type": "Fees.Tier" }]);
+    let rate = json!({ "type": "function", "name": "rate", "inputs": tier });
+    let abi = Abi::from_json(&json!([rate, "twice(uint256)"])).unwrap();
+    assert!(abi.encode_call("twice", &[json!(1)]).is_ok());
+    assert_fails(
+        abi.encode_call("rate", &[json!(1)]),
+        "`rate` cannot be called: item 1 of the ABI: `Fees.Tier`",
+    );
+    let library = Artifact::from_json(&json!({ "abi": [rate], "bytecode": "0x60" })).unwrap();
+    assert_eq!(library.init_code(&[]).unwrap(), [0x60]);
+    // Without its constructor, a contract would be deployed without its arguments.
+    let constructor = json!({ "type": "constructor", "name": "", "inputs": tier });
+    assert_fails(Abi::from_json(&json!([constructor, "twice(uint256)"])), "not an ABI type");
+}
+
+#[test]
 fn logs_and_errors_are_decoded_and_safe_to_print() {
     let abi = Abi::parse("event Note(string indexed tag, int8 indexed level, string text)").unwrap();
     let text = encode("f(string)", "a\n\u{202e}\")").unwrap();

@@ -34,6 +34,8 @@ static BUILT_IN_ERRORS: LazyLock<Abi> =
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Abi {
     items: Vec<Item>,
+    /// The names of the items that could not be read, each with the reason.
+    unusable: Vec<(String, AbiError)>,
 }
 
 /// An encoded function call.
@@ -57,31 +59,50 @@ impl Abi {
             return Self::from_json(&parse_json(text)?);
         }
         let lines = text.split(['\n', '\r']).map(|line| line.split("//").next().unwrap_or_default().trim());
-        let abi = Self::collect(lines.filter(|line| !line.is_empty()).map(signature::parse))?;
-        if abi.items.is_empty() { Err(AbiError::new("the ABI is empty")) } else { Ok(abi) }
+        let lines = lines.filter(|line| !line.is_empty()).take(ITEMS_MAX + 1);
+        let items = lines.map(signature::parse).collect::<Result<Vec<_>, _>>()?;
+        check_count(items.len())?;
+        if items.is_empty() {
+            Err(AbiError::new("the ABI is empty"))
+        } else {
+            Ok(Self { items, ..Self::default() })
+        }
     }
 
     /// Reads an array of ABI items or signatures, by itself or inside an artifact or solc's output for one contract.
     ///
+    /// An unusable function, event or error is left out, such as a library's function that takes an enum. Calling it by its
+    /// name gives the reason.
+    ///
     /// # Errors
-    /// Fails if there is no ABI, or if an item is malformed.
+    /// Fails if there is no ABI, if the constructor or a signature is malformed, or if a hand-written ABI has no usable item.
     pub fn from_json(json: &Value) -> Result<Self, AbiError> {
         let contract = select_contract(json, None)?;
         let items = contract.get("abi").unwrap_or(contract).as_array().ok_or_else(|| {
             AbiError::new("there is no ABI. Expected a JSON array, or an artifact with the field `abi`")
         })?;
-        Self::collect(items.iter().enumerate().map(|(at, json)| match json {
-            Value::String(text) => signature::parse(text),
-            _ => json_form::read(json).map_err(|error| error.within(&format!("item {} of the ABI", at + 1))),
-        }))
-    }
-
-    fn collect(items: impl Iterator<Item = Result<Item, AbiError>>) -> Result<Self, AbiError> {
-        let items = items.take(ITEMS_MAX + 1).collect::<Result<Vec<_>, _>>()?;
-        if items.len() > ITEMS_MAX {
-            return Err(AbiError::new(format!("the ABI has more than {ITEMS_MAX} items")));
+        check_count(items.len())?;
+        let mut abi = Self::default();
+        for (at, json) in items.iter().enumerate() {
+            let item = match json {
+                Value::String(text) => signature::parse(text),
+                _ => json_form::read(json)
+                    .map_err(|error| error.within(&format!("item {} of the ABI", at + 1))),
+            };
+            match (item, json["name"].as_str()) {
+                (Ok(item), _) => abi.items.push(item),
+                (Err(error), Some(name)) if json["type"] != "constructor" => {
+                    abi.unusable.push((name.to_owned(), error));
+                }
+                (Err(error), _) => return Err(error),
+            }
         }
-        Ok(Self { items })
+        match abi.unusable.first() {
+            Some((_, error)) if abi.items.is_empty() && !items.iter().any(json_form::is_from_solc) => {
+                Err(error.clone())
+            }
+            _ => Ok(abi),
+        }
     }
 
     /// Returns the ABI that contracts see for every native asset that is linked to an Ethereum address. It is
@@ -107,6 +128,7 @@ impl Abi {
     /// `receive`. Earlier items take precedence.
     pub fn extend(&mut self, other: &Self) {
         self.items.extend(other.items.iter().filter(|item| item.kind.has_name()).cloned());
+        self.unusable.extend_from_slice(&other.unusable);
     }
 
     fn of_kind(&self, kind: ItemKind) -> impl Iterator<Item = &Item> {
@@ -133,6 +155,9 @@ impl Abi {
             }
         }
         if found.is_empty() {
+            if let Some((_, error)) = self.unusable.iter().find(|(name, _)| name == function) {
+                return Err(error.clone().within(&format!("{} cannot be called", quoted(function))));
+            }
             let mut names: Vec<_> = self.of_kind(ItemKind::Function).map(|item| item.name.clone()).collect();
             names.dedup();
             return Err(AbiError::new(format!(
@@ -255,6 +280,13 @@ impl Abi {
             Some(Decoded::new(&item.name, item.signature(), arguments.collect::<Option<_>>()?))
         })
     }
+}
+
+fn check_count(items: usize) -> Result<(), AbiError> {
+    if items > ITEMS_MAX {
+        return Err(AbiError::new(format!("the ABI has more than {ITEMS_MAX} items")));
+    }
+    Ok(())
 }
 
 fn panic_meaning(code: &str) -> Option<&'static str> {

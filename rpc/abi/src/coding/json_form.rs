@@ -25,6 +25,11 @@ pub(super) fn read(json: &Value) -> Result<Item, AbiError> {
     Ok(item)
 }
 
+/// Checks whether an item has the field `internalType`, which only the compiler writes.
+pub(super) fn is_from_solc(json: &Value) -> bool {
+    ["inputs", "outputs"].iter().any(|field| json[field][0]["internalType"].is_string())
+}
+
 fn params(json: &Value, depth: usize) -> Result<Vec<Param>, AbiError> {
     match json {
         _ if depth > TYPE_DEPTH_MAX => Err(too_deep()),
