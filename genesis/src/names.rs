@@ -2,7 +2,7 @@
 //! are created. Names that were created elsewhere are displayed with their invisible characters escaped.
 
 use crate::error::GenesisError;
-use quorate_types::text::is_hidden;
+use quorate_types::text::{is_hidden, shown};
 use unicode_security::skeleton;
 
 fn bad(place: &str, what: String) -> GenesisError {
@@ -11,7 +11,9 @@ fn bad(place: &str, what: String) -> GenesisError {
 
 /// Rejects a name with invisible characters, or with white space at either end.
 pub(crate) fn check(what: &str, name: &str) -> Result<(), GenesisError> {
-    if let Some(hidden) = name.chars().find(|character| is_hidden(*character)) {
+    // The first character that is displayed as an escape. A joiner in a Persian word is not.
+    let escaped = name.chars().zip(shown(name).chars()).find(|(written, shown)| written != shown);
+    if let Some((hidden, _)) = escaped {
         return Err(bad(
             what,
             format!("{name:?} contains the invisible character U+{:04X}. Remove it", u32::from(hidden)),
@@ -26,7 +28,7 @@ pub(crate) fn check(what: &str, name: &str) -> Result<(), GenesisError> {
 /// Returns a normalised form of a name, which is equal for names that look alike.
 fn look(name: &str) -> String {
     skeleton(&name.to_lowercase())
-        .filter(|character| !character.is_whitespace())
+        .filter(|character| !character.is_whitespace() && !is_hidden(*character))
         .collect::<String>()
         .to_lowercase()
 }
@@ -54,7 +56,7 @@ mod tests {
 
     #[test]
     fn names_are_what_they_look_like() {
-        for good in ["bank-a", "Hafen Zürich", "銀行", "בנק", "St. Mary's"] {
+        for good in ["bank-a", "Hafen Zürich", "銀行", "בנק", "St. Mary's", "بانک\u{200c}ها"] {
             assert!(check("name", good).is_ok(), "{good}");
         }
         for bad in ["bank-a ", " bank-a", "bank\u{200b}-a", "\u{202e}a-knab", "bank\u{7}"] {
@@ -69,5 +71,6 @@ mod tests {
         for twin in ["bank-a", "Bank-A", "b\u{430}nk-a", "bank -a", "bank\u{2010}a"] {
             assert!(check_apart(["port", "bank-a", twin]).is_err(), "{twin}");
         }
+        assert!(check_apart(["کارها", "کار\u{200c}ها"]).is_err());
     }
 }

@@ -2,6 +2,16 @@
 
 use std::borrow::Cow;
 
+/// The number of combining marks that one character may carry. Ordinary writing needs no more, and a taller stack would
+/// cover the lines above and below.
+const MARKS_MAX: usize = 5;
+/// The flags of England, Scotland and Wales. Any other sequence of tag characters is invisible text.
+const TAGGED_FLAGS: [&str; 3] = [
+    "\u{1f3f4}\u{e0067}\u{e0062}\u{e0065}\u{e006e}\u{e0067}\u{e007f}",
+    "\u{1f3f4}\u{e0067}\u{e0062}\u{e0073}\u{e0063}\u{e0074}\u{e007f}",
+    "\u{1f3f4}\u{e0067}\u{e0062}\u{e0077}\u{e006c}\u{e0073}\u{e007f}",
+];
+
 /// The reason why a file cannot be decoded as text.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TextError {
@@ -80,6 +90,9 @@ pub const fn is_hidden(character: char) -> bool {
 
 /// Escapes the [hidden characters](is_hidden) in untrusted text, so that it can be displayed safely on one
 /// line.
+///
+/// A zero-width joiner or non-joiner stays where it is ordinary spelling: in a word of the Arabic script or an Indic one,
+/// and in an emoji. Combining marks are escaped from the sixth in a row.
 #[must_use]
 pub fn shown(text: &str) -> Cow<'_, str> {
     shown_but(text, |_| false)
@@ -92,19 +105,74 @@ pub fn shown_lines(text: &str) -> Cow<'_, str> {
 }
 
 fn shown_but(text: &str, stays: fn(char) -> bool) -> Cow<'_, str> {
-    let is_harmful = |character: char| is_hidden(character) && !stays(character);
-    if !text.contains(is_harmful) {
-        return Cow::Borrowed(text);
-    }
-    let mut shown = String::with_capacity(text.len() + 8);
-    for character in text.chars() {
-        if is_harmful(character) {
-            shown.extend(character.escape_default());
+    let mut shown = String::new();
+    // The end of the part that is in `shown`, and the end of the last flag.
+    let (mut copied, mut flag_end) = (0, 0);
+    // The previous character, unless it was escaped.
+    let mut before = None;
+    let mut marks = 0;
+    for (at, character) in text.char_indices() {
+        let end = at + character.len_utf8();
+        if let Some(flag) = TAGGED_FLAGS.iter().find(|flag| text[at..].starts_with(**flag)) {
+            flag_end = at + flag.len();
+        }
+        let is_kept = if at < flag_end {
+            true
+        } else if is_hidden(character) {
+            let after = text[end..].chars().next();
+            stays(character)
+                || (marks < MARKS_MAX && before.is_some_and(|before| is_spelling(before, character, after)))
         } else {
-            shown.push(character);
+            marks = if is_mark(character) { marks + 1 } else { 0 };
+            marks <= MARKS_MAX
+        };
+        before = is_kept.then_some(character);
+        if !is_kept {
+            shown.push_str(&text[copied..at]);
+            shown.extend(character.escape_default());
+            copied = end;
         }
     }
-    Cow::Owned(shown)
+    if copied == 0 { Cow::Borrowed(text) } else { Cow::Owned(shown + &text[copied..]) }
+}
+
+/// Checks whether a hidden character is a joiner that belongs to the spelling of a word or an emoji.
+fn is_spelling(before: char, hidden: char, after: Option<char>) -> bool {
+    let is_in_word = is_virama(before) || (is_joining(before) && after.is_some_and(is_joining));
+    let is_in_emoji = (before == '\u{fe0f}' || is_pictograph(before)) && after.is_some_and(is_pictograph);
+    match hidden {
+        '\u{200c}' => is_in_word,
+        '\u{200d}' => is_in_word || is_in_emoji,
+        _ => false,
+    }
+}
+
+/// Checks whether a character is a letter or mark of the Arabic script or an Indic one. Digits are not.
+const fn is_joining(character: char) -> bool {
+    match character {
+        '\u{620}'..='\u{65f}' | '\u{66e}'..='\u{6d3}' | '\u{6d5}' | '\u{750}'..='\u{77f}' => true,
+        // The Indic blocks have the same layout, in which punctuation and digits follow the letters.
+        '\u{900}'..='\u{dff}' => character as u32 % 0x80 < 0x64,
+        _ => false,
+    }
+}
+
+/// Checks whether a character is an Indic virama. A joiner after it selects a letter's form, even at the end of a word.
+const fn is_virama(character: char) -> bool {
+    matches!((character, character as u32 % 0x80), ('\u{900}'..='\u{d7f}', 0x4d) | ('\u{dca}', _))
+}
+
+const fn is_pictograph(character: char) -> bool {
+    matches!(character,
+        '\u{2194}' | '\u{2195}' | '\u{2600}'..='\u{27bf}' | '\u{2b1b}' | '\u{1f300}'..='\u{1faff}')
+}
+
+/// Checks whether a character is drawn on the one before it (the Unicode property `Grapheme_Extend`).
+fn is_mark(character: char) -> bool {
+    // The standard library reveals this property only by escaping such a character unless it follows another.
+    character >= '\u{300}'
+        && character.escape_debug().len() > 1
+        && String::from_iter(['a', character]).escape_debug().count() == 2
 }
 
 #[cfg(test)]
@@ -154,5 +222,18 @@ mod tests {
         }
         assert_eq!(shown("a\u{200b}b\u{202e}c\x1b[2K\r\n"), r"a\u{200b}b\u{202e}c\u{1b}[2K\r\n");
         assert_eq!(shown_lines("a\nb\tc\r"), "a\nb\tc\\r");
+    }
+
+    /// The explorer's page that verifies files has the same rule in JavaScript, and its test reads the same cases.
+    #[test]
+    fn spelling_stays_and_disguises_are_escaped() {
+        let cases: serde_json::Value =
+            serde_json::from_str(include_str!("../../../tests/vectors/shown_text.json")).unwrap();
+        for case in cases.as_array().unwrap() {
+            let text = case["text"].as_str().unwrap();
+            let expected = case["shown"].as_str().unwrap_or(text);
+            assert_eq!(shown(text), expected, "{}", case["name"]);
+            assert_eq!(shown(expected), expected, "{} is escaped twice", case["name"]);
+        }
     }
 }

@@ -44,7 +44,31 @@
   const factList = (facts) => element("dl", "facts", ...facts.map(([name, ...value]) => element("div", "", element("dt", "", name), element("dd", "", ...value))));
   const utc = (ms) => `${new Date(ms).toISOString().replace("T", " ").replace(/(\.000)?Z/, "")} UTC`;
   const ESCAPES = { "\n": "\\n", "\r": "\\r", "\t": "\\t" };
-  const visible = (text) => text.replace(/[\p{C}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/gu, (one) => ESCAPES[one] ?? `\\u{${one.codePointAt(0).toString(16)}}`);
+  // The rule of `quorate_types::text::shown`. Joiners in words and emoji stay, and so do five combining marks in a row.
+  const JOINING = /[\u0620-\u065f\u066e-\u06d3\u06d5\u0750-\u077f]|(?![\p{N}\p{P}\p{S}])[\u0900-\u0dff]/u;
+  const VIRAMA = /[\u094d\u09cd\u0a4d\u0acd\u0b4d\u0bcd\u0c4d\u0ccd\u0d4d\u0dca]/u;
+  const PICTOGRAPH = /[\u2194\u2195\u2600-\u27bf\u2b1b\u{1f300}-\u{1faff}]/u;
+  const HIDDEN = /^(?![\ufe00-\ufe0f])[\p{C}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/u;
+  const FLAG_OR_CHARACTER = /\u{1f3f4}\u{e0067}\u{e0062}(?:\u{e0065}\u{e006e}\u{e0067}|\u{e0073}\u{e0063}\u{e0074}|\u{e0077}\u{e006c}\u{e0073})\u{e007f}|./gsu;
+
+  function isSpelling(before, hidden, after) {
+    const inWord = VIRAMA.test(before) || (JOINING.test(before) && JOINING.test(after));
+    const inEmoji = (before === "\ufe0f" || PICTOGRAPH.test(before)) && PICTOGRAPH.test(after);
+    return (hidden === "\u200c" && inWord) || (hidden === "\u200d" && (inWord || inEmoji));
+  }
+
+  function visible(text) {
+    let before = "";
+    let marks = 0;
+    const show = (one, index, all) => {
+      const isHidden = HIDDEN.test(one);
+      if (!isHidden) marks = /^\p{Grapheme_Extend}/u.test(one) ? marks + 1 : 0;
+      const isKept = isHidden ? marks < 5 && isSpelling(before, one, all[index + 1] ?? "") : marks <= 5;
+      before = isKept ? one : "";
+      return isKept ? one : (ESCAPES[one] ?? `\\u{${one.codePointAt(0).toString(16)}}`);
+    };
+    return (text.match(FLAG_OR_CHARACTER) ?? []).map(show).join("");
+  }
 
   // Converts a hexadecimal address to the form that starts with quorate1 (BIP 350).
   function bech32m(hex) {

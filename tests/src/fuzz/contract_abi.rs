@@ -4,7 +4,7 @@
 use quorate_abi::storage::{Layout, ROUNDS_MAX, SLOTS_MAX};
 use quorate_abi::{Abi, AbiError};
 use quorate_types::Word;
-use quorate_types::text::is_hidden;
+use quorate_types::text::shown;
 use serde_json::Value;
 use std::sync::LazyLock;
 
@@ -18,7 +18,7 @@ fn split(input: &[u8]) -> (String, &[u8]) {
 }
 
 fn assert_printable(text: &str) {
-    assert!(!text.contains(is_hidden), "{text:?}");
+    assert_eq!(shown(text), text);
 }
 
 fn printable<T>(result: Result<T, AbiError>) -> Option<T> {
