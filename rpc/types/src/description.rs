@@ -5,6 +5,7 @@ mod private;
 
 use crate::idempotency::{GUARD_STEPS, IdempotencyKey, is_unique_marker};
 use crate::state::AssetView;
+use crate::symbols::look_alike_note;
 use quorate_types::codec::Text;
 use quorate_types::genesis::NATIVE_SYMBOL;
 use quorate_types::instruction::{DECIMALS_MAX, SYMBOL_BYTES_MAX};
@@ -143,7 +144,7 @@ impl Assets<'_> {
 fn symbol(text: &str) -> String {
     let is_word = text.starts_with(|c: char| c.is_ascii_alphabetic())
         && text.chars().all(|c| c.is_ascii_alphanumeric());
-    if is_word { text.to_owned() } else { quoted(text.as_bytes()) }
+    if is_word { text.to_owned() } else { quoted(text.as_bytes()) + &look_alike_note(text) }
 }
 
 /// Shows bytes as quoted text in which quotes and invisible characters are escaped, or else in hexadecimal.

@@ -87,6 +87,7 @@ pub mod statement;
 pub mod status;
 pub mod steps;
 pub mod submit;
+mod symbols;
 pub mod sync;
 mod time;
 #[cfg(feature = "v0_5")]
@@ -101,4 +102,5 @@ pub use fork::{Saved, SavedFork, fork_in_words};
 pub use json::{VALUES_MAX, fits};
 pub use known::resume;
 pub use saved::{SAVED_BYTES_MAX, SavedProof};
+pub use symbols::display_symbol;
 pub use time::Time;

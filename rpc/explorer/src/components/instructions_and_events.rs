@@ -129,7 +129,7 @@ pub(crate) fn instruction(labels: &Labels<'_>, actor: AccountId, instruction: &I
             @if !memo.is_empty() { " with the memo " q.bytes { (readable(memo)) } }
         },
         Instruction::CreateAsset { symbol, decimals, rules: allowed, supply_max, supply } => html! {
-            "Create the asset " strong { (shown(symbol)) } " (" (rules(*allowed)) ") with the issuer "
+            "Create the asset " strong { (quorate_rpc_types::display_symbol(symbol)) } " (" (rules(*allowed)) ") with the issuer "
             (labels.account(actor)) ", " (count(usize::from(*decimals), "decimal")) " and an initial supply of "
             (supply.with_decimals(*decimals))
             @if let Some(most) = supply_max { ", capped at " (most.with_decimals(*decimals)) }

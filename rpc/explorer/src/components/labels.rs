@@ -9,8 +9,10 @@ use crate::components::formatting::{decimal, readable, short, shortened};
 use crate::decoder::Decoder;
 use maud::{Markup, html};
 use quorate_ledger::Reader;
+use quorate_rpc_types::display_symbol;
+use quorate_types::codec::Text;
 use quorate_types::genesis::NATIVE_SYMBOL;
-use quorate_types::state::{StateKey, StateValue};
+use quorate_types::state::{Asset, StateKey, StateValue, asset_id};
 use quorate_types::text::shown;
 use quorate_types::{AccountId, Amount, AssetId, OrganisationId};
 use std::collections::BTreeMap;
@@ -27,7 +29,7 @@ pub(crate) struct Labels<'a> {
 
 /// The properties of an asset that are needed to display its amounts.
 pub(crate) struct Unit {
-    /// The symbol, with invisible characters escaped.
+    /// The symbol for display, with a note if it looks like another.
     pub(crate) symbol: String,
     pub(crate) decimals: u8,
     pub(crate) issuer: Option<AccountId>,
@@ -120,15 +122,26 @@ impl<'a> Labels<'a> {
     /// Returns an asset's symbol, decimals and issuer. An unknown asset is counted in base units.
     pub(crate) fn unit(&self, id: AssetId) -> Unit {
         match self.entry(StateKey::Asset(id)) {
-            Some(StateValue::Asset(asset)) => Unit {
-                symbol: shown(&asset.symbol).into_owned(),
-                decimals: asset.decimals,
-                issuer: asset.issuer,
-            },
+            Some(StateValue::Asset(asset)) => {
+                Unit { symbol: self.marked_symbol(&asset), decimals: asset.decimals, issuer: asset.issuer }
+            }
             _ if id == AssetId::NATIVE => {
                 Unit { symbol: NATIVE_SYMBOL.to_owned(), decimals: 0, issuer: None }
             }
             _ => Unit { symbol: format!("base units of the asset {id}"), decimals: 0, issuer: None },
+        }
+    }
+
+    /// Returns an asset's symbol, and names another of the same issuer that differs only as `EURO` does from `EUR0`.
+    fn marked_symbol(&self, asset: &Asset) -> String {
+        let exists = |twin: &String| match (asset.issuer, Text::new(twin.as_str())) {
+            (Some(issuer), Ok(twin)) => self.entry(StateKey::Asset(asset_id(issuer, &twin))).is_some(),
+            _ => false,
+        };
+        let symbol = display_symbol(&asset.symbol);
+        match ascii_twins(&asset.symbol).find(exists) {
+            Some(twin) => format!("{symbol} (not the look-alike {})", shown(&twin)),
+            None => symbol,
         }
     }
 
@@ -185,4 +198,14 @@ impl<'a> Labels<'a> {
             (self.issuer_line(asset))
         }
     }
+}
+
+/// Returns the symbols that result from mistaking one ASCII character for a similar one, in one place or in all.
+fn ascii_twins(symbol: &str) -> impl Iterator<Item = String> {
+    const SIMILAR: [(&str, &str); 5] = [("O", "0"), ("I", "l"), ("I", "1"), ("l", "1"), ("m", "rn")];
+    let mistakes = SIMILAR.into_iter().flat_map(|(one, other)| [(one, other), (other, one)]);
+    mistakes.filter(|(written, _)| symbol.contains(written)).flat_map(move |(written, read)| {
+        let at_one_place = move |(at, _)| [&symbol[..at], read, &symbol[at + written.len()..]].concat();
+        symbol.match_indices(written).map(at_one_place).chain([symbol.replace(written, read)])
+    })
 }

@@ -19,7 +19,6 @@ use maud::{Markup, html};
 use quorate_rpc_types::lists::{HolderRow, ListHolders};
 use quorate_rpc_types::state::{Asset, AssetView, PER_PAGE_MAX, StateAnswer};
 use quorate_types::AssetId;
-use quorate_types::text::shown;
 use std::cmp::Reverse;
 
 pub(crate) async fn page(
@@ -52,7 +51,7 @@ fn header(labels: &Labels<'_>, answer: &StateAnswer<AssetView>, current: &str) -
     let asset = &answer.value;
     let path = format!("/explorer/assets/{}", asset.id);
     let supply = html! {
-        (decimal(asset.supply, asset.decimals)) " " bdi { (shown(&asset.symbol)) }
+        (decimal(asset.supply, asset.decimals)) " " bdi { (labels.unit(asset.id).symbol) }
         @if let Some(most) = asset.supply_max { ", capped at " (decimal(most, asset.decimals)) }
     };
     let rows = [

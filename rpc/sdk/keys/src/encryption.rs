@@ -7,6 +7,7 @@ use chacha20poly1305::aead::{Aead, Payload};
 use chacha20poly1305::{KeyInit, XChaCha20Poly1305};
 use quorate_types::PublicKey;
 use serde::{Deserialize, Serialize};
+use unicode_normalization::UnicodeNormalization;
 use zeroize::Zeroizing;
 
 const KDF: &str = "argon2id";
@@ -68,7 +69,7 @@ impl EncryptedKey {
         })
     }
 
-    /// Decrypts the secret key that belongs to `public`.
+    /// Decrypts the secret key that belongs to `public`. The passphrase may be in either Unicode normal form.
     ///
     /// # Errors
     /// Fails if the passphrase is wrong, if the file was changed, or if its algorithms or costs are not supported.
@@ -81,12 +82,29 @@ impl EncryptedKey {
         let salt: [u8; SALT_BYTES] = hex::decode_to_array(&self.salt).map_err(failed)?;
         let nonce: [u8; NONCE_BYTES] = hex::decode_to_array(&self.nonce).map_err(failed)?;
         let ciphertext = hex::decode(&self.ciphertext).map_err(failed)?;
-        let seed = cipher(passphrase, &salt, self.cost)?
-            .decrypt(&nonce.into(), Payload { msg: &ciphertext, aad: &public.0 });
-        seed.ok().map(Zeroizing::new).and_then(|seed| AccountSecret::named(public, &seed)).ok_or_else(|| {
-            KeyError("cannot decrypt the key: the passphrase is wrong, or the file was changed".to_owned())
-        })
+        for spelling in spellings(passphrase) {
+            let seed = cipher(&spelling, &salt, self.cost)?
+                .decrypt(&nonce.into(), Payload { msg: &ciphertext, aad: &public.0 });
+            if let Some(key) = seed.ok().and_then(|seed| AccountSecret::named(public, &Zeroizing::new(seed)))
+            {
+                return Ok(key);
+            }
+        }
+        Err(KeyError("cannot decrypt the key: the passphrase is wrong, or the file was changed".to_owned()))
     }
+}
+
+/// Returns a passphrase as it was typed, composed (NFC) and decomposed (NFD), without repetitions.
+///
+/// A key is encrypted with the passphrase as it was typed, so that earlier releases can open it.
+fn spellings(passphrase: &str) -> Vec<Zeroizing<String>> {
+    let mut all = vec![Zeroizing::new(passphrase.to_owned())];
+    for spelling in [passphrase.nfc().collect(), passphrase.nfd().collect()].map(Zeroizing::new) {
+        if !all.contains(&spelling) {
+            all.push(spelling);
+        }
+    }
+    all
 }
 
 fn cipher(passphrase: &str, salt: &[u8], cost: Cost) -> Result<XChaCha20Poly1305, KeyError> {
@@ -118,6 +136,16 @@ mod tests {
             assert!(encrypted.decrypt(passphrase, public).unwrap_err().0.contains("passphrase is wrong"));
         }
         assert!(EncryptedKey::new(&key, "", &[1; ENCRYPTION_RANDOM_BYTES]).is_err());
+    }
+
+    #[test]
+    fn a_passphrase_opens_its_key_in_either_normal_form() {
+        let key = AccountSecret::from(quorate_types::crypto::SecretKey::from_seed(&[7; 32]));
+        for (written, typed) in [("Z\u{fc}rich", "Zu\u{308}rich"), ("Zu\u{308}rich", "Z\u{fc}rich")] {
+            let encrypted = EncryptedKey::new(&key, written, &[1; ENCRYPTION_RANDOM_BYTES]).unwrap();
+            assert_eq!(encrypted.decrypt(typed, key.public()).unwrap().to_bytes(), key.to_bytes());
+        }
+        assert_eq!(spellings("ASCII").len(), 1);
     }
 
     #[test]

@@ -1,8 +1,10 @@
 //! The explorer shows contract calls, and finds Ethereum addresses and hashes.
 
 use crate::native_api_v3::chain::{Chain, call, id, payments};
+use quorate_types::codec::Text;
 use quorate_types::contracts::account_address;
-use quorate_types::{Address, Word};
+use quorate_types::state::{AssetRules, asset_id};
+use quorate_types::{Address, Amount, Instruction, Word};
 
 #[track_caller]
 pub(crate) fn assert_has(page: &str, parts: &[&str]) {
@@ -51,4 +53,21 @@ fn a_long_call_is_shown_in_part() {
         &["Amounts moved", ">Contract call<", "Log of", "and 2368 more bytes", "5 more balance changes"],
     );
     assert!(!page.contains("Minted") && !page.contains("Burned"));
+}
+
+#[test]
+fn a_symbol_that_looks_like_another_of_its_issuer_is_marked() {
+    let (mut chain, _) = Chain::with_payer();
+    let mut create = |symbol: &str| {
+        let (symbol, rules) = (Text::new(symbol).unwrap(), AssetRules::default());
+        let asset = asset_id(id(0), &symbol);
+        chain.send(
+            0,
+            Instruction::CreateAsset { symbol, decimals: 2, rules, supply_max: None, supply: Amount(5) },
+        );
+        chain.page(&format!("/explorer/assets/{asset}"))
+    };
+    assert!(!create("EURO").contains("look-alike"));
+    assert_has(&create("EUR0"), &["EUR0 (not the look-alike EURO)"]);
+    assert_has(&create("\u{415}URO"), &[r"(look-alike, spelt &quot;\u{415}URO&quot;)"]);
 }
