@@ -1,10 +1,4 @@
-//! The `quorate` program. It parses the command line, calls a library and prints the result.
-//!
-//! `cli/` has one file or directory per command. The libraries are the crates beside `src/`, and `engine/` is the node itself.
-
-mod cli;
-mod error;
-mod version;
+//! The `quorate` program, which chooses the allocator and runs the command line.
 
 use std::process::ExitCode;
 
@@ -14,5 +8,5 @@ use std::process::ExitCode;
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
-    cli::run()
+    quorate::run()
 }

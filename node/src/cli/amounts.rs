@@ -4,10 +4,7 @@
 
 mod amount_argument;
 mod asset_argument;
-mod lookup;
-mod unit;
 
 pub(crate) use amount_argument::AmountArg;
 pub(crate) use asset_argument::AssetArg;
-pub(crate) use lookup::Units;
-pub(crate) use unit::Unit;
+pub(crate) use quorate_procedures::amounts::{Unit, Units};

@@ -2,7 +2,7 @@
 
 use crate::error::CliError;
 use clap::Args;
-use quorate_bench::{HOSTILE_MAX, Kind, Options};
+use quorate_bench::{BenchError, HOSTILE_MAX, Kind, Options};
 use quorate_platform::output::Output;
 use quorate_types::instruction::{DATA_VALUE_BYTES_MAX, MEMO_BYTES_MAX};
 use std::path::PathBuf;
@@ -91,7 +91,10 @@ pub(crate) fn run(args: BenchArgs, output: Output) -> Result<(), CliError> {
     options.settle = seconds(args.settle);
     options.find_peak = args.find_peak;
     options.report = args.report;
-    Ok(quorate_bench::run(&options, output)?)
+    quorate_bench::run(&options, output).map_err(|error| match error {
+        BenchError::Client(error) => error.into(),
+        error => CliError::other(error),
+    })
 }
 
 #[cfg(test)]

@@ -3,7 +3,7 @@
 use super::validator::contract_settings::mode_parser;
 use crate::error::CliError;
 use clap::Args;
-use quorate_devnet::{Options, parse_bandwidth, parse_delay};
+use quorate_devnet::{DevnetError, Options, parse_bandwidth, parse_delay};
 use quorate_platform::output::Output;
 use quorate_types::contracts::ContractMode;
 use std::path::PathBuf;
@@ -69,10 +69,10 @@ pub(crate) struct DevnetArgs {
 
 pub(crate) fn run(args: &DevnetArgs, output: Output) -> Result<(), CliError> {
     if let Some(index) = args.restart {
-        return Ok(quorate_devnet::restart(&args.dir, index, output)?);
+        return quorate_devnet::restart(&args.dir, index, output).map_err(failure);
     }
     if args.join {
-        return Ok(quorate_devnet::join(&args.dir, output)?);
+        return quorate_devnet::join(&args.dir, output).map_err(failure);
     }
     let mut options = Options::default();
     options.dir = args.dir.clone();
@@ -85,5 +85,12 @@ pub(crate) fn run(args: &DevnetArgs, output: Output) -> Result<(), CliError> {
     options.protocol_version = args.protocol_version;
     options.max_idle_ms = args.max_idle_ms;
     (options.delay_ms, options.megabits_per_second) = (args.delay.clone(), args.bandwidth.clone());
-    Ok(quorate_devnet::run(&options, output)?)
+    quorate_devnet::run(&options, output).map_err(failure)
+}
+
+fn failure(error: DevnetError) -> CliError {
+    match error {
+        DevnetError::Client(error) => error.into(),
+        error => CliError::other(error),
+    }
 }

@@ -43,7 +43,7 @@ pub(crate) struct FollowArgs {
 pub(crate) fn run(command: &EventsCommand, output: Output) -> Result<(), CliError> {
     let EventsCommand::Follow(args) = command;
     end_with_reader()?;
-    let (client, units) = (args.node.client()?, Units::of(&args.node, &Trust::default())?);
+    let (client, units) = (args.node.client()?, Units::of(&Trust::default().session(&args.node)?)?);
     if let Some(since) = args.since
         && let Ok(status) = client.status()
         && since.height > status.height

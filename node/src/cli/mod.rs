@@ -11,10 +11,8 @@ mod allocator;
 mod amounts;
 mod backup;
 mod bench;
-mod confirmation;
 mod consent_rule;
 mod contract;
-mod contract_output;
 mod devnet;
 mod events;
 mod files;
@@ -23,20 +21,19 @@ mod help;
 mod index;
 mod keys;
 mod ledger;
-mod links;
 mod node_address;
 mod parameter_checks;
 mod parsing;
 mod private;
 mod proof;
 mod query;
-mod receipts;
 mod signer;
 mod start_node;
 mod statement;
 mod statement_output;
 mod supervise;
 mod support;
+mod terminal;
 #[cfg(test)]
 mod tests;
 mod token;
@@ -53,6 +50,7 @@ use parsing::{gist, without_empty};
 use quorate_engine::process::{PROBE_COMMAND, probe_store, restart_process};
 use quorate_ledger::{LedgerError, SledStore};
 use quorate_platform::output::Output;
+use quorate_procedures::{contract_output, links, receipts};
 use quorate_supervisor::{LAUNCH_COMMAND, MAINTENANCE_COMMAND};
 use serde_json::json;
 use std::path::PathBuf;
@@ -174,14 +172,14 @@ fn parse() -> Result<Cli, ExitCode> {
 fn end_when_stuck(is_node: bool, output: Output) {
     SledStore::when_stuck(move |error| {
         let error: CliError =
-            if is_node { restart_process().into() } else { LedgerError::from(error).into() };
-        error.print(output);
+            if is_node { CliError::other(restart_process()) } else { LedgerError::from(error).into() };
+        terminal::conclude(Some(&error), output);
         std::process::exit(1);
     });
 }
 
 /// Parses the command line, runs the command and returns the exit code.
-pub(crate) fn run() -> ExitCode {
+pub fn run() -> ExitCode {
     let cli = match parse() {
         Ok(cli) => cli,
         Err(code) => return code,
@@ -218,11 +216,6 @@ pub(crate) fn run() -> ExitCode {
         Command::Man(args) => help::man::run(&args, command_tree(), output),
         Command::ProbeStore { folder } => probe_store(&folder).map_err(CliError::Stopped),
     };
-    match done {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(error) => {
-            error.print(output);
-            ExitCode::FAILURE
-        }
-    }
+    terminal::conclude(done.as_ref().err(), output);
+    if done.is_ok() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }

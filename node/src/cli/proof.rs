@@ -142,7 +142,10 @@ impl VerifyArgs {
     fn refusal(&self, file: &Path, error: Unproven, trusted: &LightClient) -> CliError {
         match error {
             Unproven::Saved(_) => CliError::in_file(file, ClientError::from(error)),
-            _ => self.anchors.refusal(error.into(), trusted),
+            _ => match self.anchors.with(&self.genesis) {
+                Ok(trust) => trust.refusal(error.into(), trusted),
+                Err(error) => error,
+            },
         }
     }
 }
@@ -151,7 +154,7 @@ fn verify(args: &VerifyArgs, output: Output) -> Result<(), CliError> {
     let json = file::read(&args.file)?;
     args.export.check(output)?;
     args.anchors.check_kept()?;
-    let (mut trusted, file) = args.anchors.load(&args.genesis)?;
+    let (mut trusted, file) = args.anchors.with(&args.genesis)?.load()?;
     let saved = match file::as_response(&args.file, &json, &args.light, &trusted)? {
         Some(saved) => saved,
         None => match Saved::from_json(&json).map_err(|error| args.refusal(&args.file, error, &trusted))? {

@@ -238,7 +238,7 @@ pub(crate) fn run(command: &QueryCommand, output: Output) -> Result<(), CliError
             let call = |height| Account { height, ..Account::new(address) };
             let text = |view: &_, height| {
                 let consent = consent_row(view, height, node, trust);
-                Ok(text_output::account(view, consent, &Units::of(node, trust)?))
+                Ok(text_output::account(view, consent, &Units::of(&trust.session(node)?)?))
             };
             state_with_height(node, trust, Some(moment), call, text, output)
         }

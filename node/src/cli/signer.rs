@@ -44,7 +44,7 @@ pub(crate) struct SignerArgs {
 pub(crate) fn run(args: &SignerArgs) -> Result<(), CliError> {
     let (identity, ca) = (args.signer_identity.as_deref(), args.signer_ca.as_deref());
     let link = SignerAddress::new(&args.listen, &args.home, identity, ca)?;
-    let (_log, _written) = Log::start(&ConfigFile::load(&args.home)?)?;
+    let (_log, _written) = Log::start(&ConfigFile::load(&args.home)?).map_err(CliError::other)?;
     let chain = load_genesis(&args.home)?.0.chain_id();
     let _owner = OwnerGuard::new(args.home.join("data"));
     let keys = LocalSigner::new(&args.home, chain).keys()?.consensus;

@@ -297,7 +297,7 @@ pub(crate) fn run(args: NodeArgs) -> Result<(), CliError> {
     let has_peer_option = args.peers.is_some();
     let settings = ConfigFile::load(&configured_in)?.overridden_by(flags(args));
     purge_at_once(&settings.memory()?)?;
-    let (log, _written) = Log::start(&settings)?;
+    let (log, _written) = Log::start(&settings).map_err(CliError::other)?;
     warn_of_misspelt_variables();
     let _owner = OwnerGuard::new(home.join("data"));
     remove_abandoned(&home.join("data"));
@@ -321,7 +321,7 @@ pub(crate) fn run(args: NodeArgs) -> Result<(), CliError> {
     let runtime = runtime.map_err(CliError::system("cannot start the async runtime"))?;
     let ended = runtime.block_on(async {
         let stop = stop_signals()?;
-        tokio::spawn(log.follow(quorate_logging::signals()?, configured_in));
+        tokio::spawn(log.follow(quorate_logging::signals().map_err(CliError::other)?, configured_in));
         let end = stop_on_stdin_eof.then(stdin_end).transpose()?;
         let shutdown = async move {
             match end {
@@ -330,7 +330,7 @@ pub(crate) fn run(args: NodeArgs) -> Result<(), CliError> {
             }
             tracing::info!("stopping");
         };
-        Ok(run_until(config, options, shutdown).await?)
+        run_until(config, options, shutdown).await.map_err(CliError::other)
     });
     quorate_logging::flush_spans();
     runtime.shutdown_timeout(LEFT_OVER_TIMEOUT);

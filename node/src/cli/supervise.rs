@@ -114,7 +114,7 @@ pub(crate) struct ChoreArgs {
 }
 
 pub(crate) fn chore(ChoreArgs { home, clean }: &ChoreArgs) -> Result<(), CliError> {
-    let _log = Log::start(&ConfigFile::load(clean)?)?;
+    let _log = Log::start(&ConfigFile::load(clean)?).map_err(CliError::other)?;
     Ok(Output::new(true).answer("", &run_maintenance(home, clean)?)?)
 }
 
@@ -244,7 +244,7 @@ fn supervise(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
              signer's keys. Run `quorate validator renew` on the signer's machine instead",
         );
     }
-    let _log = Log::start(&settings)?;
+    let _log = Log::start(&settings).map_err(CliError::other)?;
     if let Some(warning) = warning {
         tracing::warn!("{warning}");
     }

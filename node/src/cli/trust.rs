@@ -1,14 +1,12 @@
-//! The options `--genesis` and `--trust`, which make a command verify proofs. It also saves evidence of a fork.
+//! The options `--genesis` and `--trust`, which make a command verify proofs.
 
 use super::node_address::NodeAddress;
 use crate::error::CliError;
 use clap::Args;
-use quorate_genesis::Genesis;
 use quorate_platform::ErrorContext;
-use quorate_platform::files::write_out;
-use quorate_rpc_client::types::fork_in_words;
-use quorate_rpc_client::{Client, ClientError, Saved, SavedFork, TrustFile, VerifyingClient};
-use quorate_types::proof::{Fork, LightClient, Pin, ProofError};
+use quorate_procedures::Session;
+use quorate_rpc_client::{ClientError, VerifyingClient};
+use quorate_types::proof::Pin;
 use std::path::{Path, PathBuf};
 
 /// The options that decide whether a node's responses are trusted or verified with proofs.
@@ -22,10 +20,14 @@ pub(crate) struct Trust {
 }
 
 impl Trust {
-    /// Returns a client that verifies every response, or `None` if the node is trusted. With a trust file
-    /// (the light client's saved epochs), it first catches up on validator set changes.
-    pub(crate) fn client(&self, node: &NodeAddress) -> Result<Option<VerifyingClient>, CliError> {
-        if self.genesis.is_none() { Ok(None) } else { self.verifying(node.client()?) }
+    /// Returns what responses are verified against, or `None` if the node is trusted.
+    pub(crate) fn get(&self) -> Result<Option<quorate_procedures::Trust>, CliError> {
+        self.genesis().map(|genesis| self.anchors.with(genesis)).transpose()
+    }
+
+    /// Returns a session with a node that prints nothing. It reads no file and sends no request yet.
+    pub(crate) fn session(&self, node: &NodeAddress) -> Result<Session, CliError> {
+        Ok(Session::new(node.client()?, self.get()?))
     }
 
     /// Returns the path of the trusted genesis document, if one was given.
@@ -33,16 +35,9 @@ impl Trust {
         self.genesis.as_deref()
     }
 
-    /// Works like [`Self::client`], but for an existing client of any node.
-    pub(crate) fn verifying(&self, node: Client) -> Result<Option<VerifyingClient>, CliError> {
-        let Some(genesis) = &self.genesis else { return Ok(None) };
-        let (trusted, file) = self.anchors.load(genesis)?;
-        let mut client = VerifyingClient::new(node, trusted);
-        if let Some(file) = file {
-            client = client.keeping(file);
-            self.ask(&mut client, VerifyingClient::learn_all)?;
-        }
-        Ok(Some(client))
+    /// Returns a client that verifies every response, or `None` if the node is trusted.
+    pub(crate) fn client(&self, node: &NodeAddress) -> Result<Option<VerifyingClient>, CliError> {
+        self.session(node)?.verifying()
     }
 
     /// Makes a call through a verifying client, and saves the evidence if the call reveals a fork.
@@ -51,7 +46,10 @@ impl Trust {
         client: &mut VerifyingClient,
         call: impl FnOnce(&mut VerifyingClient) -> Result<T, ClientError>,
     ) -> Result<T, CliError> {
-        call(client).map_err(|error| self.anchors.refusal(error, client.trusted()))
+        call(client).or_else(|error| match self.get()? {
+            Some(trust) => Err(trust.refusal(error, client.trusted())),
+            None => Err(error.into()),
+        })
     }
 }
 
@@ -71,20 +69,9 @@ pub(crate) struct Anchors {
 }
 
 impl Anchors {
-    /// Creates a light client from the genesis document and `--trust`. Also returns the trust file in which
-    /// verified validator set changes are saved, if there is one.
-    pub(crate) fn load(&self, genesis: &Path) -> Result<(LightClient, Option<TrustFile>), CliError> {
-        let (pin, path) = self.sorted()?;
-        let first = Genesis::load(genesis)?.to_light_client();
-        let file = path.map(|path| TrustFile::new(path, first.clone()));
-        let mut trusted = file.as_ref().map_or(Ok(first), TrustFile::load)?;
-        if let Some(pin) = pin {
-            let source = path.filter(|_| pin.epoch.0 > 0).unwrap_or(genesis).display();
-            trusted = trusted.pinned(pin).map_err(|error| {
-                CliError::Usage(format!("the checkpoint given with --trust conflicts with {source}: {error}"))
-            })?;
-        }
-        Ok((trusted, file))
+    pub(crate) fn with(&self, genesis: &Path) -> Result<quorate_procedures::Trust, CliError> {
+        let (checkpoint, file) = self.sorted()?;
+        Ok(quorate_procedures::Trust::new(genesis.to_owned(), checkpoint, file.map(Path::to_owned)))
     }
 
     /// Fails if `--trust` names a trust file (the light client's saved epochs) that does not exist, unless it
@@ -117,41 +104,6 @@ impl Anchors {
             }
         }
         Ok((pin, file))
-    }
-
-    /// Converts a failed verification into an error. Evidence of a fork is saved next to the file of
-    /// `--trust`, or else in the working directory.
-    pub(crate) fn refusal(&self, error: ClientError, trusted: &LightClient) -> CliError {
-        match error {
-            ClientError::Proof(ProofError::Fork(fork)) => {
-                self.keep_evidence(*fork, trusted).unwrap_or_else(CliError::from)
-            }
-            error => CliError::unproven(error),
-        }
-    }
-
-    fn keep_evidence(&self, fork: Fork, trusted: &LightClient) -> Result<CliError, ClientError> {
-        let sides = [&fork.one, &fork.other].map(|side| hex::encode(&side.commit.block_hash.0[..4]));
-        let name = format!("fork-{}-{}.json", fork.one.header.epoch, sides.concat());
-        let beside = self.sorted().ok().and_then(|(_, file)| file);
-        let path = beside.map_or_else(|| PathBuf::from(&name), |file| file.with_file_name(&name));
-        let saved = SavedFork::new(fork, trusted)?;
-        let finding = fork_in_words(&saved.verify(trusted.clone())?);
-        let text = format!("{:#}\n", serde_json::json!(saved));
-        let is_older = |there: &str| matches!(Saved::from_json(there), Ok(Saved::Fork(_)));
-        let pin = Some(saved.begins_at())
-            .filter(|pin| pin.epoch.0 > 0)
-            .map_or_else(String::new, |pin| format!(" --trust {pin}"));
-        let written = write_out(&path, text.as_bytes(), is_older);
-        let next = match &written {
-            Ok(()) => format!(
-                "Send the evidence to the members. They can verify it with: quorate proof verify {} \
-                 --genesis genesis.json{pin}",
-                path.display()
-            ),
-            Err(error) => format!("The evidence could not be saved: {error}"),
-        };
-        Ok(CliError::Fork { message: format!("{finding}\n{next}"), evidence: written.ok().map(|()| path) })
     }
 }
 

@@ -1,8 +1,7 @@
 //! An amount on the command line, such as `5.25 EUR` or `525`.
 
-use super::lookup::Units;
-use super::unit::Unit;
 use crate::error::CliError;
+use quorate_procedures::amounts::{Unit, Units};
 use quorate_types::{AccountId, Amount, AssetId};
 use std::str::FromStr;
 

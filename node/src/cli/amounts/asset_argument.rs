@@ -1,8 +1,8 @@
 //! An asset on the command line, given by its id, its symbol or its ERC-20 address.
 
-use super::lookup::Units;
 use crate::cli::links::{name, unlinked_asset};
 use crate::error::CliError;
+use quorate_procedures::amounts::Units;
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::contracts::{AnyAddress, EthereumAddress, EthereumAddressView};
 use quorate_rpc_client::types::lists::ListAssets;

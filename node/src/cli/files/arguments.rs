@@ -7,6 +7,7 @@ use crate::cli::tx::Consent;
 use crate::error::CliError;
 use clap::Args;
 use quorate_files::{Age, Chain, Folder, Node, Settings};
+use quorate_procedures::Session;
 use quorate_rpc_client::Client;
 use quorate_types::crypto::SecretKey;
 use quorate_types::proof::LightClient;
@@ -79,16 +80,12 @@ impl Network {
     }
 
     pub(super) fn trusted(&self) -> Result<LightClient, CliError> {
-        let client = self.first(|node| self.trust.verifying(node))?;
-        Ok(client
-            .ok_or_else(|| {
-                CliError::Usage(
-                    "--genesis is required, because all responses of the nodes are verified against it"
-                        .to_owned(),
-                )
-            })?
-            .trusted()
-            .clone())
+        self.first(|node| Session::new(node, self.trust.get()?).trusted())?.ok_or_else(|| {
+            CliError::Usage(
+                "--genesis is required, because all responses of the nodes are verified against it"
+                    .to_owned(),
+            )
+        })
     }
 }
 

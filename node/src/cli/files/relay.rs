@@ -87,7 +87,7 @@ impl RelayArgs {
     ) -> Result<(), CliError> {
         let mut settings = ConfigFile::default();
         settings.log = Some(self.log.clone());
-        let _log = Log::start(&settings)?;
+        let _log = Log::start(&settings).map_err(CliError::other)?;
         let age = self.age.clone().map(|identity| Age { identity, recipients: self.age_to.clone() });
         age.iter().try_for_each(Age::check).map_err(|error| match error {
             FileError::Encrypted(why) => CliError::Usage(format!("--age: {why}")),

@@ -3,8 +3,8 @@
 
 use super::chain_state::{ChainState, check_descriptor};
 use super::signing::{SenderArgs, identity_key};
-use crate::cli::confirmation::confirm;
 use crate::cli::query;
+use crate::cli::terminal::confirm;
 use crate::cli::tx::bad;
 use crate::error::CliError;
 use clap::{ArgGroup, Args, Subcommand};

@@ -27,7 +27,7 @@ pub(super) fn block<C: BlockCall>(
             return Ok(output.answer("", &node.client()?.call(C::METHOD, &json!(call))?)?);
         }
         let (value, _) = node.client()?.ask(&call)?.split();
-        let (at, text) = text(&value, &Units::of(node, trust)?, None);
+        let (at, text) = text(&value, &Units::of(&trust.session(node)?)?, None);
         return Ok(output.text(&format!("{text}created {} ago", age(at)))?);
     };
     if !output.is_json() {
@@ -38,7 +38,7 @@ pub(super) fn block<C: BlockCall>(
     if output.is_json() {
         return Ok(output.answer("", &json)?);
     }
-    let (_, text) = text(&found.value, &Units::of(node, trust)?, Some(client.trusted()));
+    let (_, text) = text(&found.value, &Units::of(&trust.session(node)?)?, Some(client.trusted()));
     Ok(output.text(&format!(
         "{text}proven for height {}, created {} ago",
         found.height,

@@ -137,7 +137,7 @@ pub(super) fn run(command: &ListCommand, output: Output) -> Result<(), CliError>
             )
         }
         ListCommand::Holders { asset, paging } => {
-            let units = Units::of(&paging.node, &Trust::default())?;
+            let units = Units::of(&Trust::default().session(&paging.node)?)?;
             let mut call = ListHolders::default();
             call.id = asset.find(&paging.node.client()?)?;
             let line = |row: &HolderRow| {
@@ -186,7 +186,7 @@ fn transactions(filter: &Filter, paging: &Paging, output: Output) -> Result<(), 
     call.memo.clone_from(&filter.memo);
     call.digest = filter.digest;
     (call.from, call.to) = (filter.period.from, filter.period.to);
-    let units = Units::of(&paging.node, &Trust::default())?;
+    let units = Units::of(&Trust::default().session(&paging.node)?)?;
     paging.print(&call, "", |row| transaction(row, &units), output)
 }
 

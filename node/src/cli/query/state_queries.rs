@@ -62,7 +62,7 @@ pub(super) fn state<C: StateCall + Clone>(
     text: fn(&C::Value, &Units) -> String,
     output: Output,
 ) -> Result<(), CliError> {
-    let text = |value: &C::Value, _| Ok(text(value, &Units::of(node, trust)?));
+    let text = |value: &C::Value, _| Ok(text(value, &Units::of(&trust.session(node)?)?));
     state_with_height(node, trust, moment, call, text, output)
 }
 

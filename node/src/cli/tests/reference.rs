@@ -1,6 +1,6 @@
 //! Generates the command and configuration references, and compares them with the pages in `docs/reference`.
 //!
-//! To update the pages, run `QUORATE_WRITE_TABLES=1 cargo test -p quorate --bin quorate reference`.
+//! To update the pages, run `QUORATE_WRITE_TABLES=1 cargo test -p quorate --lib reference`.
 
 mod shared_options;
 

@@ -7,7 +7,6 @@ use crate::error::CliError;
 use clap::Args;
 use quorate_rpc_client::types::Time;
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
-use quorate_types::codec::DecodeError;
 use quorate_types::{AccountId, Address, ChainId, CollectionId, Commitment, Instruction, Step};
 use std::path::PathBuf;
 
@@ -123,9 +122,4 @@ pub(crate) fn account_id(text: &str) -> Result<AccountId, String> {
         }
         Err(_) => error.to_string(),
     })
-}
-
-/// Returns a function for `map_err` that reports which argument was too long or had too many items.
-pub(crate) fn bad(what: &'static str) -> impl FnOnce(DecodeError) -> CliError {
-    move |error| CliError::Usage(format!("invalid value for {what}: {}", error.0))
 }

@@ -1,13 +1,11 @@
 //! Looks up the symbols and decimals of assets, and formats amounts with them.
 
 use super::unit::Unit;
-use crate::cli::node_address::NodeAddress;
-use crate::cli::trust::Trust;
-use crate::error::CliError;
+use crate::error::Error;
+use crate::session::Session;
 use quorate_rpc_client::types::description::{AssetLabel, assets_of};
 use quorate_rpc_client::types::state::{Account, AccountView, Asset, StateCall};
-use quorate_rpc_client::{Client, VerifyingClient};
-use quorate_types::{AccountId, Amount, AssetId, ChainId, TransactionBody};
+use quorate_types::{AccountId, Amount, AssetId, TransactionBody};
 use serde_json::{Map, Value};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -16,58 +14,32 @@ use std::collections::BTreeMap;
 const ADDRESS_FIELDS: [&str; 9] =
     ["account", "actor", "from", "holder", "issuer", "namespace", "owner", "sponsor", "to"];
 
-/// The source of assets' symbols and decimals.
-enum Source {
-    /// No node is available for lookups.
-    Nobody,
-    Believed(Client),
-    Proven(Box<RefCell<VerifyingClient>>),
-}
-
 /// A cached lookup of assets' symbols and decimals.
-pub(crate) struct Units {
-    source: Source,
+pub struct Units {
+    session: Option<Session>,
     known: RefCell<BTreeMap<AssetId, Option<AssetLabel>>>,
 }
 
 impl Units {
     /// Creates a lookup without a node. Amounts of assets other than the native one can then be shown only in
     /// their smallest units.
-    pub(crate) fn unknown() -> Self {
-        Self { source: Source::Nobody, known: RefCell::default() }
+    pub fn unknown() -> Self {
+        Self { session: None, known: RefCell::default() }
     }
 
     /// Creates a lookup that queries a node, and verifies its responses if a genesis document is given.
-    pub(crate) fn of(node: &NodeAddress, trust: &Trust) -> Result<Self, CliError> {
-        let source = match trust.client(node)? {
-            Some(client) => Source::Proven(Box::new(RefCell::new(client))),
-            None => Source::Believed(node.client()?),
-        };
-        Ok(Self { source, known: RefCell::default() })
+    pub fn of(session: &Session) -> Result<Self, Error> {
+        session.trusted()?;
+        Ok(Self { session: Some(session.clone()), known: RefCell::default() })
     }
 
-    /// Returns the chain id of the genesis document, if responses are verified against one.
-    pub(crate) fn proven_chain(&self) -> Option<ChainId> {
-        match &self.source {
-            Source::Proven(client) => Some(client.borrow().trusted().chain()),
-            Source::Nobody | Source::Believed(_) => None,
-        }
-    }
-
-    pub(super) fn ask<C: StateCall + Clone>(&self, call: C) -> Result<Option<C::Value>, CliError> {
-        match &self.source {
-            Source::Nobody => Ok(None),
-            Source::Believed(client) => match client.ask(&call) {
-                Ok(answer) => Ok(Some(answer.value)),
-                Err(error) if error.reason() == Some("not_found") => Ok(None),
-                Err(error) => Err(error.into()),
-            },
-            Source::Proven(client) => Ok(client.borrow_mut().state(call).map_err(CliError::unproven)?.value),
-        }
+    /// Queries the state, or returns `None` if no node is available.
+    pub fn ask<C: StateCall>(&self, call: C) -> Result<Option<C::Value>, Error> {
+        self.session.as_ref().map_or(Ok(None), |session| session.find(call))
     }
 
     /// Returns an asset's symbol and decimals, or `None` if the asset does not exist or no node is available.
-    pub(crate) fn unit(&self, asset: AssetId) -> Result<Option<Unit>, CliError> {
+    pub fn unit(&self, asset: AssetId) -> Result<Option<Unit>, Error> {
         if asset == AssetId::NATIVE {
             return Ok(Some(Unit::native()));
         }
@@ -77,7 +49,7 @@ impl Units {
     }
 
     /// Returns the issuer, symbol and decimals of an issued asset, or `None` if there is no such asset.
-    pub(crate) fn label(&self, asset: AssetId) -> Result<Option<AssetLabel>, CliError> {
+    pub fn label(&self, asset: AssetId) -> Result<Option<AssetLabel>, Error> {
         if asset == AssetId::NATIVE {
             return Ok(None);
         }
@@ -90,7 +62,7 @@ impl Units {
     }
 
     /// Returns the issuer, symbol and decimals of each existing non-native asset that a transaction names.
-    pub(crate) fn labels(&self, body: &TransactionBody) -> Result<Vec<AssetLabel>, CliError> {
+    pub fn labels(&self, body: &TransactionBody) -> Result<Vec<AssetLabel>, Error> {
         assets_of(body).into_iter().filter_map(|asset| self.label(asset).transpose()).collect()
     }
 
@@ -105,7 +77,7 @@ impl Units {
 
     /// Formats an amount with its asset's decimals and symbol. If the lookup fails, the amount is shown in
     /// smallest units and labelled as such.
-    pub(crate) fn words(&self, asset: AssetId, amount: Amount) -> String {
+    pub fn words(&self, asset: AssetId, amount: Amount) -> String {
         match self.unit(asset) {
             Ok(Some(unit)) => unit.count(amount) + &self.issued_by(asset),
             _ => format!("{amount} units"),
@@ -113,7 +85,7 @@ impl Units {
     }
 
     /// Formats an amount as [`Self::words`] does, and adds the smallest units that are signed and the asset's id.
-    pub(crate) fn exactly(&self, asset: AssetId, amount: Amount) -> String {
+    pub fn exactly(&self, asset: AssetId, amount: Amount) -> String {
         match self.unit(asset) {
             Ok(Some(unit)) if asset == AssetId::NATIVE => unit.count(amount),
             Ok(Some(unit)) if unit.decimals > 0 => {
@@ -130,7 +102,7 @@ impl Units {
 
     /// Returns a copy of the JSON in which the amounts of instructions and events are formatted with their
     /// decimals and symbols.
-    pub(crate) fn in_words(&self, json: &Value) -> Value {
+    pub fn in_words(&self, json: &Value) -> Value {
         match json {
             Value::Array(items) => items.iter().map(|item| self.in_words(item)).collect(),
             Value::Object(object) => {
@@ -162,12 +134,12 @@ impl Units {
     }
 
     /// Returns the asset with this symbol that an account holds.
-    pub(super) fn held(&self, account: AccountId, symbol: &str) -> Result<AssetId, CliError> {
+    pub fn held(&self, account: AccountId, symbol: &str) -> Result<AssetId, Error> {
         let account: Option<AccountView> = self.ask(Account::new(account))?;
         let (balances, all) =
             account.map_or_else(Default::default, |account| (account.balances, account.holdings));
         if balances.len() < all as usize {
-            return Err(CliError::Usage(format!(
+            return Err(Error::Usage(format!(
                 "the account holds {all} assets, too many to look up {symbol:?} by its symbol. Name the \
                  asset with --asset ID"
             )));
@@ -180,14 +152,14 @@ impl Units {
         }
         match found[..] {
             [asset] => Ok(asset),
-            [] => Err(CliError::Usage(format!(
+            [] => Err(Error::Usage(format!(
                 "the account holds no asset with the symbol {symbol:?}. Check the symbol, or name the \
                  asset with --asset ID"
             ))),
             _ => {
                 let ids: Vec<_> =
                     found.iter().map(|asset| format!("{asset}{}", self.issued_by(*asset))).collect();
-                Err(CliError::Usage(format!(
+                Err(Error::Usage(format!(
                     "the account holds several assets with the symbol {symbol:?}. Choose one with --asset {}",
                     ids.join(" or ")
                 )))

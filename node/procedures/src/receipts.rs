@@ -4,12 +4,12 @@ use quorate_types::receipt::{Event, ExecutionError};
 use serde_json::json;
 
 /// Describes an execution error by its machine-readable name and its meaning.
-pub(crate) fn failure(error: ExecutionError) -> String {
+pub fn failure(error: ExecutionError) -> String {
     format!("{}: {error}", json!(error).as_str().unwrap_or_default())
 }
 
 /// Describes an error as [`failure`] does, and adds the sender's next step for the errors of private data.
-pub(crate) fn failure_with_advice(error: ExecutionError) -> String {
+pub fn failure_with_advice(error: ExecutionError) -> String {
     let advice = match error {
         ExecutionError::UnknownCollection => "Check the id with `quorate private collection list`",
         ExecutionError::BadTerms => {
@@ -44,7 +44,7 @@ pub(crate) fn failure_with_advice(error: ExecutionError) -> String {
 }
 
 /// Returns the table row for an event of private data.
-pub(crate) fn private_event_row(event: &Event) -> Option<(&'static str, String)> {
+pub fn private_event_row(event: &Event) -> Option<(&'static str, String)> {
     Some(match event {
         Event::VaultsSet { organisation } => ("vaults", format!("set for organisation {organisation}")),
         Event::CollectionSet { collection, version } => {

@@ -3,7 +3,7 @@
 //!
 //! A lookup for such an explanation that fails is ignored.
 
-use crate::error::CliError;
+use crate::error::Error;
 use quorate_abi::Abi;
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::At;
@@ -14,13 +14,14 @@ use std::collections::BTreeSet;
 use std::str::FromStr;
 
 /// Returns the address that an account's user knows, which for a wallet or a contract is the Ethereum address.
-pub(super) fn name(account: AccountId) -> String {
+pub fn name(account: AccountId) -> String {
     account.wallet_address().map_or_else(|| account.bech32m(), Address::checksummed)
 }
 
 /// An account as the user gives it on the command line.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum AccountArg {
+pub enum AccountArg {
+    /// The account's own address.
     Id(AccountId),
     /// The Ethereum address that is derived from the id of a native (non-Ethereum) account.
     Reserved(Address),
@@ -43,14 +44,14 @@ impl FromStr for AccountArg {
 
 impl AccountArg {
     /// Returns the account's id. The node's response needs no proof, because the address is derived from the id.
-    pub(super) fn find(self, node: &Client) -> Result<AccountId, CliError> {
+    pub fn find(self, node: &Client) -> Result<AccountId, Error> {
         let address = match self {
             Self::Id(id) => return Ok(id),
             Self::Reserved(address) => address,
         };
         let owner = node.ask(&EthereumAddress::new(AnyAddress::Ethereum(address)))?.value.account;
         owner.filter(|id| account_address(*id) == address).ok_or_else(|| {
-            CliError::Usage(format!(
+            Error::Usage(format!(
                 "{} is reserved for a native account, but is not linked to one. Give the account's quorate1… address",
                 address.checksummed()
             ))
@@ -60,7 +61,7 @@ impl AccountArg {
 
 /// Explains why an ERC-20 address that is reserved for ledger assets has no code: no asset has been linked to
 /// it.
-pub(super) fn unlinked_asset(address: Address) -> String {
+pub fn unlinked_asset(address: Address) -> String {
     format!(
         "there is no linked asset at {}. If this is an asset's address, its issuer must first link it with \
          `quorate tx link-address --asset ASSET`",
@@ -70,7 +71,7 @@ pub(super) fn unlinked_asset(address: Address) -> String {
 
 /// Returns a note if the address is reserved for a native (non-Ethereum) account, but is not linked to that
 /// account at this height.
-pub(super) fn unlinked_account(node: &Client, address: Address, height: At) -> Option<String> {
+pub fn unlinked_account(node: &Client, address: Address, height: At) -> Option<String> {
     if !address.is_reserved() || address.is_asset() {
         return None;
     }
@@ -87,7 +88,7 @@ pub(super) fn unlinked_account(node: &Client, address: Address, height: At) -> O
 
 /// Returns a note if revert data rejects a receiver whose Ethereum address is not linked to its native
 /// account yet.
-pub(super) fn unlinked_receiver(node: &Client, revert_data: &[u8], height: At) -> Option<String> {
+pub fn unlinked_receiver(node: &Client, revert_data: &[u8], height: At) -> Option<String> {
     let error =
         Abi::asset().decode_revert(revert_data).filter(|error| error.name == "ERC20InvalidReceiver")?;
     unlinked_account(node, error.value().as_str()?.parse().ok()?, height)
@@ -95,7 +96,7 @@ pub(super) fn unlinked_receiver(node: &Client, revert_data: &[u8], height: At) -
 
 /// Rejects an asset's id that `data` encodes as an account's address. Both are 64 hex digits, so only a node can tell
 /// them apart.
-pub(super) fn check_asset_ids(node: &Client, arguments: &[String], data: &[u8]) -> Result<(), CliError> {
+pub fn check_asset_ids(node: &Client, arguments: &[String], data: &[u8]) -> Result<(), Error> {
     let words = arguments.iter().flat_map(|text| text.split(|c: char| !c.is_ascii_alphanumeric()));
     let ids: BTreeSet<AccountId> =
         words.filter(|word| word.len() == 64).filter_map(|word| word.parse().ok()).collect();
@@ -104,7 +105,7 @@ pub(super) fn check_asset_ids(node: &Client, arguments: &[String], data: &[u8]) 
         if data.windows(32).any(|bytes| bytes == encoded.0)
             && let Some(asset) = node.ask(&EthereumAddress::new(AnyAddress::Account(id)))?.value.asset
         {
-            return Err(CliError::Usage(format!(
+            return Err(Error::Usage(format!(
                 "{asset} is an asset's id, but an `address` argument needs a 0x address or an account's address. Use \
                  the asset's ERC-20 address {}, which `quorate query address ID` shows",
                 asset_address(asset).checksummed()

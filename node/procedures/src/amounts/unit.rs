@@ -1,32 +1,35 @@
 //! The symbol and decimals of one asset, and the conversion of its amounts to and from text.
 
-use crate::error::CliError;
+use crate::error::Error;
 use quorate_ledger::NATIVE_SYMBOL;
 use quorate_types::Amount;
 
 /// The unit in which an asset is counted.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Unit {
-    pub(crate) symbol: String,
-    pub(crate) decimals: u8,
+pub struct Unit {
+    /// The asset's symbol, such as `EUR`.
+    pub symbol: String,
+    /// The number of decimal places of its amounts.
+    pub decimals: u8,
 }
 
 impl Unit {
     /// Returns the unit of the native asset, which the genesis document distributes.
-    pub(crate) fn native() -> Self {
+    pub fn native() -> Self {
         Self { symbol: NATIVE_SYMBOL.to_owned(), decimals: 0 }
     }
 
     /// Formats an amount for display in this unit.
-    pub(crate) fn count(&self, amount: Amount) -> String {
+    pub fn count(&self, amount: Amount) -> String {
         format!("{} {}", amount.with_decimals(self.decimals), self.symbol)
     }
 
-    pub(super) fn read(&self, number: &str) -> Result<Amount, CliError> {
+    /// Converts a decimal number to smallest units.
+    pub fn read(&self, number: &str) -> Result<Amount, Error> {
         self.check_unambiguous(number)?;
         Amount::from_decimal(number, self.decimals).ok_or_else(|| {
             let Self { symbol, decimals } = self;
-            CliError::Usage(format!(
+            Error::Usage(format!(
                 "{number} {symbol} has too many decimals or is too large. {symbol} has {decimals} \
                  decimals, and an amount must be below 2^128 of its smallest units"
             ))
@@ -35,7 +38,7 @@ impl Unit {
 
     /// Rejects a number such as `1.000`, whose point may separate thousands. If the asset has three decimals or more, the
     /// point is a decimal point, because that is how its amounts are displayed.
-    fn check_unambiguous(&self, number: &str) -> Result<(), CliError> {
+    fn check_unambiguous(&self, number: &str) -> Result<(), Error> {
         let Self { symbol, decimals } = self;
         match number.split_once('.') {
             Some((whole, group))
@@ -43,7 +46,7 @@ impl Unit {
             {
                 let other = Amount::from_decimal(number, *decimals)
                     .map_or_else(String::new, |amount| format!(", or \"{}\"", self.count(amount)));
-                Err(CliError::Usage(format!(
+                Err(Error::Usage(format!(
                     "{number} {symbol} is ambiguous: {symbol} has {decimals} decimals, so the point may separate thousands. \
                      Write \"{whole}{group} {symbol}\"{other}"
                 )))
@@ -53,9 +56,9 @@ impl Unit {
     }
 
     /// Fails if the user has given a symbol other than this asset's.
-    pub(super) fn check(&self, symbol: Option<&str>) -> Result<(), CliError> {
+    pub fn check(&self, symbol: Option<&str>) -> Result<(), Error> {
         match symbol.filter(|symbol| *symbol != self.symbol) {
-            Some(other) => Err(CliError::Usage(format!(
+            Some(other) => Err(Error::Usage(format!(
                 "the asset's symbol is {:?}, but the amount is given in {other:?}",
                 self.symbol
             ))),

@@ -14,11 +14,12 @@ use quorate_types::text::shown;
 use serde_json::{Value, json};
 
 /// Returns the built-in ERC-20 ABI if the address belongs to a ledger asset, and otherwise the user's ABI.
-pub(super) fn abi_at(address: Address, given: &Abi) -> &Abi {
+pub fn abi_at(address: Address, given: &Abi) -> &Abi {
     if address.is_asset() { Abi::asset() } else { given }
 }
 
-pub(super) fn logs_of(receipt: &ReceiptView) -> impl Iterator<Item = &Log> {
+/// Returns the logs that contracts emitted in a transaction.
+pub fn logs_of(receipt: &ReceiptView) -> impl Iterator<Item = &Log> {
     receipt.events.iter().flat_map(|event| match event {
         Event::ContractRan { logs, .. } => &logs[..],
         _ => &[],
@@ -30,7 +31,7 @@ fn event(log: &Log, abi: &Abi) -> Option<Decoded> {
 }
 
 /// Returns a log's address, followed by lines with its event or else with its topics and data.
-pub(super) fn log_text(log: &Log, abi: Option<&Abi>) -> String {
+pub fn log_text(log: &Log, abi: Option<&Abi>) -> String {
     let mut lines = vec![log.address.checksummed()];
     if let Some(event) = abi.and_then(|abi| event(log, abi)) {
         lines.push(event.to_string());
@@ -42,14 +43,14 @@ pub(super) fn log_text(log: &Log, abi: Option<&Abi>) -> String {
 }
 
 /// Returns a log with the further field `event`, which is `null` if the ABI has no matching event.
-pub(super) fn log_json(log: &Log, abi: &Abi) -> Value {
+pub fn log_json(log: &Log, abi: &Abi) -> Value {
     let mut json = json!(log);
     json["event"] = json!(event(log, abi));
     json
 }
 
 /// Returns a receipt's logs as a table, and as a JSON array.
-pub(super) fn logs(receipt: &ReceiptView, abi: &Abi) -> (String, Value) {
+pub fn logs(receipt: &ReceiptView, abi: &Abi) -> (String, Value) {
     let rows: Vec<_> = logs_of(receipt).map(|log| ("log", log_text(log, Some(abi)))).collect();
     let moves = |event: &Event| {
         matches!(event, Event::Transferred { .. } | Event::Minted { .. } | Event::Burned { .. })
@@ -67,7 +68,7 @@ pub(super) fn logs(receipt: &ReceiptView, abi: &Abi) -> (String, Value) {
 }
 
 /// Describes revert data: the contract's message, its custom error, or else the bytes.
-pub(super) fn revert_text(data: &[u8], abi: &Abi) -> String {
+pub fn revert_text(data: &[u8], abi: &Abi) -> String {
     match (revert_reason(data), abi.decode_revert(data)) {
         (Some(reason), _) => format!("\"{reason}\""),
         (None, Some(error)) => error.to_string(),
@@ -76,7 +77,7 @@ pub(super) fn revert_text(data: &[u8], abi: &Abi) -> String {
 }
 
 /// Explains a revert without data, if the contract's code lacks the selector. Compilers omit its leading zeros.
-pub(super) fn missing_function(node: &Client, address: Address, input: &[u8]) -> Option<String> {
+pub fn missing_function(node: &Client, address: Address, input: &[u8]) -> Option<String> {
     let selector = input.get(..4)?;
     let digits = selector.get(selector.iter().position(|byte| *byte != 0)?..)?;
     let code = node.ask(&ContractCode::new(address)).ok()?.value.code;
@@ -90,14 +91,15 @@ pub(super) fn missing_function(node: &Client, address: Address, input: &[u8]) ->
 }
 
 /// Returns a function's results on one line. A single result has no name.
-pub(super) fn results_text(results: &Decoded) -> String {
+pub fn results_text(results: &Decoded) -> String {
     match &results.arguments[..] {
         [only] => only.text.clone(),
         _ => results.to_string().split_off(results.name.len()),
     }
 }
 
-pub(super) fn variable_rows(variable: &Variable) -> [(&'static str, String); 4] {
+/// Returns the table rows of a storage variable.
+pub fn variable_rows(variable: &Variable) -> [(&'static str, String); 4] {
     let value = match &variable.value {
         Value::String(text) if variable.value_types != "string" => text.clone(),
         value => format!("{value:#}").lines().map(shown).collect::<Vec<_>>().join("\n"),

@@ -1,0 +1,132 @@
+//! The error type of all procedures.
+
+use quorate_config::ConfigError;
+use quorate_genesis::GenesisError;
+use quorate_governance::GovernanceError;
+use quorate_ledger::LedgerError;
+use quorate_ledger::tools::ToolError;
+use quorate_platform::PlatformError;
+use quorate_rpc_client::{ClientError, RpcError};
+use quorate_signer::SignerError;
+use quorate_supervisor::SupervisorError;
+use quorate_types::TransactionId;
+use quorate_types::codec::DecodeError;
+use std::path::PathBuf;
+
+/// The reason why a procedure failed. Its text gives the cause and the next step.
+#[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum Error {
+    /// A file or another operating system resource could not be used.
+    #[error(transparent)]
+    Platform(#[from] PlatformError),
+    /// A failure that the command describes in its own message, such as an invalid argument or a precondition
+    /// that does not hold on the chain.
+    #[error("{0}")]
+    Usage(String),
+    /// A genesis document, key file or vote log could not be used.
+    #[error(transparent)]
+    Genesis(#[from] GenesisError),
+    /// An account key could not be read or used.
+    #[error(transparent)]
+    Key(#[from] quorate_keys::KeyError),
+    /// A request to a node failed or got no response.
+    #[error(transparent)]
+    Client(#[from] ClientError),
+    /// An operation on a shared folder (a directory tree stored on the ledger) failed.
+    #[error(transparent)]
+    Folder(#[from] quorate_files::FileError),
+    /// A node returned an error instead of the requested proof.
+    #[error("the node returned an error instead of a proof, so nothing is verified: {0}. Try another node")]
+    Refused(RpcError),
+    /// A response has a valid certificate but contradicts another certified block, so the chain has forked.
+    #[error(
+        "the response cannot be trusted, because there is a fork: validators have signed conflicting \
+         blocks. {message}"
+    )]
+    Fork {
+        /// A description of the conflicting signatures, and the next step.
+        message: String,
+        /// The file with the evidence of the fork, if it could be written.
+        evidence: Option<PathBuf>,
+    },
+    /// A transaction was sent, but its outcome could not be determined.
+    #[error(
+        "cannot tell whether transaction {id} with nonce {nonce} will be committed: {source}. Repeating the command can \
+         send a second transaction, such as a second payment. To see what became of this one, run: quorate tx status {id}"
+    )]
+    Unknown {
+        /// The transaction's id.
+        id: TransactionId,
+        /// The transaction's nonce.
+        nonce: quorate_types::Nonce,
+        /// The error that prevented the command from learning the outcome.
+        source: Box<ClientError>,
+    },
+    /// The data directory could not be opened or used.
+    #[error(transparent)]
+    Ledger(#[from] LedgerError),
+    /// A ledger command, such as an export or import, did not complete.
+    #[error(transparent)]
+    LedgerTool(Box<ToolError>),
+    /// A command found damage in the ledger or in a shared folder.
+    #[error("{0}")]
+    LedgerDamaged(String),
+    /// The probe of a state store failed, or a proof could not be serialised.
+    #[error("the node stopped: {0}")]
+    Stopped(String),
+    /// A transaction was committed, but failed.
+    #[error("the transaction was committed at height {height}, but failed: {reason}")]
+    ReceiptFailed {
+        /// The height of the block that contains the transaction.
+        height: u64,
+        /// The reason why the transaction failed.
+        reason: String,
+    },
+    /// The node's configuration is invalid or could not be read.
+    #[error(transparent)]
+    Config(#[from] ConfigError),
+    /// A signer failed.
+    #[error(transparent)]
+    Signer(#[from] SignerError),
+    /// A library failed for a reason that callers only display.
+    #[error(transparent)]
+    Other(Box<dyn std::error::Error + Send + Sync>),
+}
+
+/// Converts a library's error. A failed request becomes [`Error::Client`], because retries and the JSON output depend on
+/// the node's error code.
+macro_rules! from_library {
+    ($($library:ident),*) => {$(
+        impl From<$library> for Error {
+            fn from(error: $library) -> Self {
+                match error {
+                    $library::Client(error) => Self::Client(error),
+                    error => Self::Other(Box::new(error)),
+                }
+            }
+        }
+    )*};
+}
+
+from_library!(GovernanceError, SupervisorError);
+
+impl Error {
+    /// Converts the error of a request whose response had to be proven.
+    pub fn unproven(error: ClientError) -> Self {
+        match error {
+            ClientError::Rpc(said) => Self::Refused(said),
+            error => error.into(),
+        }
+    }
+
+    /// Wraps the error of another library.
+    pub fn other(error: impl std::error::Error + Send + Sync + 'static) -> Self {
+        Self::Other(Box::new(error))
+    }
+}
+
+/// Returns a function for `map_err` that reports which argument was too long or had too many items.
+pub fn bad(what: &'static str) -> impl FnOnce(DecodeError) -> Error {
+    move |error| Error::Usage(format!("invalid value for {what}: {}", error.0))
+}

@@ -1,0 +1,112 @@
+//! The node that a procedure works with, and the user to whom it reports.
+
+use crate::error::Error;
+use crate::trust::Trust;
+use quorate_rpc_client::types::state::StateCall;
+use quorate_rpc_client::{Client, ClientError, VerifyingClient};
+use quorate_types::ChainId;
+use quorate_types::proof::LightClient;
+use std::sync::{Arc, Mutex, PoisonError};
+
+/// The person or program for whom a procedure runs. By default, messages are dropped and questions are refused.
+pub trait User: Send + Sync {
+    /// Reports what the procedure is doing.
+    fn progress(&self, _text: &str) {}
+
+    /// Reports a risk that does not stop the procedure.
+    fn warn(&self, _warning: &str) {}
+
+    /// Reports a risk as [`Self::warn`] does. If a person is present, it asks `question` and fails unless they agree.
+    fn warn_or_ask(&self, warning: &str, _question: &str) -> Result<(), Error> {
+        self.warn(warning);
+        Ok(())
+    }
+
+    /// Shows `details` before a signature that cannot be withdrawn, and fails unless the user agrees.
+    fn confirm(&self, _details: &str, _question: &str) -> Result<(), Error> {
+        Err(Error::Usage("nothing was signed, because nobody can confirm it".to_owned()))
+    }
+}
+
+impl User for () {}
+
+/// A node, the means to verify its responses, and a user. Clones share the verified validator sets.
+#[derive(Clone)]
+pub struct Session {
+    /// The node's client, which verifies nothing.
+    pub node: Client,
+    /// The sources against which responses are verified, or `None` if the node is trusted.
+    pub trust: Option<Trust>,
+    /// The receiver of progress, warnings and questions.
+    pub user: Arc<dyn User>,
+    verifying: Arc<Mutex<Option<VerifyingClient>>>,
+}
+
+impl Session {
+    /// Creates a session without a user. It reads no file and sends no request yet.
+    pub fn new(node: Client, trust: Option<Trust>) -> Self {
+        Self { node, trust, user: Arc::new(()), verifying: Arc::default() }
+    }
+
+    /// Returns the session with a user.
+    pub fn reporting(self, user: impl User + 'static) -> Self {
+        Self { user: Arc::new(user), ..self }
+    }
+
+    /// Makes a call that verifies its response, or returns `None` if the node is trusted. It saves the evidence of a fork.
+    /// The first call reads the trusted files, and catches up on validator set changes if there is a trust file.
+    pub fn verified<T>(
+        &self,
+        call: impl FnOnce(&mut VerifyingClient) -> Result<T, ClientError>,
+    ) -> Result<Option<T>, Error> {
+        let Some(trust) = &self.trust else { return Ok(None) };
+        let mut loaded = self.verifying.lock().unwrap_or_else(PoisonError::into_inner);
+        let client = match &mut *loaded {
+            Some(client) => client,
+            None => {
+                let (trusted, file) = trust.load()?;
+                let mut client = VerifyingClient::new(self.node.clone(), trusted);
+                if let Some(file) = file {
+                    client = client.keeping(file);
+                    client.learn_all().map_err(|error| trust.refusal(error, client.trusted()))?;
+                }
+                loaded.insert(client)
+            }
+        };
+        call(client).map(Some).map_err(|error| trust.refusal(error, client.trusted()))
+    }
+
+    /// Returns a verifying client of its own, or `None` if the node is trusted.
+    pub fn verifying(&self) -> Result<Option<VerifyingClient>, Error> {
+        self.verified(|client| Ok(client.clone()))
+    }
+
+    /// Returns the validator sets that have been verified so far, or `None` if the node is trusted.
+    pub fn trusted(&self) -> Result<Option<LightClient>, Error> {
+        self.verified(|client| Ok(client.trusted().clone()))
+    }
+
+    /// Returns an item of the state, or `None` if it does not exist. It is verified unless the node is trusted.
+    pub fn find<C: StateCall>(&self, call: C) -> Result<Option<C::Value>, Error> {
+        if self.trust.is_some() {
+            return Ok(self.verified(|client| client.state(call))?.and_then(|found| found.value));
+        }
+        match self.node.ask(&call) {
+            Ok(answer) => Ok(Some(answer.value)),
+            Err(error) if error.reason() == Some("not_found") => Ok(None),
+            Err(error) => Err(error.into()),
+        }
+    }
+
+    /// Returns the node's chain id, after comparing it with the genesis document and with `expected`. `source` names the
+    /// origin of `expected` in the error message.
+    pub fn chain_id(&self, expected: Option<ChainId>, source: &str) -> Result<ChainId, Error> {
+        let genesis = self.verified(|client| Ok(client.trusted().chain()))?;
+        let chain = self.node.status()?.chain_id;
+        expected.into_iter().chain(genesis).find(|other| *other != chain).map_or(Ok(chain), |other| {
+            Err(Error::Usage(format!(
+                "the node runs chain {chain}, but {source} or --genesis names chain {other}. Check --rpc"
+            )))
+        })
+    }
+}

@@ -1,0 +1,91 @@
+//! The user at the terminal, who sees progress and warnings and answers questions.
+
+use crate::error::{CliError, error_json};
+use quorate_platform::ErrorContext;
+use quorate_platform::output::Output;
+use quorate_procedures::User;
+use serde_json::json;
+use std::io::{self, BufRead, IsTerminal, Read};
+use std::sync::{Mutex, PoisonError};
+
+/// The warnings that `--json` holds back, so that standard error is one JSON object.
+static WARNINGS: Mutex<Vec<String>> = Mutex::new(Vec::new());
+
+#[derive(Clone, Copy)]
+pub(crate) struct Terminal {
+    pub(crate) output: Output,
+    /// Whether the command has `--yes`, and so must ask no question.
+    pub(crate) yes: bool,
+}
+
+impl Terminal {
+    pub(crate) const fn new(output: Output) -> Self {
+        Self { output, yes: false }
+    }
+}
+
+impl User for Terminal {
+    fn progress(&self, text: &str) {
+        self.output.progress(text);
+    }
+
+    fn warn(&self, warning: &str) {
+        self.progress(&format!("warning: {warning}"));
+        let mut held = WARNINGS.lock().unwrap_or_else(PoisonError::into_inner);
+        if self.output.is_json() && !held.iter().any(|earlier| earlier == warning) {
+            held.push(warning.to_owned());
+        }
+    }
+
+    fn warn_or_ask(&self, warning: &str, question: &str) -> Result<(), CliError> {
+        let is_terminal =
+            io::stdin().is_terminal() && io::stdout().is_terminal() && io::stderr().is_terminal();
+        if is_terminal && !self.output.is_json() && !self.yes {
+            return self.confirm(&format!("warning: {warning}"), question);
+        }
+        self.warn(warning);
+        Ok(())
+    }
+
+    fn confirm(&self, details: &str, question: &str) -> Result<(), CliError> {
+        confirm(details, question, self.yes, self.output)
+    }
+}
+
+/// Prints the error of a command, if it has failed, together with the warnings that were held back.
+pub(crate) fn conclude(error: Option<&CliError>, output: Output) {
+    let warnings = std::mem::take(&mut *WARNINGS.lock().unwrap_or_else(PoisonError::into_inner));
+    let mut json = error.map(error_json).unwrap_or_default();
+    if !warnings.is_empty() {
+        json["warnings"] = json!(warnings);
+    }
+    if !json.is_null() {
+        output.error(&error.map(CliError::to_string).unwrap_or_default(), &json);
+    }
+}
+
+/// Shows `details` and asks for confirmation on the terminal, unless the user has passed `--yes`.
+pub(super) fn confirm(details: &str, question: &str, yes: bool, output: Output) -> Result<(), CliError> {
+    let asks = !yes && io::stdin().is_terminal();
+    // A person who is asked must see the details even with --json.
+    let output = if asks { Output::new(false) } else { output };
+    output.progress(details);
+    if yes {
+        return Ok(());
+    }
+    if !asks {
+        return Err(CliError::Usage(
+            "nothing was signed, because there is no terminal on which to ask for confirmation. To confirm, pass --yes"
+                .to_owned(),
+        ));
+    }
+    output.progress(&format!("{question} Type yes to confirm:"));
+    let mut answer = String::new();
+    let read = io::stdin().lock().take(1024).read_line(&mut answer);
+    read.map_err(CliError::system("cannot read the confirmation"))?;
+    if answer.trim().eq_ignore_ascii_case("yes") {
+        Ok(())
+    } else {
+        Err(CliError::Usage("nothing was signed, because the answer was not yes".to_owned()))
+    }
+}
