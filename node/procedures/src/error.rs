@@ -120,6 +120,18 @@ impl Error {
         }
     }
 
+    /// Checks whether the error is temporary, or leaves open that a transaction may still be committed.
+    pub fn may_pass(&self) -> bool {
+        match self {
+            Self::Client(error) => {
+                error.is_transient()
+                    || error.known() == Some("never")
+                    || matches!(error.reason(), Some("nonce_taken" | "wrong_nonce"))
+            }
+            error => matches!(error, Self::Unknown { .. }),
+        }
+    }
+
     /// Wraps the error of another library.
     pub fn other(error: impl std::error::Error + Send + Sync + 'static) -> Self {
         Self::Other(Box::new(error))

@@ -3,23 +3,28 @@
 //! A procedure takes a [`Session`] and plain values, and returns its result or an [`Error`].
 //!
 //! ```no_run
-//! use quorate_procedures::amounts::Units;
-//! use quorate_procedures::{Error, Session, Trust};
+//! use quorate_keys::OpenKey;
+//! use quorate_procedures::{Error, Session, Trust, tx};
+//! use quorate_types::{AccountId, Amount, AssetId, Height, Instruction};
 //!
-//! fn describe(asset: quorate_types::AssetId) -> Result<String, Error> {
+//! fn pay(key: OpenKey, to: AccountId) -> Result<Height, Error> {
 //!     let node = quorate_rpc_client::Client::new("http://127.0.0.1:26600")?;
 //!     let session = Session::new(node, Some(Trust::new("genesis.json".into(), None, None)));
-//!     Ok(Units::of(&session)?.words(asset, quorate_types::Amount(525)))
+//!     let pay = Instruction::Transfer { to, asset: AssetId::NATIVE, amount: Amount(5), memo: Default::default() };
+//!     Ok(tx::commit(&session, key.public().into(), &[key], pay)?.height)
 //! }
 //! ```
 
+pub mod account_keys;
 pub mod amounts;
+pub mod consent_rule;
 pub mod contract_output;
 mod error;
 pub mod links;
 pub mod receipts;
 mod session;
 mod trust;
+pub mod tx;
 
 pub use error::{Error, bad};
 pub use session::{Session, User};

@@ -1,23 +1,15 @@
-//! Creates, imports and opens account keys, which can be encrypted, in an HSM or behind an external command.
+//! The commands that create and import account keys, and the options that unlock them.
 
 use crate::error::CliError;
 use clap::{Args, Subcommand, ValueEnum};
 use quorate_input::FileKind;
-use quorate_keys::{
-    AccountKeyFile, AccountSecret, ENCRYPTION_RANDOM_BYTES, EncryptedKey, KeySource, OpenKey, Pkcs11Key,
-    SecretSource, import_secret, key_name,
-};
+use quorate_keys::{AccountKeyFile, AccountSecret, KeySource, OpenKey, Pkcs11Key, SecretSource, key_name};
 use quorate_platform::ErrorContext;
-use quorate_platform::files::{folder_of, read_bytes};
-use quorate_platform::interruption::create_file;
-use quorate_platform::output::{Output, table};
-use quorate_rpc_client::types::key_signature::kind_label;
+use quorate_platform::files::read_bytes;
+use quorate_platform::output::Output;
+use quorate_procedures::account_keys::{describe, external, generate, import, secret_of, store, write};
+use quorate_types::PublicKey;
 use quorate_types::crypto::{KeyKind, SecretKey};
-use quorate_types::{AccountId, PublicKey};
-use serde_json::json;
-use std::fs::DirBuilder;
-use std::io::Write;
-use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
 /// The sources of the secrets that unlock keys.
@@ -42,15 +34,9 @@ impl Unlocking {
         Ok(OpenKey::load(path, &source(self.passphrase_file.as_ref()), &source(self.pin_file.as_ref()))?)
     }
 
-    /// Opens a key for a command that cannot sign through a hardware token or an external command.
-    fn account_secret(&self, path: &Path) -> Result<AccountSecret, CliError> {
-        let outside = "this command needs a key file that contains its secret key, which may be encrypted";
-        self.open(path)?.account_secret().cloned().ok_or_else(|| CliError::in_file(path, outside))
-    }
-
     /// Opens a key for a command that signs only with an Ed25519 key in memory.
     pub(crate) fn secret(&self, path: &Path) -> Result<SecretKey, CliError> {
-        match self.account_secret(path)? {
+        match secret_of(&self.open(path)?, path)? {
             AccountSecret::Ed25519(key) => Ok(*key),
             _ => Err(CliError::in_file(
                 path,
@@ -208,124 +194,38 @@ pub(crate) enum AccountKeyCommand {
 }
 
 pub(crate) fn run(command: &AccountKeyCommand, output: Output) -> Result<(), CliError> {
-    match command {
-        AccountKeyCommand::Account { kind, new } => new.write(generate((*kind).into())?, output),
+    let (out, file) = match command {
+        AccountKeyCommand::Account { kind, new } => (&new.out, new.store(generate((*kind).into())?)?),
         AccountKeyCommand::Import { file, kind, new, old_passphrase_file, decrypt } => {
-            let bytes = read_bytes(file, FileKind::PEM)?;
-            let is_json =
-                quorate_types::text::read(bytes.clone()).is_ok_and(|text| text.trim_start().starts_with('{'));
-            let key = if is_json {
-                if !new.encrypt
-                    && !decrypt
-                    && matches!(AccountKeyFile::load(file)?.source, KeySource::Encrypted(_))
-                {
-                    let advice = "the key is encrypted. Pass --encrypt to keep it so, or --decrypt to write it in plain text";
-                    return Err(CliError::in_file(file, advice));
-                }
-                Unlocking { passphrase_file: old_passphrase_file.clone(), pin_file: None }
-                    .account_secret(file)?
-            } else {
-                import_secret(&bytes, kind.map(KeyKind::from))
-                    .map_err(|error| CliError::in_file(file, error))?
-            };
-            let found = KeyKind::of(key.public());
-            if kind.is_some_and(|kind| KeyKind::from(kind) != found) {
-                return Err(CliError::in_file(
-                    file,
-                    format!("the key's kind is {}, which --kind cannot change", kind_label(found)),
-                ));
-            }
-            new.write(key, output)
+            let passphrase = (new.encrypt || *decrypt).then(|| source(old_passphrase_file.as_ref()));
+            (&new.out, new.store(import(file, kind.map(KeyKind::from), passphrase)?)?)
         }
         AccountKeyCommand::Pkcs11 { module, token_label, key_label, pin_file, out } => {
             let module = std::path::absolute(module).map_err(CliError::file("find", module))?;
             let location =
                 Pkcs11Key::new(module.display().to_string(), token_label.clone(), key_label.clone());
             let public = location.public_key(&source(pin_file.as_ref()))?;
-            write(out, &AccountKeyFile::new(public, KeySource::Pkcs11(location)), output)
+            (out, AccountKeyFile::new(public, KeySource::Pkcs11(location)))
         }
         AccountKeyCommand::External { public, out, command } => {
-            let public = public.name(false)?;
-            if KeyKind::of(public) == KeyKind::Passkey {
-                return Err(CliError::Usage(
-                    "a passkey has no key file. Add its signatures with `quorate tx attach`".to_owned(),
-                ));
-            }
-            let mut command = command.clone();
-            // The key file must work from any directory.
-            if let Some(program) = command.first_mut().filter(|program| program.contains('/')) {
-                let absolute =
-                    std::path::absolute(&*program).map_err(CliError::file("find", Path::new(program)))?;
-                *program = absolute.display().to_string();
-            }
-            write(out, &AccountKeyFile::new(public, KeySource::Command(command)), output)
+            (out, external(public.name(false)?, command.clone())?)
         }
-        AccountKeyCommand::Address { file } => show(Some(file), AccountKeyFile::load(file)?.public, output),
-        AccountKeyCommand::Name { public, passkey } => show(None, public.name(*passkey)?, output),
-    }
-}
-
-fn generate(kind: KeyKind) -> Result<AccountSecret, CliError> {
-    // A seed is 32 random bytes that are erased after use. One in 2^32 is too large for P-256, and is reported.
-    Ok(AccountSecret::from_bytes(kind, &SecretKey::generate().seed())?)
+        AccountKeyCommand::Address { file } => {
+            return show(Some(file), AccountKeyFile::load(file)?.public, output);
+        }
+        AccountKeyCommand::Name { public, passkey } => return show(None, public.name(*passkey)?, output),
+    };
+    write(out, &file)?;
+    show(Some(out), file.public, output)
 }
 
 impl NewKeyFile {
-    fn write(&self, key: AccountSecret, output: Output) -> Result<(), CliError> {
-        check_absent(&self.out)?;
-        let public = key.public();
-        let mut stored = KeySource::Plain(key.clone());
-        if self.encrypt {
-            let mut random = [0; ENCRYPTION_RANDOM_BYTES];
-            getrandom::fill(&mut random)
-                .map_err(|error| CliError::system("cannot get random numbers")(error.into()))?;
-            let passphrase = source(self.passphrase_file.as_ref()).new_passphrase()?;
-            stored = KeySource::Encrypted(EncryptedKey::new(&key, &passphrase, &random)?);
-        }
-        write(&self.out, &AccountKeyFile::new(public, stored), output)
+    fn store(&self, key: AccountSecret) -> Result<AccountKeyFile, CliError> {
+        store(&self.out, key, self.encrypt.then(|| source(self.passphrase_file.as_ref())))
     }
-}
-
-fn check_absent(path: &Path) -> Result<(), CliError> {
-    let exists = quorate_genesis::KeyFileError::Exists { path: path.to_owned() };
-    if path.symlink_metadata().is_ok() {
-        Err(quorate_genesis::GenesisError::Key(exists).into())
-    } else {
-        Ok(())
-    }
-}
-
-fn write(path: &Path, file: &AccountKeyFile, output: Output) -> Result<(), CliError> {
-    check_absent(path)?;
-    let directory = folder_of(path);
-    DirBuilder::new()
-        .recursive(true)
-        .mode(0o700)
-        .create(directory)
-        .map_err(CliError::file("create", directory))?;
-    create_file(path, 0o600, |new| {
-        new.write_all(file.to_json().as_bytes()).map_err(CliError::file("write", path))
-    })?;
-    show(Some(path), file.public, output)
 }
 
 fn show(path: Option<&Path>, public: PublicKey, output: Output) -> Result<(), CliError> {
-    let (address, kind) = (AccountId::from(public), KeyKind::of(public));
-    let mut rows = vec![("address", address.bech32m())];
-    let mut json = json!({ "address": address, "bech32m": address.bech32m() });
-    if let Some(wallet) = address.wallet_address() {
-        rows.push(("Ethereum address", wallet.checksummed()));
-        json["ethereum_address"] = json!(wallet.checksummed());
-    }
-    if kind == KeyKind::Ed25519 {
-        rows.push(("public key", public.to_string()));
-    } else {
-        rows.extend([("key name", public.to_string()), ("kind", kind_label(kind).to_owned())]);
-        json["kind"] = json!(kind);
-    }
-    if let Some(path) = path {
-        rows.push(("key file", path.display().to_string()));
-        json["key_file"] = json!(path);
-    }
-    Ok(output.answer(&table(&rows), &json)?)
+    let (text, json) = describe(path, public);
+    Ok(output.answer(&text, &json)?)
 }

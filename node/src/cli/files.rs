@@ -4,7 +4,6 @@ mod arguments;
 mod relay;
 
 use super::ledger::bytes;
-use super::tx::Consent;
 use crate::error::CliError;
 use arguments::{FolderArgs, Network, load_key};
 use clap::{Args, Subcommand};
@@ -100,21 +99,17 @@ pub(crate) struct FsckArgs {
 
 pub(crate) fn run(command: &FilesCommand, output: Output) -> Result<(), CliError> {
     match command {
-        FilesCommand::Init(args) => Consent::during(output, |consent| init(args, consent, output)),
+        FilesCommand::Init(args) => init(args, output),
         FilesCommand::Mount(args) => relay::mount(args, output),
         FilesCommand::Serve(args) => relay::serve(args, output),
         FilesCommand::Evidence(args) => evidence(args, output),
-        FilesCommand::Encrypt(args) => Consent::during(output, |consent| encrypt(args, consent, output)),
-        FilesCommand::Fsck(args) => Consent::during(output, |consent| fsck(args, consent, output)),
+        FilesCommand::Encrypt(args) => encrypt(args, output),
+        FilesCommand::Fsck(args) => fsck(args, output),
     }
 }
 
-fn encrypt(
-    EncryptArgs { age_to, folder }: &EncryptArgs,
-    consent: &Consent,
-    output: Output,
-) -> Result<(), CliError> {
-    let folder = folder.open(false, None, (!age_to.is_empty()).then_some(consent))?;
+fn encrypt(EncryptArgs { age_to, folder }: &EncryptArgs, output: Output) -> Result<(), CliError> {
+    let folder = folder.open(false, None, (!age_to.is_empty()).then_some(output))?;
     (!age_to.is_empty()).then(|| folder.set_recipients(age_to)).transpose()?;
     let recipients = folder.recipients()?;
     let lines: Vec<_> = recipients.iter().map(|one| shown(one)).collect();
@@ -124,7 +119,6 @@ fn encrypt(
 
 fn init(
     InitArgs { key: key_file, writers, threshold, age_to, network }: &InitArgs,
-    consent: &Consent,
     output: Output,
 ) -> Result<(), CliError> {
     let key = load_key(key_file)?;
@@ -146,7 +140,7 @@ fn init(
             trusted.chain()
         ))),
     })?;
-    network.check_consent(consent, None, &[key.public()])?;
+    network.check_consent(output, None, &[key.public()])?;
     writers.organisation = founder.organisation.filter(|_| founder.roles.has(Roles::ADMIN));
     let folder = writers.found_encrypted(age_to, &key, network.nodes()?, trusted, network.patience)?;
     let (address, rpc, genesis) =
@@ -212,8 +206,8 @@ fn evidence(
     Ok(output.answer(&text, &json!({ "file": out, "height": verified.height, "value": verified.value }))?)
 }
 
-fn fsck(args: &FsckArgs, consent: &Consent, output: Output) -> Result<(), CliError> {
-    let folder = args.folder.open(false, None, args.repair.then_some(consent))?;
+fn fsck(args: &FsckArgs, output: Output) -> Result<(), CliError> {
+    let folder = args.folder.open(false, None, args.repair.then_some(output))?;
     if args.repair {
         output.progress(&format!(
             "cleaned up {} unfinished uploads and removals",

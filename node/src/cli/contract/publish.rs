@@ -5,14 +5,15 @@ use super::build_output;
 use super::publications::Publications;
 use crate::cli::account_keys::Unlocking;
 use crate::cli::node_address::NodeAddress;
+use crate::cli::terminal::Terminal;
 use crate::cli::trust::Trust;
-use crate::cli::tx::commit_as;
 use crate::error::CliError;
 use clap::Args;
 use quorate_abi::published::{HashCheck, Head, Key, Kind, Publication, check_hash, head_key};
 use quorate_keys::OpenKey;
 use quorate_platform::ErrorContext;
 use quorate_platform::output::{Output, table};
+use quorate_procedures::{Session, tx};
 use quorate_types::{AccountId, Address, Instruction, Word};
 use serde_json::json;
 use std::path::PathBuf;
@@ -77,7 +78,8 @@ impl<'a> Publisher<'a> {
     }
 
     fn commit(&self, instruction: &Instruction) -> Result<(), CliError> {
-        commit_as(&self.chain.node, self.account, &self.keys, instruction, false, self.output).map(drop)
+        let session = Session::new(self.chain.node.clone(), None).reporting(Terminal::new(self.output));
+        tx::commit(&session, self.account, &self.keys, instruction.clone()).map(drop)
     }
 
     /// Deletes the publishing account's key-value entries with the given keys, in one transaction each. Keys

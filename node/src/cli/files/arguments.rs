@@ -2,12 +2,13 @@
 //! it.
 
 use crate::cli::node_address::Credentials;
+use crate::cli::terminal::Terminal;
 use crate::cli::trust::Trust;
-use crate::cli::tx::Consent;
 use crate::error::CliError;
 use clap::Args;
 use quorate_files::{Age, Chain, Folder, Node, Settings};
-use quorate_procedures::Session;
+use quorate_platform::output::Output;
+use quorate_procedures::{Session, tx};
 use quorate_rpc_client::Client;
 use quorate_types::crypto::SecretKey;
 use quorate_types::proof::LightClient;
@@ -69,14 +70,15 @@ impl Network {
     /// Asks, warns or fails if a change that `keys` sign would give the consent of their own accounts or of the folder.
     pub(super) fn check_consent(
         &self,
-        consent: &Consent,
+        output: Output,
         folder: Option<AccountId>,
         keys: &[PublicKey],
     ) -> Result<(), CliError> {
         let node = self.first(|node| Ok(node.within(PROBE_TIMEOUT)?.status().map(|_| node)?));
         // If no node responds, the check reports that it has failed.
         let node = node.or_else(|_| self.first(|node| Ok(node.within(PROBE_TIMEOUT)?)))?;
-        consent.check_accounts(&node, keys.iter().copied().map(AccountId::from).chain(folder), keys)
+        let session = Session::new(node, None).reporting(Terminal::new(output));
+        tx::check_consent(&session, keys.iter().copied().map(AccountId::from).chain(folder), keys)
     }
 
     pub(super) fn trusted(&self) -> Result<LightClient, CliError> {
@@ -104,12 +106,12 @@ pub(crate) struct FolderArgs {
 }
 
 impl FolderArgs {
-    /// Opens the folder. A command that may change it passes `consent`.
+    /// Opens the folder. A command that may change it passes `consent`, on which its warnings appear.
     pub(super) fn open(
         &self,
         strict: bool,
         age: Option<Age>,
-        consent: Option<&Consent>,
+        consent: Option<Output>,
     ) -> Result<Folder, CliError> {
         let Self { folder, keys, network } = self;
         let keys: Vec<_> = keys.iter().map(|path| load_key(path)).collect::<Result<_, _>>()?;

@@ -2,7 +2,7 @@
 //! shared folder on the ledger as ordinary files.
 
 use super::arguments::FolderArgs;
-use crate::cli::tx::Consent;
+use crate::cli::terminal;
 use crate::error::CliError;
 use clap::Args;
 use quorate_config::ConfigFile;
@@ -93,8 +93,9 @@ impl RelayArgs {
             FileError::Encrypted(why) => CliError::Usage(format!("--age: {why}")),
             error => error.into(),
         })?;
-        let relay =
-            Relay::new(Consent::during(output, |consent| self.folder.open(self.strict, age, Some(consent)))?);
+        let relay = Relay::new(self.folder.open(self.strict, age, Some(output))?);
+        // A relay runs until it is stopped, so its warnings cannot wait for the end.
+        terminal::conclude(None, output);
         let rights = match relay.folder().may_write_files() {
             Ok(()) => "to read and write".to_owned(),
             Err(FileError::Encrypted(why)) => format!("only to list its names, because {why}"),

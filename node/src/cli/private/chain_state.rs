@@ -8,7 +8,6 @@ use super::quoting::labelled;
 use crate::cli::node_address::NodeAddress;
 use crate::cli::query::{Read, bad_response, read};
 use crate::cli::trust::Trust;
-use crate::cli::tx::chain_of;
 use crate::error::CliError;
 use clap::Args;
 use quorate_genesis::Genesis;
@@ -35,9 +34,7 @@ impl ChainState {
     /// Returns the node's chain id, after comparing it with `--genesis` and with `expected`. `source` names
     /// the origin of `expected` in the error message.
     pub(super) fn chain_id(&self, expected: Option<ChainId>, source: &str) -> Result<ChainId, CliError> {
-        let genesis = self.trust.genesis().map(Genesis::load).transpose()?;
-        let expected = [expected, genesis.map(|genesis| genesis.chain_id())];
-        chain_of(&self.client()?, expected, &format!("{source} or --genesis"))
+        self.trust.session(&self.node)?.chain_id(expected, source)
     }
 
     /// Returns an item of the state with the time of the block that was read, or `None` if there is no such item.

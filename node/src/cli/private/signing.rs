@@ -1,7 +1,8 @@
 //! The keys with which `quorate private` signs.
 
 use crate::cli::account_keys::Unlocking;
-use crate::cli::tx::{account_id, commit_as, open_keys, sender};
+use crate::cli::terminal::Terminal;
+use crate::cli::tx::{account_id, open_keys, sender};
 use crate::error::CliError;
 use clap::Args;
 use quorate_genesis::{GenesisError, KeyFile, KeyFileError, KeyKind};
@@ -9,6 +10,7 @@ use quorate_keys::OpenKey;
 use quorate_platform::ErrorContext;
 use quorate_platform::files::{check_out, folder_of, unnamed_in, write_out};
 use quorate_platform::output::Output;
+use quorate_procedures::{Session, tx};
 use quorate_rpc_client::Client;
 use quorate_types::crypto::SecretKey;
 use quorate_types::{AccountId, Instruction, Step};
@@ -83,14 +85,11 @@ impl Sender {
         result: &mut Value,
         output: Output,
     ) -> Result<(), CliError> {
-        if let Some(committed) = commit_as(client, self.account, &self.keys, instruction, self.yes, output)? {
-            output.progress(&format!(
-                "committed at height {} in transaction {}",
-                committed.height, committed.id
-            ));
-            result["id"] = json!(committed.id);
-            result["height"] = json!(committed.height);
-        }
+        let session = Session::new(client.clone(), None).reporting(Terminal { output, yes: self.yes });
+        let committed = tx::commit(&session, self.account, &self.keys, instruction.clone())?;
+        output.progress(&format!("committed at height {} in transaction {}", committed.height, committed.id));
+        result["id"] = json!(committed.id);
+        result["height"] = json!(committed.height);
         Ok(())
     }
 }

@@ -5,6 +5,7 @@ use crate::cli::node_address::NodeAddress;
 use crate::cli::trust::Trust;
 use crate::error::CliError;
 use clap::Args;
+use quorate_keys::OpenKey;
 use quorate_rpc_client::types::Time;
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
 use quorate_types::{AccountId, Address, ChainId, CollectionId, Commitment, Instruction, Step};
@@ -122,4 +123,13 @@ pub(crate) fn account_id(text: &str) -> Result<AccountId, String> {
         }
         Err(_) => error.to_string(),
     })
+}
+
+pub(crate) fn open_keys(files: &[PathBuf], unlocking: &Unlocking) -> Result<Vec<OpenKey>, CliError> {
+    files.iter().map(|path| unlocking.open(path)).collect()
+}
+
+pub(crate) fn sender(account: Option<AccountId>, keys: &[OpenKey]) -> Result<AccountId, CliError> {
+    let first = keys.first().map(|key| AccountId::from(key.public()));
+    account.or(first).ok_or_else(|| CliError::Usage("no signing key was given. Pass --key FILE".to_owned()))
 }

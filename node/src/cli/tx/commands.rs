@@ -1,17 +1,18 @@
 //! The subcommands of `quorate tx` that each build one instruction.
 
-use super::arguments::{SigningArgs, account_id, bad};
+use super::arguments::{SigningArgs, account_id};
 use crate::cli::amounts::{AmountArg, AssetArg, Unit, Units};
 use crate::error::CliError;
 use clap::{Subcommand, ValueEnum};
 use quorate_input::FileKind;
-use quorate_platform::ErrorContext;
 use quorate_platform::files::read_bytes;
+use quorate_procedures::bad;
+use quorate_procedures::tx::steps::anchor;
 use quorate_types::codec::{Bytes, List, Text};
 use quorate_types::instruction::Instruction;
 use quorate_types::state::{AccountKey, AccountStatus, AssetRules, Roles};
-use quorate_types::{AccountId, Address, AssetId, Digest, OrganisationId, PublicKey};
-use std::path::{Path, PathBuf};
+use quorate_types::{AccountId, Address, AssetId, OrganisationId, PublicKey};
+use std::path::PathBuf;
 use std::str::FromStr;
 
 #[derive(Debug, Subcommand)]
@@ -309,153 +310,104 @@ fn all(roles: &[Roles]) -> Roles {
     roles.iter().fold(Roles::NONE, |all, role| all | *role)
 }
 
-/// A function that builds an instruction from the acting account and the lookup of assets' decimals.
-pub(super) type Make = Box<dyn FnOnce(AccountId, &Units) -> Result<Instruction, CliError>>;
-
-fn fixed(instruction: Instruction) -> Make {
-    Box::new(move |_, _| Ok(instruction))
-}
-
 impl InstructionCommand {
-    /// Splits the command into its signing options and the function that builds its instruction.
+    pub(super) const fn signing(&self) -> &SigningArgs {
+        let (Self::Transfer { signing, .. }
+        | Self::RegisterOrganisation { signing, .. }
+        | Self::SetOrganisationStatus { signing, .. }
+        | Self::RegisterAccount { signing, .. }
+        | Self::SetKeys { signing, .. }
+        | Self::SetRoles { signing, .. }
+        | Self::SetOrganisation { signing, .. }
+        | Self::SetStatus { signing, .. }
+        | Self::CreateAsset { signing, .. }
+        | Self::Mint { signing, .. }
+        | Self::Burn { signing, .. }
+        | Self::FreezeHolder { signing, .. }
+        | Self::Put { signing, .. }
+        | Self::Delete { signing, .. }
+        | Self::Give { signing, .. }
+        | Self::Anchor { signing, .. }) = self;
+        signing
+    }
+
     #[allow(clippy::too_many_lines, reason = "one arm an instruction")]
-    pub(super) fn split(self) -> (SigningArgs, Make) {
-        match self {
-            Self::Transfer { to, amount, asset, memo, signing } => {
-                let make = move |account, units: &Units| {
-                    let memo = Bytes::new(memo.unwrap_or_default().into_bytes()).map_err(bad("--memo"))?;
-                    let (asset, amount) = amount.find(asset, account, units)?;
-                    Ok(Instruction::Transfer { to, asset, amount, memo })
-                };
-                (signing, Box::new(make))
+    pub(super) fn instruction(&self, sender: AccountId, units: &Units) -> Result<Instruction, CliError> {
+        let key = |text: &str| Bytes::new(text.as_bytes().to_vec()).map_err(bad("--data-key"));
+        Ok(match *self {
+            Self::Transfer { to, ref amount, asset, ref memo, .. } => {
+                let memo =
+                    Bytes::new(memo.clone().unwrap_or_default().into_bytes()).map_err(bad("--memo"))?;
+                let (asset, amount) = amount.find(asset, sender, units)?;
+                Instruction::Transfer { to, asset, amount, memo }
             }
-            Self::RegisterOrganisation { organisation, name, signing } => {
-                let make = move |_, _: &Units| {
-                    let name = Text::new(name).map_err(bad("--name"))?;
-                    Ok(Instruction::RegisterOrganisation { organisation, name })
-                };
-                (signing, Box::new(make))
+            Self::RegisterOrganisation { organisation, ref name, .. } => {
+                let name = Text::new(name.as_str()).map_err(bad("--name"))?;
+                Instruction::RegisterOrganisation { organisation, name }
             }
-            Self::SetOrganisationStatus { organisation, status, signing } => {
-                (signing, fixed(Instruction::SetOrganisationStatus { organisation, status: status.into() }))
+            Self::SetOrganisationStatus { organisation, status, .. } => {
+                Instruction::SetOrganisationStatus { organisation, status: status.into() }
             }
-            Self::RegisterAccount { address, organisation, roles, signing } => {
-                let roles = all(&roles);
-                (signing, fixed(Instruction::RegisterAccount { account: address, organisation, roles }))
+            Self::RegisterAccount { address, organisation, ref roles, .. } => {
+                Instruction::RegisterAccount { account: address, organisation, roles: all(roles) }
             }
-            Self::SetKeys { address, with, threshold, signing } => {
-                let make = move |account, _: &Units| {
-                    let mut keys: Vec<_> = with.into_iter().map(|key| key.0).collect();
-                    keys.sort_unstable_by_key(|key| key.key);
-                    let keys = List::new(keys).map_err(bad("--with"))?;
-                    Ok(Instruction::SetAccountKeys { account: address.unwrap_or(account), keys, threshold })
-                };
-                (signing, Box::new(make))
+            Self::SetKeys { address, ref with, threshold, .. } => {
+                let mut keys: Vec<_> = with.iter().map(|key| key.0).collect();
+                keys.sort_unstable_by_key(|key| key.key);
+                let keys = List::new(keys).map_err(bad("--with"))?;
+                Instruction::SetAccountKeys { account: address.unwrap_or(sender), keys, threshold }
             }
-            Self::SetRoles { address, roles, signing } => {
-                (signing, fixed(Instruction::SetAccountRoles { account: address, roles: all(&roles) }))
+            Self::SetRoles { address, ref roles, .. } => {
+                Instruction::SetAccountRoles { account: address, roles: all(roles) }
             }
-            Self::SetOrganisation { address: account, organisation, signing } => {
-                (signing, fixed(Instruction::SetAccountOrganisation { account, organisation }))
+            Self::SetOrganisation { address, organisation, .. } => {
+                Instruction::SetAccountOrganisation { account: address, organisation }
             }
-            Self::SetStatus { address, status, signing } => {
-                let make = move |account, _: &Units| {
-                    let account = address.unwrap_or(account);
-                    Ok(Instruction::SetAccountStatus { account, status: status.into() })
-                };
-                (signing, Box::new(make))
+            Self::SetStatus { address, status, .. } => {
+                Instruction::SetAccountStatus { account: address.unwrap_or(sender), status: status.into() }
             }
             Self::CreateAsset {
-                symbol,
+                ref symbol,
                 decimals,
-                supply,
-                supply_max,
+                ref supply,
+                ref supply_max,
                 mintable,
                 burnable,
                 freezable,
-                signing,
+                ..
             } => {
                 let rules = AssetRules { mint: mintable, burn: burnable, freeze: freezable };
-                let make = move |_, _: &Units| {
-                    let unit = Unit { symbol: symbol.clone(), decimals };
-                    let symbol = Text::new(symbol).map_err(bad("--symbol"))?;
-                    let supply = supply.of_new(&unit)?;
-                    let supply_max = supply_max.map(|most| most.of_new(&unit)).transpose()?;
-                    Ok(Instruction::CreateAsset { symbol, decimals, rules, supply_max, supply })
+                let unit = Unit { symbol: symbol.clone(), decimals };
+                let symbol = Text::new(symbol.as_str()).map_err(bad("--symbol"))?;
+                let supply = supply.of_new(&unit)?;
+                let supply_max = supply_max.as_ref().map(|most| most.of_new(&unit)).transpose()?;
+                Instruction::CreateAsset { symbol, decimals, rules, supply_max, supply }
+            }
+            Self::Mint { asset, to, ref amount, .. } => {
+                Instruction::Mint { asset, to, amount: amount.find(Some(asset), sender, units)?.1 }
+            }
+            Self::Burn { asset, ref amount, .. } => {
+                Instruction::Burn { asset, amount: amount.find(Some(asset), sender, units)?.1 }
+            }
+            Self::FreezeHolder { ref asset, holder, thaw, .. } => {
+                let asset = asset.of_issuer(sender, "freeze holders of", units)?;
+                Instruction::FreezeHolder { asset, holder, frozen: !thaw }
+            }
+            Self::Put { ref data_key, ref value, ref file, namespace, .. } => {
+                let value = match file {
+                    Some(path) => read_bytes(path, FileKind::DATA_VALUE)?,
+                    None => value.clone().unwrap_or_default().into_bytes(),
                 };
-                (signing, Box::new(make))
+                let (key, value) = (key(data_key)?, Bytes::new(value).map_err(bad("the data entry"))?);
+                Instruction::PutData { namespace: namespace.unwrap_or(sender), key, value }
             }
-            Self::Mint { asset, to, amount, signing } => {
-                let make = move |account, units: &Units| {
-                    let (asset, amount) = amount.find(Some(asset), account, units)?;
-                    Ok(Instruction::Mint { asset, to, amount })
-                };
-                (signing, Box::new(make))
+            Self::Delete { ref data_key, namespace, .. } => {
+                Instruction::DeleteData { namespace: namespace.unwrap_or(sender), key: key(data_key)? }
             }
-            Self::Burn { asset, amount, signing } => {
-                let make = move |account, units: &Units| {
-                    let (asset, amount) = amount.find(Some(asset), account, units)?;
-                    Ok(Instruction::Burn { asset, amount })
-                };
-                (signing, Box::new(make))
+            Self::Give { ref data_key, to, namespace, .. } => {
+                Instruction::TransferData { namespace: namespace.unwrap_or(sender), key: key(data_key)?, to }
             }
-            Self::FreezeHolder { asset, holder, thaw, signing } => {
-                let make = move |account, units: &Units| {
-                    let asset = asset.of_issuer(account, "freeze holders of", units)?;
-                    Ok(Instruction::FreezeHolder { asset, holder, frozen: !thaw })
-                };
-                (signing, Box::new(make))
-            }
-            Self::Put { data_key, value, file, namespace, signing } => {
-                let make = move |account, _: &Units| {
-                    let value = match file {
-                        Some(path) => read_bytes(&path, FileKind::DATA_VALUE)?,
-                        None => value.unwrap_or_default().into_bytes(),
-                    };
-                    let (key, value) =
-                        (data_key_bytes(data_key)?, Bytes::new(value).map_err(bad("the data entry"))?);
-                    Ok(Instruction::PutData { namespace: namespace.unwrap_or(account), key, value })
-                };
-                (signing, Box::new(make))
-            }
-            Self::Delete { data_key, namespace, signing } => {
-                let make = move |account, _: &Units| {
-                    let key = data_key_bytes(data_key)?;
-                    Ok(Instruction::DeleteData { namespace: namespace.unwrap_or(account), key })
-                };
-                (signing, Box::new(make))
-            }
-            Self::Give { data_key, to, namespace, signing } => {
-                let make = move |account, _: &Units| {
-                    let key = data_key_bytes(data_key)?;
-                    Ok(Instruction::TransferData { namespace: namespace.unwrap_or(account), key, to })
-                };
-                (signing, Box::new(make))
-            }
-            Self::Anchor { file, metadata, signing } => {
-                (signing, Box::new(move |_, _| anchor(&file, metadata)))
-            }
-        }
+            Self::Anchor { ref file, ref metadata, .. } => anchor(file, metadata.clone())?,
+        })
     }
-}
-
-fn data_key_bytes(
-    text: String,
-) -> Result<Bytes<{ quorate_types::instruction::DATA_KEY_BYTES_MAX }>, CliError> {
-    Bytes::new(text.into_bytes()).map_err(bad("--data-key"))
-}
-
-/// Builds the instruction that timestamps a document. The file is hashed as a stream, because it may not fit
-/// into memory.
-fn anchor(path: &Path, metadata: Option<String>) -> Result<Instruction, CliError> {
-    let mut hasher = blake3::Hasher::new();
-    let hashed = std::fs::File::open(path).and_then(|file| hasher.update_reader(file).map(|_| ()));
-    hashed.map_err(CliError::file("read", path))?;
-    let name = || path.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
-    let metadata = Bytes::new(metadata.unwrap_or_else(name).into_bytes()).map_err(bad("--metadata"))?;
-    Ok(Instruction::AnchorDocument {
-        digest: Digest(*hasher.finalize().as_bytes()),
-        size: hasher.count(),
-        metadata,
-    })
 }

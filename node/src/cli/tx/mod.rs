@@ -4,53 +4,31 @@
 //! signatures (`tx sign`), and anybody sends it (`tx submit`).
 
 mod arguments;
-mod attach;
-mod checks;
 mod commands;
-mod consent;
 mod contracts;
-mod file;
-mod idempotent;
-mod review;
-mod send;
-mod sender;
+mod files;
 mod status;
-mod steps;
 
 use super::abi_files::AbiFiles;
-use super::account_keys::Unlocking;
-use super::amounts::{Unit, Units};
-use super::links::name;
-use super::node_address::NodeAddress;
-use super::trust::Trust;
+use super::amounts::Units;
+use super::terminal::Terminal;
 use crate::error::CliError;
 use arguments::SendingArgs;
-pub(super) use arguments::{SigningArgs, account_id};
-use checks::{check_transfers, lost_roles};
+pub(super) use arguments::{SigningArgs, account_id, open_keys, sender};
 use clap::Subcommand;
 use commands::InstructionCommand;
-pub(super) use consent::Consent;
+use contracts::ContractCommand;
 pub(super) use contracts::{CallArgs as ContractCallArgs, salt as parse_salt};
-use contracts::{ContractCommand, check_version, with_gas};
-use idempotent::Payment;
+use files::FileCommand;
 use quorate_abi::Abi;
 use quorate_keys::OpenKey;
 use quorate_platform::files::check_out;
 use quorate_platform::output::Output;
+use quorate_procedures::Session;
 pub(super) use quorate_procedures::bad;
+use quorate_procedures::tx::{Sender, Sent, file, review, steps, submit};
 use quorate_rpc_client::Client;
-use quorate_rpc_client::types::block::CommittedView;
-use quorate_rpc_client::types::contract_calls::created_address;
-use quorate_rpc_client::types::idempotency::protect;
-use quorate_rpc_client::types::transaction_file::TransactionFile;
-use quorate_types::codec::List;
-use quorate_types::state::asset_id;
-use quorate_types::transaction::ChainTag;
-use quorate_types::{AccountId, ChainId, Height, Instruction, Nonce, Step, Transaction, TransactionBody};
-use send::Signed;
-pub(super) use send::may_pass;
-use sender::{next_nonce, random};
-pub(super) use sender::{open_keys, sender};
+use quorate_types::{AccountId, Height, Instruction, Nonce, Step, TransactionBody};
 use std::path::PathBuf;
 
 #[derive(Debug, Subcommand)]
@@ -78,41 +56,8 @@ pub(crate) enum TxCommand {
         #[command(flatten)]
         signing: SigningArgs,
     },
-    /// Review a transaction file and add signatures to it, offline.
-    ///
-    /// The command describes each step, and warns if the transaction never expires. Unless you pass --online, it contacts
-    /// no node, so it cannot confirm the number of decimals that the file states for an asset.
-    Sign {
-        /// The transaction file, as written by the --out option of another `quorate tx` command.
-        file: PathBuf,
-        /// A key file to sign with. Repeat the option for several keys. Without it, the transaction is only
-        /// displayed.
-        #[arg(long = "key", value_name = "FILE")]
-        keys: Vec<PathBuf>,
-        #[command(flatten)]
-        unlocking: Unlocking,
-        /// Ask the node at --rpc for the chain id and for the decimals of the assets.
-        #[arg(long)]
-        online: bool,
-        #[command(flatten)]
-        abis: AbiFiles,
-        #[command(flatten)]
-        node: NodeAddress,
-        #[command(flatten)]
-        trust: Trust,
-    },
-    /// Show what a wallet, passkey or key service must sign for a file.
-    ///
-    /// These signers cannot show the transaction's content, so review the file with `quorate tx sign` first. Add the
-    /// signature to the file with `quorate tx attach`.
-    Message {
-        /// The transaction file, as written by the --out option of another `quorate tx` command.
-        file: PathBuf,
-    },
-    /// Add the signature of a wallet, passkey or key service to a file.
-    ///
-    /// The command verifies the signature, and contacts no node. `quorate tx message` shows what to sign.
-    Attach(attach::AttachArgs),
+    #[command(flatten)]
+    File(FileCommand),
     /// Submit a signed transaction from a file.
     #[command(visible_alias = "broadcast")]
     Submit {
@@ -137,71 +82,28 @@ pub(crate) enum TxCommand {
 
 pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), CliError> {
     match command {
-        TxCommand::Instruction(command) => {
-            let (signing, instruction) = command.split();
-            make(&signing, None, output, |account, units| Ok(vec![instruction(account, units)?.into()]))
-        }
+        TxCommand::Instruction(command) => make(command.signing(), None, output, |account, units| {
+            Ok(vec![command.instruction(account, units)?.into()])
+        }),
         TxCommand::Contract(command) => make(command.signing(), None, output, |account, units| {
             Ok(vec![command.instruction(account, units)?.into()])
         }),
-        TxCommand::Message { file } => attach::message(&file, output),
-        TxCommand::Attach(args) => attach::attach(&args, output),
         TxCommand::Steps { files, signing } => make(&signing, None, output, |_, _| {
-            let lists: Result<Vec<_>, _> = files.iter().map(|file| steps::read(file, output)).collect();
-            Ok(lists?.concat())
+            let lists = files.iter().map(|file| steps::read(file, &Terminal::new(output)));
+            Ok(lists.collect::<Result<Vec<_>, _>>()?.concat())
         }),
-        TxCommand::Sign { file, keys, unlocking, online, abis, node, trust } => {
-            // A pipe can be read only once.
-            if file.is_file() {
-                let calls = review::contract_steps(&file::read(&file)?.body.instructions, &abis)?;
-                calls.iter().for_each(|call| output.progress(call));
-            }
-            let units = online.then(|| Units::of(&node, &trust)).transpose()?;
-            Consent::during(output, |consent| {
-                let keys = open_keys(&keys, &unlocking)?;
-                let signers: Vec<_> = keys.iter().map(OpenKey::public).collect();
-                let check = |read: &TransactionFile| {
-                    let Some(units) = &units else { return consent.check_offline(&read.body, &signers) };
-                    let node = node.client()?;
-                    chain_of(&node, [Some(read.chain), units.proven_chain()], "the file or --genesis")?;
-                    consent.check(&node, &read.body, signers)
-                };
-                file::sign(&file, &keys, units.as_ref(), check, output)
-            })
-        }
+        TxCommand::File(command) => files::run(&command, output),
         TxCommand::Submit { file, sending, abis } => {
-            let (node, file) = (sending.node.client()?, file::read(&file)?);
+            let session = Session::new(sending.node.client()?, None).reporting(Terminal::new(output));
+            let file = file::read(&file)?;
             // The logs and results of linked assets are decoded without --abi.
             let calls = file.body.instructions.iter().any(|step| step.instruction.gas_limit().is_some());
             let abi = (calls || abis.is_given()).then(|| abis.read()).transpose()?;
-            check_version(&node, &file.body, file.keys())?;
-            Consent::during(output, |consent| {
-                // Wallets and offline signers have not been warned.
-                consent.check(&node, &file.body, file.keys())?;
-                let transaction = file::to_transaction(file, &node)?;
-                send::send(&node, &transaction, Signed::Before, sending.wait, abi.as_ref(), output)
-            })
+            print(submit(&session, &file, sending.wait), &session.node, &file.body, abi.as_ref(), output)
         }
         TxCommand::Status(args) => status::show(&args, output),
-        TxCommand::SkipNonce(args) => {
-            Consent::during(output, |consent| status::skip_nonces(&args, consent, output))
-        }
+        TxCommand::SkipNonce(args) => status::skip_nonces(&args, output),
     }
-}
-
-/// Returns the node's chain id, after comparing it with the `expected` ids. `source` names their origin in
-/// the error message.
-pub(super) fn chain_of(
-    node: &Client,
-    expected: [Option<ChainId>; 2],
-    source: &str,
-) -> Result<ChainId, CliError> {
-    let chain = node.status()?.chain_id;
-    expected.into_iter().flatten().find(|expected| *expected != chain).map_or(Ok(chain), |expected| {
-        Err(CliError::Usage(format!(
-            "the node runs chain {chain}, but {source} names chain {expected}. Check --rpc"
-        )))
-    })
 }
 
 /// Signs one contract call, and sends it or writes it to a file. The ABI decodes its result, logs and errors.
@@ -224,141 +126,51 @@ fn make(
     let keys = open_keys(&args.keys, &args.unlocking)?;
     let account = sender(args.account, &keys)?;
     args.out.as_deref().map_or(Ok(()), |path| check_out(path, |_| false))?;
-    let (node, units) = (args.sending.node.client()?, Units::of(&args.sending.node, &args.trust)?);
-    let chain = chain_of(&node, [args.chain_id, units.proven_chain()], "--chain-id or --genesis")?;
+    let session = args.trust.session(args.node())?.reporting(Terminal::new(output));
+    let (mut sender, units) = (Sender::new(&session, account, &keys, args.chain_id)?, Units::of(&session)?);
+    sender.abi = abi;
     let mut steps = steps(account, &units)?;
-    for moved in
-        steps.iter().filter_map(|step| moves(step, account, &units).or_else(|| lost_roles(&node, step)))
-    {
-        output.progress(&moved);
-    }
+    review::announce(&session, &units, account, &steps);
     if !steps.is_empty() {
         steps.splice(0..0, args.conditions()?);
-        // ECDSA keys and external signers are deterministic, so two commands with equal steps would create the same transaction.
-        let is_deterministic = keys.is_empty() || keys.iter().any(|key| key.secret().is_none());
-        let random = is_deterministic.then(random).transpose()?;
-        steps = protect(account, steps, args.idempotency_key.as_ref(), random)
-            .map_err(|error| CliError::Usage(error.to_owned()))?;
     }
-    let instructions = List::new(steps).map_err(bad("the steps"))?;
-    let sign = |consent: &Consent| {
-        let mut body = TransactionBody {
-            chain: ChainTag::from(chain),
-            account,
-            nonce: Nonce::ZERO,
-            valid_until: Height(args.valid_until),
-            sponsor: args.sponsor,
-            instructions: instructions.clone(),
-        };
-        check_version(&node, &body, keys.iter().map(OpenKey::public))?;
-        body.nonce = match args.nonce {
-            Some(nonce) => Nonce(nonce),
-            None => next_nonce(&node, account)?,
-        };
-        check_transfers(&node, &body.instructions)?;
-        let mut file = TransactionFile::new(chain, with_gas(&node, body, abi, output)?);
-        consent.check(&node, &file.body, keys.iter().map(OpenKey::public))?;
-        file::add_signatures(&mut file, &keys).map(|()| file)
+    let mut body = sender.body(steps, args.idempotency_key.as_ref())?;
+    (body.valid_until, body.sponsor) = (Height(args.valid_until), args.sponsor);
+    let nonce = args.nonce.map(Nonce);
+    let Some(path) = &args.out else {
+        return print(sender.send(&body, nonce, args.sending.wait), &session.node, &body, abi, output);
     };
-    Consent::during(output, |consent| {
-        let transaction = || file::to_transaction(sign(consent)?, &node);
-        match (&args.out, &args.idempotency_key) {
-            (Some(path), _) => file::write(path, sign(consent)?, &units, output),
-            (None, Some(key)) => {
-                Payment { account, key, steps: &instructions, abi }.send(&node, transaction, output)
-            }
-            // The user has chosen the nonce, so do not retry with another one.
-            (None, None) if args.nonce.is_some() => {
-                send::send(&node, &transaction()?, Signed::Now, args.sending.wait, abi, output)
-            }
-            (None, None) => send::anew(&node, transaction, args.sending.wait, abi, output),
-        }
-    })
+    let mut file = sender.prepare(&body, nonce)?;
+    let description = file::create(path, &mut file, &units)?;
+    let (text, json) = file::describe(path, &file, &description, &*session.user);
+    Ok(output.answer(&text, &json)?)
 }
 
-/// Sends one instruction by itself and waits for its commit.
+/// Sends one instruction by itself, and prints its receipt.
 pub(super) fn send_alone(
     node: &Client,
     key: &OpenKey,
     instruction: &Instruction,
     output: Output,
 ) -> Result<(), CliError> {
-    Consent::during(output, |consent| {
-        send::anew(node, || alone(node, key, instruction.clone(), consent), true, None, output)
-    })
+    let session = Session::new(node.clone(), None).reporting(Terminal::new(output));
+    let sender = Sender::new(&session, key.public().into(), std::slice::from_ref(key), None)?;
+    let body = sender.body(vec![instruction.clone().into()], None)?;
+    print(sender.send(&body, None, true), node, &body, None, output)
 }
 
-/// Sends one instruction by itself and waits for its commit, but leaves the output to the caller.
-pub(super) fn commit_alone(
+/// Prints the outcome of a transaction, and fails if the transaction did.
+fn print(
+    sent: Result<Sent, CliError>,
     node: &Client,
-    key: &OpenKey,
-    instruction: &Instruction,
+    body: &TransactionBody,
+    abi: Option<&Abi>,
     output: Output,
 ) -> Result<(), CliError> {
-    Consent::during(output, |consent| {
-        send::commit(node, || alone(node, key, instruction.clone(), consent), output).map(drop)
-    })
-}
-
-/// Commits one instruction of an account that may need several keys, and prints no receipt. With `yes`, it asks no question.
-pub(super) fn commit_as(
-    node: &Client,
-    account: AccountId,
-    keys: &[OpenKey],
-    instruction: &Instruction,
-    yes: bool,
-    output: Output,
-) -> Result<Option<CommittedView>, CliError> {
-    let chain = node.status()?.chain_id;
-    let sign = |consent: &Consent| {
-        let body =
-            TransactionBody::new(chain, account, next_nonce(node, account)?, vec![instruction.clone()]);
-        let mut file = TransactionFile::new(chain, body.map_err(bad("the step"))?);
-        check_version(node, &file.body, keys.iter().map(OpenKey::public))?;
-        consent.check(node, &file.body, keys.iter().map(OpenKey::public))?;
-        file::add_signatures(&mut file, keys)?;
-        file::to_transaction(file, node)
-    };
-    Consent::during(output, |consent| send::commit(node, || sign(consent.confirmed(yes)), output))
-}
-
-fn alone(
-    node: &Client,
-    key: &OpenKey,
-    instruction: Instruction,
-    consent: &Consent,
-) -> Result<Transaction, CliError> {
-    let (account, chain) = (AccountId::from(key.public()), node.status()?.chain_id);
-    let body = TransactionBody::new(chain, account, node.account(account)?.nonce, vec![instruction]);
-    let mut file = TransactionFile::new(chain, body.map_err(bad("the step"))?);
-    consent.check(node, &file.body, [key.public()])?;
-    file::add_signatures(&mut file, std::slice::from_ref(key))?;
-    file::to_transaction(file, node)
-}
-
-/// Describes a transaction step (instruction) that transfers, mints or burns an amount, creates an asset or
-/// deploys a contract. Returns `None` for any other step, including a contract call that sends value.
-fn moves(step: &Step, account: AccountId, units: &Units) -> Option<String> {
-    let actor = step.actor.unwrap_or(account);
-    Some(match &step.instruction {
-        Instruction::Transfer { to, asset, amount, .. } => {
-            format!("transferring {} from {} to {}", units.exactly(*asset, *amount), name(actor), name(*to))
-        }
-        Instruction::Mint { asset, to, amount } => {
-            format!("minting {} for {}", units.exactly(*asset, *amount), name(*to))
-        }
-        Instruction::Burn { asset, amount } => {
-            format!("burning {} held by {}", units.exactly(*asset, *amount), name(actor))
-        }
-        Instruction::CreateAsset { symbol, decimals, supply, .. } => {
-            let unit = Unit { symbol: symbol.to_string(), decimals: *decimals };
-            let (id, supply) = (asset_id(actor, symbol), unit.count(*supply));
-            format!(
-                "creating the asset {} with the id {id}, and giving {supply} to {}",
-                unit.symbol,
-                name(actor)
-            )
-        }
-        call => format!("deploying a contract at {}", created_address(call)?.checksummed()),
-    })
+    if let Err(CliError::Unknown { id, .. }) = &sent {
+        output.text(&id.to_string())?;
+    }
+    let (text, json, failure) = sent?.describe(node, body, abi);
+    output.answer(&text, &json)?;
+    failure.map_or(Ok(()), Err)
 }

@@ -1,24 +1,20 @@
 //! `quorate tx status` and `quorate tx skip-nonce`, which show what became of a transaction and get past a stuck one.
 
-use super::arguments::bad;
-use super::consent::Consent;
-use super::contracts::check_version;
-use super::file;
-use super::send::{self, Signed};
-use super::sender::{open_keys, random, sender};
+use super::arguments::{open_keys, sender};
 use crate::cli::account_keys::Unlocking;
 use crate::cli::node_address::NodeAddress;
+use crate::cli::terminal::Terminal;
 use crate::error::CliError;
 use clap::{ArgGroup, Args};
 use quorate_platform::output::{Output, table};
+use quorate_procedures::Session;
+use quorate_procedures::tx::{Sender, file};
 use quorate_rpc_client::types::Call;
-use quorate_rpc_client::types::idempotency::{IdempotencyKey, unique_marker};
+use quorate_rpc_client::types::idempotency::IdempotencyKey;
 use quorate_rpc_client::types::status::{
     PaymentStatus, PendingNonce, SignedTxStatus, TxStatus, TxStatusView,
 };
-use quorate_rpc_client::types::transaction_file::TransactionFile;
-use quorate_types::codec::List;
-use quorate_types::{AccountId, Height, Nonce, TransactionBody, TransactionId};
+use quorate_types::{AccountId, Nonce, TransactionId};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::path::PathBuf;
@@ -74,7 +70,7 @@ pub(super) fn show(args: &StatusArgs, output: Output) -> Result<(), CliError> {
         _ => return Err(CliError::Usage("give a transaction id, --file or --idempotency-key".to_owned())),
     };
     let answer: Value = node.call(method, &params)?;
-    let status = TxStatusView::deserialize(&answer).map_err(|error| CliError::Other(error.into()))?;
+    let status = TxStatusView::deserialize(&answer).map_err(CliError::other)?;
     let word = |name: &str| answer[name].as_str().unwrap_or_default().to_owned();
     let mut rows = vec![("status", word("status")), ("reason", word("reason"))];
     if let Some(transaction) = &status.transaction {
@@ -85,31 +81,18 @@ pub(super) fn show(args: &StatusArgs, output: Output) -> Result<(), CliError> {
     Ok(output.answer(&table(&rows), &answer)?)
 }
 
-pub(super) fn skip_nonces(args: &SkipArgs, consent: &Consent, output: Output) -> Result<(), CliError> {
+pub(super) fn skip_nonces(args: &SkipArgs, output: Output) -> Result<(), CliError> {
     let keys = open_keys(&args.keys, &args.unlocking)?;
     let address = sender(args.account, &keys)?;
-    let node = args.node.client()?;
-    let (chain, view) = (node.status()?.chain_id, node.ask(&PendingNonce { address })?);
+    let session = Session::new(args.node.client()?, None).reporting(Terminal::new(output));
+    let sender = Sender::new(&session, address, &keys, None)?;
+    let view = session.node.ask(&PendingNonce { address })?;
     let nonces = args.nonce.map_or_else(|| view.stuck(), |nonce| vec![Nonce(nonce)]);
     let (mut lines, mut skipped) = (Vec::new(), Vec::new());
     for nonce in nonces {
-        let instructions = List::new(vec![unique_marker(random()?)]).map_err(bad("the step"))?;
-        let body = TransactionBody {
-            chain: chain.into(),
-            account: address,
-            nonce,
-            valid_until: Height::ZERO,
-            sponsor: None,
-            instructions,
-        };
-        check_version(&node, &body, keys.iter().map(quorate_keys::OpenKey::public))?;
-        consent.check(&node, &body, keys.iter().map(quorate_keys::OpenKey::public))?;
-        let mut file = TransactionFile::new(chain, body);
-        file::add_signatures(&mut file, &keys)?;
-        let transaction = file::to_transaction(file, &node)?;
-        send::deliver(&node, &transaction, Signed::Now, true, output)?;
-        lines.push(format!("used nonce {nonce} with the empty transaction {}", transaction.id()));
-        skipped.push(json!({ "nonce": nonce, "id": transaction.id() }));
+        let id = sender.skip_nonce(nonce)?;
+        lines.push(format!("used nonce {nonce} with the empty transaction {id}"));
+        skipped.push(json!({ "nonce": nonce, "id": id }));
     }
     if lines.is_empty() {
         lines.push(format!(

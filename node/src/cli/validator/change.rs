@@ -3,7 +3,7 @@
 
 use crate::cli::account_keys::Unlocking;
 use crate::cli::node_address::NodeAddress;
-use crate::cli::tx;
+use crate::cli::terminal::Terminal;
 use crate::error::CliError;
 use clap::Args;
 use quorate_consensus::roll_call::Reply;
@@ -11,6 +11,7 @@ use quorate_governance::Reachability;
 use quorate_governance::{ChainState, describe_quorum};
 use quorate_keys::OpenKey;
 use quorate_platform::output::Output;
+use quorate_procedures::{Session, tx};
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::At;
 use quorate_rpc_client::types::block::Commit;
@@ -162,9 +163,11 @@ pub(super) fn make(
             }
         }
         let instruction = patiently(output, || change.sign(&chain))?;
-        if let Err(error) = tx::commit_alone(node, key, &instruction, output) {
+        let session = Session::new(node.clone(), None).reporting(Terminal::new(output));
+        if let Err(error) = tx::commit(&session, key.public().into(), std::slice::from_ref(key), instruction)
+        {
             let is_overtaken = ChainState::ask(node).is_ok_and(|now| now.pin != chain.pin);
-            if !(is_overtaken || tx::may_pass(&error)) || began.elapsed() >= SEND_FOR {
+            if !(is_overtaken || error.may_pass()) || began.elapsed() >= SEND_FOR {
                 return Err(error);
             }
             output

@@ -7,7 +7,7 @@ use quorate_types::{Nonce, OrganisationId};
 
 /// Returns an account's organisation if the account has neither sent a transaction nor agreed as a party to one.
 /// `read` fetches a state entry, and is called only if the account itself does not settle the question.
-pub(super) fn organisation_without_consent<E>(
+pub fn organisation_without_consent<E>(
     account: &AccountView,
     read: impl FnOnce(QueryState) -> Result<Option<Hexed<StateValue>>, E>,
 ) -> Result<Option<OrganisationId>, E> {

@@ -1,14 +1,15 @@
-//! Reads the file of `quorate tx steps`, which lists the steps (instructions) of one transaction.
+//! Reads the steps (instructions) of a transaction from files, such as that of `quorate tx steps`.
 //!
 //! Steps are written as the API shows them, so byte strings are hex. Each such field also has a text form, such as `memo_text`.
 
-use crate::error::CliError;
+use crate::error::{Error, bad};
+use crate::session::User;
 use quorate_input::{FileKind, json};
 use quorate_platform::ErrorContext;
 use quorate_platform::files::read_as;
-use quorate_platform::output::Output;
 use quorate_rpc_client::types::steps::{byte_fields, default_fields, encode_text_fields};
-use quorate_types::Step;
+use quorate_types::codec::Bytes;
+use quorate_types::{Digest, Instruction, Step};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use std::path::Path;
@@ -60,19 +61,34 @@ impl From<WrittenStep> for Value {
     }
 }
 
-/// Reads a transaction's steps (instructions) from a file, and prints a note for each field that is read as
+/// Reads a transaction's steps (instructions) from a file, and reports a note for each field that is read as
 /// hex, because digits can be meant as text.
-pub(super) fn read(path: &Path, output: Output) -> Result<Vec<Step>, CliError> {
+pub fn read(path: &Path, user: &dyn User) -> Result<Vec<Step>, Error> {
     let written: Vec<WrittenStep> = json::parse_list(&read_as(path, FileKind::STEPS)?, FileKind::STEPS)
-        .map_err(|error| CliError::in_file(path, error))?;
+        .map_err(|error| Error::in_file(path, error))?;
     for (index, step) in written.iter().enumerate() {
         for (name, bytes) in &step.as_hex {
-            output.progress(&format!(
+            user.progress(&format!(
                 "note: [{index}].{name} is read as hex and has {bytes} bytes. To give text, use `{name}_text` instead"
             ));
         }
     }
     Ok(written.into_iter().map(|written| written.step).collect())
+}
+
+/// Builds the instruction that timestamps a document. The file is hashed as a stream, because it may not fit
+/// into memory.
+pub fn anchor(path: &Path, metadata: Option<String>) -> Result<Instruction, Error> {
+    let mut hasher = blake3::Hasher::new();
+    let hashed = std::fs::File::open(path).and_then(|file| hasher.update_reader(file).map(|_| ()));
+    hashed.map_err(Error::file("read", path))?;
+    let name = || path.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
+    let metadata = Bytes::new(metadata.unwrap_or_else(name).into_bytes()).map_err(bad("--metadata"))?;
+    Ok(Instruction::AnchorDocument {
+        digest: Digest(*hasher.finalize().as_bytes()),
+        size: hasher.count(),
+        metadata,
+    })
 }
 
 #[cfg(test)]

@@ -2,10 +2,10 @@
 //!
 //! A lookup that fails counts as no finding, because the node reports its problem when it gets the transaction.
 
-use crate::cli::contract_output::{missing_function, revert_text};
-use crate::cli::links::{name, unlinked_asset, unlinked_receiver};
-use crate::cli::receipts::failure_with_advice;
-use crate::error::CliError;
+use crate::contract_output::{missing_function, revert_text};
+use crate::error::Error;
+use crate::links::{name, unlinked_asset, unlinked_receiver};
+use crate::receipts::failure_with_advice;
 use quorate_abi::Abi;
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::At;
@@ -24,14 +24,14 @@ fn has_code(node: &Client, address: Address) -> Option<bool> {
 }
 
 /// Rejects a transfer of the native asset to a contract, which would fail with `not_permitted`.
-pub(super) fn check_transfers(node: &Client, steps: &[Step]) -> Result<(), CliError> {
+pub(super) fn check_transfers(node: &Client, steps: &[Step]) -> Result<(), Error> {
     for step in steps {
         if let Instruction::Transfer { to, asset, .. } = &step.instruction
             && *asset == AssetId::NATIVE
             && let Some(address) = to.wallet_address()
             && has_code(node, address) == Some(true)
         {
-            return Err(CliError::Usage(format!(
+            return Err(Error::Usage(format!(
                 "cannot transfer the native unit to {0}, because it is a contract and a transfer would run none of its \
                  code. Use `quorate tx call --to {0} --value AMOUNT`",
                 address.checksummed()
@@ -43,7 +43,7 @@ pub(super) fn check_transfers(node: &Client, steps: &[Step]) -> Result<(), CliEr
 
 /// Rejects a call without a gas limit to an address without code, because the EVM lets it succeed and transfers its value.
 /// Only the first call is checked, because it can create the contracts that the others call.
-pub(super) fn check_callee(node: &Client, steps: &[Step]) -> Result<(), CliError> {
+pub(super) fn check_callee(node: &Client, steps: &[Step]) -> Result<(), Error> {
     let first = steps.iter().map(|step| &step.instruction).find(|step| step.gas_limit().is_some());
     let Some(Instruction::CallContract { address, gas: ESTIMATED_GAS, .. }) = first else { return Ok(()) };
     let is_precompile = matches!(Word::from(*address).to_u128(), Some(0x01..=0x11 | 0x100));
@@ -51,9 +51,9 @@ pub(super) fn check_callee(node: &Client, steps: &[Step]) -> Result<(), CliError
         return Ok(());
     }
     if address.is_asset() {
-        return Err(CliError::Usage(unlinked_asset(*address)));
+        return Err(Error::Usage(unlinked_asset(*address)));
     }
-    Err(CliError::Usage(format!(
+    Err(Error::Usage(format!(
         "there is no contract at {}, so the call would run no code. Check the address and --rpc, or pay an account with \
          `quorate tx transfer`. To send the call anyway, give a gas limit",
         address.checksummed()
@@ -61,9 +61,9 @@ pub(super) fn check_callee(node: &Client, steps: &[Step]) -> Result<(), CliError
 }
 
 /// Rejects a transaction whose simulation gives something to the CREATE2 factory, which can never use it.
-pub(super) fn check_grants(receipt: &ReceiptView) -> Result<(), CliError> {
+pub(super) fn check_grants(receipt: &ReceiptView) -> Result<(), Error> {
     let Some(what) = factory_grant(receipt) else { return Ok(()) };
-    Err(CliError::Usage(format!(
+    Err(Error::Usage(format!(
         "the transaction was not sent, because it would give {what} to the CREATE2 factory forever. The factory is the \
          constructor's msg.sender, so let the constructor take the owner as an argument, or deploy from an Ethereum \
          wallet. To send it anyway, give a gas limit"

@@ -4,18 +4,12 @@
 //! is built only after a nonce conflict, and only if the node has rejected the previous one outright or has
 //! reported that no block can ever include it.
 
-use super::{checks, contracts};
-use crate::cli::receipts::{failure_with_advice, private_event_row};
-use crate::error::CliError;
-use quorate_abi::Abi;
+use crate::error::Error;
+use crate::session::Session;
 use quorate_platform::ErrorContext;
-use quorate_platform::output::Output;
-use quorate_platform::output::table;
-use quorate_rpc_client::types::block::{CommittedView, Outcome};
+use quorate_rpc_client::types::block::CommittedView;
 use quorate_rpc_client::{Client, ClientError};
-use quorate_types::receipt::Event;
-use quorate_types::{AccountId, Nonce, Step, Transaction, TransactionId};
-use serde_json::json;
+use quorate_types::{Nonce, Transaction, TransactionId};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
@@ -25,51 +19,13 @@ pub(super) const TRY_FOR: Duration = Duration::from_secs(30);
 /// The pause between two attempts.
 const PAUSE: Duration = Duration::from_millis(20);
 
-/// Builds and sends a transaction, and builds a new one whenever another transaction has taken its nonce
-/// first.
-pub(super) fn anew(
-    node: &Client,
-    make: impl Fn() -> Result<Transaction, CliError>,
-    wait: bool,
-    abi: Option<&Abi>,
-    output: Output,
-) -> Result<(), CliError> {
-    with_next_nonce(|| send(node, &make()?, Signed::Now, wait, abi, output))
-}
-
-/// Sends a transaction as [`anew`] does, and returns its place in the chain without printing it.
-pub(super) fn commit(
-    node: &Client,
-    make: impl Fn() -> Result<Transaction, CliError>,
-    output: Output,
-) -> Result<Option<CommittedView>, CliError> {
-    with_next_nonce(|| match deliver(node, &make()?, Signed::Now, true, output)? {
-        Some(CommittedView { height, receipt, .. }) if receipt.status != Outcome::Success => {
-            Err(CliError::ReceiptFailed {
-                height: height.0,
-                reason: receipt.error.map(failure_with_advice).unwrap_or_default(),
-            })
-        }
-        committed => Ok(committed),
-    })
-}
-
-fn with_next_nonce<T>(send: impl Fn() -> Result<T, CliError>) -> Result<T, CliError> {
+pub(super) fn with_next_nonce<T>(send: impl Fn() -> Result<T, Error>) -> Result<T, Error> {
     let deadline = Instant::now() + TRY_FOR;
     loop {
         match send() {
-            Err(CliError::Client(error)) if is_of_nonce(&error) && Instant::now() < deadline => sleep(PAUSE),
+            Err(Error::Client(error)) if is_of_nonce(&error) && Instant::now() < deadline => sleep(PAUSE),
             done => return done,
         }
-    }
-}
-
-/// Checks whether an error is temporary, or leaves open that the transaction may still be committed.
-pub(crate) fn may_pass(error: &CliError) -> bool {
-    match error {
-        CliError::Client(error) => is_of_nonce(error) || error.is_transient(),
-        CliError::Warned { source, .. } => may_pass(source),
-        error => matches!(error, CliError::Unknown { .. }),
     }
 }
 
@@ -82,55 +38,22 @@ pub(super) enum Signed {
     Before,
 }
 
-/// Submits a transaction, waits for its commit if requested, and prints the outcome.
-pub(super) fn send(
-    node: &Client,
-    transaction: &Transaction,
-    signed: Signed,
-    wait: bool,
-    abi: Option<&Abi>,
-    output: Output,
-) -> Result<(), CliError> {
-    let id = transaction.id();
-    match deliver(node, transaction, signed, wait, output) {
-        Ok(None) => {
-            let (mut json, created) =
-                (json!({ "id": id }), contracts::created(&transaction.body().instructions));
-            if !created.is_empty() {
-                json["contracts"] = json!(created);
-            }
-            Ok(output.answer(&id.to_string(), &json)?)
-        }
-        Ok(Some(committed)) => {
-            let body = transaction.body();
-            report(node, body.account, &body.instructions, &committed, abi, output)
-        }
-        Err(error) => {
-            if matches!(error, CliError::Unknown { .. }) {
-                output.text(&id.to_string())?;
-            }
-            Err(error)
-        }
-    }
-}
-
 /// Submits a transaction. If waiting is requested, returns its position in the chain once it is committed. It
 /// can still return `None` if a retry is rejected because the node already has the transaction.
 pub(super) fn deliver(
-    node: &Client,
+    session: &Session,
     transaction: &Transaction,
     signed: Signed,
     wait: bool,
-    output: Output,
-) -> Result<Option<CommittedView>, CliError> {
-    let id = transaction.id();
+) -> Result<Option<CommittedView>, Error> {
+    let (id, node) = (transaction.id(), &session.node);
     let nowhere = || is_nowhere(node, id);
     if wait {
         let _told = tell_later(
             format!(
                 "waiting for the commit of {id}. Ctrl-C stops waiting, but does not cancel the transaction"
             ),
-            output,
+            session,
         )?;
         until_known((id, transaction.body().nonce), nowhere, || {
             node.broadcast_tx_commit(transaction).map(Some)
@@ -144,15 +67,16 @@ pub(super) fn deliver(
 }
 
 /// Prints a progress message after one second, unless the returned sender is dropped first.
-fn tell_later(text: String, output: Output) -> Result<mpsc::Sender<()>, CliError> {
+fn tell_later(text: String, session: &Session) -> Result<mpsc::Sender<()>, Error> {
+    let user = session.user.clone();
     let (done, waits) = mpsc::channel::<()>();
     let tell = move || {
         if waits.recv_timeout(Duration::from_secs(1)) == Err(RecvTimeoutError::Timeout) {
-            output.progress(&text);
+            user.progress(&text);
         }
     };
     let spawned = std::thread::Builder::new().name("progress".into()).spawn(tell);
-    spawned.map(|_| done).map_err(CliError::system("cannot start a thread"))
+    spawned.map(|_| done).map_err(Error::system("cannot start a thread"))
 }
 
 /// Repeats a call while the outcome of the previous attempt is unknown. After such an attempt, other nodes
@@ -161,7 +85,7 @@ fn until_known(
     (id, nonce): (TransactionId, Nonce),
     is_nowhere: impl Fn() -> bool,
     call: impl Fn() -> Result<Option<CommittedView>, ClientError>,
-) -> Result<Option<CommittedView>, CliError> {
+) -> Result<Option<CommittedView>, Error> {
     let deadline = Instant::now() + TRY_FOR;
     let mut again = false;
     loop {
@@ -177,7 +101,7 @@ fn until_known(
             return Err(error.into());
         }
         if error.known() == Some("pending") || Instant::now() >= deadline {
-            return Err(CliError::Unknown { id, nonce, source: Box::new(error) });
+            return Err(Error::Unknown { id, nonce, source: Box::new(error) });
         }
         sleep(PAUSE);
     }
@@ -211,48 +135,11 @@ pub(super) fn is_of_nonce(error: &ClientError) -> bool {
     matches!(error.reason(), Some("nonce_taken" | "wrong_nonce")) || error.known() == Some("never")
 }
 
-/// Prints the id and the receipt of a committed transaction, and fails if the transaction did.
-pub(super) fn report(
-    node: &Client,
-    sender: AccountId,
-    steps: &[Step],
-    committed: &CommittedView,
-    abi: Option<&Abi>,
-    output: Output,
-) -> Result<(), CliError> {
-    output.text(&committed.id.to_string())?;
-    let CommittedView { height, index, receipt, .. } = committed;
-    let failed =
-        (receipt.status == Outcome::Failed).then(|| checks::failure_of(node, sender, steps, receipt, abi));
-    let status = failed.as_ref().map_or_else(|| "success".to_owned(), |reason| format!("failed: {reason}"));
-    let mut rows = vec![("height", height.to_string()), ("index", index.to_string())];
-    for event in &receipt.events {
-        if let Event::AssetCreated { asset, .. } = event {
-            rows.push(("asset", asset.to_string()));
-        }
-        rows.extend(private_event_row(event));
-    }
-    let (deployed, mut json) = (contracts::deployed(receipt, steps), json!(committed));
-    rows.extend(deployed.iter().map(|address| ("contract", address.checksummed())));
-    if !deployed.is_empty() {
-        json["contracts"] = json!(deployed);
-    }
-    rows.extend(contracts::rows(receipt, abi));
-    if let Some(abi) = abi {
-        rows.extend(contracts::add_decoded(&mut json, node, steps, committed, abi));
-    }
-    rows.push(("receipt", status));
-    output.answer(&table(&rows), &json)?;
-    match failed {
-        Some(reason) => Err(CliError::ReceiptFailed { height: height.0, reason }),
-        None => Ok(()),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
     use quorate_rpc_client::RpcError;
+    use serde_json::json;
     use std::cell::RefCell;
 
     /// Each case lists the responses to a command's calls, and whether the command then treats the
@@ -279,7 +166,7 @@ mod tests {
             };
             let known = until_known((TransactionId([0; 32]), Nonce(5)), || true, call);
             let known = known.map(drop).map_err(|error| match error {
-                CliError::Client(error) => error.reason().unwrap_or_default().to_owned(),
+                Error::Client(error) => error.reason().unwrap_or_default().to_owned(),
                 error => error.to_string(),
             });
             assert_eq!(known, expected.map_err(str::to_owned), "{told:?}");

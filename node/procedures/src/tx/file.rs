@@ -1,13 +1,14 @@
-//! Reads, signs and displays transaction files. A signer is shown a description of the bytes that are signed.
+//! Reads, signs and describes transaction files. A signer is shown a description of the bytes that are signed.
 
-use super::arguments::bad;
-use crate::cli::amounts::Units;
-use crate::error::CliError;
+use super::consent;
+use crate::amounts::Units;
+use crate::error::{Error, bad};
+use crate::session::{Session, User};
 use quorate_input::FileKind;
 use quorate_keys::OpenKey;
 use quorate_platform::ErrorContext;
 use quorate_platform::files::{read_json, replace, write_out};
-use quorate_platform::output::{Output, table};
+use quorate_platform::output::table;
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::description::Description;
 use quorate_rpc_client::types::transaction_file::{FileForm, TransactionFile};
@@ -16,14 +17,14 @@ use quorate_types::crypto::Domain;
 use quorate_types::state::Account;
 use quorate_types::transaction::KeyWitness;
 use quorate_types::{AccountId, Address, Instruction, PublicKey, Transaction, TransactionBody};
-use serde_json::json;
+use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::path::Path;
 
 /// Adds a signature by each key. An Ed25519 key in memory signs with randomness, so that two commands never
 /// create the same transaction. Other keys can be deterministic, so their transactions need an extra
 /// instruction with a random value to be unique.
-pub(super) fn add_signatures(file: &mut TransactionFile, keys: &[OpenKey]) -> Result<(), CliError> {
+pub(super) fn add_signatures(file: &mut TransactionFile, keys: &[OpenKey]) -> Result<(), Error> {
     for key in keys {
         file.add(match key.secret() {
             Some(secret) => {
@@ -37,7 +38,7 @@ pub(super) fn add_signatures(file: &mut TransactionFile, keys: &[OpenKey]) -> Re
 }
 
 /// Returns the transaction without surplus signatures, because a relay could remove them and so change its id.
-pub(super) fn to_transaction(mut file: TransactionFile, node: &Client) -> Result<Transaction, CliError> {
+pub fn to_transaction(mut file: TransactionFile, node: &Client) -> Result<Transaction, Error> {
     let body = &file.body;
     let mut accounts = Vec::new();
     for id in
@@ -60,56 +61,54 @@ pub(super) fn to_transaction(mut file: TransactionFile, node: &Client) -> Result
         }
     }
     if file.keys().is_empty() {
-        return Err(CliError::Usage(
+        return Err(Error::Usage(
             "nobody has signed the transaction. Use `quorate tx sign` or `quorate tx attach`".to_owned(),
         ));
     }
-    file.transaction().map_err(|cause| CliError::Usage(format!("invalid value for the transaction: {cause}")))
+    file.transaction().map_err(|cause| Error::Usage(format!("invalid value for the transaction: {cause}")))
 }
 
-pub(super) fn read(path: &Path) -> Result<TransactionFile, CliError> {
+/// Reads a transaction file without verifying its signatures.
+pub fn read(path: &Path) -> Result<TransactionFile, Error> {
     let form: FileForm = read_json(path, FileKind::TRANSACTION)?;
-    form.try_into().map_err(|message: String| CliError::in_file(path, message))
+    form.try_into().map_err(|message: String| Error::in_file(path, message))
 }
 
-/// Creates the transaction file that signers pass around, and prints its content and the next steps.
-pub(super) fn write(
-    path: &Path,
-    mut file: TransactionFile,
-    units: &Units,
-    output: Output,
-) -> Result<(), CliError> {
+/// Creates the transaction file that signers pass around, with the symbols and decimals of its assets.
+pub fn create(path: &Path, file: &mut TransactionFile, units: &Units) -> Result<Description, Error> {
     file.assets = units.labels(&file.body)?;
     // An older file may have signatures that nobody else has.
     write_out(path, file.to_json().as_bytes(), |_| false)?;
-    show(path, &file, &file.describe(Some(&file.assets)), output)
+    Ok(file.describe(Some(&file.assets)))
 }
 
-/// Adds signatures to a transaction file, and displays it. With `units`, a node confirms the symbols and
-/// decimals of its assets. `check` can reject the file first.
-pub(super) fn sign(
-    path: &Path,
+/// Adds the signatures of `keys`, if there are any, and describes the transaction. With `online`, a node confirms the chain
+/// and the assets' decimals.
+pub fn sign(
+    file: &mut TransactionFile,
     keys: &[OpenKey],
-    units: Option<&Units>,
-    check: impl FnOnce(&TransactionFile) -> Result<(), CliError>,
-    output: Output,
-) -> Result<(), CliError> {
-    let mut file = read(path)?;
-    check(&file)?;
-    let confirmed = units.map(|units| units.labels(&file.body)).transpose()?;
-    let description = file.describe(confirmed.as_deref());
+    online: Option<&Session>,
+    user: &dyn User,
+) -> Result<Description, Error> {
+    let signers: Vec<_> = keys.iter().map(OpenKey::public).collect();
+    let confirmed = if let Some(session) = online {
+        session.chain_id(Some(file.chain), "the file")?;
+        consent::check_consent(session, consent::consenting(&file.body), &signers)?;
+        Some(Units::of(session)?.labels(&file.body)?)
+    } else {
+        consent::check_offline(&file.body, &signers, user)?;
+        None
+    };
     if !keys.is_empty() {
-        file.check_signatures().map_err(CliError::Usage)?;
-        add_signatures(&mut file, keys)?;
-        update(path, &file)?;
+        file.check_signatures().map_err(Error::Usage)?;
+        add_signatures(file, keys)?;
     }
-    show(path, &file, &description, output)?;
-    file.check_signatures().map_err(CliError::Usage)
+    Ok(file.describe(confirmed.as_deref()))
 }
 
 /// Replaces the transaction file, unless its signatures are invalid or too many.
-pub(super) fn update(path: &Path, file: &TransactionFile) -> Result<(), CliError> {
-    file.check_signatures().map_err(CliError::Usage)?;
+pub fn update(path: &Path, file: &TransactionFile) -> Result<(), Error> {
+    file.check_signatures().map_err(Error::Usage)?;
     Ok(replace(path, file.to_json().as_bytes())?)
 }
 
@@ -125,12 +124,13 @@ fn wallets(body: &TransactionBody) -> Vec<String> {
     accounts.into_iter().filter_map(line).collect()
 }
 
-pub(super) fn show(
+/// Returns a file's content, its signers and the next steps as text and as JSON, and reports its warnings to the user.
+pub fn describe(
     path: &Path,
     file: &TransactionFile,
     description: &Description,
-    output: Output,
-) -> Result<(), CliError> {
+    user: &dyn User,
+) -> (String, Value) {
     let (valid, invalid) = file.signers();
     let name = |key: &PublicKey| {
         AccountId(key.0).wallet_address().map_or_else(|| key.to_string(), Address::checksummed)
@@ -155,7 +155,7 @@ pub(super) fn show(
             "Its effects are not described here",
             "Its effects depend on the contract's code and state",
         );
-        output.progress(&format!("warning: {warning}"));
+        user.progress(&format!("warning: {warning}"));
     }
-    Ok(output.answer(&(table(&rows) + &next), &json)?)
+    (table(&rows) + &next, json)
 }

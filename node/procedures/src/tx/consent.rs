@@ -1,0 +1,158 @@
+//! Warns before an account's first signature, which gives its organisation power over it.
+//!
+//! An organisation's admin can register any unused address, so the owner may never have chosen that organisation.
+
+use crate::consent_rule::organisation_without_consent;
+use crate::error::Error;
+use crate::links::name;
+use crate::session::{Session, User};
+use quorate_rpc_client::types::state::{Organisation, QueryState};
+use quorate_rpc_client::{Client, ClientError};
+use quorate_types::state::AccountStatus;
+use quorate_types::text::shown;
+use quorate_types::{AccountId, Instruction, Nonce, OrganisationId, PublicKey, TransactionBody};
+
+/// The environment variable that answers in place of the user.
+const VARIABLE: &str = "QUORATE_CONSENT";
+
+/// The response to a signature that would give consent to an organisation.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Policy {
+    /// Ask a person at a terminal, and warn a script.
+    Ask,
+    /// Sign for this organisation, and refuse every other.
+    Only(OrganisationId),
+    Refuse,
+}
+
+impl Policy {
+    fn from_environment() -> Result<Self, Error> {
+        match &*std::env::var_os(VARIABLE).unwrap_or_default().to_string_lossy() {
+            "" => Ok(Self::Ask),
+            "refuse" => Ok(Self::Refuse),
+            id => id.parse().map(Self::Only).map_err(|_| {
+                Error::Usage(format!(
+                    "invalid value for {VARIABLE}: expected `refuse` or an organisation's id"
+                ))
+            }),
+        }
+    }
+}
+
+/// Asks, warns or fails if one of `accounts` would consent to its organisation when `signers` act for it. The environment
+/// variable `QUORATE_CONSENT` can answer in advance.
+pub fn check_consent(
+    session: &Session,
+    accounts: impl IntoIterator<Item = AccountId>,
+    signers: &[PublicKey],
+) -> Result<(), Error> {
+    let (node, policy) = (&session.node, Policy::from_environment()?);
+    let question = format!("To answer in advance, set {VARIABLE} to the organisation's id. Continue?");
+    for account in accounts {
+        let warning = match awaiting_consent(node, account, signers) {
+            Ok(Some(organisation)) if policy != Policy::Only(organisation) => {
+                describe(node, account, organisation)
+            }
+            Err(error) if error.reason() != Some("not_found") => format!(
+                "cannot check whether this transaction gives an organisation control of the account {}: {error}",
+                name(account)
+            ),
+            _ => continue,
+        };
+        session.user.warn_or_ask(unless_forbidden(policy, &warning)?, &question)?;
+    }
+    Ok(())
+}
+
+/// Warns or fails if a signature without a node might give consent. An account that a stranger has registered still
+/// has the key of its address. It asks no question, because most accounts have signed before.
+pub(super) fn check_offline(
+    body: &TransactionBody,
+    signers: &[PublicKey],
+    user: &dyn User,
+) -> Result<(), Error> {
+    let is_signer = |account: &AccountId| signers.iter().any(|key| AccountId::from(*key) == *account);
+    for account in consenting(body).filter(is_signer) {
+        let warning = format!(
+            "if the account {} has not signed before, this transaction gives its organisation control of it, whoever has \
+             registered it. To check that, add --online",
+            name(account)
+        );
+        user.warn(unless_forbidden(Policy::from_environment()?, &warning)?);
+    }
+    Ok(())
+}
+
+fn unless_forbidden(policy: Policy, warning: &str) -> Result<&str, Error> {
+    let refusal = || Error::Usage(format!("nothing was sent, because {VARIABLE} forbids it: {warning}"));
+    (policy == Policy::Ask).then_some(warning).ok_or_else(refusal)
+}
+
+/// Returns the accounts whose first signature a transaction could be. A sponsor's signature is no consent.
+///
+/// A party that closes its own account is left out, because it ends up empty and closed, or the transaction fails and gives
+/// no consent. The sender consents even by a failed transaction.
+pub(super) fn consenting(body: &TransactionBody) -> impl Iterator<Item = AccountId> {
+    let stays_open = move |party: &AccountId| {
+        let close = Instruction::SetAccountStatus { account: *party, status: AccountStatus::Closed };
+        body.instructions.iter().all(|step| step.instruction != close || step.actor != Some(*party))
+    };
+    let sender = (body.nonce == Nonce::ZERO).then_some(body.account);
+    sender.into_iter().chain(body.parties().into_iter().filter(stays_open))
+}
+
+/// Returns an account's organisation if the account has not consented to it yet, and one of `signers` acts for the account.
+fn awaiting_consent(
+    node: &Client,
+    id: AccountId,
+    signers: &[PublicKey],
+) -> Result<Option<OrganisationId>, ClientError> {
+    let account = node.account(id)?;
+    let acts = |signer: &PublicKey| match &account.keys[..] {
+        [] => AccountId::from(*signer) == id,
+        keys => keys.iter().any(|listed| listed.key == *signer),
+    };
+    if !signers.iter().any(acts) {
+        return Ok(None);
+    }
+    // An entry that cannot be read counts as no consent.
+    let entry = |call: QueryState| Ok(node.ask(&call).ok().and_then(|found| found.value.value));
+    organisation_without_consent(&account, entry)
+}
+
+fn describe(node: &Client, account: AccountId, organisation: OrganisationId) -> String {
+    let found = node.ask(&Organisation::new(organisation));
+    let label = found.map(|found| format!(" ({})", shown(&found.value.name))).unwrap_or_default();
+    format!(
+        "the account {} is registered for the organisation {organisation}{label}, and this transaction gives its consent. \
+         The organisation's admins can then replace the account's keys and take its funds. If you did not choose that \
+         organisation, read \"Consent to an organisation\" in docs/concepts/accounts.md",
+        name(account)
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_types::codec::List;
+    use quorate_types::{ChainId, Step};
+
+    #[test]
+    fn only_a_party_that_closes_its_own_account_is_exempt() {
+        let [sender, party, admin] = [1, 2, 3].map(|byte| AccountId([byte; 32]));
+        let set = |status| Instruction::SetAccountStatus { account: party, status };
+        // The party acts in the first step, and `closer` closes the party's account in the second.
+        let is_checked = |closer: Option<AccountId>| {
+            let steps = vec![
+                Step { actor: Some(party), instruction: set(AccountStatus::Frozen) },
+                Step { actor: closer, instruction: set(AccountStatus::Closed) },
+            ];
+            let mut body =
+                TransactionBody::new(ChainId([1; 32]), sender, Nonce(1), vec![set(AccountStatus::Frozen)])
+                    .unwrap();
+            body.instructions = List::new(steps).unwrap();
+            consenting(&body).any(|account| account == party)
+        };
+        assert_eq!([Some(party), Some(admin), None].map(is_checked), [false, true, true]);
+    }
+}

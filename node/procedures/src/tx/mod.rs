@@ -1,0 +1,20 @@
+//! Builds, signs and sends transactions.
+//!
+//! A [`Sender`] turns steps into a body, and sends it or prepares a [`file`](mod@file) for other signers. Anybody can then
+//! [`submit`] that file.
+
+pub mod attach;
+pub mod bytecode;
+mod checks;
+mod consent;
+mod delivery;
+pub mod file;
+mod idempotent;
+mod report;
+pub mod review;
+mod sender;
+pub mod steps;
+
+pub use consent::check_consent;
+pub use report::Sent;
+pub use sender::{Sender, commit, submit};

@@ -1,0 +1,104 @@
+//! The subcommands of `quorate tx` that review a transaction file and change its signatures.
+
+use super::arguments::open_keys;
+use crate::cli::abi_files::AbiFiles;
+use crate::cli::account_keys::Unlocking;
+use crate::cli::node_address::NodeAddress;
+use crate::cli::terminal::Terminal;
+use crate::cli::trust::Trust;
+use crate::error::CliError;
+use clap::Subcommand;
+use quorate_platform::output::Output;
+use quorate_procedures::tx::file::{describe, read, sign, update};
+use quorate_procedures::tx::{attach, review};
+use quorate_types::AccountId;
+use std::path::PathBuf;
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum FileCommand {
+    /// Review a transaction file and add signatures to it, offline.
+    ///
+    /// The command describes each step, and warns if the transaction never expires. Unless you pass --online, it contacts
+    /// no node, so it cannot confirm the number of decimals that the file states for an asset.
+    Sign {
+        /// The transaction file, as written by the --out option of another `quorate tx` command.
+        file: PathBuf,
+        /// A key file to sign with. Repeat the option for several keys. Without it, the transaction is only
+        /// displayed.
+        #[arg(long = "key", value_name = "FILE")]
+        keys: Vec<PathBuf>,
+        #[command(flatten)]
+        unlocking: Unlocking,
+        /// Ask the node at --rpc for the chain id and for the decimals of the assets.
+        #[arg(long)]
+        online: bool,
+        #[command(flatten)]
+        abis: AbiFiles,
+        #[command(flatten)]
+        node: NodeAddress,
+        #[command(flatten)]
+        trust: Trust,
+    },
+    /// Show what a wallet, passkey or key service must sign for a file.
+    ///
+    /// These signers cannot show the transaction's content, so review the file with `quorate tx sign` first. Add the
+    /// signature to the file with `quorate tx attach`.
+    Message {
+        /// The transaction file, as written by the --out option of another `quorate tx` command.
+        file: PathBuf,
+    },
+    /// Add the signature of a wallet, passkey or key service to a file.
+    ///
+    /// The command verifies the signature, and contacts no node. `quorate tx message` shows what to sign.
+    Attach {
+        /// The transaction file, as written by the --out option of another `quorate tx` command.
+        file: PathBuf,
+        /// The name of the key that signed, or a wallet's Ethereum address [default: the sending account].
+        #[arg(long, value_name = "KEY")]
+        signer: Option<AccountId>,
+        /// The signature in hex or base64, such as the result of `personal_sign`. An ECDSA signature can be in DER form.
+        #[arg(long, value_name = "SIGNATURE", required_unless_present = "assertion")]
+        signature: Option<String>,
+        /// A file with a passkey's assertion, as `JSON.stringify` writes the result of `navigator.credentials.get`.
+        #[arg(long, value_name = "FILE", conflicts_with = "signature")]
+        assertion: Option<PathBuf>,
+    },
+}
+
+pub(super) fn run(command: &FileCommand, output: Output) -> Result<(), CliError> {
+    let user = Terminal::new(output);
+    let (path, file, description) = match command {
+        FileCommand::Sign { file: path, keys, unlocking, online, abis, node, trust } => {
+            let mut file = read(path)?;
+            let abi = abis.is_given().then(|| abis.read()).transpose()?;
+            for call in review::contract_steps(&file.body.instructions, abi.as_ref(), &abis.artifacts()) {
+                output.progress(&call);
+            }
+            let session = online.then(|| trust.session(node)).transpose()?.map(|one| one.reporting(user));
+            let description = sign(&mut file, &open_keys(keys, unlocking)?, session.as_ref(), &user)?;
+            if !keys.is_empty() {
+                update(path, &file)?;
+            }
+            (path, file, description)
+        }
+        FileCommand::Message { file } => {
+            let (text, json) = attach::message(&read(file)?);
+            return Ok(output.answer(&text, &json)?);
+        }
+        FileCommand::Attach { file: path, signer, signature, assertion } => {
+            let mut file = read(path)?;
+            attach::attach(
+                &mut file,
+                *signer,
+                signature.as_deref().unwrap_or_default(),
+                assertion.as_deref(),
+            )?;
+            update(path, &file)?;
+            let description = file.describe(None);
+            (path, file, description)
+        }
+    };
+    let (text, json) = describe(path, &file, &description, &user);
+    output.answer(&text, &json)?;
+    file.check_signatures().map_err(CliError::Usage)
+}
