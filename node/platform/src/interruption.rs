@@ -3,12 +3,14 @@
 //! The first use of this module starts a thread that handles Ctrl-C, SIGTERM and SIGHUP for the rest of the
 //! process. At a signal, the thread waits for [`uninterrupted`] work, removes all [`Temporary`] paths and exits
 //! with code 130. After a call of [`stop_flag`], the first signal only sets that flag, and the second one exits.
+//! A library, which must leave signals to its program, uses this module within [`passively`].
 //! After SIGKILL or a power loss, the next run cleans up instead (see [`leftovers`]).
 
 use crate::error::{ErrorContext, PlatformError};
 use crate::files::{folder_of, unnamed_in};
 use crate::leftovers;
 use crate::signals::stop_signals;
+use std::cell::Cell;
 use std::fs::{self, File};
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
@@ -27,14 +29,21 @@ static STOP: OnceLock<Arc<AtomicBool>> = OnceLock::new();
 static WORKING: Mutex<()> = Mutex::new(());
 static TEMPORARY: Mutex<Vec<PathBuf>> = Mutex::new(Vec::new());
 
+thread_local! {
+    static IS_PASSIVE: Cell<bool> = const { Cell::new(false) };
+}
+
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// Starts the thread that handles the signals, unless it runs already.
-fn listen() -> Result<(), PlatformError> {
+///
+/// # Errors
+/// Fails if the signal handlers or their thread cannot be set up.
+pub fn listen() -> Result<(), PlatformError> {
     let mut is_listening = lock(&IS_LISTENING);
-    if *is_listening {
+    if *is_listening || IS_PASSIVE.get() {
         return Ok(());
     }
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
@@ -59,6 +68,14 @@ fn listen() -> Result<(), PlatformError> {
     spawned.map_err(PlatformError::system("cannot start a thread"))?;
     *is_listening = true;
     Ok(())
+}
+
+/// Runs work in which this module installs no signal handlers. It protects the work only after a call of [`listen`].
+pub fn passively<T>(work: impl FnOnce() -> T) -> T {
+    let was_passive = IS_PASSIVE.replace(true);
+    let result = work();
+    IS_PASSIVE.set(was_passive);
+    result
 }
 
 fn clean_up_and_exit() {
@@ -195,4 +212,18 @@ fn publish(file: NamedTempFile, path: &Path) -> io::Result<()> {
     file.as_file().sync_all()?;
     file.persist_noclobber(path)?;
     File::open(folder_of(path))?.sync_all()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn passive_work_installs_no_signal_handlers() {
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("file");
+        passively(|| create_file(&path, 0o600, |_| Ok::<_, PlatformError>(()))).unwrap();
+        assert!(path.exists());
+        assert!(!*lock(&IS_LISTENING) && !IS_PASSIVE.get());
+    }
 }
