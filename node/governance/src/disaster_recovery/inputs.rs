@@ -133,6 +133,16 @@ impl OldChain {
         progress: &mut dyn Progress,
         output: Output,
     ) -> Result<Self, GovernanceError> {
+        Self::open_reporting(home, remains, progress, &|text| output.progress(text))
+    }
+
+    /// Opens the ledger as [`Self::open`] does, but passes the message about each import to `report` instead of printing it.
+    pub fn open_reporting(
+        home: &Path,
+        remains: &Inputs,
+        progress: &mut dyn Progress,
+        report: &dyn Fn(&str),
+    ) -> Result<Self, GovernanceError> {
         let document = home.join("genesis.json");
         let genesis = Genesis::load(&document)?;
         let state = genesis.load_state(&document)?;
@@ -157,10 +167,10 @@ impl OldChain {
                 export(&other.reader, &state, &file, Range { from: Some(from), to: None }, progress);
             exported.map_err(|error| GovernanceError::in_file(folder, error))?;
             file.rewind().map_err(GovernanceError::file("read a temporary file in", home))?;
-            old.take_in(file, folder, progress, output)?;
+            report(&old.take_in(file, folder, progress)?);
         }
         for (_, path) in &remains.archives {
-            old.take_in(open(path)?, path, progress, output)?;
+            report(&old.take_in(open(path)?, path, progress)?);
         }
         Ok(old)
     }
@@ -170,8 +180,7 @@ impl OldChain {
         archive: File,
         name: &Path,
         progress: &mut dyn Progress,
-        output: Output,
-    ) -> Result<(), GovernanceError> {
+    ) -> Result<String, GovernanceError> {
         let (ledger, total) = (&mut self.opened.ledger, archive.metadata().map_or(0, |file| file.len()));
         let before = ledger.tip().height.0;
         let cut = match import(ledger, BufReader::new(archive), total, progress) {
@@ -183,8 +192,7 @@ impl OldChain {
             Err(error) => return Err(GovernanceError::in_file(name, error)),
         };
         let (name, tip) = (name.display(), ledger.tip().height.0);
-        output.progress(&format!("imported {name}: the ledger advanced from height {before} to {tip}{cut}"));
-        Ok(())
+        Ok(format!("imported {name}: the ledger advanced from height {before} to {tip}{cut}"))
     }
 
     /// The epoch of the ledger's next block.
