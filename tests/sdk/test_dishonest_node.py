@@ -53,7 +53,7 @@ def test_a_false_rejection_of_an_accepted_payment_does_not_pay_twice(devnet, cli
 def test_a_rejection_is_safe_to_retry_only_with_a_key(devnet, client, me, key):
     def lie(request, forward):
         response = forward()
-        return error("unauthorised") if request["method"] == "broadcast_tx_sync" else response
+        return error("unauthorised") if request["method"] in ("broadcast_tx_sync", "signed_tx_status") else response
 
     with Proxy(devnet.urls[0], lie) as liar, devnet.client([liar.url]) as fooled, pytest.raises(errors.Rejected) as rejected:
         fooled.account(*me._signers).transfer(devnet.other, client.native(1), idempotency_key=key)

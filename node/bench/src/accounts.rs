@@ -199,7 +199,7 @@ pub(crate) fn commit(
     let Some(node) = network.nodes.first() else { return Ok(()) };
     let from = node.client.status()?.height.next();
     for transaction in transactions {
-        patiently(stop, || node.client.broadcast_tx_sync(transaction))?;
+        patiently(stop, || node.client.deliver(transaction, false, Duration::from_secs(1)))?;
     }
     let last = wait_for(&node.client, from, transactions.iter().map(Transaction::id).collect(), stop)?;
     wait_until_all_are_at(network, last, stop)

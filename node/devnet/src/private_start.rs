@@ -48,7 +48,7 @@ impl PrivateStart {
         let Some(published) = self.published else {
             match self.publish(node) {
                 Ok(()) => self.published = Some(Instant::now()),
-                Err(DevnetError::Client(error)) if error.is_transient() || is_race(error.reason()) => {}
+                Err(DevnetError::Client(error)) if error.is_transient() => {}
                 Err(error) => return Progress::Failed(error.to_string()),
             }
             return Progress::Waiting("the vault descriptors and the collection to be committed");
@@ -76,7 +76,8 @@ impl PrivateStart {
         let body =
             TransactionBody::new(self.chain, sender.account, nonce, self.steps()?).map_err(unencodable)?;
         let transaction = Transaction::sign(body, self.chain, &[key.secret()]).map_err(unencodable)?;
-        node.broadcast_tx_commit(&transaction)?.receipt.error.map_or(Ok(()), |error| {
+        let committed = node.deliver(&transaction, true, Duration::ZERO)?;
+        committed.and_then(|committed| committed.receipt.error).map_or(Ok(()), |error| {
             Err(DevnetError::State(format!("the transaction that creates the collection failed: {error}")))
         })
     }
@@ -99,14 +100,6 @@ impl PrivateStart {
         steps.push(Instruction::SetCollection { collection, terms, signatures });
         Ok(steps)
     }
-}
-
-/// Returns whether a node rejected the transaction because an earlier attempt is pending or committed.
-fn is_race(reason: Option<&str>) -> bool {
-    matches!(
-        reason,
-        Some("duplicate" | "already_committed" | "nonce_taken" | "wrong_nonce" | "commit_timeout")
-    )
 }
 
 /// Returns whether an organisation's private data vault works, and gets a status report from a vault of every

@@ -261,7 +261,7 @@ impl Supervisor {
         let (key, account) = (self.orders.account.secret(), AccountId::from(self.orders.account.public()));
         let body = TransactionBody::new(self.chain, account, node.account(account)?.nonce, vec![instruction])
             .map_err(usage)?;
-        node.broadcast_tx_sync(&Transaction::sign(body, self.chain, &[key]).map_err(usage)?)?;
+        node.deliver(&Transaction::sign(body, self.chain, &[key]).map_err(usage)?, false, Duration::ZERO)?;
         Ok(())
     }
 

@@ -51,9 +51,7 @@ impl Client {
     /// Fails in the same cases as [`Self::call`]. A rejected transaction is not an error, but is listed in
     /// [`Many::refused`].
     pub fn broadcast_many(&self, list: &[u8]) -> Result<Many, ClientError> {
-        let url = self.path("v1/transactions/batch");
-        let request = self.authorised(self.agent.post(&url)).content_type("application/octet-stream");
-        let (status, body) = self.read(request.send(list))?;
+        let (status, body) = self.post("/v1/transactions/batch", "application/octet-stream", list)?;
         self.json(status, &body)
     }
 
@@ -76,6 +74,20 @@ impl Client {
         let block =
             |(height, timestamp_ms, transactions)| BlockOutcomes { height, timestamp_ms, transactions };
         Ok(blocks.into_iter().map(block).collect())
+    }
+
+    /// Sends a POST request to a path that starts with a slash, and returns the response's HTTP status and body.
+    ///
+    /// # Errors
+    /// Fails if no complete response arrives within the size limits, or if an HTTP error is not one of the API.
+    pub fn post(&self, path: &str, content_type: &str, body: &[u8]) -> Result<(u16, Vec<u8>), ClientError> {
+        let request = self.authorised(self.agent.post(self.path(path.trim_start_matches('/'))));
+        let (status, body) = self.read(request.content_type(content_type).send(body))?;
+        if status >= 300 {
+            serde_json::from_slice::<Failed>(&body)
+                .map_err(|error| self.not_a_node(status, error.to_string()))?;
+        }
+        Ok((status, body))
     }
 
     fn path(&self, path: &str) -> String {

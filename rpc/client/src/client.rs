@@ -136,6 +136,12 @@ impl Client {
         Self::open(&self.url, self.access.clone(), None, Some(most))
     }
 
+    /// Returns the node's URL, which ends with a slash.
+    #[must_use]
+    pub fn url(&self) -> &str {
+        &self.url
+    }
+
     pub(crate) fn authorised<B>(&self, request: RequestBuilder<B>) -> RequestBuilder<B> {
         match &self.access.token {
             Some(token) => request.header("authorization", format!("Bearer {token}")),

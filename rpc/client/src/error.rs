@@ -1,6 +1,7 @@
 //! The client's error type.
 
 use quorate_rpc_types::{RpcError, Unproven};
+use quorate_sdk_logic::{Failure, may_be_done};
 use quorate_types::proof::ProofError;
 use quorate_types::text::shown;
 use std::io::ErrorKind;
@@ -122,13 +123,7 @@ impl ClientError {
             },
             // A response that cannot be decoded may be that of a successful call.
             Self::NotANode { status, .. } => matches!(status, 200..=299 | 500..=599),
-            Self::Rpc(error) => match error.reason() {
-                // The node can fail while it waits for the commit of a transaction that it has accepted.
-                "busy" | "timeout" | "stopping" | "response_too_large" | "internal" | "duplicate"
-                | "already_committed" => true,
-                "commit_timeout" => self.known() != Some("never"),
-                _ => false,
-            },
+            Self::Rpc(error) => may_be_done(error),
             Self::Url(_)
             | Self::Proof(_)
             | Self::Certificate(_)
@@ -157,6 +152,26 @@ impl ClientError {
             Self::Rpc(error) => Some(error.reason()),
             _ => None,
         }
+    }
+}
+
+impl Failure for ClientError {
+    fn not_committed(message: String) -> Self {
+        Self::Rpc(RpcError { code: 0, message, data: serde_json::json!({ "reason": "timeout" }) })
+    }
+
+    fn rpc(&self) -> Option<&RpcError> {
+        if let Self::Rpc(error) = self { Some(error) } else { None }
+    }
+
+    fn is_temporary(&self) -> bool {
+        self.is_transient()
+            || matches!(self, Self::Proof(ProofError::Outdated { .. }))
+            || matches!(self.reason(), Some("behind" | "not_provable"))
+    }
+
+    fn may_have_arrived(&self) -> bool {
+        self.may_be_done()
     }
 }
 

@@ -23,7 +23,7 @@
 //! # Submit a transfer and wait for its receipt
 //!
 //! A transaction can be committed and still fail, for example if the balance is too low, so check its receipt. After an
-//! error, see [`ClientError::may_be_done`] before you sign the transfer again.
+//! error, see [`ClientError::may_be_done`] before you sign the transfer again. [`Client::deliver`] retries for you.
 //!
 //! ```no_run
 //! use quorate_rpc_client::Client;
@@ -95,6 +95,7 @@
 mod access;
 mod bulk;
 mod client;
+mod delivery;
 mod error;
 mod events;
 mod header_chain;

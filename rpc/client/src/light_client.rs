@@ -7,7 +7,7 @@ use quorate_rpc_types::block::BlockCall;
 use quorate_rpc_types::proven::{Verified, check_block, check_state};
 use quorate_rpc_types::state::StateCall;
 use quorate_rpc_types::{At, Call, Unproven};
-use quorate_types::proof::{LightClient, ProofError};
+use quorate_types::proof::{LightClient, Proof, ProofError};
 use quorate_types::{CertifiedHeader, Epoch};
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -106,6 +106,14 @@ impl VerifyingClient {
         let answer = self.client.ask(&call)?;
         let block = answer.proof.as_ref().map(|proof| proof.block.clone());
         self.believe(block, call.wants_latest(), |trusted| check_block(&call, answer, trusted))
+    }
+
+    /// Verifies a proof that came from this client's node. The caller must check what it is a proof of.
+    ///
+    /// # Errors
+    /// Fails in the same cases as [`Self::block`].
+    pub fn check_proof(&mut self, proof: &Proof) -> Result<(), ClientError> {
+        self.believe(Some(proof.block.clone()), false, |trusted| Ok(proof.verify(trusted)?))
     }
 
     /// Learns the validator set of `block`'s epoch, and then verifies the response with `check`. It also

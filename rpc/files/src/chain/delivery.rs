@@ -1,16 +1,21 @@
-//! Sends the same transactions again and again, until a proof shows their outcome or another transaction takes their nonce.
+//! Delivers a relay's transactions by the rules of `quorate-sdk-logic`, and verifies their outcomes.
 //!
-//! Every change has conditions, so none takes effect twice even if a node denies having committed it.
+//! Every change has conditions, so none takes effect twice even if no node can prove what became of it.
 
-use super::Node;
-use super::nodes::{Nodes, PAUSE};
+use super::nodes::{Nodes, failed_everywhere, log_lie};
 use crate::error::{FileError, Result};
 use crate::threads::apart;
 use quorate_rpc_client::ClientError;
-use quorate_rpc_types::block::{TransactionAnswer, Tx};
+use quorate_rpc_types::Call;
+use quorate_rpc_types::block::TransactionAnswer;
+use quorate_rpc_types::submit::BroadcastTxCommit;
+use quorate_sdk_logic::{
+    Delivery, Fate, Origin, Status, Transport, Wait, block_on, is_nonce_conflict, status,
+};
 use quorate_types::Transaction;
 use quorate_types::codec::encode;
-use quorate_types::proof::ProofError;
+use quorate_types::proof::Proof;
+use std::collections::BTreeMap;
 use std::sync::mpsc;
 use std::time::{Duration, Instant};
 
@@ -19,110 +24,117 @@ const TELL_AFTER: Duration = Duration::from_secs(2);
 /// The size of the transactions in one request, in bytes. It keeps the request below a node's default limit of 1 MiB.
 const BATCH_BYTES: usize = 720 * 1024;
 
-/// The outcome of a transaction.
-pub(super) enum Fate {
-    /// A proof shows that the transaction is in a block.
-    Committed(Box<TransactionAnswer>),
-    /// The transaction will never be committed, because another one has taken its nonce.
-    Overtaken,
-    /// No node has accepted the transaction.
-    Refused(FileError),
-}
-
-/// Returns the final outcome of a transaction that a node's rejection implies, if any. Once another node may
-/// have the transaction, only a used nonce is final.
-fn verdict(error: &ClientError, may_be_out: bool) -> Option<Fate> {
-    let ClientError::Rpc(said) = error else { return None };
-    let is_passed =
-        said.reason() == "wrong_nonce" && said.data["expected"].as_u64() > said.data["found"].as_u64();
-    if is_passed || error.known() == Some("never") {
-        return Some(Fate::Overtaken);
-    }
-    match said.reason() {
-        _ if may_be_out => None,
-        "nonce_taken" | "wrong_nonce" => Some(Fate::Overtaken),
-        "unauthorised" | "no_role" | "unknown_account" => Some(Fate::Refused(FileError::NotWriter)),
-        "account_frozen" => Some(Fate::Refused(FileError::Frozen)),
-        _ => None,
-    }
-}
-
 impl Nodes {
-    /// Submits transactions with consecutive nonces, and waits for the outcome of the last one.
-    ///
-    /// `may_be_out` says whether a node may have any of them, and is kept up to date.
+    /// Submits transactions with consecutive nonces, and returns the receipt of the last one, or `None` if another
+    /// transaction has taken its nonce. `may_exist` says whether a node may have any of them.
     pub(super) fn deliver(
         &self,
         transactions: &[Transaction],
         deadline: Instant,
-        may_be_out: &mut bool,
-    ) -> Result<Fate> {
-        let Some((last, before)) = transactions.split_last() else { return Ok(Fate::Overtaken) };
+        may_exist: bool,
+    ) -> Result<Option<Box<TransactionAnswer>>> {
+        let Some((last, earlier)) = transactions.split_last() else { return Ok(None) };
         let _waiting = tell_later(last);
-        loop {
-            let mut may_pass = false;
-            let round = self.round(|node| {
-                let error = match self.hand_over(node, before, last, may_be_out) {
-                    Ok(found) => return Ok(Fate::Committed(found)),
-                    Err(error) => error,
-                };
-                *may_be_out |= error.may_be_done();
-                may_pass |= error.reason() == Some("quota_spent");
-                verdict(&error, *may_be_out).ok_or(error)
-            });
-            match round {
-                Ok(fate) => return Ok(fate),
-                Err(failures)
-                    if Instant::now() < deadline && (*may_be_out || may_pass || failures.may_pass()) =>
-                {
-                    std::thread::sleep(PAUSE);
-                }
-                Err(_) if *may_be_out => return Err(FileError::Unknown(last.id())),
-                Err(failures) => return Ok(Fate::Refused(failures.into())),
+        let timeout = deadline.saturating_duration_since(Instant::now());
+        let delivery = Delivery::new(Origin::Guarded, Wait::AtNode, timeout).may_exist(may_exist);
+        let mut route = Route::new(self, earlier);
+        let end = match block_on(delivery.run(&mut route, last)) {
+            Ok(answer) => return Ok(answer),
+            Err(end) => end,
+        };
+        match (end.fate, end.cause.reason()) {
+            (Fate::Overtaken, _) => Ok(None),
+            (Fate::Rejected, Some("unauthorised" | "no_role" | "unknown_account")) => {
+                Err(FileError::NotWriter)
             }
+            (Fate::Rejected, Some("account_frozen")) => Err(FileError::Frozen),
+            (Fate::Rejected, _) => {
+                route.failures.insert(route.last, self.all[route.last].describe(&end.cause));
+                Err(failed_everywhere(route.failures.into_values()))
+            }
+            _ => Err(FileError::Unknown(last.id())),
         }
     }
 
     /// Returns the outcome of a transaction that was submitted before another whose outcome is already known.
-    pub(super) fn find(&self, transaction: &Transaction, deadline: Instant) -> Result<Fate> {
-        match self.round(|node| Ok(self.prove(node, transaction).ok())) {
-            Ok(Some(found)) => Ok(Fate::Committed(found)),
-            _ => self.deliver(std::slice::from_ref(transaction), deadline, &mut true),
-        }
-    }
-
-    fn hand_over(
+    pub(super) fn find(
         &self,
-        node: &Node,
-        before: &[Transaction],
-        last: &Transaction,
-        may_be_out: &mut bool,
-    ) -> Result<Box<TransactionAnswer>, ClientError> {
-        let largest = before.iter().map(|one| one.bytes().len()).max().unwrap_or(1);
-        for batch in before.chunks(BATCH_BYTES / largest) {
-            let many = node.for_commits.broadcast_many(&encode(batch))?;
-            let is_known = |reason: &str| ["duplicate", "already_committed"].contains(&reason);
-            *may_be_out |= many.taken > 0 || many.refused.iter().any(|one| is_known(one.error.reason()));
-            // The last transaction can follow whichever transactions have these nonces.
-            let is_filled =
-                |reason: &str| is_known(reason) || ["nonce_taken", "wrong_nonce"].contains(&reason);
-            let refused = many.refused.into_iter().find(|one| !is_filled(one.error.reason()));
-            refused.map_or(Ok(()), |one| Err(one.error))?;
+        transaction: &Transaction,
+        deadline: Instant,
+    ) -> Result<Option<Box<TransactionAnswer>>> {
+        match block_on(status(&mut Route::new(self, &[]), self.current(), transaction, Duration::ZERO)) {
+            Ok(Status::Committed(found)) => Ok(Some(found)),
+            _ => self.deliver(std::slice::from_ref(transaction), deadline, true),
         }
-        node.for_commits.broadcast_tx_commit(last)?;
-        *may_be_out = true;
-        self.prove(node, last)
+    }
+}
+
+/// The transport of one delivery.
+struct Route<'a> {
+    nodes: &'a Nodes,
+    /// The transactions that are submitted before the delivered one, without waiting for them.
+    earlier: &'a [Transaction],
+    started: Instant,
+    /// The node that received the last submission.
+    last: usize,
+    /// The last error of each node that has failed.
+    failures: BTreeMap<usize, String>,
+}
+
+impl<'a> Route<'a> {
+    fn new(nodes: &'a Nodes, earlier: &'a [Transaction]) -> Self {
+        Self { nodes, earlier, started: Instant::now(), last: 0, failures: BTreeMap::new() }
+    }
+}
+
+impl Transport for Route<'_> {
+    type Error = ClientError;
+
+    fn nodes(&self) -> (usize, usize) {
+        (self.nodes.current(), self.nodes.all.len())
     }
 
-    fn prove(&self, node: &Node, sent: &Transaction) -> Result<Box<TransactionAnswer>, ClientError> {
-        let found = self.verifying(node, |client| client.block(Tx { id: sent.id(), prove: true }))?.value;
-        let (theirs, own) = (&found.transaction, sent.body());
-        if (theirs.account, theirs.nonce) != (own.account, own.nonce)
-            || theirs.instructions != *own.instructions
-        {
-            return Err(ProofError::Other("a different transaction from the one submitted".to_owned()).into());
+    async fn call<C: Call + Send>(&mut self, node: usize, call: C) -> Result<C::Answer, ClientError> {
+        let node = &self.nodes.all[node];
+        let client = if C::METHOD == BroadcastTxCommit::METHOD { &node.for_commits } else { &node.client };
+        client.ask(&call)
+    }
+
+    fn is_verifying(&self) -> bool {
+        true
+    }
+
+    async fn verify(&mut self, node: usize, proof: &Proof) -> Result<(), ClientError> {
+        self.nodes.verifying(&self.nodes.all[node], |client| client.check_proof(proof))?;
+        self.nodes.prefer(node);
+        Ok(())
+    }
+
+    async fn sleep(&mut self, time: Duration) {
+        std::thread::sleep(time);
+    }
+
+    fn elapsed(&self) -> Duration {
+        self.started.elapsed()
+    }
+
+    fn leave(&mut self, node: usize, error: &ClientError) {
+        log_lie(&self.nodes.all[node], error);
+        self.failures.insert(node, self.nodes.all[node].describe(error));
+    }
+
+    fn submit_earlier(&mut self, node: usize, may_exist: &mut bool) -> Result<(), ClientError> {
+        self.last = node;
+        let largest = self.earlier.iter().map(|one| one.bytes().len()).max().unwrap_or(1);
+        for batch in self.earlier.chunks(BATCH_BYTES / largest) {
+            let many = self.nodes.all[node].for_commits.broadcast_many(&encode(batch))?;
+            // The last transaction can follow whichever transactions have these nonces.
+            let (filled, refused): (Vec<_>, Vec<_>) =
+                many.refused.into_iter().map(|one| one.error).partition(is_nonce_conflict);
+            *may_exist |= many.taken > 0 || !filled.is_empty();
+            refused.into_iter().next().map_or(Ok(()), Err)?;
         }
-        Ok(Box::new(found))
+        Ok(())
     }
 }
 

@@ -1,9 +1,8 @@
 //! Creates a shared folder. Its account is derived from a temporary key, which is discarded once the writers'
 //! keys have replaced it.
 
-use super::delivery::Fate;
 use super::nodes::{Node, Nodes};
-use super::sender::unsendable;
+use super::sender::{nonces_from, unsendable};
 use crate::error::{FileError, Result};
 use crate::folder::Folder;
 use quorate_types::codec::List;
@@ -82,16 +81,18 @@ impl Nodes {
         let (account, deadline) = (AccountId::from(key.public()), Instant::now() + self.patience);
         let failed = |why: &dyn std::fmt::Display| FileError::Node(format!("{otherwise}: {why}"));
         while Instant::now() < deadline {
-            let nonce = self.once(|node| node.client.account(account)).map_err(|error| failed(&error))?.nonce;
+            let found = self.once(|node| node.client.account(account)).map_err(|error| failed(&error))?;
+            let nonce = nonces_from(found.nonce).reserve().nonce;
             let body = TransactionBody::new(self.chain(), account, nonce, instructions.to_vec());
             let transaction =
                 body.and_then(|body| Transaction::sign(body, self.chain(), &[key])).map_err(unsendable)?;
-            match self.deliver(&[transaction], deadline, &mut false)? {
-                Fate::Committed(found) => {
+            match self.deliver(&[transaction], deadline, false) {
+                Ok(Some(found)) => {
                     return found.committed.receipt.error.map_or(Ok(()), |error| Err(failed(&error)));
                 }
-                Fate::Refused(error) => return Err(failed(&error)),
-                Fate::Overtaken => std::thread::sleep(super::nodes::PAUSE),
+                Ok(None) => std::thread::sleep(super::nodes::PAUSE),
+                Err(error @ FileError::Unknown(_)) => return Err(error),
+                Err(error) => return Err(failed(&error)),
             }
         }
         Err(FileError::Waiting)

@@ -6,7 +6,7 @@
 //! that any client saw before the request.
 
 use super::Chain;
-use super::nodes::{Nodes, PAUSE, named};
+use super::nodes::{Nodes, PAUSE, log_lie};
 use crate::error::{FileError, Result};
 use crate::lock;
 use crate::threads::apart;
@@ -91,7 +91,7 @@ impl Chain {
             if is_known
                 || self
                     .read_mark(node, false)
-                    .map_err(|error| named(node, error))
+                    .inspect_err(|error| log_lie(node, error))
                     .is_ok_and(|at| at >= attested.height)
             {
                 reached.insert(signed.validator);

@@ -8,7 +8,7 @@
 //! | `watch.rs` | subscribes to changes, and polls once a second for missed ones |
 //! | `fresh.rs` | strict reads, which first get the current height from a quorum of validators |
 //! | `sender.rs` | turns changes into transactions and determines their outcomes |
-//! | `delivery.rs` | submits transactions to nodes until one proves their outcome |
+//! | `delivery.rs` | connects the shared rules for retries and verdicts to the nodes |
 //! | `found.rs` | creates a shared folder |
 
 mod cache;
@@ -17,6 +17,8 @@ mod found;
 mod fresh;
 mod nodes;
 mod sender;
+#[cfg(test)]
+mod tests;
 mod watch;
 
 pub use found::Writers;

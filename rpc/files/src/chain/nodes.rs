@@ -4,6 +4,7 @@
 use crate::error::{FileError, Result};
 use crate::lock;
 use quorate_rpc_client::{Access, Client, ClientError, VerifyingClient};
+use quorate_sdk_logic::Failure;
 use quorate_types::proof::{LightClient, ProofError};
 use quorate_types::{ChainId, TransactionId};
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -45,6 +46,17 @@ impl Node {
             verifiers: Mutex::default(),
             attesting: Arc::default(),
         })
+    }
+
+    /// Returns the text of an error of this node, with the node's URL.
+    pub(super) fn describe(&self, error: &ClientError) -> String {
+        match error {
+            ClientError::Unreachable { .. } | ClientError::NotANode { .. } => error.to_string(),
+            error if error.reason() == Some("unknown_method") => {
+                format!("{} runs a release that does not support shared folders. Upgrade that node", self.url)
+            }
+            error => format!("{}: {error}", self.url),
+        }
     }
 }
 
@@ -91,27 +103,40 @@ impl Nodes {
         answer
     }
 
+    pub(super) fn current(&self) -> usize {
+        self.current.load(Ordering::Relaxed)
+    }
+
+    /// Makes a node that has given a valid response the one that is tried first.
+    pub(super) fn prefer(&self, place: usize) {
+        if self.current.swap(place, Ordering::Relaxed) != place {
+            tracing::info!(
+                node = self.all[place].url,
+                "switched to another node, because a request to the previous one failed"
+            );
+        }
+    }
+
     /// Tries each node at most once, starting with the current one. Returns the first success, or else the
     /// errors of all nodes.
     pub(super) fn round<T>(
         &self,
         mut call: impl FnMut(&Node) -> Result<T, ClientError>,
     ) -> Result<T, Failures> {
-        let (first, mut failures) = (self.current.load(Ordering::Relaxed), Vec::new());
+        let (first, mut failures) = (self.current(), Vec::new());
         for place in (first..).take(self.all.len()).map(|place| place % self.all.len()) {
             let node = &self.all[place];
             match call(node) {
                 Ok(answer) => {
                     if place != first {
-                        self.current.store(place, Ordering::Relaxed);
-                        tracing::info!(
-                            node = node.url,
-                            "switched to another node, because a request to the previous one failed"
-                        );
+                        self.prefer(place);
                     }
                     return Ok(answer);
                 }
-                Err(error) => failures.push((node.url.clone(), named(node, error))),
+                Err(error) => {
+                    log_lie(node, &error);
+                    failures.push((node.describe(&error), error));
+                }
             }
         }
         Err(Failures(failures))
@@ -143,9 +168,9 @@ impl Nodes {
     }
 }
 
-/// Logs the node's URL if the error is one that no honest node causes, and returns the error.
-pub(super) fn named(node: &Node, error: ClientError) -> ClientError {
-    if is_lie(&error) {
+/// Logs the node's URL if the error is one that no honest node causes.
+pub(super) fn log_lie(node: &Node, error: &ClientError) {
+    if is_lie(error) {
         tracing::error!(
             node = node.url,
             %error,
@@ -153,7 +178,6 @@ pub(super) fn named(node: &Node, error: ClientError) -> ClientError {
              response was altered in transit"
         );
     }
-    error
 }
 
 fn is_lie(error: &ClientError) -> bool {
@@ -163,29 +187,25 @@ fn is_lie(error: &ClientError) -> bool {
     }
 }
 
-/// The URL and the error of each node, after a request has failed on all of them.
+/// The description and the error of each node, after a request has failed on all of them.
 #[derive(Debug)]
 pub(super) struct Failures(Vec<(String, ClientError)>);
 
 impl Failures {
     pub(super) fn may_pass(&self) -> bool {
-        self.0.iter().any(|(_, error)| {
-            error.is_transient()
-                || matches!(error, ClientError::Proof(ProofError::Outdated { .. }))
-                || matches!(error.reason(), Some("behind" | "stopping" | "timeout" | "not_provable"))
-        })
+        self.0.iter().any(|(_, error)| error.is_temporary())
     }
 }
 
 impl From<Failures> for FileError {
     fn from(Failures(all): Failures) -> Self {
-        let said = all.iter().map(|(url, error)| match error {
-            ClientError::Unreachable { .. } | ClientError::NotANode { .. } => error.to_string(),
-            error if error.reason() == Some("unknown_method") => {
-                format!("{url} runs a release that does not support shared folders. Upgrade that node")
-            }
-            error => format!("{url}: {error}"),
-        });
-        Self::Node(format!("the request failed on every node: {}", said.collect::<Vec<_>>().join("; ")))
+        failed_everywhere(all.into_iter().map(|(description, _)| description))
     }
+}
+
+pub(super) fn failed_everywhere(descriptions: impl Iterator<Item = String>) -> FileError {
+    FileError::Node(format!(
+        "the request failed on every node: {}",
+        descriptions.collect::<Vec<_>>().join("; ")
+    ))
 }

@@ -1,20 +1,21 @@
 //! Turns a shared folder's changes into transactions with consecutive nonces, and finds out what became of
 //! each.
 
-use super::delivery::Fate;
 use super::{Chain, Node};
 use crate::error::{FileError, Result};
 use crate::lock;
 use crate::store::{Change, Step};
 use quorate_rpc_client::ClientError;
 use quorate_rpc_types::folder::{Key, digest};
+use quorate_rpc_types::status::PendingNonceView;
+use quorate_sdk_logic::Nonces;
 use quorate_types::codec::{DecodeError, List};
 use quorate_types::crypto::SecretKey;
 use quorate_types::receipt::ExecutionError;
 use quorate_types::state::AccountStatus;
 use quorate_types::{AccountId, Height, Nonce, TimestampMs, Transaction, TransactionBody};
 use std::collections::BTreeSet;
-use std::sync::Mutex;
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 /// The maximum number of transactions in flight, each of up to 60 kB. They delay other clients' transactions,
@@ -32,8 +33,8 @@ pub(super) struct Sender {
 
 #[derive(Debug, Default)]
 struct Turn {
-    /// The sending account and its next nonce, if they are known.
-    next: Option<(AccountId, Nonce)>,
+    /// The sending account and its nonces, if its last transaction was committed.
+    next: Option<(AccountId, Arc<Nonces>)>,
     /// The latest folder changes whose outcome is unknown, with their transactions.
     unsettled: Option<(Vec<Change>, Vec<Transaction>)>,
 }
@@ -53,6 +54,14 @@ impl Sender {
     }
 }
 
+/// Returns the nonces of an account whose committed nonce is known. The relay counts no pending transactions of others,
+/// because it could not fill the gap if one of them were dropped.
+pub(super) fn nonces_from(committed: Nonce) -> Arc<Nonces> {
+    let nonces = Arc::<Nonces>::default();
+    nonces.observe(&PendingNonceView::new(committed, &[], None, Height::ZERO), Duration::ZERO);
+    nonces
+}
+
 pub(super) fn unsendable(error: DecodeError) -> FileError {
     FileError::Node(format!("the change to the folder exceeds the limits of a transaction: {error}"))
 }
@@ -64,12 +73,20 @@ impl Chain {
         let mut turn = lock(&self.sender.turn);
         let before = lock(&self.cache).floor();
         while Instant::now() < deadline && !changes.is_empty() {
-            let (transactions, mut may_be_out) = match turn.unsettled.take_if(|(sent, _)| sent == changes) {
-                Some((_, transactions)) => (transactions, true),
-                None => (self.sign_all(turn.next.take(), changes)?, false),
+            let (known, mut reserved) = (turn.next.take(), Vec::new());
+            let (transactions, sender) = match turn.unsettled.take_if(|(sent, _)| sent == changes) {
+                Some((_, transactions)) => (transactions, None),
+                None => {
+                    let keys = self.signing_keys()?;
+                    let (account, nonces) = self.sending_account(known, &keys)?;
+                    reserved.extend(changes.iter().map(|_| nonces.reserve()));
+                    let signed = reserved.iter().zip(changes);
+                    let signed = signed.map(|(one, change)| self.sign(account, one.nonce, change, &keys));
+                    (signed.collect::<Result<_, _>>().map_err(unsendable)?, Some((account, nonces)))
+                }
             };
             transactions.iter().for_each(|one| lock(&self.cache).sending(one.id()));
-            let executed = match self.settle(changes, &transactions, deadline, &mut may_be_out) {
+            let executed = match self.settle(changes, &transactions, deadline, sender.is_none()) {
                 Ok(executed) => executed,
                 Err(error) => {
                     lock(&self.cache).disown(&changes.concat());
@@ -83,8 +100,10 @@ impl Chain {
                 std::thread::sleep(Duration::from_micros(rand::random_range(0..10_000)));
                 continue;
             }
-            let last = executed.last().into_iter().flatten().zip(transactions.last()).next();
-            turn.next = last.map(|(_, last)| (last.body().account, last.body().nonce.next()));
+            if let (Some(Some(_)), Some(last)) = (executed.last(), reserved.pop()) {
+                last.committed(Some(Duration::ZERO));
+                turn.next = sender;
+            }
             let outcomes = changes.iter().zip(&transactions).zip(executed);
             let outcomes =
                 outcomes.map(|((change, sent), executed)| self.record(change, sent, executed)).collect();
@@ -102,7 +121,7 @@ impl Chain {
         changes: &[Change],
         transactions: &[Transaction],
         deadline: Instant,
-        may_be_out: &mut bool,
+        may_exist: bool,
     ) -> Result<Vec<Option<Executed>>> {
         let (mut all, mut required) = (Vec::<Option<Executed>>::new(), BTreeSet::new());
         let mut later_success = None;
@@ -115,22 +134,16 @@ impl Chain {
             let executed = if is_implied {
                 later_success.clone()
             } else {
-                let fate = if all.is_empty() {
-                    self.nodes.deliver(transactions, deadline, may_be_out)?
-                } else if *may_be_out {
-                    self.nodes.find(&transactions[place], deadline)?
+                let found = if all.is_empty() {
+                    self.nodes.deliver(transactions, deadline, may_exist)?
                 } else {
-                    Fate::Overtaken
+                    self.nodes.find(&transactions[place], deadline)?
                 };
-                match fate {
-                    Fate::Committed(found) => Some(Executed {
-                        height: found.committed.height,
-                        time: found.timestamp_ms,
-                        error: found.committed.receipt.error,
-                    }),
-                    Fate::Overtaken => None,
-                    Fate::Refused(error) => return Err(error),
-                }
+                found.map(|found| Executed {
+                    height: found.committed.height,
+                    time: found.timestamp_ms,
+                    error: found.committed.receipt.error,
+                })
             };
             if executed.as_ref().is_some_and(|executed| executed.error.is_none()) {
                 later_success.clone_from(&executed);
@@ -165,16 +178,24 @@ impl Chain {
         }
     }
 
-    fn sign_all(&self, next: Option<(AccountId, Nonce)>, changes: &[Change]) -> Result<Vec<Transaction>> {
+    fn signing_keys(&self) -> Result<Vec<&SecretKey>> {
         let signers = lock(&self.standing).signers.clone()?;
-        let keys: Vec<_> = self.keys.iter().filter(|key| signers.contains(&key.public())).collect();
-        let known = next
-            .filter(|(account, _)| *account == self.folder || signers.iter().any(|key| key.0 == account.0));
-        let (account, nonce) =
-            known.map_or_else(|| self.nodes.ask(|node| self.account_to_send(node, &keys)), Ok)?;
-        let signed =
-            (nonce.0..).zip(changes).map(|(nonce, change)| self.sign(account, Nonce(nonce), change, &keys));
-        signed.collect::<Result<_, _>>().map_err(unsendable)
+        Ok(self.keys.iter().filter(|key| signers.contains(&key.public())).collect())
+    }
+
+    /// Returns the `known` sending account if `keys` can still sign for it, or else asks a node.
+    fn sending_account(
+        &self,
+        known: Option<(AccountId, Arc<Nonces>)>,
+        keys: &[&SecretKey],
+    ) -> Result<(AccountId, Arc<Nonces>)> {
+        let is_own =
+            |account| account == self.folder || keys.iter().any(|key| account == key.public().into());
+        if let Some(known) = known.filter(|(account, _)| is_own(*account)) {
+            return Ok(known);
+        }
+        let (account, nonce) = self.nodes.ask(|node| self.account_to_send(node, keys))?;
+        Ok((account, nonces_from(nonce)))
     }
 
     /// Chooses the sending account and returns its next nonce. It prefers a writer's own account, because all

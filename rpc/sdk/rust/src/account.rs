@@ -2,23 +2,21 @@
 
 use crate::client::Client;
 use crate::error::{Error, ErrorKind};
+use crate::failover::Attempts;
 use crate::host::Signer;
-use crate::lock::lock;
-use crate::nonces::{Nonces, Reserved};
 use crate::receipt::Receipt;
-use crate::status::Status;
-use quorate_rpc_types::Call;
 use quorate_rpc_types::block::{Outcome as Executed, TransactionAnswer};
 use quorate_rpc_types::idempotency::{
     GUARD_STEPS, IdempotencyKey, fingerprint, is_repetition, protect, unique_marker,
 };
-use quorate_rpc_types::status::{PendingNonce, PendingNonceView};
+use quorate_rpc_types::status::{MISSING_NONCES_MAX, PendingNonceView};
+use quorate_rpc_types::submit::BroadcastTxSync;
+use quorate_sdk_logic::{Nonces, Status, Transport, pending_nonces};
 use quorate_types::codec::List;
 use quorate_types::crypto::{Domain, signed_bytes};
 use quorate_types::instruction::INSTRUCTIONS_MAX;
 use quorate_types::{AccountId, Height, Nonce, Step, Transaction, TransactionBody};
-use serde_json::json;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 /// The options of one transaction.
 #[derive(Clone, Default)]
@@ -50,7 +48,7 @@ pub struct Account {
     pub(crate) client: Client,
     address: AccountId,
     signers: Vec<Arc<dyn Signer>>,
-    pub(crate) nonces: Arc<Mutex<Nonces>>,
+    pub(crate) nonces: Arc<Nonces>,
 }
 
 /// A transaction that lacks only its nonce and its signatures.
@@ -90,9 +88,7 @@ impl Client {
         }
         match payment.status {
             Status::Committed(answer) => Ok(Some(Receipt { repeated: true, ..(*answer).into() })),
-            Status::Never(view) | Status::Open(view) => {
-                Err(Error::new(ErrorKind::AlreadyExecuted, view.message))
-            }
+            status => Err(Error::already_executed(status.into())),
         }
     }
 
@@ -139,31 +135,6 @@ impl Account {
         self.send_plan(&plan).await
     }
 
-    pub(crate) async fn send_plan(&self, plan: &Plan) -> Result<Receipt, Error> {
-        let deadline = self.client.deadline();
-        loop {
-            if let Some(receipt) = self.client.earlier_payment(&plan.body).await? {
-                return Ok(receipt);
-            }
-            let body = self.client.with_gas(&plan.body).await?;
-            if lock(&self.nonces).is_stale(self.client.0.host.elapsed()) {
-                self.sync_nonces().await?;
-            }
-            let reserved = Reserved::next(&self.nonces);
-            let body = TransactionBody { nonce: reserved.nonce, ..body };
-            let transaction = self.sign(vec![body], &plan.options.co_signers).await?.remove(0);
-            if let Some(receipt) = self.deliver(reserved, &transaction, false, deadline).await? {
-                return Ok(receipt);
-            }
-            if self.client.time_left(deadline).is_zero() {
-                return Err(Error::new(
-                    ErrorKind::Unavailable,
-                    "other processes used each nonce first, so nothing was executed",
-                ));
-            }
-        }
-    }
-
     /// Prepares a transaction from the caller's steps (instructions). It adds the steps that enforce the
     /// idempotency key, or without a key a step that makes the transaction unique.
     pub(crate) async fn plan(&self, steps: Vec<Step>, options: SendOptions) -> Result<Plan, Error> {
@@ -179,7 +150,7 @@ impl Account {
         let body = TransactionBody {
             valid_until: options.valid_until.unwrap_or_default(),
             sponsor: options.sponsor,
-            ..self.body(Nonce::ZERO, steps).await?
+            ..self.body(steps).await?
         };
         let signers = self.signers.iter().chain(&options.co_signers).map(|signer| signer.public_key());
         self.client.check_version(&body, signers.collect()).await?;
@@ -187,23 +158,47 @@ impl Account {
         Ok(Plan { body, options })
     }
 
-    async fn body(&self, nonce: Nonce, steps: Vec<Step>) -> Result<TransactionBody, Error> {
+    /// Returns a body with exactly these steps and the nonce 0, for [`Self::send_with`].
+    ///
+    /// # Errors
+    /// Fails if there are no steps or too many, or if the chain's id is unknown and no node responds.
+    pub async fn body(&self, steps: Vec<Step>) -> Result<TransactionBody, Error> {
         let (chain, instructions) = (self.client.chain_id().await?.into(), List::new(steps)?);
         Ok(TransactionBody {
             chain,
             account: self.address,
-            nonce,
+            nonce: Nonce::ZERO,
             valid_until: Height::ZERO,
             sponsor: None,
             instructions,
         })
     }
 
-    /// Asks a node for the account's nonces.
-    pub(crate) async fn sync_nonces(&self) -> Result<PendingNonceView, Error> {
-        let view = self.client.ask(&PendingNonce { address: self.address }).await?;
-        lock(&self.nonces).observe(&view, self.client.0.host.elapsed());
+    /// Returns the body of a transaction that only uses up a nonce. It fails as [`Self::body`] does.
+    pub async fn empty_body(&self) -> Result<TransactionBody, Error> {
+        self.body(vec![unique_marker(self.client.0.host.random())]).await
+    }
+
+    /// Asks a node for the account's committed, pending and stuck nonces.
+    ///
+    /// # Errors
+    /// Fails if the account does not exist, or if no node responds.
+    pub async fn pending_nonces(&self) -> Result<PendingNonceView, Error> {
+        let (mut attempts, mut route) = (Attempts::new(&self.client), self.client.route(None));
+        let view = loop {
+            match pending_nonces(&mut route, attempts.node, self.address).await {
+                Ok(view) => break view,
+                Err(error) => attempts.failed(error).await?,
+            }
+        };
+        self.nonces.observe(&view, self.client.0.host.elapsed());
         Ok(view)
+    }
+
+    /// Returns the nonce that the account's next transaction would get. It fails as [`Self::pending_nonces`] does.
+    pub async fn next_nonce(&self) -> Result<Nonce, Error> {
+        self.pending_nonces().await?;
+        Ok(self.nonces.reserve().nonce)
     }
 
     /// Returns the account's own signers and the co-signers, each key once.
@@ -241,29 +236,33 @@ impl Account {
             .collect()
     }
 
+    pub(crate) async fn sign_one(
+        &self,
+        body: TransactionBody,
+        co_signers: &[Arc<dyn Signer>],
+    ) -> Result<Transaction, Error> {
+        Ok(self.sign(vec![body], co_signers).await?.remove(0))
+    }
+
     pub(crate) async fn empty_transaction(&self, nonce: Nonce) -> Result<Transaction, Error> {
-        let body = self.body(nonce, vec![unique_marker(self.client.0.host.random())]).await?;
+        let body = TransactionBody { nonce, ..self.empty_body().await? };
         self.client.check_consent(&body).await?;
-        Ok(self.sign(vec![body], &[]).await?.remove(0))
+        self.sign_one(body, &[]).await
     }
 
     /// Submits empty transactions for the stuck nonces below `below` that no running call holds. Failures are ignored,
     /// because the waiting call tries again.
     pub(crate) async fn fill_gaps(&self, node: usize, below: Nonce) {
-        let call = json!(PendingNonce { address: self.address });
-        let Ok(view) = self.client.call_node::<PendingNonceView>(node, PendingNonce::METHOD, &call).await
-        else {
+        if self.signers.is_empty() {
             return;
-        };
-        for nonce in view
-            .stuck()
-            .into_iter()
-            .filter(|nonce| *nonce < below)
-            .take(quorate_rpc_types::status::MISSING_NONCES_MAX)
-        {
-            let Some(reserved) = Reserved::claim(&self.nonces, nonce) else { continue };
+        }
+        let route = &mut self.client.route(None);
+        let Ok(view) = pending_nonces(route, node, self.address).await else { return };
+        for nonce in view.stuck().into_iter().filter(|nonce| *nonce < below).take(MISSING_NONCES_MAX) {
+            let Some(reserved) = self.nonces.claim(nonce) else { continue };
             let Ok(transaction) = self.empty_transaction(nonce).await else { return };
-            if self.client.broadcast(node, &transaction).await.is_err() {
+            let call = BroadcastTxSync { tx: hex::encode(transaction.bytes()) };
+            if route.call(node, call).await.is_err() {
                 return;
             }
             reserved.submitted();

@@ -5,15 +5,15 @@
 
 use crate::account::{Account, Plan, SendOptions};
 use crate::client::Client;
+use crate::delivery::{Sent, origin_of};
 use crate::error::{Error, ErrorKind};
 use crate::host::Request;
-use crate::nonces::Reserved;
 use crate::receipt::Receipt;
-use crate::status::Status;
 use quorate_rpc_types::block::{BlockResults, CommittedView, TransactionAnswer};
 use quorate_rpc_types::contract_calls::GasEstimate;
 use quorate_rpc_types::state::{DATA_KEYS_MAX, DataMany};
 use quorate_rpc_types::{At, RpcError};
+use quorate_sdk_logic::{Delivery, Status, Wait, is_nonce_conflict, may_be_done, status};
 use quorate_types::codec::{List, encode};
 use quorate_types::{Height, Step, Transaction, TransactionId};
 use serde::Deserialize;
@@ -100,8 +100,8 @@ impl Account {
     /// means that no further batch should be tried. A plan without a result has not been executed and never
     /// will be.
     async fn send_batch(&self, plans: &[Plan], batch: &[usize], results: &mut Results) -> Result<(), Error> {
-        let (client, before) = (&self.client, self.sync_nonces().await?.height);
-        let reserved: Vec<_> = batch.iter().map(|_| Reserved::next(&self.nonces)).collect();
+        let (client, before) = (&self.client, self.pending_nonces().await?.height);
+        let reserved: Vec<_> = batch.iter().map(|_| self.nonces.reserve()).collect();
         let bodies =
             batch.iter().zip(&reserved).map(|(index, one)| plans[*index].with_nonce(one.nonce)).collect();
         let transactions = self.sign(bodies, &[]).await?;
@@ -122,9 +122,14 @@ impl Account {
                     Some(client.conclude(transaction.body(), answer).await)
                 }
                 // Even a refused transaction has left this process, so it must not be reported as unsent.
-                (None, Some(cause)) => Some(Err(Error::outcome_unknown(transaction, is_idempotent, cause))),
+                (None, Some(cause)) => {
+                    Some(Err(Error::outcome_unknown(transaction, is_idempotent, Error::clone(cause))))
+                }
                 (None, None) => {
-                    self.deliver(reserved, transaction, may_exist, client.deadline()).await.transpose()
+                    let delivery =
+                        Delivery::new(origin_of(transaction.body()), Wait::InTurn, client.0.timeout);
+                    let sent = self.deliver(reserved, transaction, delivery.may_exist(may_exist)).await;
+                    sent.transpose().map(|sent| sent.and_then(Sent::receipt))
                 }
             };
             let error = results[*index].as_ref().and_then(|result| result.as_ref().err());
@@ -189,7 +194,7 @@ impl Client {
         let mut may_exist = vec![true; transactions.len()];
         for Refused { index, error } in view.map(|view| view.refused).unwrap_or_default() {
             if let Some(flag) = may_exist.get_mut(index) {
-                *flag = Error::from(error).may_have_arrived();
+                *flag = may_be_done(&error) || is_nonce_conflict(&error);
             }
         }
         may_exist
@@ -204,7 +209,9 @@ impl Client {
         answers: &mut HashMap<TransactionId, TransactionAnswer>,
     ) -> Result<(), Error> {
         let Some(last) = transactions.iter().max_by_key(|one| one.body().nonce) else { return Ok(()) };
-        let Status::Committed(end) = self.status_at_node(node, last, PATIENCE).await? else { return Ok(()) };
+        let Status::Committed(end) = status(&mut self.route(None), node, last, PATIENCE).await? else {
+            return Ok(());
+        };
         let wanted: HashMap<_, _> = transactions.iter().map(|one| (one.id(), one)).collect();
         // Reading more blocks than there are transactions would be slower than asking for each.
         for height in (before.next().0..=end.committed.height.0).rev().take(transactions.len()).map(Height) {

@@ -4,11 +4,11 @@ use crate::consent_policy::Consent;
 use crate::error::{Error, ErrorKind};
 use crate::host::Host;
 use crate::lock::lock;
-use crate::nonces::Nonces;
 use crate::trust::Trust;
 use quorate_genesis::Genesis;
 use quorate_rpc_types::node::StatusOf;
-use quorate_types::proof::Pin;
+use quorate_sdk_logic::Nonces;
+use quorate_types::proof::{LightClient, Pin};
 use quorate_types::{AccountId, ChainId, Height};
 use std::collections::{HashMap, HashSet};
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
@@ -27,6 +27,10 @@ pub struct Settings {
     /// The text of the genesis document. With it, the client verifies state, blocks and receipts against
     /// their proofs. Without it, it trusts the nodes.
     pub genesis: Option<String>,
+    /// Verified validator sets to start from, such as those of a trust file. They take the place of `genesis`.
+    pub light_client: Option<LightClient>,
+    /// The chain for which transactions are signed. The default is that of the genesis document, or else of a node.
+    pub chain_id: Option<ChainId>,
     /// A recent validator set from a source that you trust, which protects against stolen keys of earlier epochs.
     pub trusted_checkpoint: Option<Pin>,
     /// The time for which a call tries to determine the outcome of a transaction. The default is 60 seconds.
@@ -47,6 +51,8 @@ impl Settings {
         Self {
             urls,
             genesis: None,
+            light_client: None,
+            chain_id: None,
             trusted_checkpoint: None,
             timeout,
             request_timeout,
@@ -73,7 +79,7 @@ pub(crate) struct Shared {
     pub(crate) preferred: AtomicUsize,
     /// The light client, if responses are verified.
     pub(crate) trust: Option<Mutex<Trust>>,
-    pub(crate) nonces: Mutex<HashMap<AccountId, Arc<Mutex<Nonces>>>>,
+    pub(crate) nonces: Mutex<HashMap<AccountId, Arc<Nonces>>>,
     /// Whether a node has reported protocol version 3 or later. The version never falls.
     pub(crate) has_version_3: AtomicBool,
     chain: OnceLock<ChainId>,
@@ -105,8 +111,9 @@ impl Client {
     /// # Errors
     /// Fails if there is no URL, or if a URL, the genesis document or the trusted checkpoint is invalid.
     pub fn with_host(settings: Settings, host: impl Host) -> Result<Self, Error> {
-        let Settings { urls, genesis, trusted_checkpoint, timeout, request_timeout, consent, on_warning } =
-            settings;
+        let Settings {
+            urls, genesis, trusted_checkpoint, timeout, request_timeout, consent, on_warning, ..
+        } = settings;
         if urls.is_empty() {
             return Err(Error::invalid("a client needs the URL of at least one node"));
         }
@@ -114,7 +121,16 @@ impl Client {
         let genesis = genesis.map(|text| Genesis::from_json(&text)).transpose();
         let genesis = genesis
             .map_err(|error| Error::invalid(format_args!("the genesis document is invalid: {error}")))?;
-        let light = match (genesis.map(|genesis| genesis.to_light_client()), trusted_checkpoint) {
+        let light = settings.light_client.or_else(|| genesis.map(|genesis| genesis.to_light_client()));
+        let proven_chain = light.as_ref().map(LightClient::chain);
+        if let Some((given, proven)) =
+            settings.chain_id.zip(proven_chain).filter(|(given, proven)| given != proven)
+        {
+            return Err(Error::invalid(format_args!(
+                "the genesis document is for chain {proven}, not {given}"
+            )));
+        }
+        let light = match (light, trusted_checkpoint) {
             (Some(light), Some(checkpoint)) => Some(light.pinned(checkpoint).map_err(Error::invalid)?),
             (None, Some(_)) => {
                 return Err(Error::invalid("a trusted checkpoint needs the genesis document too"));
@@ -130,7 +146,7 @@ impl Client {
             on_warning,
             consent_checked: Mutex::default(),
             preferred: AtomicUsize::new(0),
-            chain: light.as_ref().map_or_else(OnceLock::new, |light| light.chain().into()),
+            chain: settings.chain_id.or(proven_chain).map_or_else(OnceLock::new, OnceLock::from),
             trust: light.map(|light| Mutex::new(Trust::new(light))),
             nonces: Mutex::default(),
             has_version_3: AtomicBool::new(false),
@@ -144,7 +160,7 @@ impl Client {
         self.0.trust.is_some()
     }
 
-    /// Returns the chain's id, from the genesis document or else from a node.
+    /// Returns the chain's id, from the settings or else from a node.
     ///
     /// # Errors
     /// Fails if a node must be asked and none responds.
@@ -157,7 +173,7 @@ impl Client {
     }
 
     /// Returns the nonces of an account, which all its [`Account`](crate::Account) values share.
-    pub(crate) fn nonces_of(&self, address: AccountId) -> Arc<Mutex<Nonces>> {
+    pub(crate) fn nonces_of(&self, address: AccountId) -> Arc<Nonces> {
         let mut accounts = lock(&self.0.nonces);
         if !accounts.contains_key(&address) && accounts.len().is_multiple_of(IDLE_ACCOUNTS) {
             accounts.retain(|_, nonces| Arc::strong_count(nonces) > 1);

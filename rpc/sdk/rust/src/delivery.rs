@@ -1,152 +1,133 @@
-//! Submits one signed transaction until its outcome is known.
-//!
-//! Repeating the same bytes is always safe. A caller may sign a payment without an idempotency key again only
-//! after [`Outcome::Never`], which rests on a proof. A lost response therefore cannot make it pay twice. Nor
-//! can a dishonest node, if the client has a genesis document with which to verify the proof.
+//! Signs and delivers a transaction, and turns the result of its delivery into a receipt or an error.
 
-use crate::account::Account;
+use crate::account::{Account, Plan};
 use crate::client::Client;
 use crate::error::{Error, ErrorKind};
-use crate::failover::PAUSE;
-use crate::nonces::Reserved;
 use crate::receipt::Receipt;
-use crate::status::Status;
-use quorate_rpc_types::Call;
-use quorate_rpc_types::block::TransactionAnswer;
+use quorate_rpc_types::block::ReceiptView;
 use quorate_rpc_types::idempotency::IdempotencyKey;
-use quorate_rpc_types::status::{StatusReason, TxStatusView};
-use quorate_rpc_types::submit::{BroadcastTxSync, SubmittedView};
-use quorate_types::{Nonce, Transaction};
-use serde_json::json;
+use quorate_sdk_logic::{Delivered, Delivery, Fate, Origin, Reserved, Wait};
+use quorate_types::{Nonce, Transaction, TransactionBody, TransactionId};
 use std::time::Duration;
 
-/// The time for which one node waits for the commit, before the transaction is sent to the next one.
-const PATIENCE: Duration = Duration::from_secs(1);
-
-pub(crate) enum Outcome {
-    Committed(Box<TransactionAnswer>),
-    /// The transaction has expired, or another has used its nonce.
-    Never(Box<TxStatusView>),
-    /// The nonce is used, but no node can tell by which transaction.
-    Untraceable(Box<TxStatusView>),
+/// The options of [`Account::send_with`] and [`Client::send_signed`].
+#[derive(Clone, Copy, Debug, Default)]
+#[non_exhaustive]
+pub struct Sending {
+    /// The transaction's nonce. If you set it, the transaction is never signed again with another.
+    pub nonce: Option<Nonce>,
+    /// Whether to return once a node has accepted the transaction. A payment with an idempotency key that
+    /// [`Account::send_with`] sends is always awaited.
+    pub no_wait: bool,
+    /// Whether the first rejection ends the call even if it is temporary, as suits an interactive program. One node then
+    /// waits for the commit, and its `commit_timeout` ends the call too, so choose a longer request timeout.
+    pub fail_fast: bool,
 }
 
-/// The delivery of one transaction.
-pub(crate) struct Delivery<'a> {
-    pub(crate) client: &'a Client,
-    pub(crate) transaction: &'a Transaction,
-    /// The account that fills the gaps below the transaction's nonce, if its keys are at hand.
-    pub(crate) account: Option<&'a Account>,
-    /// Whether repeating the caller's call is safe even if this transaction is committed.
-    pub(crate) is_idempotent: bool,
-    /// Whether a node may already have the transaction.
-    pub(crate) may_exist: bool,
-    pub(crate) deadline: Duration,
-}
-
-impl Delivery<'_> {
-    /// Returns the outcome. After any error but `OutcomeUnknown`, no node claims to have accepted the transaction.
-    pub(crate) async fn run(mut self) -> Result<Outcome, Error> {
-        let (client, nodes) = (self.client, self.client.0.urls.len());
-        let (mut node, mut refusals, mut without_history) = (client.preferred_node(), 0, 0);
-        for attempt in 1_usize.. {
-            let began = client.0.host.elapsed();
-            let (last, mut pause) = match self.attempt(node).await {
-                Ok(Status::Committed(answer)) => return Ok(Outcome::Committed(answer)),
-                Ok(Status::Never(view)) => return Ok(Outcome::Never(view)),
-                Ok(Status::Open(view)) => {
-                    without_history += usize::from(matches!(
-                        view.reason,
-                        StatusReason::NoHistory | StatusReason::SameContent
-                    ));
-                    if without_history > nodes {
-                        return Ok(Outcome::Untraceable(view));
-                    }
-                    if let (Some(account), Some(_)) = (self.account, view.stuck_nonce) {
-                        account.fill_gaps(node, self.transaction.body().nonce).await;
-                    }
-                    node = client.node_after(node);
-                    (Error::new(ErrorKind::Unavailable, view.message), PAUSE)
-                }
-                Err(error) => {
-                    refusals = if error.is_temporary() { 0 } else { refusals + 1 };
-                    let is_hopeless =
-                        if error.is_of_node() { refusals >= nodes } else { !error.is_temporary() };
-                    let wait = error.retry_after().unwrap_or(PAUSE);
-                    if !self.may_exist && (is_hopeless || wait >= client.time_left(self.deadline)) {
-                        return Err(error.refusal_of(self.transaction, self.is_idempotent));
-                    }
-                    if error.is_of_node() {
-                        node = client.leave(node);
-                    }
-                    let is_round_over = !error.is_of_node() || attempt.is_multiple_of(nodes);
-                    (error, if is_round_over { wait } else { Duration::ZERO })
-                }
-            };
-            pause = pause.saturating_sub(client.0.host.elapsed().saturating_sub(began));
-            if self.may_exist && pause >= client.time_left(self.deadline) {
-                return Err(Error::outcome_unknown(self.transaction, self.is_idempotent, last));
-            }
-            if !pause.is_zero() {
-                client.0.host.sleep(pause).await;
-            }
-        }
-        Err(Error::outcome_unknown(self.transaction, self.is_idempotent, "too many attempts"))
-    }
-
-    /// Submits the transaction to one node, and lets that node wait for its outcome.
-    async fn attempt(&mut self, node: usize) -> Result<Status, Error> {
-        let refusal = match self.client.broadcast(node, self.transaction).await {
-            Ok(()) => None,
-            // A node that reports a nonce conflict could still keep the bytes, so only the status decides.
-            Err(error) if error.is_nonce_conflict() => None,
-            Err(error) => {
-                self.may_exist |= error.may_have_arrived();
-                if !self.may_exist || error.is_of_node() {
-                    return Err(error);
-                }
-                Some(error)
-            }
+impl Sending {
+    pub(crate) fn delivery(self, origin: Origin, timeout: Duration) -> Delivery {
+        let wait = match (self.no_wait, self.fail_fast) {
+            (true, _) => Wait::No,
+            (false, true) => Wait::AtNode,
+            (false, false) => Wait::InTurn,
         };
-        self.may_exist = true;
-        let wait = PATIENCE.min(self.client.time_left(self.deadline));
-        match (self.client.status_at_node(node, self.transaction, wait).await?, refusal) {
-            (Status::Open(_), Some(refusal)) => Err(refusal),
-            (status, _) => Ok(status),
+        Delivery::new(origin, wait, timeout).fail_fast(self.fail_fast)
+    }
+}
+
+/// A transaction that was sent.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub enum Sent {
+    /// A node has accepted the transaction with this id, and its commit was not awaited.
+    Accepted(TransactionId),
+    /// The transaction was committed and has succeeded.
+    Committed(Box<Receipt>),
+}
+
+impl Sent {
+    /// Returns the receipt of a transaction whose commit was awaited.
+    pub(crate) fn receipt(self) -> Result<Receipt, Error> {
+        match self {
+            Self::Committed(receipt) => Ok(*receipt),
+            Self::Accepted(id) => Err(Error::invalid(format_args!("the commit of {id} was not awaited"))),
         }
     }
+}
+
+/// Returns the origin of a body whose nonce this client has chosen.
+pub(crate) fn origin_of(body: &TransactionBody) -> Origin {
+    if IdempotencyKey::of(body).is_some() { Origin::Guarded } else { Origin::Fresh }
 }
 
 impl Account {
+    pub(crate) async fn send_plan(&self, plan: &Plan) -> Result<Receipt, Error> {
+        let sign = |body| self.sign_one(body, &plan.options.co_signers);
+        self.send_with(&plan.body, Sending::default(), |_: &ReceiptView| Ok(()), sign).await?.receipt()
+    }
+
+    /// Sends a body as [`Self::send`] does, for a program that checks and signs transactions itself.
+    ///
+    /// `inspect` is that of [`Client::with_gas`]. `sign` receives the body with its gas limits and nonce, once for each
+    /// nonce that is tried. It must randomise its signatures, unless the body has an idempotency key or a unique marker.
+    /// The call adds no step, and checks neither the protocol version nor consent.
+    ///
+    /// # Errors
+    /// Fails as [`Self::send`] does, and with the errors of the two functions.
+    pub async fn send_with<E: From<Error>, F: Future<Output = Result<Transaction, E>>>(
+        &self,
+        body: &TransactionBody,
+        mut sending: Sending,
+        mut inspect: impl FnMut(&ReceiptView) -> Result<(), E>,
+        mut sign: impl FnMut(TransactionBody) -> F,
+    ) -> Result<Sent, E> {
+        let (client, origin) = (&self.client, origin_of(body));
+        let deadline = client.deadline();
+        sending.no_wait &= origin != Origin::Guarded;
+        loop {
+            if let Some(receipt) = client.earlier_payment(body).await? {
+                return Ok(Sent::Committed(Box::new(receipt)));
+            }
+            let body = client.with_gas(body, &mut inspect).await?;
+            if let Some(nonce) = sending.nonce {
+                let transaction = sign(TransactionBody { nonce, ..body }).await?;
+                return Ok(client.send_signed(&transaction, sending).await?);
+            }
+            if self.nonces.is_stale(client.0.host.elapsed()) {
+                self.pending_nonces().await?;
+            }
+            let reserved = self.nonces.reserve();
+            let transaction = sign(TransactionBody { nonce: reserved.nonce, ..body }).await?;
+            // A person may have taken long to approve the signature.
+            let timeout = if sending.fail_fast { client.0.timeout } else { client.time_left(deadline) };
+            let delivery = sending.delivery(origin, timeout);
+            if let Some(sent) = self.deliver(reserved, &transaction, delivery).await? {
+                return Ok(sent);
+            }
+            if client.time_left(deadline).is_zero() {
+                let message = "other processes used each nonce first, so nothing was executed";
+                return Err(Error::new(ErrorKind::Unavailable, message).into());
+            }
+        }
+    }
+
     /// Delivers a signed transaction. Returns `None` if it is safe and useful to sign it again with another nonce.
     pub(crate) async fn deliver(
         &self,
         reserved: Reserved,
         transaction: &Transaction,
-        may_exist: bool,
-        deadline: Duration,
-    ) -> Result<Option<Receipt>, Error> {
-        let (client, is_idempotent) = (&self.client, IdempotencyKey::of(transaction.body()).is_some());
-        match (Delivery { client, transaction, account: Some(self), is_idempotent, may_exist, deadline })
-            .run()
-            .await?
-        {
-            Outcome::Committed(answer) => {
-                reserved.committed(Some(client.0.host.elapsed()));
-                client.conclude(transaction.body(), *answer).await.map(Some)
-            }
-            Outcome::Never(view) if view.reason == StatusReason::Expired => {
-                Err(Error::new(ErrorKind::NeverCommitted, view.message).about(transaction))
-            }
-            Outcome::Untraceable(view) if !is_idempotent => {
-                reserved.committed(None);
-                Err(Error::outcome_unknown(transaction, false, view.message))
-            }
-            Outcome::Never(_) | Outcome::Untraceable(_) => {
-                reserved.committed(None);
-                Ok(None)
-            }
+        delivery: Delivery,
+    ) -> Result<Option<Sent>, Error> {
+        let client = &self.client;
+        let delivered = delivery.run(&mut client.route(Some(self)), transaction).await;
+        reserved.settle(&delivered, client.0.host.elapsed());
+        if delivered.as_ref().is_err_and(|undelivered| undelivered.fate == Fate::Overtaken) {
+            return Ok(None);
         }
+        client
+            .finish(transaction, delivered, origin_of(transaction.body()) == Origin::Guarded)
+            .await
+            .map(Some)
     }
 
     /// Uses up a nonce with an empty transaction, so that no other transaction with that nonce can be committed afterwards.
@@ -158,22 +139,36 @@ impl Account {
     /// Fails as [`Self::send`] does, for example if an earlier nonce is unused.
     pub async fn skip_nonce(&self, nonce: Nonce) -> Result<bool, Error> {
         let (client, transaction) = (&self.client, &self.empty_transaction(nonce).await?);
-        let delivery = Delivery {
-            client,
-            transaction,
-            account: None,
-            is_idempotent: true,
-            may_exist: false,
-            deadline: client.deadline(),
-        };
-        Ok(matches!(delivery.run().await?, Outcome::Committed(_)))
+        let delivery = Delivery::new(Origin::Guarded, Wait::InTurn, client.0.timeout);
+        match delivery.run(&mut client.route(None), transaction).await {
+            Ok(_) => Ok(true),
+            Err(undelivered) if undelivered.fate == Fate::Overtaken => Ok(false),
+            Err(undelivered) => Err(Error::undelivered(transaction, true, undelivered)),
+        }
     }
 }
 
 impl Client {
-    /// Submits a transaction to one node, and returns once it is in that node's mempool.
-    pub(crate) async fn broadcast(&self, node: usize, transaction: &Transaction) -> Result<(), Error> {
-        let call = BroadcastTxSync { tx: hex::encode(transaction.bytes()) };
-        self.call_node::<SubmittedView>(node, BroadcastTxSync::METHOD, &json!(call)).await.map(drop)
+    /// Submits a signed transaction as it is. Anyone can do this, any number of times.
+    ///
+    /// # Errors
+    /// Fails as [`Account::send`] does, and with [`ErrorKind::NeverCommitted`] if the nonce was used otherwise.
+    pub async fn send_signed(&self, transaction: &Transaction, sending: Sending) -> Result<Sent, Error> {
+        let delivered =
+            sending.delivery(Origin::Fixed, self.0.timeout).run(&mut self.route(None), transaction).await;
+        self.finish(transaction, delivered, true).await
+    }
+
+    /// Concludes a delivery. `is_idempotent` states whether the caller's call can be repeated.
+    async fn finish(
+        &self,
+        transaction: &Transaction,
+        delivered: Delivered<Error>,
+        is_idempotent: bool,
+    ) -> Result<Sent, Error> {
+        match delivered.map_err(|undelivered| Error::undelivered(transaction, is_idempotent, undelivered))? {
+            Some(answer) => Ok(Sent::Committed(Box::new(self.conclude(transaction.body(), *answer).await?))),
+            None => Ok(Sent::Accepted(transaction.id())),
+        }
     }
 }

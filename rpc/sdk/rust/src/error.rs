@@ -5,6 +5,8 @@ use quorate_rpc_types::RpcError;
 use quorate_rpc_types::block::ReceiptView;
 use quorate_rpc_types::contract_calls::{revert_data, revert_details};
 use quorate_rpc_types::contracts::ContractReadView;
+use quorate_rpc_types::status::TxStatusView;
+use quorate_sdk_logic::{Failure, Fate, Undelivered, is_of_node, may_be_done};
 use quorate_types::Transaction;
 use quorate_types::codec::DecodeError;
 use quorate_types::ids::ParseIdError;
@@ -56,33 +58,16 @@ struct Details {
     rpc: Option<RpcError>,
     transaction: Option<Transaction>,
     receipt: Option<Receipt>,
+    proof: Option<ProofError>,
+    status: Option<Box<TxStatusView>>,
+    /// The result of the last attempt to deliver the transaction.
+    last: Option<Error>,
+    /// The last nonce conflict that a node has reported for the transaction.
+    conflict: Option<RpcError>,
     is_retry_safe: bool,
+    /// Whether a request without a response may have reached the node.
+    was_sent: bool,
 }
-
-/// The reasons of API errors that describe one node's condition, and that another node may therefore not
-/// have.
-const NODE_REASONS: [&str; 20] = [
-    "behind",
-    "busy",
-    "disk_low",
-    "forbidden",
-    "host_refused",
-    "internal",
-    "not_found",
-    "not_indexed",
-    "not_provable",
-    "origin_refused",
-    "pool_full",
-    "pruned",
-    "rate_limited",
-    "response_too_large",
-    "stale",
-    "stopping",
-    "timeout",
-    "unauthenticated",
-    "unknown_method",
-    "wrong_chain",
-];
 
 impl Error {
     /// Creates an error after which nothing has been executed. A [`Signer`](crate::Signer) can use it to report a failure.
@@ -94,7 +79,12 @@ impl Error {
             rpc: None,
             transaction: None,
             receipt: None,
+            proof: None,
+            status: None,
+            last: None,
+            conflict: None,
             is_retry_safe: true,
+            was_sent: true,
         }))
     }
 
@@ -155,11 +145,7 @@ impl Error {
     }
 
     /// Creates the error for a transaction without a final status. `is_idempotent` states whether the call can be repeated.
-    pub(crate) fn outcome_unknown(
-        transaction: &Transaction,
-        is_idempotent: bool,
-        cause: impl Display,
-    ) -> Self {
+    pub(crate) fn outcome_unknown(transaction: &Transaction, is_idempotent: bool, cause: Self) -> Self {
         let advice = if is_idempotent {
             "It is safe to repeat the same call"
         } else {
@@ -171,16 +157,39 @@ impl Error {
         );
         let mut error = Self::new(ErrorKind::OutcomeUnknown, message).about(transaction);
         error.0.is_retry_safe = is_idempotent;
+        error.0.last = Some(cause);
         error
     }
 
-    /// Marks a node's refusal of a submitted transaction. Nothing proves that the node has not relayed it anyway.
-    pub(crate) fn refusal_of(mut self, transaction: &Transaction, is_idempotent: bool) -> Self {
-        self.0.is_retry_safe = is_idempotent;
-        self.about(transaction)
+    /// Creates the error for a delivery that ended without a commit.
+    pub(crate) fn undelivered(
+        transaction: &Transaction,
+        is_idempotent: bool,
+        end: Undelivered<Self>,
+    ) -> Self {
+        let mut error = match end.fate {
+            // Nothing proves that the node has not relayed the transaction anyway.
+            Fate::Rejected => Self(Box::new(Details { is_retry_safe: is_idempotent, ..*end.cause.0 })),
+            Fate::Overtaken | Fate::Expired => Self::new(ErrorKind::NeverCommitted, end.cause),
+            _ => Self::outcome_unknown(transaction, is_idempotent, end.cause),
+        };
+        error.0.conflict = end.conflict;
+        error.about(transaction)
     }
 
-    pub(crate) fn about(mut self, transaction: &Transaction) -> Self {
+    /// Creates the error for a payment that was made, but whose receipt no node has.
+    pub(crate) fn already_executed(status: TxStatusView) -> Self {
+        let mut error = Self::new(ErrorKind::AlreadyExecuted, &status.message);
+        error.0.status = Some(Box::new(status));
+        error
+    }
+
+    pub(crate) fn sent(mut self, was_sent: bool) -> Self {
+        self.0.was_sent = was_sent;
+        self
+    }
+
+    fn about(mut self, transaction: &Transaction) -> Self {
         self.0.transaction = Some(transaction.clone());
         self
     }
@@ -223,6 +232,38 @@ impl Error {
         self.0.rpc.as_ref()
     }
 
+    /// Returns the error of a node that has led to this one, such as the `commit_timeout` behind an unknown outcome.
+    /// Unlike [`Self::rpc`], it never returns an error that the SDK has created.
+    #[must_use]
+    pub fn node_error(&self) -> Option<&RpcError> {
+        let own = self.rpc().filter(|rpc| rpc.code != 0);
+        own.or_else(|| self.last_failure()?.rpc()).or(self.0.conflict.as_ref())
+    }
+
+    /// Returns the result of the last attempt to deliver a transaction whose outcome is unknown.
+    #[must_use]
+    pub fn last_failure(&self) -> Option<&Self> {
+        self.0.last.as_ref()
+    }
+
+    /// Returns the reason why a proof was rejected, which includes the evidence of a fork.
+    #[must_use]
+    pub fn proof_error(&self) -> Option<&ProofError> {
+        self.0.proof.as_ref().or_else(|| self.last_failure()?.proof_error())
+    }
+
+    /// Returns the status of a payment that was made, but whose receipt no node has.
+    #[must_use]
+    pub fn status(&self) -> Option<&TxStatusView> {
+        self.0.status.as_deref()
+    }
+
+    /// Returns the receipt of the simulation in which a transaction has failed.
+    #[must_use]
+    pub fn simulation(&self) -> Option<ReceiptView> {
+        ReceiptView::deserialize(&self.rpc()?.data["receipt"]).ok()
+    }
+
     /// Returns the signed transaction, for [`Client::status_of`](crate::Client::status_of).
     #[must_use]
     pub fn transaction(&self) -> Option<&Transaction> {
@@ -241,35 +282,34 @@ impl Error {
         if let Some(receipt) = self.receipt() {
             return revert_data(&receipt.committed.receipt).map(<[u8]>::to_vec);
         }
-        let details = &self.rpc()?.data;
-        match details["revert_data"].as_str() {
+        match self.rpc()?.data["revert_data"].as_str() {
             Some(digits) => hex::decode(digits).ok().filter(|data| !data.is_empty()),
-            None => revert_data(&ReceiptView::deserialize(&details["receipt"]).ok()?).map(<[u8]>::to_vec),
+            None => revert_data(&self.simulation()?).map(<[u8]>::to_vec),
         }
     }
 
     /// Checks whether another node might give a different result.
     pub(crate) fn is_of_node(&self) -> bool {
         matches!(self.kind(), ErrorKind::Unavailable | ErrorKind::Unverified)
-            || self.reason().is_some_and(|reason| NODE_REASONS.contains(&reason))
+            || self.rpc().is_some_and(is_of_node)
+    }
+}
+
+impl Failure for Error {
+    fn not_committed(message: String) -> Self {
+        Self::new(ErrorKind::Unavailable, message)
     }
 
-    /// Checks whether a submission was refused for a cause that an earlier copy of the same transaction would explain.
-    pub(crate) fn is_nonce_conflict(&self) -> bool {
-        matches!(
-            self.reason(),
-            Some("duplicate" | "already_committed" | "nonce_taken" | "wrong_nonce" | "expired")
-        )
+    fn rpc(&self) -> Option<&RpcError> {
+        self.0.rpc.as_ref()
     }
 
-    /// Checks whether the node may have accepted a submitted transaction in spite of this error.
-    pub(crate) fn may_have_arrived(&self) -> bool {
-        self.kind() == ErrorKind::Unavailable
-            || self.is_nonce_conflict()
-            || matches!(
-                self.reason(),
-                Some("busy" | "timeout" | "stopping" | "internal" | "response_too_large")
-            )
+    fn is_temporary(&self) -> bool {
+        Self::is_temporary(self)
+    }
+
+    fn may_have_arrived(&self) -> bool {
+        (self.kind() == ErrorKind::Unavailable && self.0.was_sent) || self.rpc().is_some_and(may_be_done)
     }
 }
 
@@ -291,8 +331,10 @@ impl From<RpcError> for Error {
 }
 
 impl From<ProofError> for Error {
-    fn from(error: ProofError) -> Self {
-        Self::unverified(error)
+    fn from(cause: ProofError) -> Self {
+        let mut error = Self::unverified(&cause);
+        error.0.proof = Some(cause);
+        error
     }
 }
 

@@ -5,6 +5,7 @@ use crate::error::{Error, ErrorKind};
 use crate::host::{Request, Response};
 use quorate_rpc_types::statement::StatementOf;
 use quorate_rpc_types::{Call, RpcError, fits};
+use quorate_sdk_logic::PAUSE;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -13,8 +14,6 @@ use std::time::Duration;
 
 /// The number of times that a read tries each node if the errors are temporary.
 const ROUNDS: usize = 3;
-/// The pause after all nodes have failed, unless a node's error specifies another delay.
-pub(crate) const PAUSE: Duration = Duration::from_millis(250);
 /// The longest pause between two rounds of a read.
 pub(crate) const LONGEST_PAUSE: Duration = Duration::from_secs(2);
 /// The time for which a node collects the proof of a statement before it says where to split the period.
@@ -95,7 +94,11 @@ impl Client {
 
     pub(crate) async fn post(&self, request: Request) -> Result<Response, Error> {
         let node = request.node;
-        self.0.host.request(request).await.map_err(|cause| self.unavailable(node, cause))
+        self.0
+            .host
+            .request(request)
+            .await
+            .map_err(|cause| self.unavailable(node, cause).sent(self.0.host.was_sent()))
     }
 
     pub(crate) fn decode<T: DeserializeOwned>(&self, node: usize, response: &Response) -> Result<T, Error> {

@@ -4,6 +4,7 @@ use crate::error::{Error, ErrorKind};
 use quorate_keys::AccountSecret;
 use quorate_rpc_types::key_signature::{plain_signature, witness_of};
 use quorate_types::crypto::{KeyKind, SecretKey, SignatureCheck, strict};
+use quorate_types::proof::Proof;
 use quorate_types::transaction::KeyWitness;
 use quorate_types::{PublicKey, Signature};
 use std::pin::Pin;
@@ -80,6 +81,17 @@ pub trait Host: Send + Sync + 'static {
     /// Returns the function that checks validators' signatures. It must agree with [`strict`] on every input.
     fn signature_check(&self) -> SignatureCheck {
         strict
+    }
+
+    /// Applies the host's own checks to a proof from a node, before the client verifies it.
+    fn check_proof(&self, _node: usize, _proof: &Proof) -> Result<(), Error> {
+        Ok(())
+    }
+
+    /// Checks whether the request that has just failed may have reached the node. Only a host that runs one request at
+    /// a time can rule that out, for example after a refused connection.
+    fn was_sent(&self) -> bool {
+        true
     }
 }
 

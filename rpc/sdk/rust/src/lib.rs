@@ -22,8 +22,8 @@
 //! All I/O goes through the traits [`Host`] and [`Signer`]. The feature `native` implements them with Tokio. The
 //! TypeScript and Python SDKs run this same crate as WebAssembly, and implement them in their own languages.
 //!
-//! `account.rs` takes a nonce from `nonces.rs` and signs. `delivery.rs` then submits the same bytes until it has proof of
-//! the outcome, through `failover.rs` and `verification.rs`.
+//! `account.rs` prepares a transaction, and `delivery.rs` sends it. The choice of its nonce, the retries and the verdict
+//! come from the crate `quorate-sdk-logic`, which reaches the nodes through `transport.rs`.
 
 mod abi_calls;
 mod account;
@@ -44,7 +44,6 @@ mod lock;
 mod multi_party;
 #[cfg(feature = "native")]
 mod native;
-mod nonces;
 pub mod private;
 mod reads;
 mod receipt;
@@ -53,6 +52,7 @@ mod scripted_node_tests;
 mod statements;
 mod status;
 pub mod steps;
+mod transport;
 mod trust;
 mod verification;
 
@@ -61,6 +61,7 @@ pub use account::{Account, SendOptions};
 pub use amount::{Asset, AssetAmount};
 pub use client::{Client, Settings};
 pub use consent_policy::Consent;
+pub use delivery::{Sending, Sent};
 pub use error::{Error, ErrorKind};
 pub use events::{Checkpoint, Events};
 pub use host::{BoxFuture, Host, RESPONSE_BYTES_MAX, Request, Response, Signer};
@@ -75,6 +76,7 @@ pub use quorate_keys as keys;
 pub use quorate_rpc_types as api;
 pub use quorate_rpc_types::proven::Verified;
 pub use quorate_rpc_types::transaction_file::TransactionFile;
+pub use quorate_sdk_logic::block_on;
 pub use quorate_types as types;
 pub use receipt::Receipt;
 pub use statements::WholeStatement;

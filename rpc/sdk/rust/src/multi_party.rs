@@ -2,7 +2,7 @@
 
 use crate::account::{Account, SendOptions};
 use crate::client::Client;
-use crate::delivery::{Delivery, Outcome};
+use crate::delivery::Sending;
 use crate::error::{Error, ErrorKind};
 use crate::host::Signer;
 use crate::receipt::Receipt;
@@ -44,8 +44,8 @@ impl Account {
         options: SendOptions,
     ) -> Result<TransactionFile, Error> {
         let plan = self.plan(steps, options).await?;
-        let body = plan.with_nonce(self.sync_nonces().await?.pending_nonce);
-        let body = self.client.with_gas(&body).await?;
+        let body = plan.with_nonce(self.next_nonce().await?);
+        let body = self.client.with_gas::<Error>(&body, |_| Ok(())).await?;
         let mut file = TransactionFile::new(self.client.chain_id().await?, body);
         file.assets = self.client.labels(&file.body).await?;
         for signer in self.all_signers(&plan.options.co_signers) {
@@ -95,32 +95,6 @@ impl Client {
         self.check_file(file).await?;
         self.check_version(&file.body, file.keys()).await?;
         self.check_consent(&file.body).await?;
-        let transaction = &file.transaction().map_err(Error::invalid)?;
-        let delivery = Delivery {
-            client: self,
-            transaction,
-            account: None,
-            is_idempotent: true,
-            may_exist: false,
-            deadline: self.deadline(),
-        };
-        let outcome = match delivery.run().await {
-            // A committed transaction can be rejected the second time, for example if it replaced its own keys.
-            Err(error) if error.kind() == ErrorKind::Rejected => {
-                match self.status_at_node(self.preferred_node(), transaction, std::time::Duration::ZERO).await
-                {
-                    Ok(crate::status::Status::Committed(answer)) => Outcome::Committed(answer),
-                    _ => return Err(error),
-                }
-            }
-            outcome => outcome?,
-        };
-        match outcome {
-            Outcome::Committed(answer) => self.conclude(&file.body, *answer).await,
-            Outcome::Never(view) => {
-                Err(Error::new(ErrorKind::NeverCommitted, view.message).about(transaction))
-            }
-            Outcome::Untraceable(view) => Err(Error::outcome_unknown(transaction, true, view.message)),
-        }
+        self.send_signed(&file.transaction().map_err(Error::invalid)?, Sending::default()).await?.receipt()
     }
 }

@@ -7,6 +7,7 @@ use quorate_rpc_types::block::{BlockCall, Light};
 use quorate_rpc_types::proven::Verified;
 use quorate_rpc_types::state::{StateAnswer, StateCall};
 use quorate_rpc_types::{At, SAVED_BYTES_MAX, SavedProof, Unproven};
+use quorate_sdk_logic::required;
 use quorate_types::TimestampMs;
 use quorate_types::proof::Proof;
 use serde::Deserialize;
@@ -16,10 +17,6 @@ use serde_json::{Value, json};
 #[derive(Deserialize)]
 struct Proven {
     proof: Option<Box<Proof>>,
-}
-
-pub(crate) fn required(proof: Option<Box<Proof>>) -> Result<Box<Proof>, Error> {
-    proof.ok_or_else(|| Error::unverified("it contains no proof"))
 }
 
 impl Client {

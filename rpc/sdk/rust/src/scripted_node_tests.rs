@@ -80,3 +80,13 @@ async fn a_statement_waits_for_the_split_and_rejects_a_part_that_ends_early() {
     let error = Client::with_host(settings(), node).unwrap().statement_proofs(call).await.unwrap_err();
     assert!(error.to_string().contains("ends before its period"), "{error}");
 }
+
+#[tokio::test]
+async fn a_given_chain_id_is_used_without_a_node_and_must_agree_with_the_genesis_document() {
+    let given = Settings { chain_id: Some(ChainId([3; 32])), ..settings() };
+    let node = || Node(|_, _| error("forbidden", "nothing may be asked"));
+    assert_eq!(Client::with_host(given.clone(), node()).unwrap().chain_id().await.unwrap(), ChainId([3; 32]));
+    let light_client = Some(quorate_scripted_node::genesis().to_light_client());
+    let error = Client::with_host(Settings { light_client, ..given }, node()).unwrap_err();
+    assert_eq!(error.kind(), ErrorKind::InvalidInput);
+}

@@ -3,81 +3,24 @@
 use crate::client::Client;
 use crate::error::Error;
 use crate::failover::Attempts;
-use crate::reads::required;
 use quorate_rpc_types::Call;
-use quorate_rpc_types::block::{Outcome, TransactionAnswer};
-use quorate_rpc_types::idempotency::{IdempotencyKey, fingerprint, is_same_payment};
-use quorate_rpc_types::state::{Account, Data, StateCall};
-use quorate_rpc_types::status::{PaymentStatus, SignedTxStatus, TxState, TxStatus, TxStatusView};
-use quorate_types::proof::{Content, Proof, ProofError};
-use quorate_types::{AccountId, Digest, Height, Transaction, TransactionId};
+use quorate_rpc_types::block::Outcome;
+use quorate_rpc_types::idempotency::{IdempotencyKey, fingerprint};
+use quorate_rpc_types::state::Data;
+use quorate_rpc_types::status::{PaymentStatus, TxState, TxStatus, TxStatusView};
+use quorate_sdk_logic::{Status, is_final, judge, proven_transaction, required, status};
+use quorate_types::proof::{Proof, ProofError};
+use quorate_types::{AccountId, Digest, Transaction, TransactionId};
 use serde_json::json;
 use std::time::Duration;
-
-/// A transaction's status, in which the final variants are derived from a proof. The proof is verified only
-/// if the client has a genesis document.
-pub(crate) enum Status {
-    Committed(Box<TransactionAnswer>),
-    /// The transaction has expired, or another has used its nonce.
-    Never(Box<TxStatusView>),
-    /// The transaction is pending or unknown, according to the node. In a `Payment`, it is committed, but the
-    /// node has no receipt that can be verified.
-    Open(Box<TxStatusView>),
-}
-
-impl From<Status> for TxStatusView {
-    fn from(status: Status) -> Self {
-        match status {
-            Status::Committed(answer) => Self::committed(*answer),
-            Status::Never(view) | Status::Open(view) => *view,
-        }
-    }
-}
 
 /// The successful payment with an idempotency key.
 pub(crate) struct Payment {
     /// The hash of the payment's steps (instructions), which detects the reuse of its idempotency key for a
     /// different payment.
     pub(crate) fingerprint: Digest,
+    /// The status, which is open if no node has a receipt that can be verified.
     pub(crate) status: Status,
-}
-
-const fn is_final(view: &TxStatusView) -> bool {
-    matches!(view.status, TxState::Committed | TxState::Never)
-}
-
-/// Returns the transaction that a proof contains, with its receipt.
-fn proven_transaction(proof: &Proof) -> Option<(&Transaction, Box<TransactionAnswer>)> {
-    let Content::Transaction(one) = &proof.content else { return None };
-    let answer = TransactionAnswer::new(
-        &proof.block.header,
-        one.transaction_path.index,
-        &one.transaction.0,
-        &one.receipt.0,
-    );
-    Some((&one.transaction.0, Box::new(answer)))
-}
-
-/// Derives a transaction's final status from a verified proof.
-fn judge(transaction: &Transaction, proof: &Proof) -> Result<Status, Error> {
-    let (body, height) = (transaction.body(), proof.block.header.height);
-    match proven_transaction(proof) {
-        Some((winner, answer)) if is_same_payment(winner, transaction) => Ok(Status::Committed(answer)),
-        Some((winner, _)) if (winner.body().account, winner.body().nonce) == (body.account, body.nonce) => {
-            let view = Box::new(TxStatusView::nonce_used(transaction, winner, height));
-            Ok(if is_final(&view) { Status::Never(view) } else { Status::Open(view) })
-        }
-        Some(_) => Err(Error::unverified("its proof is about an unrelated transaction")),
-        None => {
-            let account = Account::new(body.account).replay(proof)?;
-            let has_expired = body.valid_until != Height::ZERO && body.valid_until <= height;
-            if has_expired && account.is_none_or(|account| account.nonce <= body.nonce) {
-                Ok(Status::Never(Box::new(TxStatusView::expired(transaction, height))))
-            } else {
-                Err(Error::unverified("its proof does not show that the transaction has expired"))
-            }
-        }
-    }
 }
 
 impl Client {
@@ -114,8 +57,7 @@ impl Client {
         let transaction =
             given.or_else(|| Some(proven_transaction(&proof)?.0.clone())).filter(|one| one.id() == id);
         let transaction = transaction.ok_or_else(|| Error::unverified("it is about another transaction"))?;
-        self.verify(node, &proof).await?;
-        judge(&transaction, &proof).map(Into::into)
+        judge(&mut self.route(None), node, &transaction, &proof).await.map(Into::into)
     }
 
     /// Reports the status of a signed transaction, as [`Self::status`] does. This also works if no node remembers it.
@@ -125,30 +67,13 @@ impl Client {
     pub async fn status_of(&self, transaction: &Transaction) -> Result<TxStatusView, Error> {
         let mut attempts = Attempts::new(self);
         loop {
-            let error = match self.status_at_node(attempts.node, transaction, Duration::ZERO).await {
+            let error = match status(&mut self.route(None), attempts.node, transaction, Duration::ZERO).await
+            {
                 Ok(status) => return Ok(status.into()),
                 Err(error) => error,
             };
             attempts.failed(error).await?;
         }
-    }
-
-    /// Asks one node, which waits up to `wait` for a final status.
-    pub(crate) async fn status_at_node(
-        &self,
-        node: usize,
-        transaction: &Transaction,
-        wait: Duration,
-    ) -> Result<Status, Error> {
-        let wait_ms = u64::try_from(wait.as_millis()).unwrap_or(u64::MAX);
-        let call = SignedTxStatus { tx: hex::encode(transaction.bytes()), wait_ms, prove: true };
-        let view: TxStatusView = self.call_node(node, SignedTxStatus::METHOD, &json!(call)).await?;
-        if !is_final(&view) {
-            return Ok(Status::Open(Box::new(view)));
-        }
-        let proof = required(view.proof)?;
-        self.verify(node, &proof).await?;
-        judge(transaction, &proof)
     }
 
     /// Reports the status of the payment that `sender` made with an idempotency key. A status of `committed` is verified if

@@ -20,12 +20,12 @@ impl Client {
     /// Verifies a proof from `node`, if the client has a genesis document. The caller must check what it is a proof of.
     pub(crate) async fn verify(&self, node: usize, proof: &Proof) -> Result<(), Error> {
         if let Some(trust) = &self.0.trust {
+            self.0.host.check_proof(node, proof)?;
             if lock(trust).verified.as_ref() != Some(&proof.block) {
                 let light = self.learn(trust, node, proof.block.header.epoch).await?;
                 light.verify_by(&proof.block, self.0.host.signature_check()).map_err(|error| {
-                    Error::unverified(format_args!(
-                        "{error}. If all nodes fail, check that the genesis document is this chain's"
-                    ))
+                    Error::from(error)
+                        .with_note("If all nodes fail, check that the genesis document is this chain's")
                 })?;
                 let mut trust = lock(trust);
                 if Arc::ptr_eq(&trust.light, &light) {

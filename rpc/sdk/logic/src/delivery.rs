@@ -1,0 +1,239 @@
+//! Submits one signed transaction until its outcome is known.
+//!
+//! Repeating the same bytes is always safe. A caller may sign a payment again only after [`Fate::Overtaken`], which rests
+//! on a proof. A lost response therefore cannot make it pay twice. Nor can a dishonest node, if the client verifies proofs.
+
+use crate::failure::{Failure, has_reason, is_nonce_conflict, is_of_node};
+use crate::transport::Transport;
+use crate::verdict::{Status, status};
+use quorate_rpc_types::RpcError;
+use quorate_rpc_types::block::TransactionAnswer;
+use quorate_rpc_types::status::{StatusReason, TxState, TxStatusView};
+use quorate_rpc_types::submit::{BroadcastTxCommit, BroadcastTxSync};
+use quorate_types::Transaction;
+use std::time::Duration;
+
+/// The pause after all nodes have failed, unless a node's error specifies another delay.
+pub const PAUSE: Duration = Duration::from_millis(250);
+/// The time for which one node waits for a final status, before the transaction is sent to the next one.
+const PATIENCE: Duration = Duration::from_secs(1);
+
+/// How a transaction was made, which decides when it may be signed again with another nonce.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Origin {
+    /// The nonce is fixed, for example by a file. Others may have signed the same body.
+    Fixed,
+    /// The caller has just made all signatures of this body.
+    Fresh,
+    /// The transaction is fresh, and its own conditions prevent a second execution.
+    Guarded,
+}
+
+/// The way in which a delivery waits for the commit.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Wait {
+    /// The delivery ends once a node has accepted the transaction.
+    No,
+    /// The nodes are asked for the status in turn, for a second each.
+    InTurn,
+    /// A node waits for the commit for as long as its own time limit allows.
+    AtNode,
+}
+
+/// The reason why a delivery ended without a commit.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Fate {
+    /// No node claims to have accepted the transaction.
+    Rejected,
+    /// The nonce is used, and it is safe to sign the transaction again with another.
+    Overtaken,
+    /// The transaction can never be committed, because it has expired.
+    Expired,
+    /// The transaction may have been committed, or may still be.
+    Unknown,
+}
+
+/// A delivery that ended without a commit.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Undelivered<E> {
+    /// What is known about the transaction.
+    pub fate: Fate,
+    /// The result of the last attempt.
+    pub cause: E,
+    /// The last nonce conflict that a node has reported.
+    pub conflict: Option<RpcError>,
+}
+
+/// The result of a delivery. It is `Ok(None)` if a node has accepted the transaction and no commit was awaited.
+pub type Delivered<E> = Result<Option<Box<TransactionAnswer>>, Undelivered<E>>;
+
+/// The delivery of one transaction.
+#[derive(Debug)]
+pub struct Delivery {
+    origin: Origin,
+    wait: Wait,
+    timeout: Duration,
+    fail_fast: bool,
+    may_exist: bool,
+    conflict: Option<RpcError>,
+}
+
+impl Delivery {
+    /// Creates a delivery that starts no further attempt after `timeout`.
+    #[must_use]
+    pub const fn new(origin: Origin, wait: Wait, timeout: Duration) -> Self {
+        Self { origin, wait, timeout, fail_fast: false, may_exist: false, conflict: None }
+    }
+
+    /// Sets whether the first rejection ends the delivery even if it is temporary, and a node's own time limit too.
+    #[must_use]
+    pub fn fail_fast(self, fail_fast: bool) -> Self {
+        Self { fail_fast, ..self }
+    }
+
+    /// Sets whether a node may already have the transaction, in which case no rejection is final.
+    #[must_use]
+    pub fn may_exist(self, may_exist: bool) -> Self {
+        Self { may_exist, ..self }
+    }
+
+    /// Submits the transaction to the nodes in turn, until its outcome is known or the time is over.
+    pub async fn run<T: Transport>(
+        mut self,
+        transport: &mut T,
+        transaction: &Transaction,
+    ) -> Delivered<T::Error> {
+        let deadline = transport.elapsed().saturating_add(self.timeout);
+        let (mut node, nodes) = transport.nodes();
+        let (mut attempts, mut refusals, mut without_history) = (0_usize, 0, 0);
+        let (fate, cause) = loop {
+            attempts += 1;
+            let began = transport.elapsed();
+            let result = self.attempt(transport, node, transaction, deadline.saturating_sub(began)).await;
+            let now = transport.elapsed();
+            let (last, pause) = match result {
+                Ok(None) => return Ok(None),
+                Ok(Some(Status::Committed(answer))) => return Ok(Some(answer)),
+                Ok(Some(Status::Open(view))) if self.wait == Wait::No && view.status == TxState::Pending => {
+                    return Ok(None);
+                }
+                Ok(Some(Status::Never(view) | Status::Open(view))) => {
+                    without_history += usize::from(view.reason == StatusReason::NoHistory);
+                    if let Some(fate) = self.fate_of(&view, without_history > nodes) {
+                        break (fate, T::Error::not_committed(view.message));
+                    }
+                    if view.stuck_nonce.is_some() {
+                        transport.fill_gaps(node, transaction.body().nonce).await;
+                    }
+                    node = (node + 1) % nodes;
+                    (T::Error::not_committed(view.message), PAUSE)
+                }
+                Err(error) => {
+                    refusals = if error.is_temporary() { 0 } else { refusals + 1 };
+                    let is_of_node = error.rpc().is_none_or(is_of_node);
+                    let is_hopeless = if is_of_node { refusals >= nodes } else { !error.is_temporary() };
+                    let wait = error.rpc().and_then(RpcError::retry_after).unwrap_or(PAUSE);
+                    if is_of_node {
+                        transport.leave(node, &error);
+                        node = (node + 1) % nodes;
+                    }
+                    if !self.may_exist
+                        && (self.fail_fast || is_hopeless || wait >= deadline.saturating_sub(now))
+                    {
+                        break (Fate::Rejected, error);
+                    }
+                    if self.fail_fast && has_reason(&error, "commit_timeout") {
+                        break (Fate::Unknown, error);
+                    }
+                    let is_round_over = !is_of_node || attempts.is_multiple_of(nodes);
+                    (error, if is_round_over { wait } else { Duration::ZERO })
+                }
+            };
+            let pause = pause.saturating_sub(now.saturating_sub(began));
+            if self.may_exist && pause >= deadline.saturating_sub(now) {
+                break (Fate::Unknown, last);
+            }
+            if !pause.is_zero() {
+                transport.sleep(pause).await;
+            }
+        };
+        Err(Undelivered { fate, cause, conflict: self.conflict })
+    }
+
+    /// Returns the fate that a status settles. `is_untraceable` says that no node can tell who has used the nonce.
+    fn fate_of(&self, view: &TxStatusView, is_untraceable: bool) -> Option<Fate> {
+        let overtaken_if = |is_safe| Some(if is_safe { Fate::Overtaken } else { Fate::Unknown });
+        match (view.status, view.reason) {
+            (TxState::Never, StatusReason::Expired) => Some(Fate::Expired),
+            (TxState::Never, _) => Some(Fate::Overtaken),
+            // The winner has none of the caller's signatures, so another process has made an equal payment.
+            (_, StatusReason::SameContent) => overtaken_if(self.origin != Origin::Fixed),
+            _ if is_untraceable => overtaken_if(self.origin == Origin::Guarded),
+            _ => None,
+        }
+    }
+
+    /// Submits the transaction to one node, and returns its status there, or `None` if that is not awaited.
+    async fn attempt<T: Transport>(
+        &mut self,
+        transport: &mut T,
+        node: usize,
+        transaction: &Transaction,
+        time_left: Duration,
+    ) -> Result<Option<Status>, T::Error> {
+        let is_awaited = self.wait != Wait::No;
+        match self.submit(transport, node, transaction).await {
+            Ok(()) if !is_awaited => return Ok(None),
+            Ok(()) => {}
+            // A node that reports a nonce conflict could still keep the bytes, so only the status decides.
+            Err(error) if error.rpc().is_some_and(is_nonce_conflict) => {
+                let is_own_copy = error.may_have_arrived();
+                let is_reported = self.fail_fast && self.origin == Origin::Fixed && !self.may_exist;
+                if is_reported && !(is_own_copy && is_awaited) {
+                    return Err(error);
+                }
+                if is_own_copy && !is_awaited {
+                    return Ok(None);
+                }
+                self.conflict = error.rpc().cloned();
+            }
+            Err(error) => {
+                self.may_exist |= error.may_have_arrived();
+                if error.rpc().is_none_or(is_of_node) {
+                    return Err(error);
+                }
+                // An earlier copy may be committed, for example one that replaced the keys and that a proxy has resent.
+                return match status(transport, node, transaction, Duration::ZERO).await {
+                    Ok(Status::Open(view)) if view.reason != StatusReason::SameContent => {
+                        self.may_exist |= view.reason == StatusReason::Queued;
+                        Err(error)
+                    }
+                    Ok(status) if self.may_exist || matches!(status, Status::Committed(_)) => {
+                        Ok(Some(status))
+                    }
+                    _ => Err(error),
+                };
+            }
+        }
+        self.may_exist = true;
+        status(transport, node, transaction, PATIENCE.min(time_left)).await.map(Some)
+    }
+
+    async fn submit<T: Transport>(
+        &mut self,
+        transport: &mut T,
+        node: usize,
+        transaction: &Transaction,
+    ) -> Result<(), T::Error> {
+        transport.submit_earlier(node, &mut self.may_exist)?;
+        let tx = hex::encode(transaction.bytes());
+        match self.wait {
+            Wait::AtNode => transport.call(node, BroadcastTxCommit { tx }).await.map(drop),
+            Wait::No | Wait::InTurn => transport.call(node, BroadcastTxSync { tx }).await.map(drop),
+        }
+    }
+}

@@ -1,0 +1,16 @@
+//! The rules by which every Quorate client sends a transaction. Applications use them through `quorate-sdk`.
+//!
+//! [`Nonces`] chooses the nonce, [`Delivery`] decides whether to retry, and [`status`] gives the verdict from a proof.
+//! The crate does no I/O. Each client supplies a [`Transport`], and a blocking one runs it with [`block_on`].
+
+mod delivery;
+mod failure;
+mod nonces;
+mod transport;
+mod verdict;
+
+pub use delivery::{Delivered, Delivery, Fate, Origin, PAUSE, Undelivered, Wait};
+pub use failure::{Failure, is_nonce_conflict, is_of_node, may_be_done};
+pub use nonces::{Nonces, Reserved, pending_nonces};
+pub use transport::{Transport, block_on};
+pub use verdict::{Status, is_final, judge, proven_transaction, required, status};

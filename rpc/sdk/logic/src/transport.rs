@@ -1,0 +1,61 @@
+//! The trait through which the shared rules reach the nodes and the clock.
+
+use crate::failure::Failure;
+use quorate_rpc_types::Call;
+use quorate_types::Nonce;
+use quorate_types::proof::Proof;
+use std::future::ready;
+use std::task::{Context, Poll, Waker};
+use std::time::Duration;
+
+/// A client's access to its nodes, which are numbered from 0. It sends each request once.
+pub trait Transport: Send {
+    /// The error of a request or of a verification.
+    type Error: Failure;
+
+    /// Returns the numbers of the nodes, as the one to try first and their count.
+    fn nodes(&self) -> (usize, usize);
+
+    /// Calls a method on one node.
+    fn call<C: Call + Send>(
+        &mut self,
+        node: usize,
+        call: C,
+    ) -> impl Future<Output = Result<C::Answer, Self::Error>> + Send;
+
+    /// Checks whether the client verifies proofs. Otherwise it trusts its nodes.
+    fn is_verifying(&self) -> bool;
+
+    /// Verifies a proof from `node`, if the client verifies proofs.
+    fn verify(&mut self, node: usize, proof: &Proof) -> impl Future<Output = Result<(), Self::Error>> + Send;
+
+    /// Completes after the given time.
+    fn sleep(&mut self, time: Duration) -> impl Future<Output = ()> + Send;
+
+    /// Returns the reading of a monotonic clock.
+    fn elapsed(&self) -> Duration;
+
+    /// Records that a node has failed, and that the next one is tried.
+    fn leave(&mut self, _node: usize, _error: &Self::Error) {}
+
+    /// Submits the transactions that precede the delivered one. It sets `may_exist` if the node may have any.
+    fn submit_earlier(&mut self, _node: usize, _may_exist: &mut bool) -> Result<(), Self::Error> {
+        Ok(())
+    }
+
+    /// Uses up the sender's stuck nonces below `below`, if the client can.
+    fn fill_gaps(&mut self, _node: usize, _below: Nonce) -> impl Future<Output = ()> + Send {
+        ready(())
+    }
+}
+
+/// Runs a future whose I/O blocks the thread, so that it never has to wait for a runtime.
+pub fn block_on<F: Future>(future: F) -> F::Output {
+    let mut future = Box::pin(future);
+    loop {
+        if let Poll::Ready(output) = future.as_mut().poll(&mut Context::from_waker(Waker::noop())) {
+            return output;
+        }
+        std::thread::yield_now();
+    }
+}

@@ -1,0 +1,72 @@
+//! Tests the SDK's nonces, retries and verdicts against a scripted node.
+
+use quorate_scripted_node::{Script, ScriptedNode, genesis, payer};
+use quorate_sdk::types::Height;
+use quorate_sdk::{Account, Client, Error, ErrorKind, Receipt, SendOptions, steps};
+use std::sync::Arc;
+use std::time::Duration;
+
+fn verifying(node: &ScriptedNode, timeout: Duration) -> Account {
+    let client = Client::builder([&node.url]).genesis_json(genesis().to_json().unwrap()).timeout(timeout);
+    client.on_warning(|_| {}).build().unwrap().account(Arc::new(payer()))
+}
+
+async fn send(account: Account, options: SendOptions) -> Result<Receipt, Error> {
+    // Spawning also checks that the future can move between threads.
+    let steps = vec![steps::require_height_below(Height(99))];
+    tokio::spawn(async move { account.send(steps, options).await }).await.unwrap()
+}
+
+/// Makes one payment that must succeed, and returns the nonces of all payments that the node has committed.
+async fn pay(script: Script) -> Vec<u64> {
+    let node = ScriptedNode::start(script);
+    let receipt = send(verifying(&node, Duration::from_secs(60)), SendOptions::default()).await.unwrap();
+    assert_eq!(node.payments().last().map(|payment| payment.id()), Some(receipt.committed.id));
+    node.paid_nonces()
+}
+
+#[tokio::test]
+async fn a_payment_gets_the_next_nonce() {
+    assert_eq!(pay(Script::Honest).await, [0]);
+    assert_eq!(pay(Script::Old).await, [0]);
+}
+
+#[tokio::test]
+async fn a_false_rejection_does_not_pay_twice() {
+    for reason in ["nonce_taken", "wrong_nonce", "unauthorised"] {
+        assert_eq!(pay(Script::FalseRejection(reason)).await, [0], "{reason}");
+    }
+}
+
+#[tokio::test]
+async fn an_overtaken_payment_is_signed_again() {
+    assert_eq!(pay(Script::Overtaken).await, [1]);
+}
+
+#[tokio::test]
+async fn only_a_client_that_trusts_its_node_signs_again_without_a_proof() {
+    for script in [Script::FeignsAge, Script::ForgedConflict] {
+        let node = ScriptedNode::start(script);
+        let error = send(verifying(&node, Duration::from_secs(1)), SendOptions::default()).await.unwrap_err();
+        assert_eq!((error.kind(), error.is_retry_safe()), (ErrorKind::OutcomeUnknown, false), "{error}");
+        assert_eq!(error.node_error().unwrap().reason(), "nonce_taken");
+        assert_eq!(error.proof_error().is_some(), script == Script::ForgedConflict);
+        assert_eq!(node.paid_nonces(), [0]);
+    }
+    let node = ScriptedNode::start(Script::OldAndOvertaken);
+    let trusting = Client::builder([&node.url]).build().unwrap().account(Arc::new(payer()));
+    send(trusting, SendOptions::default()).await.unwrap();
+    assert_eq!(node.paid_nonces(), [1]);
+}
+
+#[tokio::test]
+async fn a_repeated_payment_reads_its_record_once() {
+    let node = ScriptedNode::start(Script::Honest);
+    let pay = || send(verifying(&node, Duration::from_secs(60)), SendOptions::idempotent("INV-7").unwrap());
+    assert!(!pay().await.unwrap().repeated);
+    drop(node.take_calls());
+    assert!(pay().await.unwrap().repeated);
+    let mut calls = node.take_calls();
+    calls.retain(|method| method != "account");
+    assert_eq!(calls, ["payment_status"]);
+}
