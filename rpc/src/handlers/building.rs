@@ -101,9 +101,12 @@ mod version_3 {
     use super::{ApiError, KeySignature, PublicKey, Reader, Rejection, Transaction, TransactionBody};
     use quorate_ledger::LedgerError;
     use quorate_rpc_types::contract_calls::GasEstimate;
+    use quorate_rpc_types::description::tokens_of;
     use quorate_rpc_types::version_3::{check_version_3, needs_version_3};
+    use quorate_types::AssetId;
     use quorate_types::crypto::{Domain, KeyKind, signed_bytes};
     use quorate_types::execution::Rules;
+    use quorate_types::state::ContractReader;
 
     pub(super) fn assemble(
         reader: &Reader,
@@ -131,6 +134,15 @@ mod version_3 {
         Ok(())
     }
 
+    /// Returns the assets that a transaction moves or approves through their ERC-20 addresses.
+    pub(super) fn linked_assets(reader: &Reader, body: &TransactionBody) -> Result<Vec<AssetId>, ApiError> {
+        let mut assets = Vec::new();
+        for token in tokens_of(body).into_iter().filter(|token| token.is_asset()) {
+            assets.extend(reader.latest()?.linked_asset(token).map_err(LedgerError::from)?);
+        }
+        Ok(assets)
+    }
+
     fn check_version(
         reader: &Reader,
         body: &TransactionBody,
@@ -151,8 +163,11 @@ fn view(
     let placeholder = vec![(PublicKey(body.account.0), Signature([0; 64]))];
     let smallest = Transaction::with_signatures(body.clone(), placeholder).map_err(Rejection::from)?;
     check_form(&smallest, reader.chain(), Height::ZERO).map_err(Rejection::from)?;
+    let assets = assets_of(body);
+    #[cfg(feature = "v0_5")]
+    let assets = [assets, version_3::linked_assets(reader, body)?].concat();
     let mut labels = Vec::new();
-    for call in assets_of(body).into_iter().map(Asset::new) {
+    for call in assets.into_iter().map(Asset::new) {
         match super::state::answer(reader, &call, call.options()) {
             Ok(asset) => labels.extend(AssetLabel::of(&asset.value)),
             Err(ApiError::NotFound { .. }) => {}

@@ -2,6 +2,11 @@
 
 #[cfg(feature = "v0_5")]
 mod private;
+#[cfg(feature = "v0_5")]
+mod tokens;
+
+#[cfg(feature = "v0_5")]
+pub use tokens::tokens_of;
 
 use crate::idempotency::{GUARD_STEPS, IdempotencyKey, is_unique_marker};
 use crate::state::AssetView;
@@ -98,14 +103,23 @@ pub fn describe(body: &TransactionBody, assets: &[AssetLabel]) -> Description {
     }
     for (step, number) in steps.into_iter().zip(1..) {
         let actor = body.actor(step).bech32m();
-        lines.push(format!("Step {number}: {actor} {}.", action(&step.instruction, &assets)));
+        let line = format!("Step {number}: {actor} {}.", action(&step.instruction, &assets));
+        #[cfg(feature = "v0_5")]
+        let line = match tokens::TokenCall::of(&step.instruction) {
+            Some(call) => {
+                warnings.extend(call.warnings(number, &actor, &assets));
+                format!("{line} {}", call.sentence(&assets))
+            }
+            None => line,
+        };
+        lines.push(line);
         if let Instruction::SetAccountKeys { account, .. } = step.instruction {
             warnings.push(format!("Step {number} changes who controls the account {}.", account.bech32m()));
         }
         #[cfg(feature = "v0_5")]
         if step.instruction.gas_limit().is_some() {
             warnings.push(format!(
-                "Step {number} runs a contract, which acts on behalf of {actor}. Its effects are not described here."
+                "Step {number} runs a contract, which acts on behalf of {actor}. Its effects depend on the contract's code and state."
             ));
         }
     }

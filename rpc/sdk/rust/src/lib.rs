@@ -35,6 +35,7 @@ mod consent_policy;
 mod contract_proofs;
 mod contracts;
 mod delivery;
+mod descriptions;
 mod error;
 mod events;
 mod failover;

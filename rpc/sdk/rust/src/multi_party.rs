@@ -6,10 +6,8 @@ use crate::delivery::Sending;
 use crate::error::{Error, ErrorKind};
 use crate::host::Signer;
 use crate::receipt::Receipt;
-use quorate_rpc_types::description::{AssetLabel, Description, assets_of};
-use quorate_rpc_types::state::Asset;
+use quorate_rpc_types::description::{Description, assets_of};
 use quorate_rpc_types::transaction_file::TransactionFile;
-use quorate_types::TransactionBody;
 
 /// Adds a signature to a transaction file. This needs no node.
 ///
@@ -47,7 +45,7 @@ impl Account {
         let body = plan.with_nonce(self.next_nonce().await?);
         let body = self.client.with_gas::<Error>(&body, |_| Ok(())).await?;
         let mut file = TransactionFile::new(self.client.chain_id().await?, body);
-        file.assets = self.client.labels(&file.body).await?;
+        file.assets = self.client.labels(assets_of(&file.body)).await?;
         for signer in self.all_signers(&plan.options.co_signers) {
             sign_file(&mut file, &*signer).await?;
         }
@@ -56,14 +54,6 @@ impl Account {
 }
 
 impl Client {
-    async fn labels(&self, body: &TransactionBody) -> Result<Vec<AssetLabel>, Error> {
-        let mut labels = Vec::new();
-        for id in assets_of(body) {
-            labels.extend(self.state(Asset::new(id)).await?.value.as_ref().and_then(AssetLabel::of));
-        }
-        Ok(labels)
-    }
-
     async fn check_file(&self, file: &TransactionFile) -> Result<(), Error> {
         let chain = self.chain_id().await?;
         if file.chain != chain {
@@ -82,7 +72,7 @@ impl Client {
     /// Fails if the file is for another chain or has an invalid signature, or if no node responds.
     pub async fn review(&self, file: &TransactionFile) -> Result<Description, Error> {
         self.check_file(file).await?;
-        let mut description = file.describe(Some(&self.labels(&file.body).await?));
+        let mut description = self.describe(file).await?;
         description.warnings.extend(self.consent_warnings(&file.body).await);
         Ok(description)
     }

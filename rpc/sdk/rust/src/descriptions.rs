@@ -1,0 +1,53 @@
+//! Looks up the symbols and decimals with which a transaction is described to its signers.
+
+use crate::abi_calls::{Contract, ReadContractOptions};
+use crate::client::Client;
+use crate::error::Error;
+use quorate_abi::Abi;
+use quorate_rpc_types::contracts::{AnyAddress, EthereumAddress};
+use quorate_rpc_types::description::{AssetLabel, Description, assets_of, tokens_of};
+use quorate_rpc_types::state::Asset;
+use quorate_rpc_types::transaction_file::TransactionFile;
+use quorate_types::{Address, AssetId};
+
+impl Client {
+    /// Describes a transaction file with the symbols and decimals of its assets and ERC-20 tokens. Unlike
+    /// [`Self::review`], it does not check the file.
+    ///
+    /// # Errors
+    /// Fails if no node gives a valid response.
+    pub async fn describe(&self, file: &TransactionFile) -> Result<Description, Error> {
+        let (linked, contracts): (Vec<_>, Vec<_>) =
+            tokens_of(&file.body).into_iter().partition(|token| token.is_asset());
+        let mut assets = assets_of(&file.body);
+        for token in linked {
+            let view = self.state(EthereumAddress::new(AnyAddress::Ethereum(token))).await?.value;
+            assets.extend(view.and_then(|view| view.asset));
+        }
+        let mut description = file.describe(Some(&self.labels(assets).await?));
+        for token in contracts {
+            if let Some((symbol, decimals)) = self.reported_unit(token).await {
+                description.add_reported_token(&file.body, token, &symbol, decimals);
+            }
+        }
+        Ok(description)
+    }
+
+    /// Returns the labels of the assets that exist.
+    pub(crate) async fn labels(&self, assets: Vec<AssetId>) -> Result<Vec<AssetLabel>, Error> {
+        let mut labels = Vec::new();
+        for id in assets {
+            labels.extend(self.state(Asset::new(id)).await?.value.as_ref().and_then(AssetLabel::of));
+        }
+        Ok(labels)
+    }
+
+    /// Calls a contract for its symbol and decimals, which ERC-20 makes optional.
+    async fn reported_unit(&self, token: Address) -> Option<(String, u8)> {
+        let contract = Contract::new(token, Abi::asset().clone());
+        let options = ReadContractOptions::default();
+        let decimals = self.read_contract(&contract, "decimals", &[], options).await.ok()?.value();
+        let symbol = self.read_contract(&contract, "symbol", &[], options).await.ok()?.value();
+        Some((symbol.as_str()?.to_owned(), decimals.as_str()?.parse().ok()?))
+    }
+}
