@@ -4,7 +4,7 @@
 
 use crate::codec::DecodeError;
 use crate::decision::DecisionError;
-use crate::execution::InvalidTransaction;
+use crate::execution::{InvalidTransaction, retry_advice};
 use crate::ids::{AccountId, Height, Nonce};
 use std::time::Duration;
 
@@ -51,7 +51,7 @@ pub enum Rejection {
     NoRole(AccountId),
     /// The paying account or its organisation has exhausted its work quota (its allowance for the cost of
     /// transactions).
-    #[error("the account {payer} or its organisation has exhausted its work quota. {}", retry(*.retry_ms))]
+    #[error("the account {payer} or its organisation has exhausted its work quota. {}", retry_advice(*.retry_ms))]
     QuotaSpent {
         /// The account whose quota pays.
         payer: AccountId,
@@ -138,13 +138,6 @@ fn wrong_nonce(expected: Nonce, found: Nonce) -> String {
              not committed. Send it again after that"
         )
     }
-}
-
-fn retry(after: Option<u64>) -> String {
-    after.map_or_else(
-        || "With the current chain parameters, the quota will never cover this transaction".into(),
-        |ms| format!("Try again in {ms} ms"),
-    )
 }
 
 impl Rejection {

@@ -28,7 +28,7 @@ pub use key_witness::{
 pub use signatures::verify_transactions;
 
 use crate::codec::{Bytes, DecodeError, List, decode, encode};
-use crate::crypto::{Domain, SecretKey, SignedMessage, signed_bytes};
+use crate::crypto::{Domain, SecretKey, SignedMessage, signed_bytes, verify_zip215};
 use crate::ids::{AccountId, ChainId, Height, Nonce, PublicKey, Signature, TransactionId};
 use crate::instruction::{INSTRUCTIONS_MAX, Instruction, Step};
 use borsh::io::{Read, Result as IoResult, Write};
@@ -344,6 +344,20 @@ impl BorshDeserialize for Transaction {
     fn deserialize_reader<R: Read>(reader: &mut R) -> IoResult<Self> {
         let bytes = Bytes::<TRANSACTION_BYTES_MAX>::deserialize_reader(reader)?;
         Self::from_bytes(&bytes).map_err(|error| crate::codec::invalid(&error.0))
+    }
+}
+
+impl StoredWitness {
+    /// Verifies this transaction signature. `signed` is its item in [`Transaction::signed_messages`].
+    #[cfg_attr(not(feature = "v0_5"), allow(unused_variables))]
+    fn verify(&self, signed: SignedMessage<'_>, body: &TransactionBody) -> bool {
+        match self {
+            Self::Ed25519(_) => verify_zip215(signed),
+            #[cfg(feature = "v0_5")]
+            Self::Ecdsa(_, witness) => witness.verify(signed.message),
+            #[cfg(feature = "v0_5")]
+            Self::Ethereum => ethereum_wrapper::verify(body),
+        }
     }
 }
 

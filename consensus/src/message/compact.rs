@@ -1,6 +1,6 @@
 //! Compact proposals, which list transaction ids so that receivers can rebuild the block from their mempools.
 
-use super::verify::{EpochContext, Invalid, Judge, Verified};
+use super::context::{EpochContext, Invalid, Judge, Verified};
 use super::{Message, Proposal, ProposalClaim, SealedBlock};
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::block::BLOCK_TRANSACTIONS_MAX;

@@ -16,6 +16,7 @@
 //! [`Message::is_first_hand`] returns `true` for it (R34).
 
 mod compact;
+mod context;
 #[cfg(test)]
 pub(crate) mod fixture;
 mod newest;
@@ -27,10 +28,11 @@ mod verify;
 mod view_change;
 
 pub use compact::CompactProposal;
+pub use context::{EpochContext, Invalid, Verified};
 pub use newest::{Newest, NewestSigned, Recall};
 pub use sealed::SealedBlock;
 pub use signable::Signable;
-pub use verify::{EpochContext, Invalid, Verified, verify, verify_by};
+pub use verify::{verify, verify_by};
 pub(crate) use view_change::Highest;
 pub use view_change::{
     Anchor, AnchorKind, CommitClaim, KeyCertificate, NewView, NewViewContents, PrepareClaim,

@@ -1,8 +1,7 @@
 //! The errors that a host (one replica of a replicated service) returns.
 
 use super::operation::OPERATION_BYTES_MAX;
-use super::pool::WAITING_MAX;
-use super::wire::MESSAGE_BYTES_MAX;
+use super::{MESSAGE_BYTES_MAX, WAITING_MAX};
 use crate::message::Invalid;
 use quorate_types::certificate::CertificateError;
 use quorate_types::codec::DecodeError;

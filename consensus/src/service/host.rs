@@ -2,11 +2,10 @@
 
 use super::execution::Execution;
 use super::operation;
-use super::peers::Neighbour;
-use super::pool::{Pool, WAITING_MAX};
+use super::pool::Pool;
 use super::storage::Key;
 use super::wire::Wire;
-use super::{Committed, Error, OPERATION_BYTES_MAX, Reply, Service, Settings, Storage, Ticket};
+use super::{Committed, Error, OPERATION_BYTES_MAX, Reply, Service, Settings, Storage, Ticket, WAITING_MAX};
 use crate::evidence::Evidence;
 use crate::message::{EpochContext, SealedBlock, Signed};
 use crate::record::{DurableState, PersistId};
@@ -215,4 +214,13 @@ impl<S: Service, D: Storage> Host<S, D> {
         self.now = Now { time: self.now.time.max(now.time), clock: now.clock };
         Ok(())
     }
+}
+
+/// The state of block requests to and from another host.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Neighbour {
+    /// The target height of the outstanding block request to this host, if any.
+    pub(super) asked: Option<Height>,
+    /// The start of the current rate limit period, and the bytes sent to this host since then.
+    pub(super) answered: (Time, usize),
 }

@@ -141,11 +141,15 @@ mod wire;
 pub use error::Error;
 pub use host::{Alarm, Host, Output};
 pub use operation::OPERATION_BYTES_MAX;
-pub use pool::WAITING_MAX;
 pub use reply::{Committed, Reply, ReplyProof, Ticket};
 pub use settings::Settings;
 pub use storage::{Memory, Storage};
-pub use wire::MESSAGE_BYTES_MAX;
+
+/// The maximum number of uncommitted operations from one host. Beyond it, [`Host::submit`]
+/// returns [`Error::Full`].
+pub const WAITING_MAX: usize = 512;
+/// The maximum size of a message between hosts, in bytes.
+pub const MESSAGE_BYTES_MAX: usize = 1024 * 1024;
 
 /// A deterministic state machine that a [`Host`] replicates.
 ///

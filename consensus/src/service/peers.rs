@@ -4,25 +4,15 @@
 use super::host::Host;
 use super::operation;
 use super::storage::Key;
-use super::wire::{CertifiedBlock, MESSAGE_BYTES_MAX, SYNC_BLOCKS_MAX, Wire};
-use super::{Error, Service, Storage};
+use super::wire::{CertifiedBlock, SYNC_BLOCKS_MAX, Wire};
+use super::{Error, MESSAGE_BYTES_MAX, Service, Storage};
 use crate::message::{SealedBlock, Verified, verify};
 use crate::replica::Input;
-use crate::time::Time;
 use quorate_types::codec::{List, decode, encode};
 use quorate_types::{BlockHash, Epoch, Height, Transaction, ValidatorIndex};
 
 /// Maximum bytes of blocks that are sent to one host per `status_ms` in response to its requests (R30).
 pub(super) const ANSWER_BYTES_MAX: usize = 8 * MESSAGE_BYTES_MAX;
-
-/// The state of block requests to and from another host.
-#[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Neighbour {
-    /// The target height of the outstanding block request to this host, if any.
-    asked: Option<Height>,
-    /// The start of the current rate limit period, and the bytes sent to this host since then.
-    answered: (Time, usize),
-}
 
 impl<S: Service, D: Storage> Host<S, D> {
     /// Decodes and processes one message from another host.

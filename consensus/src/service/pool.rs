@@ -1,14 +1,11 @@
 //! The mempool of pending operations. Each host has its own queue, ordered by nonce, so that no
 //! host can displace another's operations.
 
-use super::error::Error;
+use super::{Error, WAITING_MAX};
 use crate::time::Time;
 use quorate_types::{Nonce, Transaction, TransactionId, ValidatorIndex};
 use std::collections::BTreeMap;
 
-/// The maximum number of uncommitted operations from one host. Beyond it, [`Host::submit`](super::Host::submit)
-/// returns [`Error::Full`].
-pub const WAITING_MAX: usize = 512;
 /// Maximum total size of one host's pending operations, in bytes.
 const LANE_BYTES_MAX: usize = 1024 * 1024;
 

@@ -1,6 +1,6 @@
 //! The messages that hosts exchange, and their size limits.
 
-use super::error::Error;
+use super::{Error, MESSAGE_BYTES_MAX};
 use crate::message::{Message, SealedBlock};
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::certificate::{PATH_HEADERS_MAX, ValidatorSignature};
@@ -9,8 +9,6 @@ use quorate_types::transaction::TRANSACTION_BYTES_BEFORE_V3;
 use quorate_types::validator::VALIDATORS_MAX;
 use quorate_types::{BlockHash, CommitCertificate, Header, Height, ResultHash, Transaction};
 
-/// The maximum size of a message between hosts, in bytes.
-pub const MESSAGE_BYTES_MAX: usize = 1024 * 1024;
 /// Maximum number of operations in a block.
 pub(super) const BLOCK_OPERATIONS_MAX: usize = 1024;
 /// Maximum total size of a block's operations, in bytes.

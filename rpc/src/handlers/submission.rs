@@ -4,7 +4,7 @@
 use super::Api;
 use super::recent_submissions::find_form;
 use super::state::answer;
-use super::transaction_status::{user_of_nonce, user_of_nonce_in};
+use super::transactions::{user_of_nonce, user_of_nonce_in};
 use crate::errors::{ApiError, Fate};
 use crate::view::Submission;
 use quorate_ledger::{LedgerError, Reader, TransactionRecord};

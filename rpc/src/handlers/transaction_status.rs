@@ -9,11 +9,11 @@ use super::mempool::nonces;
 use super::state::answer;
 use super::submission::from_hex;
 use super::sync::pruned_below;
-use super::transactions::show_transaction;
+use super::transactions::{show_transaction, user_of_nonce};
 use super::{Api, stopped};
 use crate::errors::ApiError;
 use crate::mempool_access::AccountQueue;
-use quorate_ledger::{CommittedBlock, LedgerError, Reader, TransactionRecord};
+use quorate_ledger::{Reader, TransactionRecord};
 use quorate_rpc_types::At;
 use quorate_rpc_types::idempotency::{IdempotencyKey, is_same_payment};
 use quorate_rpc_types::node::HealthStatus;
@@ -248,34 +248,6 @@ fn final_status(reader: &Reader, transaction: &Transaction, prove: bool) -> Resu
     };
     status.tx = prove.then(|| hex::encode(transaction.bytes()));
     Ok(status)
-}
-
-/// Finds the committed transaction that has the same sender and nonce, with whichever indexes the node has.
-pub(super) fn user_of_nonce(
-    reader: &Reader,
-    transaction: &Transaction,
-) -> Result<Option<TransactionRecord>, LedgerError> {
-    let if_indexed = |found| match found {
-        Err(LedgerError::NotIndexed { .. } | LedgerError::Pruned { .. }) => Ok(None),
-        found => found,
-    };
-    let body = transaction.body();
-    if let Some(found) = if_indexed(reader.transaction(transaction.id()))? {
-        return Ok(Some(found));
-    }
-    if let Some(found) = if_indexed(reader.sent(body.account, body.nonce))? {
-        return Ok(Some(found));
-    }
-    let mut in_memory =
-        (1..=reader.tip().height.0).rev().map_while(|height| reader.recent_block(Height(height)));
-    Ok(in_memory.find_map(|block| user_of_nonce_in(&block, body)))
-}
-
-/// Finds the transaction in one block that has the same sender and nonce as `body`.
-pub(super) fn user_of_nonce_in(block: &CommittedBlock, body: &TransactionBody) -> Option<TransactionRecord> {
-    let is_user = |one: &Transaction| one.body().account == body.account && one.body().nonce == body.nonce;
-    let index = block.block.transactions.iter().position(is_user)?;
-    block.transaction(u32::try_from(index).ok()?)
 }
 
 /// Returns the status of the payment whose idempotency key the state records, if there is such a record.

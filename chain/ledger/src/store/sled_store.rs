@@ -41,7 +41,6 @@ use files::{APPLIED, Note, found, replace};
 use floor::Floor;
 #[cfg(feature = "mistakes")]
 pub(crate) use log_format::decode_sled_files;
-pub(crate) use opening::Unopened;
 use quorate_journal::Lack;
 use sled::IVec;
 use state::{Layer, Layers, StateWriter};
@@ -87,6 +86,29 @@ pub struct SledStore {
     runs: RunDirectory,
     watch: Arc<Watch>,
     waker: Waker,
+}
+
+/// The reason why a store could not be opened.
+#[derive(Debug)]
+pub(crate) enum Unopened {
+    /// A resource shortage or a lock prevented the opening. The store may well be intact.
+    Refused(io::Error),
+    /// The store's files are damaged.
+    Damaged(StoreError),
+}
+
+impl From<io::Error> for Unopened {
+    fn from(error: io::Error) -> Self {
+        let error = original(error);
+        let refused = Lack::of(&error).is_some() || error.kind() == io::ErrorKind::WouldBlock;
+        if refused { Self::Refused(error) } else { Self::Damaged(failed(error)) }
+    }
+}
+
+impl From<sled::Error> for Unopened {
+    fn from(error: sled::Error) -> Self {
+        if let sled::Error::Io(error) = error { error.into() } else { Self::Damaged(failed(error)) }
+    }
 }
 
 fn failed(error: impl std::fmt::Display) -> StoreError {

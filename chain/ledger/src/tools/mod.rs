@@ -6,7 +6,7 @@
 //! | `verify/` | finds all damage, and changes nothing |
 //! | `stats.rs` | counts the ledger's content, and changes nothing |
 //! | `repair.rs` | rebuilds the state store from the journal |
-//! | `archive/` | exports and imports blocks with their certificates |
+//! | `export.rs` `import.rs` | export and import blocks with their certificates, in the format of `archive/` |
 //! | `backup/` | a state snapshot and the blocks above it, created while the node runs |
 //! | `final_blocks.rs` `history/` | the final state and the block history for a successor chain |
 //! | `chain_checks.rs` | verifies a block against its parent and its certificate |
@@ -17,8 +17,10 @@ mod archive;
 mod backup;
 mod chain_checks;
 mod error;
+mod export;
 mod final_blocks;
 mod history;
+mod import;
 mod pages;
 mod repair;
 mod stats;
@@ -26,13 +28,15 @@ mod verify;
 
 pub use archive::{
     ARCHIVE_MAGIC, ARCHIVE_RECORD_BYTES_MAX, ARCHIVE_VERSION, ArchiveError, ArchiveFault, ArchiveReader,
-    ArchiveWriter, ArchivedBlock, Exported, Imported, Range, export, import, resume_export,
+    ArchiveWriter, ArchivedBlock,
 };
 pub use backup::{Backup, BackupError, create_backup, restore_backup, restore_backup_with_executor};
 pub use chain_checks::LinkError;
 pub use error::ToolError;
+pub use export::{Exported, Range, export, resume_export};
 pub use final_blocks::{End, end};
 pub use history::{History, HistoryError, LastBlock, PastBlock, write_history};
+pub use import::{Imported, import};
 pub use repair::{Repaired, repair_index};
 pub use stats::{JournalStats, KindStats, Stats, stats, stats_with_journal};
 pub use verify::{

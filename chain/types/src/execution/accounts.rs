@@ -1,9 +1,8 @@
 //! Executes the instructions that manage organisations and accounts.
 
-use super::admins;
-use super::ensure;
-use super::pending_state::{Draft, Outcome};
-use super::permission::{Act, Case, Who, acting, is_chain_admin, living, may, may_organise, permitted};
+use super::admins::{self, is_chain_admin};
+use super::pending_state::{Draft, Outcome, ensure};
+use super::permission::{Act, Case, Who, acting, living, may, may_organise, permitted};
 use super::quota::Limits;
 use super::wallets::{check_name, is_contract, with_effective_keys};
 use crate::codec::{List, Text};

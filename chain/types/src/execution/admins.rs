@@ -3,13 +3,13 @@
 //! From protocol version 2, the state lists up to [`ADMINS_MAX`] chain admins. An account is added
 //! when it becomes an admin or acts as one.
 
-use super::ensure;
-use super::pending_state::{Draft, Outcome};
-use super::permission::is_chain_admin;
+use super::pending_state::{Draft, Outcome, ensure};
 use crate::codec::List;
 use crate::ids::AccountId;
 use crate::receipt::ExecutionError;
-use crate::state::{ADMINS_MAX, AccountStatus, StateError, StateKey, StateReader, StateValue};
+use crate::state::{
+    ADMINS_MAX, Account, AccountStatus, Roles, StateError, StateKey, StateReader, StateValue,
+};
 
 fn known<R: StateReader>(draft: &Draft<'_, R>) -> Result<Vec<AccountId>, StateError> {
     match draft.get(&StateKey::Admins)? {
@@ -63,4 +63,8 @@ pub(super) fn ensure_another<R: StateReader>(
         }
     }
     ensure(false, ExecutionError::LastAdmin)
+}
+
+pub(super) fn is_chain_admin(account: &Account) -> bool {
+    account.roles.has(Roles::ADMIN) && account.organisation.is_none()
 }

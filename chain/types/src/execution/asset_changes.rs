@@ -2,8 +2,7 @@
 //! (C21, C22).
 
 use super::engine::AccountChange;
-use super::ensure;
-use super::pending_state::{Draft, Outcome};
+use super::pending_state::{Draft, Outcome, ensure};
 use crate::contracts::{AssetSlot, BalanceChange};
 use crate::ids::Amount;
 use crate::receipt::ExecutionError::EngineFault;

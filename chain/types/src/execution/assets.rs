@@ -1,9 +1,9 @@
 //! Executes the instructions for assets. The balances of an asset always add up to its supply.
 
 use super::accounts::make;
-use super::ensure;
-use super::pending_state::{Draft, Outcome};
-use super::permission::{Act, Who, acting, is_chain_admin, living, not_closed, permitted};
+use super::admins::is_chain_admin;
+use super::pending_state::{Draft, Outcome, ensure};
+use super::permission::{Act, Who, acting, living, not_closed, permitted};
 use super::wallets::{is_contract, is_zero_address};
 use crate::ids::{AccountId, Amount, AssetId};
 use crate::instruction::DECIMALS_MAX;

@@ -3,9 +3,10 @@
 //! The consensus core separately checks the proposer, and that the block's time is not ahead of the
 //! local clock.
 
+use super::invalid_transaction::InvalidTransaction;
 use super::policy::earliest_block_time;
 use super::protocol_versions::Rules;
-use super::transaction_validation::{Admission, InvalidTransaction, check_form};
+use super::transaction_validation::{Admission, check_form};
 use crate::block::Block;
 use crate::decision::DecisionError;
 use crate::ids::{BlockHash, ChainId, Epoch, Height, ResultHash, TimestampMs, TransactionId};

@@ -2,9 +2,8 @@
 //! addresses.
 
 use super::engine::{Call, Effects, Environment, Run, RunResult};
-use super::ensure;
 use super::gas::{gas_work, minimum_work};
-use super::pending_state::{Draft, Outcome, Stop};
+use super::pending_state::{Draft, Outcome, Stop, ensure};
 use super::protocol_versions::Rules;
 use super::write_back::{preinstalled_entries, write_back};
 use crate::block::Header;

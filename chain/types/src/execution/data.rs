@@ -1,8 +1,7 @@
 //! Executes the instructions for accounts' key-value data entries, and for recording (anchoring) document
 //! hashes.
 
-use super::ensure;
-use super::pending_state::{Draft, Outcome};
+use super::pending_state::{Draft, Outcome, ensure};
 use super::permission::{Act, Case, Who, acting, living, permitted};
 use crate::codec::Bytes;
 use crate::ids::{AccountId, Digest};

@@ -1,7 +1,7 @@
 //! Dispatches each kind of instruction to the function that executes it.
 
-use super::pending_state::{Draft, Outcome};
-use super::{accounts, assets, data, ensure, governance_proposals};
+use super::pending_state::{Draft, Outcome, ensure};
+use super::{accounts, assets, data, governance_proposals};
 #[cfg(feature = "v0_5")]
 use super::{contract_steps, private_steps};
 use crate::ids::AccountId;

@@ -1,16 +1,9 @@
 //! The conversion between gas and work units (the measure of cost for quotas), and the limits on gas (C26,
 //! C27, C31).
 
-use super::protocol_versions::Rules;
-use super::transaction_validation::InvalidTransaction;
-use crate::contracts::{
-    BASE_GAS, BLOCK_GAS_MAX, ContractRejection, ContractSettings, EthereumTransaction, GAS_PER_WORK,
-    INIT_CODE_BYTES_MAX,
-};
+use crate::contracts::{BASE_GAS, ContractRejection, EthereumTransaction, GAS_PER_WORK, INIT_CODE_BYTES_MAX};
 use crate::ids::{Address, Word};
 use crate::instruction::Instruction;
-use crate::parameters::Parameters;
-use crate::state::{ContractReader, StateReader};
 use crate::transaction::Transaction;
 
 /// The cost in work units of a contract call that uses only the base gas. It covers loading a cold contract
@@ -64,46 +57,4 @@ pub(super) fn check_intrinsic_gas(instruction: &Instruction) -> Result<(), Contr
         _ => return Ok(()),
     };
     if gas < needed { Err(ContractRejection::IntrinsicGas { gas, needed }) } else { Ok(()) }
-}
-
-/// The sum of the gas limits of the transactions that have been admitted to a block so far.
-#[derive(Default)]
-pub(super) struct BlockGas {
-    reserved: u64,
-    /// The chain's contract settings. They are read from the state when the first contract call is checked.
-    settings: Option<ContractSettings>,
-}
-
-impl BlockGas {
-    /// Checks that a transaction's contract calls can run in this block.
-    pub(super) fn check<R: StateReader>(
-        &mut self,
-        state: &R,
-        rules: &Rules,
-        parameters: &Parameters,
-        transaction: &Transaction,
-    ) -> Result<(), InvalidTransaction> {
-        if transaction.body().instructions.iter().all(|step| step.instruction.gas_limit().is_none()) {
-            return Ok(());
-        }
-        let settings = match self.settings {
-            Some(settings) => settings,
-            None => *self.settings.insert(state.contracts_entry()?.settings),
-        };
-        let (work, max, expected) =
-            (rules.work(transaction), parameters.block_work_max, settings.evm_chain_id);
-        let signed_for =
-            transaction.ethereum_raw().and_then(|raw| EthereumTransaction::decode(raw).ok()?.chain_id);
-        Err(InvalidTransaction::Contract(match signed_for {
-            _ if !settings.is_enabled() => ContractRejection::Disabled,
-            Some(found) if found != expected => ContractRejection::ChainId { expected, found },
-            _ if work > max => ContractRejection::Work { work, max },
-            _ if self.reserved + transaction.gas_limit() > BLOCK_GAS_MAX => ContractRejection::BlockGas,
-            _ => return Ok(()),
-        }))
-    }
-
-    pub(super) fn reserve(&mut self, transaction: &Transaction) {
-        self.reserved += transaction.gas_limit();
-    }
 }

@@ -1,9 +1,9 @@
 //! Validates governance proposals (R51, R52, R53), and applies validator set changes.
 
+use super::invalid_transaction::InvalidTransaction;
 use super::pending_state::{Draft, Outcome};
 use super::protocol_versions::{Rules, check_parameters};
 use super::switches::Switches;
-use super::transaction_validation::InvalidTransaction;
 use crate::decision::{Decision, DecisionError};
 use crate::ids::{ChainId, TimestampMs};
 use crate::instruction::Instruction;

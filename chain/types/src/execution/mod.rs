@@ -18,6 +18,8 @@ mod admins;
 #[cfg(feature = "v0_5")]
 mod asset_changes;
 mod assets;
+#[cfg(feature = "v0_5")]
+mod block_gas;
 #[cfg(feature = "random")]
 mod block_validation;
 #[cfg(feature = "v0_5")]
@@ -32,6 +34,7 @@ pub mod fixture;
 #[cfg(feature = "v0_5")]
 mod gas;
 mod governance_proposals;
+mod invalid_transaction;
 mod parameter_bounds;
 mod pending_state;
 mod permission;
@@ -57,12 +60,14 @@ pub use engine::{AccountChange, Call, ContractEngine, Effects, Environment, Run,
 pub use evm_accounts::{EvmAccount, evm_account};
 #[cfg(feature = "v0_5")]
 pub use gas::{gas_work, intrinsic_gas};
+pub use invalid_transaction::InvalidTransaction;
+pub(crate) use invalid_transaction::retry_advice;
 pub use parameter_bounds::{AHEAD_MS_MAX, REFILL_SECONDS_MAX, STATUS_MS_MIN, TIMEOUT_CAP_MS_MIN};
 pub use permission::{Act, RIGHTS, Right, Who};
 pub use policy::{check_policy, earliest_block_time};
 pub use protocol_versions::{Costs, RULES_LATEST, Rules, check_parameters};
 pub use quota::{TRANSACTION_WORK, TRANSACTION_WORK_MAX, WITNESS_WORK, instruction_work, work, work_left};
-pub use transaction_validation::{Admission, InvalidTransaction, check_form};
+pub use transaction_validation::{Admission, check_form};
 pub use write_accounting::{EXCESS_MAX, WRITTEN_PER_BYTE, excess};
 #[cfg(feature = "v0_5")]
 pub use write_back::preinstalled_entries;
@@ -256,10 +261,6 @@ fn begin_step<R: StateReader>(draft: &mut Draft<'_, R>, actor: AccountId, accoun
         && actor != account
         && draft.account(actor)?.is_some_and(|found| found.nonce.0 == 0 && found.organisation.is_some());
     if new { accounts::agree(draft, actor) } else { Ok(()) }
-}
-
-fn ensure(holds: bool, error: ExecutionError) -> Outcome {
-    if holds { Ok(()) } else { Err(error.into()) }
 }
 
 #[cfg(test)]

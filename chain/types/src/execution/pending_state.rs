@@ -37,6 +37,10 @@ impl From<StateError> for Stop {
 /// The result of executing an instruction, or a part of one.
 pub(super) type Outcome<T = ()> = Result<T, Stop>;
 
+pub(super) fn ensure(holds: bool, error: ExecutionError) -> Outcome {
+    if holds { Ok(()) } else { Err(error.into()) }
+}
+
 /// A state entry that the block has read or changed.
 struct Slot {
     key: StateKey,

@@ -4,9 +4,8 @@
 //! and docs/reference/instructions.md also show. `permitted_in_version_1` implements the coarser
 //! permissions of version 1.
 
-use super::admins;
-use super::ensure;
-use super::pending_state::{Draft, Outcome};
+use super::admins::{self, is_chain_admin};
+use super::pending_state::{Draft, Outcome, ensure};
 use super::wallets::{is_contract, is_wallet};
 use crate::ids::{AccountId, OrganisationId};
 use crate::receipt::ExecutionError;
@@ -254,10 +253,6 @@ pub(super) fn may_organise<R: StateReader>(draft: &mut Draft<'_, R>, actor: Acco
     let is = |who| who == Who::ChainAdmin && is_chain_admin(&acting);
     ensure(permitted(Act::Organisations, is), ExecutionError::NotPermitted)?;
     if draft.rules.switches().protect_last_admin { admins::seen(draft, actor) } else { Ok(()) }
-}
-
-pub(super) fn is_chain_admin(account: &Account) -> bool {
-    account.roles.has(Roles::ADMIN) && account.organisation.is_none()
 }
 
 fn is_admin_of(actor: &Account, organisation: Option<OrganisationId>) -> bool {

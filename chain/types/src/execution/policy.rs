@@ -3,7 +3,7 @@
 //! Protocol version 3 makes the limits on governance proposals consensus rules. A block of an earlier version that
 //! violates them is still valid, because committed blocks must replay unchanged.
 
-use super::transaction_validation::InvalidTransaction;
+use super::invalid_transaction::InvalidTransaction;
 use crate::decision::{Decision, DecisionError};
 use crate::ids::TimestampMs;
 use crate::parameters::Parameters;

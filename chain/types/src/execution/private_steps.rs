@@ -1,8 +1,7 @@
 //! Executes the instructions for private data (P1 to P13). Each function makes its checks in the order of the
 //! error table in rule P13 of the private data specification.
 
-use super::ensure;
-use super::pending_state::{Draft, Outcome};
+use super::pending_state::{Draft, Outcome, ensure};
 use crate::crypto::check_registrable;
 use crate::ids::{AccountId, ChainId, CollectionId, Commitment, OrganisationId, Signature, TimestampMs};
 use crate::instruction::Instruction;

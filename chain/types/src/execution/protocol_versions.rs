@@ -4,6 +4,7 @@
 //! (R51). A version therefore never changes once a chain has used it, and blocks of old versions
 //! stay executable.
 
+use super::quota::{CARD_SIGNATURES, decision_work, second_instruction_work};
 use super::switches::Switches;
 use crate::instruction::{INSTRUCTIONS_MAX, Instruction};
 use crate::limits::TRANSACTION_WORK_MAX;
@@ -42,10 +43,6 @@ pub struct Costs {
     pub instruction: fn(&Instruction) -> u64,
 }
 
-/// The cost in work units of verifying a validator's approval of a governance proposal, or a signature by an
-/// organisation or its vault in a private data instruction.
-const APPROVAL_WORK: u64 = 60;
-
 static FIRST: Rules = Rules {
     version: 1,
     costs: Costs {
@@ -64,59 +61,6 @@ static SECOND: Rules = Rules {
 
 #[cfg(feature = "v0_5")]
 static THIRD: Rules = Rules { version: 3, costs: Costs { ..SECOND.costs } };
-
-/// Returns an instruction's cost in work units from protocol version 2 on. The costs reflect the
-/// worst-case times that `cargo bench -p quorate-chain --bench ledger -- --only instruction`
-/// measures.
-pub(super) fn second_instruction_work(instruction: &Instruction) -> u64 {
-    match instruction {
-        Instruction::RegisterOrganisation { .. } | Instruction::RegisterAccount { .. } => 10,
-        Instruction::SetAccountKeys { keys, .. } => 12 + 5 * keys.len() as u64,
-        Instruction::SetOrganisationStatus { .. }
-        | Instruction::SetAccountRoles { .. }
-        | Instruction::SetAccountStatus { .. }
-        | Instruction::SetAccountOrganisation { .. } => 8,
-        Instruction::Transfer { .. } => 16,
-        Instruction::CreateAsset { .. } => 14,
-        Instruction::Mint { .. } => 32,
-        Instruction::Burn { .. } | Instruction::FreezeHolder { .. } => 10,
-        Instruction::PutData { value, .. } => 12 + 3 * (value.len() as u64 / 1024),
-        Instruction::DeleteData { .. } => 38,
-        Instruction::TransferData { .. } | Instruction::AnchorDocument { .. } => 8,
-        Instruction::RequireData { .. } => 3,
-        Instruction::RequireBalance { .. } | Instruction::RequireHeightBelow { .. } => 2,
-        Instruction::SetParameters { approvals, .. } | Instruction::NameAdmin { approvals, .. } => {
-            decision_work(approvals.len())
-        }
-        Instruction::ChangeSeat { approvals, .. } => decision_work(approvals.len() + CARD_SIGNATURES),
-        #[cfg(feature = "v0_5")]
-        Instruction::SetContracts { approvals, .. } => decision_work(approvals.len()),
-        #[cfg(feature = "v0_5")]
-        Instruction::RequireTimeBefore { .. } | Instruction::RequireTimeFrom { .. } => 2,
-        #[cfg(feature = "v0_5")]
-        Instruction::LinkAddress { .. } => 12,
-        #[cfg(feature = "v0_5")]
-        Instruction::RequirePrivate { .. } => 3,
-        #[cfg(feature = "v0_5")]
-        Instruction::SetVaults { .. }
-        | Instruction::SetCollection { .. }
-        | Instruction::PutPrivate { .. }
-        | Instruction::ErasePrivate { .. } => 40 + APPROVAL_WORK * instruction.private_signatures() as u64,
-        #[cfg(feature = "v0_5")]
-        Instruction::Ethereum { gas, .. } | Instruction::CallContract { gas, .. } => {
-            super::gas::gas_work(*gas)
-        }
-    }
-}
-
-/// The number of signatures from a joining validator: three on its descriptor (one by each of its keys), and
-/// one on the validator set change.
-pub(super) const CARD_SIGNATURES: usize = 4;
-
-/// Returns the cost in work units of a governance instruction with this number of approvals.
-pub(super) const fn decision_work(approvals: usize) -> u64 {
-    12 + APPROVAL_WORK * approvals as u64
-}
 
 // The worst case: the most expensive steps, each for another account, and keys in all remaining bytes.
 const _: () = assert!(
@@ -137,7 +81,7 @@ const _: () = assert!(
     5 + 100 * WITNESSES_MAX as u64
         + TRANSACTION_BYTES_MAX as u64 / 1024
         + INSTRUCTIONS_MAX as u64 * (12 + 5 * crate::state::ACCOUNT_KEYS_MAX as u64 + 7)
-        + APPROVAL_WORK * crate::private::STEP_SIGNATURES_MAX as u64
+        + super::quota::APPROVAL_WORK * crate::private::STEP_SIGNATURES_MAX as u64
         <= TRANSACTION_WORK_MAX
 );
 

@@ -6,8 +6,6 @@
 
 pub use crate::limits::TRANSACTION_WORK_MAX;
 
-use super::protocol_versions::{CARD_SIGNATURES, decision_work};
-
 use crate::ids::TimestampMs;
 use crate::instruction::{INSTRUCTIONS_MAX, Instruction};
 use crate::parameters::Parameters;
@@ -21,6 +19,9 @@ pub const TRANSACTION_WORK: u64 = 5;
 pub const WITNESS_WORK: u64 = 15;
 /// The cost in work units of checking that a public key can be registered.
 const KEY_WORK: u64 = 15;
+/// The cost in work units of verifying a validator's approval of a governance proposal, or a signature by an
+/// organisation or its vault in a private data instruction.
+pub(super) const APPROVAL_WORK: u64 = 60;
 
 const THOUSANDTHS: u64 = 1_000;
 
@@ -71,8 +72,61 @@ pub fn instruction_work(instruction: &Instruction) -> u64 {
         | Instruction::PutPrivate { .. }
         | Instruction::ErasePrivate { .. }
         | Instruction::Ethereum { .. }
-        | Instruction::CallContract { .. } => super::protocol_versions::second_instruction_work(instruction),
+        | Instruction::CallContract { .. } => second_instruction_work(instruction),
     }
+}
+
+/// Returns an instruction's cost in work units from protocol version 2 on. The costs reflect the
+/// worst-case times that `cargo bench -p quorate-chain --bench ledger -- --only instruction`
+/// measures.
+pub(super) fn second_instruction_work(instruction: &Instruction) -> u64 {
+    match instruction {
+        Instruction::RegisterOrganisation { .. } | Instruction::RegisterAccount { .. } => 10,
+        Instruction::SetAccountKeys { keys, .. } => 12 + 5 * keys.len() as u64,
+        Instruction::SetOrganisationStatus { .. }
+        | Instruction::SetAccountRoles { .. }
+        | Instruction::SetAccountStatus { .. }
+        | Instruction::SetAccountOrganisation { .. } => 8,
+        Instruction::Transfer { .. } => 16,
+        Instruction::CreateAsset { .. } => 14,
+        Instruction::Mint { .. } => 32,
+        Instruction::Burn { .. } | Instruction::FreezeHolder { .. } => 10,
+        Instruction::PutData { value, .. } => 12 + 3 * (value.len() as u64 / 1024),
+        Instruction::DeleteData { .. } => 38,
+        Instruction::TransferData { .. } | Instruction::AnchorDocument { .. } => 8,
+        Instruction::RequireData { .. } => 3,
+        Instruction::RequireBalance { .. } | Instruction::RequireHeightBelow { .. } => 2,
+        Instruction::SetParameters { approvals, .. } | Instruction::NameAdmin { approvals, .. } => {
+            decision_work(approvals.len())
+        }
+        Instruction::ChangeSeat { approvals, .. } => decision_work(approvals.len() + CARD_SIGNATURES),
+        #[cfg(feature = "v0_5")]
+        Instruction::SetContracts { approvals, .. } => decision_work(approvals.len()),
+        #[cfg(feature = "v0_5")]
+        Instruction::RequireTimeBefore { .. } | Instruction::RequireTimeFrom { .. } => 2,
+        #[cfg(feature = "v0_5")]
+        Instruction::LinkAddress { .. } => 12,
+        #[cfg(feature = "v0_5")]
+        Instruction::RequirePrivate { .. } => 3,
+        #[cfg(feature = "v0_5")]
+        Instruction::SetVaults { .. }
+        | Instruction::SetCollection { .. }
+        | Instruction::PutPrivate { .. }
+        | Instruction::ErasePrivate { .. } => 40 + APPROVAL_WORK * instruction.private_signatures() as u64,
+        #[cfg(feature = "v0_5")]
+        Instruction::Ethereum { gas, .. } | Instruction::CallContract { gas, .. } => {
+            super::gas::gas_work(*gas)
+        }
+    }
+}
+
+/// The number of signatures from a joining validator: three on its descriptor (one by each of its keys), and
+/// one on the validator set change.
+pub(super) const CARD_SIGNATURES: usize = 4;
+
+/// Returns the cost in work units of a governance instruction with this number of approvals.
+pub(super) const fn decision_work(approvals: usize) -> u64 {
+    12 + APPROVAL_WORK * approvals as u64
 }
 
 // An overestimate of any transaction: every step is the most expensive one, and all bytes are also keys.

@@ -1,10 +1,8 @@
 //! Transaction signatures by keys of every kind: Ed25519, secp256k1, P-256 and passkeys (C5).
 
-use super::stored_witness::StoredWitness;
-use super::{Transaction, TransactionBody, Witness};
-use crate::codec::{Bytes, DecodeError};
+use crate::codec::Bytes;
 use crate::crypto::ecdsa::{P256Key, Secp256k1Key, recover, verify_p256};
-use crate::crypto::{KeyKind, SignedMessage, verify_zip215};
+use crate::crypto::{SignedMessage, verify_zip215};
 use crate::ids::{Address, PublicKey, Signature, Word};
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -184,45 +182,5 @@ impl KeyWitness {
             }
             _ => Ok(()),
         }
-    }
-}
-
-impl Transaction {
-    /// Combines a body with 1 to 16 signatures from distinct keys of any kind, without verifying them.
-    ///
-    /// # Errors
-    /// Fails if there are no signatures or too many, if a key is repeated, or if the transaction is too large.
-    pub fn with_witnesses(
-        body: TransactionBody,
-        mut witnesses: Vec<KeyWitness>,
-    ) -> Result<Self, DecodeError> {
-        let account = PublicKey(body.account.0);
-        witnesses.sort_by_cached_key(KeyWitness::name);
-        let stored = |witness| match witness {
-            KeyWitness::Ed25519 { key, signature } => {
-                StoredWitness::Ed25519(Witness { key: Some(key).filter(|key| *key != account), signature })
-            }
-            other => StoredWitness::Ecdsa(other.name(), Box::new(other)),
-        };
-        Self::assemble(body, witnesses.into_iter().map(stored).collect())
-    }
-
-    /// Returns the signatures in ascending order of key identifier. The wrapper of an Ethereum transaction
-    /// has none, because its signature is part of the `ethereum` step.
-    pub fn witnesses(&self) -> impl Iterator<Item = KeyWitness> + '_ {
-        self.signers().zip(self.0.parts.witnesses.iter()).filter_map(|(key, witness)| match witness {
-            StoredWitness::Ed25519(witness) => {
-                Some(KeyWitness::Ed25519 { key, signature: witness.signature })
-            }
-            StoredWitness::Ecdsa(_, witness) => Some((**witness).clone()),
-            StoredWitness::Ethereum => None,
-        })
-    }
-
-    /// Returns whether an Ed25519 signature claims a public key that is the identifier of an ECDSA key or
-    /// passkey, which protocol version 3 forbids (C4).
-    pub(crate) fn has_misnamed_witness(&self) -> bool {
-        let mut witnesses = self.signers().zip(self.0.parts.witnesses.iter());
-        witnesses.any(|(name, witness)| witness.ed25519().is_some() && KeyKind::of(name) != KeyKind::Ed25519)
     }
 }

@@ -1,11 +1,12 @@
 //! A transaction signature (witness) by any kind of key, as a transaction encodes it (C5).
 
+use super::Witness;
 #[cfg(feature = "v0_5")]
-use super::{KeyWitness, ethereum_wrapper};
-use super::{TransactionBody, Witness};
+use super::{KeyWitness, Transaction, TransactionBody};
 use crate::codec::invalid;
-use crate::crypto::{SignedMessage, verify_zip215};
 use crate::ids::{PublicKey, Signature};
+#[cfg(feature = "v0_5")]
+use crate::{codec::DecodeError, crypto::KeyKind};
 use borsh::io::{Read, Result as IoResult, Write};
 use borsh::{BorshDeserialize, BorshSerialize};
 
@@ -59,18 +60,6 @@ impl StoredWitness {
             Self::Ecdsa(..) | Self::Ethereum => 60,
         }
     }
-
-    /// Verifies this transaction signature. `signed` is its item in [`super::Transaction::signed_messages`].
-    #[cfg_attr(not(feature = "v0_5"), allow(unused_variables))]
-    pub(super) fn verify(&self, signed: SignedMessage<'_>, body: &TransactionBody) -> bool {
-        match self {
-            Self::Ed25519(_) => verify_zip215(signed),
-            #[cfg(feature = "v0_5")]
-            Self::Ecdsa(_, witness) => witness.verify(signed.message),
-            #[cfg(feature = "v0_5")]
-            Self::Ethereum => ethereum_wrapper::verify(body),
-        }
-    }
 }
 
 impl BorshSerialize for StoredWitness {
@@ -104,5 +93,46 @@ impl BorshDeserialize for StoredWitness {
                 Err(invalid(&format!("a signature has the kind {kind}, which this program does not support")))
             }
         }
+    }
+}
+
+#[cfg(feature = "v0_5")]
+impl Transaction {
+    /// Combines a body with 1 to 16 signatures from distinct keys of any kind, without verifying them.
+    ///
+    /// # Errors
+    /// Fails if there are no signatures or too many, if a key is repeated, or if the transaction is too large.
+    pub fn with_witnesses(
+        body: TransactionBody,
+        mut witnesses: Vec<KeyWitness>,
+    ) -> Result<Self, DecodeError> {
+        let account = PublicKey(body.account.0);
+        witnesses.sort_by_cached_key(KeyWitness::name);
+        let stored = |witness| match witness {
+            KeyWitness::Ed25519 { key, signature } => {
+                StoredWitness::Ed25519(Witness { key: Some(key).filter(|key| *key != account), signature })
+            }
+            other => StoredWitness::Ecdsa(other.name(), Box::new(other)),
+        };
+        Self::assemble(body, witnesses.into_iter().map(stored).collect())
+    }
+
+    /// Returns the signatures in ascending order of key identifier. The wrapper of an Ethereum transaction
+    /// has none, because its signature is part of the `ethereum` step.
+    pub fn witnesses(&self) -> impl Iterator<Item = KeyWitness> + '_ {
+        self.signers().zip(self.0.parts.witnesses.iter()).filter_map(|(key, witness)| match witness {
+            StoredWitness::Ed25519(witness) => {
+                Some(KeyWitness::Ed25519 { key, signature: witness.signature })
+            }
+            StoredWitness::Ecdsa(_, witness) => Some((**witness).clone()),
+            StoredWitness::Ethereum => None,
+        })
+    }
+
+    /// Returns whether an Ed25519 signature claims a public key that is the identifier of an ECDSA key or
+    /// passkey, which protocol version 3 forbids (C4).
+    pub(crate) fn has_misnamed_witness(&self) -> bool {
+        let mut witnesses = self.signers().zip(self.0.parts.witnesses.iter());
+        witnesses.any(|(name, witness)| witness.ed25519().is_some() && KeyKind::of(name) != KeyKind::Ed25519)
     }
 }

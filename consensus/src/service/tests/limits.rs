@@ -4,14 +4,13 @@ use super::net::{CHAIN, Net};
 use crate::service::effects::RECENT_MAX;
 use crate::service::operation::{OPERATION_BYTES_MAX, sign};
 use crate::service::peers::ANSWER_BYTES_MAX;
-use crate::service::pool::WAITING_MAX;
 use crate::service::settings::WINDOW_MAX;
 use crate::service::storage::Key;
 use crate::service::wire::{
-    BLOCK_BYTES_MAX, BLOCK_OPERATIONS_MAX, MESSAGE_BYTES_MAX, RELAY_BYTES_MAX, RELAY_OPERATIONS_MAX,
-    SYNC_BLOCKS_MAX, Wire,
+    BLOCK_BYTES_MAX, BLOCK_OPERATIONS_MAX, RELAY_BYTES_MAX, RELAY_OPERATIONS_MAX, SYNC_BLOCKS_MAX, Wire,
 };
 use crate::service::{Error, Output, Storage};
+use crate::service::{MESSAGE_BYTES_MAX, WAITING_MAX};
 use quorate_types::codec::{List, decode};
 use quorate_types::validator::fixture::consensus_key;
 use quorate_types::{Height, Nonce, ValidatorIndex};

@@ -1,7 +1,6 @@
 //! One attempt at an optimistic transaction. It records the folder's data entries that it reads, and makes
 //! those that it requires or writes conditions of its change.
 
-use super::encryption::RECIPIENTS;
 use super::overlay::{PENDING, View};
 use crate::error::{FileError, Result};
 use crate::store::{Change, Step};
@@ -12,6 +11,8 @@ use quorate_rpc_types::folder::{
 use quorate_types::codec::encode;
 use std::collections::{BTreeMap, BTreeSet};
 
+/// The key of the entry that lists the folder's `age` recipients. It uses inode 0, which no file has.
+pub(super) const RECIPIENTS: Key = Key::Inode(InodeNumber(0));
 /// How often an operation is run before apparent damage to the folder is reported. Data entries read at
 /// different heights can look inconsistent although they are not.
 const LOOKS: u32 = 3;

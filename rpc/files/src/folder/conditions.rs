@@ -3,6 +3,7 @@
 
 use super::attempt::Attempt;
 use super::leases::Unlocked;
+use super::read::Identity;
 use crate::error::{FileError, Result};
 use crate::faults::{Fault, is_injected};
 use quorate_rpc_types::folder::{Entries, Inode, InodeNumber, Key, Name};
@@ -24,9 +25,6 @@ impl Place {
         (self.directory, self.name.as_str().to_owned())
     }
 }
-
-/// An inode with the generation (version id) of its contents, which is zero for a directory.
-pub(crate) type Identity = (InodeNumber, u64);
 
 /// The preconditions of a change. If one does not hold, the change fails with [`FileError::Conflict`].
 #[derive(Clone, Debug, Default)]

@@ -1,20 +1,18 @@
 //! Decides for whom a file is encrypted. If the folder lists recipients, that list applies to every writer.
 
 use super::Folder;
-use super::attempt::Attempt;
+use super::attempt::{Attempt, RECIPIENTS};
 use super::read::Version;
 use crate::age::{Age, count_recipients, encrypt_for};
 use crate::error::{FileError, Result};
 use crate::lock;
 use crate::store::{Change, Step};
 use hashlink::LruCache;
-use quorate_rpc_types::folder::{CHUNK_BYTES, Entries, InodeNumber, Key, MARK_ENCRYPTED};
+use quorate_rpc_types::folder::{CHUNK_BYTES, Entries, Key, MARK_ENCRYPTED};
 use quorate_types::Digest;
 use quorate_types::codec::{decode, encode};
 use std::sync::{Arc, Mutex};
 
-/// The key of the entry that lists the folder's `age` recipients. It uses inode 0, which no file has.
-pub(super) const RECIPIENTS: Key = Key::Inode(InodeNumber(0));
 const RECIPIENTS_BYTES_MAX: usize = 12 * 1024;
 /// The number of encrypted files that are kept decrypted.
 const DECRYPTED: usize = 4;

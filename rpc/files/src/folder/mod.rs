@@ -32,13 +32,13 @@ mod transfer;
 mod write;
 
 pub use check::Report;
-pub(crate) use conditions::{Conditions, Identity, Place};
+pub(crate) use conditions::{Conditions, Place};
 pub(crate) use content::Content;
 pub(crate) use leases::{Lease, Unlocked};
 #[cfg(test)]
 pub(crate) use names::MOVE_DEPTH_MAX;
 pub(crate) use names::{Move, conflict_name};
-pub(crate) use read::{Version, within};
+pub(crate) use read::{Identity, Version, within};
 pub(crate) use transfer::Transfer;
 pub(crate) use write::{Marks, Target};
 
@@ -232,6 +232,16 @@ impl Folder {
             .queue
             .view()
             .entries(&children.iter().map(|child| Key::Inode(child.inode)).collect::<Vec<_>>());
+    }
+
+    pub(crate) fn version(&self, number: InodeNumber) -> Result<Version> {
+        self.reading(|attempt| {
+            let (inode, _) = attempt.inode(number)?.ok_or(FileError::NotFound)?;
+            if inode.kind == Kind::Directory {
+                return Err(FileError::IsADirectory);
+            }
+            Ok(Version { number, tree: hash_tree::stored_in(&inode), contents: inode.contents })
+        })
     }
 
     /// Returns the file version (inode and generation) that a name refers to.

@@ -5,9 +5,8 @@
 //! function runs again, and so do those of all later changes, in their order.
 
 use super::ATTEMPTS_MAX;
-use super::attempt::Attempt;
+use super::attempt::{Attempt, RECIPIENTS};
 use super::batch::{Batch, encoded_bytes};
-use super::encryption::RECIPIENTS;
 use super::overlay::{Overlay, View};
 use crate::error::{FileError, Result};
 use crate::lock;

@@ -1,10 +1,10 @@
 //! Reads the bytes of a file. The inode is proven, and has the digests of everything that is read here.
 
-use super::{Folder, hash_tree};
+use super::Folder;
 use crate::error::{FileError, Result};
 use crate::store::complete;
 use quorate_rpc_types::folder::{
-    CHUNK_BYTES, Contents, Entries, InodeNumber, Key, Kind, PIECES_IN_LIST, Piece, digest,
+    CHUNK_BYTES, Contents, Entries, InodeNumber, Key, PIECES_IN_LIST, Piece, digest,
 };
 use quorate_types::Digest;
 use std::ops::Range;
@@ -13,17 +13,20 @@ use std::ops::Range;
 /// readers continue.
 const READ_AHEAD: usize = 32;
 
+/// An inode with the generation (version id) of its contents, which is zero for a directory.
+pub(crate) type Identity = (InodeNumber, u64);
+
 /// One version of a file. A reader gets its bytes or an error, and never bytes of another version.
 #[derive(Clone, Debug)]
 pub(crate) struct Version {
     pub(crate) number: InodeNumber,
     pub(crate) contents: Contents,
-    /// The unverified hashes of the file's BLAKE3 subtrees. See [`hash_tree`].
+    /// The unverified hashes of the file's BLAKE3 subtrees. See [`super::hash_tree`].
     pub(super) tree: Vec<u8>,
 }
 
 impl Version {
-    pub(crate) const fn identity(&self) -> super::Identity {
+    pub(crate) const fn identity(&self) -> Identity {
         (self.number, self.contents.generation)
     }
 
@@ -33,16 +36,6 @@ impl Version {
 }
 
 impl Folder {
-    pub(crate) fn version(&self, number: InodeNumber) -> Result<Version> {
-        self.reading(|attempt| {
-            let (inode, _) = attempt.inode(number)?.ok_or(FileError::NotFound)?;
-            if inode.kind == Kind::Directory {
-                return Err(FileError::IsADirectory);
-            }
-            Ok(Version { number, tree: hash_tree::stored_in(&inode), contents: inode.contents })
-        })
-    }
-
     /// Reads `count` bytes from an offset, or fewer at the end. `reads_ahead` also fetches the following chunks.
     pub(crate) fn read(
         &self,

@@ -5,9 +5,8 @@
 //! chunks) and requires its previous value, so none takes effect after a failed one.
 
 use super::Folder;
-use super::attempt::Attempt;
+use super::attempt::{Attempt, RECIPIENTS};
 use super::content::Content;
-use super::encryption::RECIPIENTS;
 use super::loose::{Loose, What};
 use super::plan::Fresh;
 use super::queue::Mode;

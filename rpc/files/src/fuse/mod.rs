@@ -72,7 +72,7 @@ pub fn mount(relay: Relay, place: &Path) -> std::io::Result<Mounted> {
         id,
         ended: Arc::clone(&ended),
     });
-    let session = fuser::spawn_mount(requests::Requests(Arc::clone(&mount)), place, &config)?;
+    let session = fuser::spawn_mount(Requests(Arc::clone(&mount)), place, &config)?;
     let _ = mount.id.set(opener::mount_id(place));
     let mount = Arc::downgrade(&mount);
     std::thread::Builder::new().name("mount".into()).spawn(move || watch(&mount))?;
@@ -163,6 +163,9 @@ impl Drop for Open {
 
 /// The names of an open directory, and whether they have been read.
 type Listing = (Arc<Vec<Child>>, bool);
+
+/// The receiver of the kernel's requests for a mount.
+struct Requests(Arc<Mount>);
 
 struct Mount {
     relay: Relay,

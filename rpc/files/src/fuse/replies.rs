@@ -2,8 +2,7 @@
 
 use super::locks::Range;
 use super::operations::{Taken, keep_for};
-use super::requests::Requests;
-use super::{Mount, errno};
+use super::{Mount, Requests, errno};
 use crate::error::{FileError, Result, name};
 use crate::folder::{Attributes, Place};
 use fuser::{

@@ -2,7 +2,7 @@
 
 use super::locks::Range;
 use super::replies::{attributes, data, entry, has, ok, place, range, stale};
-use super::{BLOCK_BYTES, Mount, errno, file_type, opener, plain_errno};
+use super::{BLOCK_BYTES, Mount, Requests, errno, file_type, opener, plain_errno};
 use crate::error::{FileError, Result};
 use crate::folder::Marks;
 use crate::relay::{Access, Amendment};
@@ -23,8 +23,6 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, SystemTime};
-
-pub(super) struct Requests(pub(super) Arc<Mount>);
 
 impl Filesystem for Requests {
     fn init(&mut self, _: &Request, config: &mut KernelConfig) -> std::io::Result<()> {

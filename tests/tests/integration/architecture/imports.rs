@@ -24,6 +24,13 @@ struct Module {
 #[derive(Default)]
 pub(crate) struct Crate(BTreeMap<Segments, Module>);
 
+/// Whether the imports between a module's own file and the modules inside it count.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Parents {
+    Counted,
+    Ignored,
+}
+
 /// An import that is part of a cycle.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Edge {
@@ -142,26 +149,23 @@ impl Crate {
         at
     }
 
-    /// Returns the imports that are part of a cycle. `depth` limits the search, and 1 covers only the root's children.
-    pub(crate) fn cycles(&self, depth: usize) -> BTreeSet<Edge> {
+    /// Returns the imports that are part of a cycle, at any depth.
+    pub(crate) fn cycles(&self, parents: Parents) -> BTreeSet<Edge> {
         let mut graphs = BTreeMap::<&[String], BTreeSet<(Segments, Segments)>>::new();
         for (from, module) in &self.0 {
             for to in module.paths.iter().map(|path| self.resolve(from, path)).filter(|to| to != from) {
                 let shared = from.iter().zip(&to).take_while(|(a, b)| a == b).count();
+                if parents == Parents::Ignored && shared == from.len().min(to.len()) {
+                    continue;
+                }
                 let sibling = |path: &[String]| path[..path.len().min(shared + 1)].to_vec();
                 graphs.entry(&from[..shared]).or_default().insert((sibling(from), sibling(&to)));
             }
         }
         let name = |module: &Segments| if module.is_empty() { "crate".to_owned() } else { module.join("::") };
-        let graphs = graphs.iter().filter(|(parent, _)| parent.len() < depth).map(|(_, edges)| edges);
-        let in_cycles = graphs.flat_map(|edges| edges.iter().filter(|(from, to)| reaches(edges, to, from)));
+        let in_cycles =
+            graphs.values().flat_map(|edges| edges.iter().filter(|(from, to)| reaches(edges, to, from)));
         in_cycles.map(|(from, to)| Edge { from: name(from), to: name(to) }).collect()
-    }
-
-    /// Ignores the imports of the crate root's own file (`lib.rs` or `main.rs`).
-    pub(crate) fn without_root(mut self) -> Self {
-        self.0.get_mut(&Vec::new()).unwrap().paths.clear();
-        self
     }
 }
 
@@ -176,10 +180,10 @@ fn reaches(edges: &BTreeSet<(Segments, Segments)>, start: &Segments, goal: &Segm
 
 #[test]
 fn cycles_are_found_at_every_depth_and_in_every_form() {
-    let cycles = |text: &str| {
+    let cycles = |text: &str, parents| {
         let source = tempfile::tempdir().unwrap();
         std::fs::write(source.path().join("lib.rs"), text).unwrap();
-        let edges = Crate::read(source.path()).cycles(usize::MAX);
+        let edges = Crate::read(source.path()).cycles(parents);
         edges.iter().map(|edge| format!("{}>{}", edge.from, edge.to)).collect::<Vec<_>>().join(" ")
     };
     let cases = [
@@ -203,6 +207,8 @@ fn cycles_are_found_at_every_depth_and_in_every_form() {
         ("mod p { use c::C; mod c { pub(super) struct C; } }", ""),
     ];
     for (text, expected) in cases {
-        assert_eq!(cycles(text), expected, "{text}");
+        assert_eq!(cycles(text, Parents::Counted), expected, "{text}");
+        let between_siblings = if expected == "p>p::c p::c>p" { "" } else { expected };
+        assert_eq!(cycles(text, Parents::Ignored), between_siblings, "{text}");
     }
 }

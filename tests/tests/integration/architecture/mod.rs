@@ -2,7 +2,7 @@
 
 mod imports;
 
-use imports::Crate;
+use imports::{Crate, Parents};
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -102,23 +102,48 @@ fn each_crate_builds_on_what_the_table_says_and_knows_nothing_that_it_must_not()
     assert!(of_families(&program, &["sled", "rand", "tokio", "libp2p", "axum"]).len() >= 5, "{program:?}");
 }
 
-#[test]
-fn the_node_s_crates_have_no_import_cycle_at_any_depth() {
-    let is_covered = |row: &Row| row.folder.starts_with("node") || row.folder == "rpc/explorer";
-    let rows: Vec<_> = rows().into_iter().filter(is_covered).collect();
-    assert!(rows.iter().any(|row| row.folder == "node/engine"));
-    let cycles = |row: &Row| Crate::read(&root().join(&row.folder).join("src")).cycles(usize::MAX);
-    let found = rows.iter().map(|row| (&row.folder, cycles(row))).filter(|(_, edges)| !edges.is_empty());
-    let found: Vec<_> = found.collect();
-    assert!(found.is_empty(), "{found:#?}");
+/// The crates in which a module defines a type, and its submodules add methods to it. The two then import each other. No other
+/// crate may do that.
+const WITH_SPLIT_TYPES: [&str; 13] = [
+    "chain/evm",
+    "chain/journal",
+    "chain/ledger",
+    "chain/mempool",
+    "chain/types",
+    "consensus",
+    "rpc",
+    "rpc/abi",
+    "rpc/ethereum",
+    "rpc/files",
+    "rpc/history",
+    "rpc/sdk/keys",
+    "rpc/types",
+];
+
+/// Returns the directories of the workspace's crates, except the tests.
+fn product_crates() -> Vec<String> {
+    let manifest = read("Cargo.toml");
+    let members = manifest.split_once("members = [").unwrap().1.split_once(']').unwrap().0;
+    members
+        .split('"')
+        .skip(1)
+        .step_by(2)
+        .filter(|folder| !folder.starts_with("tests"))
+        .map(str::to_owned)
+        .collect()
 }
 
 #[test]
-fn no_top_level_modules_of_any_crate_import_each_other_in_a_cycle() {
-    for row in rows() {
-        let cycles = Crate::read(&root().join(&row.folder).join("src")).without_root().cycles(1);
-        assert!(cycles.is_empty(), "{}: {cycles:#?}", row.folder);
-    }
+fn no_crate_has_an_import_cycle_at_any_depth() {
+    let folders = product_crates();
+    assert!(folders.iter().any(|folder| folder == "node/engine"), "{folders:?}");
+    let cycles = |folder: &str| {
+        let parents = if WITH_SPLIT_TYPES.contains(&folder) { Parents::Ignored } else { Parents::Counted };
+        Crate::read(&root().join(folder).join("src")).cycles(parents)
+    };
+    let found = folders.iter().map(|folder| (folder, cycles(folder)));
+    let found: Vec<_> = found.filter(|(_, edges)| !edges.is_empty()).collect();
+    assert!(found.is_empty(), "{found:#?}");
 }
 
 #[test]

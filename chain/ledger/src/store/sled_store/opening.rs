@@ -5,40 +5,17 @@ use super::floor::{self, Floor};
 use super::state::{Layer, Layers, StateWriter};
 use super::stuck_calls::{WHEN_STUCK, Watch, lookout};
 use super::waker::Waker;
-use super::{DAMAGED, OPEN, PAGES, SLED, SledStore, Tables, failed, original, rewrite};
+use super::{DAMAGED, OPEN, PAGES, SLED, SledStore, Tables, Unopened, failed, rewrite};
 use crate::locks::{Mutex, Rank, RwLock};
 use crate::store::run_directory::RUNS;
 use crate::store::{Applied, RunDirectory, StoreError, Table, guarded};
-use quorate_journal::{FsDisk, Lack};
+use quorate_journal::FsDisk;
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-
-/// The reason why a store could not be opened.
-#[derive(Debug)]
-pub(crate) enum Unopened {
-    /// A resource shortage or a lock prevented the opening. The store may well be intact.
-    Refused(io::Error),
-    /// The store's files are damaged.
-    Damaged(StoreError),
-}
-
-impl From<io::Error> for Unopened {
-    fn from(error: io::Error) -> Self {
-        let error = original(error);
-        let refused = Lack::of(&error).is_some() || error.kind() == io::ErrorKind::WouldBlock;
-        if refused { Self::Refused(error) } else { Self::Damaged(failed(error)) }
-    }
-}
-
-impl From<sled::Error> for Unopened {
-    fn from(error: sled::Error) -> Self {
-        if let sled::Error::Io(error) = error { error.into() } else { Self::Damaged(failed(error)) }
-    }
-}
 
 impl SledStore {
     /// Deletes the saved Merkle tree of a store that is not open, and returns whether there was one.

@@ -16,18 +16,18 @@ pub const ARCHIVE_RECORD_BYTES_MAX: usize = 8 * 1024 * 1024;
 
 /// The magic bytes at the start of an archive.
 pub const MAGIC: &[u8; 8] = b"QUORARCH";
-pub(super) const CHECKSUM_BYTES: usize = 16;
+pub(crate) const CHECKSUM_BYTES: usize = 16;
 /// Bytes of the header that its checksum covers.
-pub(super) const HEADER_CHECKED_BYTES: usize = 56;
-pub(super) const HEADER_BYTES: usize = HEADER_CHECKED_BYTES + CHECKSUM_BYTES;
+pub(crate) const HEADER_CHECKED_BYTES: usize = 56;
+pub(crate) const HEADER_BYTES: usize = HEADER_CHECKED_BYTES + CHECKSUM_BYTES;
 /// Bytes before a record's payload.
-pub(super) const RECORD_HEADER_BYTES: usize = 8 + CHECKSUM_BYTES;
+pub(crate) const RECORD_HEADER_BYTES: usize = 8 + CHECKSUM_BYTES;
 const KEY_CONTEXT: &str = "quorate archive record key 1";
 
 /// Kind of a record with an [`ArchivedBlock`].
-pub(super) const BLOCK: u8 = 1;
+pub(crate) const BLOCK: u8 = 1;
 /// Kind of the archive's last record, which holds the number of blocks.
-pub(super) const END: u8 = 2;
+pub(crate) const END: u8 = 2;
 
 /// A block with its result and commit certificate. Receipts and state are omitted, because executing the
 /// block reproduces them.
@@ -44,13 +44,13 @@ pub struct ArchivedBlock {
 }
 
 impl ArchivedBlock {
-    pub(super) fn of(committed: &CommittedBlock) -> Self {
+    pub(crate) fn of(committed: &CommittedBlock) -> Self {
         let CommittedBlock { block, result, certificate, path, .. } = committed;
         Self { block: block.clone(), result: *result, certificate: certificate.clone(), path: path.clone() }
     }
 }
 
-pub(super) fn header(chain: ChainId, first: Height) -> [u8; HEADER_BYTES] {
+pub(crate) fn header(chain: ChainId, first: Height) -> [u8; HEADER_BYTES] {
     let mut out = [0; HEADER_BYTES];
     out[..8].copy_from_slice(MAGIC);
     out[8..10].copy_from_slice(&ARCHIVE_VERSION.to_le_bytes());
@@ -62,12 +62,12 @@ pub(super) fn header(chain: ChainId, first: Height) -> [u8; HEADER_BYTES] {
 }
 
 /// Key of the checksums of an archive's records.
-pub(super) fn record_key(header: &[u8; HEADER_BYTES]) -> [u8; 32] {
+pub(crate) fn record_key(header: &[u8; HEADER_BYTES]) -> [u8; 32] {
     blake3::derive_key(KEY_CONTEXT, header)
 }
 
 /// Checksum of record `number`; `start` is its length and kind.
-pub(super) fn record_checksum(
+pub(crate) fn record_checksum(
     key: &[u8; 32],
     number: u64,
     start: &[u8; 8],
@@ -90,7 +90,7 @@ pub struct ArchiveWriter<W> {
 }
 
 /// Size of the archive's end record, in bytes.
-pub(super) const END_BYTES: u64 = (RECORD_HEADER_BYTES + 8) as u64;
+pub(crate) const END_BYTES: u64 = (RECORD_HEADER_BYTES + 8) as u64;
 
 impl<W: Write> ArchiveWriter<W> {
     /// Begins an archive whose first block has the height `first`.
@@ -105,7 +105,7 @@ impl<W: Write> ArchiveWriter<W> {
 
     /// Resumes an archive that already has `number` blocks and `bytes` bytes. The sink must be positioned at
     /// that offset.
-    pub(super) fn go_on(sink: W, key: [u8; 32], number: u64, bytes: u64) -> Self {
+    pub(crate) fn go_on(sink: W, key: [u8; 32], number: u64, bytes: u64) -> Self {
         Self { sink, key, number, bytes }
     }
 
@@ -132,13 +132,13 @@ impl<W: Write> ArchiveWriter<W> {
     ///
     /// # Errors
     /// Returns the sink's error.
-    pub(super) fn leave(mut self) -> io::Result<W> {
+    pub(crate) fn leave(mut self) -> io::Result<W> {
         self.sink.flush()?;
         Ok(self.sink)
     }
 
     /// Flushes the archive's output and passes it to `sync`.
-    pub(super) fn settle(&mut self, sync: &mut dyn FnMut(&mut W) -> io::Result<()>) -> io::Result<()> {
+    pub(crate) fn settle(&mut self, sync: &mut dyn FnMut(&mut W) -> io::Result<()>) -> io::Result<()> {
         self.sink.flush()?;
         sync(&mut self.sink)
     }

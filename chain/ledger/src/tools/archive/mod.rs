@@ -15,17 +15,11 @@
 //! | --- | --- |
 //! | `format.rs` | the binary format, and [`ArchiveWriter`] |
 //! | `reader.rs` | [`ArchiveReader`], which decodes untrusted archives |
-//! | `export.rs` | exports a ledger's blocks to an archive |
-//! | `import.rs` | imports an archive's blocks into a ledger |
 
-mod export;
-mod format;
-mod import;
+pub(super) mod format;
 mod reader;
 
-pub use export::{Exported, Range, export, resume_export};
 pub use format::{
     ARCHIVE_RECORD_BYTES_MAX, ARCHIVE_VERSION, ArchiveWriter, ArchivedBlock, MAGIC as ARCHIVE_MAGIC,
 };
-pub use import::{Imported, import};
 pub use reader::{ArchiveError, ArchiveFault, ArchiveReader};

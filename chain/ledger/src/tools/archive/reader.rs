@@ -160,7 +160,7 @@ impl<R: Read> ArchiveReader<R> {
         (self.number.saturating_sub(1), self.record_at)
     }
 
-    pub(super) const fn key(&self) -> &[u8; 32] {
+    pub(crate) const fn key(&self) -> &[u8; 32] {
         &self.key
     }
 

@@ -1,7 +1,7 @@
 //! Exports a ledger's blocks to an archive. Each block is verified before it is written.
 
-use super::format::{ArchiveWriter, ArchivedBlock, END_BYTES, HEADER_BYTES, RECORD_HEADER_BYTES};
-use super::reader::{ArchiveError, ArchiveFault, ArchiveReader};
+use super::archive::format::{ArchiveWriter, ArchivedBlock, END_BYTES, HEADER_BYTES, RECORD_HEADER_BYTES};
+use super::archive::{ArchiveError, ArchiveFault, ArchiveReader};
 use crate::error::LedgerError;
 use crate::reader::{CommittedBlock, Reader};
 use crate::tools::chain_checks::{Link, LinkError, Proof};

@@ -1,8 +1,8 @@
 //! Imports an archive's blocks into a ledger. Each block is verified, executed and compared with its
 //! certified result before it is committed.
 
-use super::format::ArchivedBlock;
-use super::reader::ArchiveReader;
+use super::archive::ArchiveReader;
+use super::archive::format::ArchivedBlock;
 use crate::error::LedgerError;
 use crate::tip::Tip;
 use crate::tools::chain_checks::{Link, Proof};
