@@ -7,12 +7,12 @@ use crate::key_kind::KeyKind;
 use crate::record_id::VoteRecordId;
 use quorate_input::{FileKind, json};
 use quorate_types::PublicKey;
-use quorate_types::crypto::SecretKey;
+use quorate_types::crypto::{SecretKey, SecretText};
 use serde::{Deserialize, Serialize};
 use std::fs::File;
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
-use zeroize::{Zeroize, Zeroizing};
+use zeroize::Zeroizing;
 
 /// The permission bits for the group and for other users. A key file must have none of them set.
 const OTHERS: u32 = 0o077;
@@ -34,16 +34,6 @@ struct Form {
     secret: SecretText,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     vote_record: Option<VoteRecordId>,
-}
-
-#[derive(Serialize, Deserialize)]
-#[serde(transparent)]
-struct SecretText(String);
-
-impl Drop for SecretText {
-    fn drop(&mut self) {
-        self.0.zeroize();
-    }
 }
 
 impl KeyFile {

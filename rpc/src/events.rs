@@ -16,9 +16,7 @@ use axum::http::{HeaderMap, HeaderName};
 use axum::response::sse::{Event, Sse};
 use axum::response::{IntoResponse, Response};
 use futures::stream::{self, Stream};
-use quorate_ledger::CommittedBlock;
 use quorate_rpc_types::At;
-use quorate_rpc_types::block::TransactionAnswer;
 use quorate_rpc_types::query_language::Filter;
 use quorate_rpc_types::search::{Cursor, EventsView, Notice, PollEvents};
 use quorate_types::Height;
@@ -99,38 +97,11 @@ impl Follower {
             Some(block) => block,
             None => self.api.reads.run(move |reader| find_block(reader, At::Height(height))).await?,
         };
-        let notices = self.notices(&block);
+        let notices =
+            self.filter.covers(height).then(|| self.filter.notices(&block.block, &block.receipts, self.at));
+        let notices = notices.into_iter().flatten().collect();
         self.at = Cursor { height, index: None };
         Ok(Some(notices))
-    }
-
-    /// Returns the notifications of a block that match the filter and come after the cursor.
-    fn notices(&self, block: &CommittedBlock) -> Vec<Notice> {
-        let header = &block.block.header;
-        let height = header.height;
-        if !self.filter.covers(height) {
-            return Vec::new();
-        }
-        if self.filter.blocks {
-            return vec![Notice::Block {
-                cursor: Cursor { height, index: None },
-                height,
-                hash: block.block.hash(),
-                timestamp_ms: header.timestamp_ms,
-                transactions: header.transaction_count,
-            }];
-        }
-        let seen =
-            self.at.index.filter(|_| self.at.height == height).map_or(0, |index| index.saturating_add(1));
-        let transactions = (0..).zip(block.block.transactions.iter().zip(&block.receipts));
-        transactions
-            .skip(seen as usize)
-            .filter(|(_, (transaction, receipt))| self.filter.matches(transaction, receipt))
-            .map(|(index, (transaction, receipt))| Notice::Transaction {
-                cursor: Cursor { height, index: Some(index) },
-                transaction: Box::new(TransactionAnswer::new(header, index, transaction, receipt)),
-            })
-            .collect()
     }
 }
 

@@ -50,7 +50,6 @@ mod events;
 mod explorer_backend;
 mod handlers;
 mod json_rpc_transport;
-mod listener;
 mod live_tokens;
 mod mempool_access;
 mod metrics;

@@ -52,6 +52,7 @@ mod consumers;
 mod data_directory;
 mod error;
 mod executor;
+mod file_errors;
 pub mod fixture;
 mod index_runs;
 mod journal_records;

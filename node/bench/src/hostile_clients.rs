@@ -5,7 +5,7 @@
 use crate::accounts::Account;
 use crate::error::BenchError;
 use crate::target_network::Node;
-use quorate_rpc::MANY_MAX;
+use quorate_rpc_client::types::submit::MANY_MAX;
 use quorate_types::codec::{Bytes, List, encode};
 use quorate_types::crypto::Domain;
 use quorate_types::instruction::Instruction;

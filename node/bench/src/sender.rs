@@ -11,7 +11,7 @@ use crate::schedule::Schedule;
 use crate::target_network::Node;
 use crate::tracker::Tally;
 use crate::workload::LaneWork;
-use quorate_rpc::MANY_MAX;
+use quorate_rpc_client::types::submit::MANY_MAX;
 use quorate_rpc_client::{ClientError, Many};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, Ordering};

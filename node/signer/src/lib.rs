@@ -9,7 +9,6 @@
 //! ```
 
 mod error;
-mod listener;
 mod remote_client;
 mod remote_protocol;
 mod remote_server;

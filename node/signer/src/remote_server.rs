@@ -75,7 +75,7 @@ impl SignerServer {
             SignerAddress::Tls(address, certificates) => {
                 let acceptor = TlsAcceptor::from(Arc::new(certificates.of_signer()?));
                 let listener = match address.parse() {
-                    Ok(address) => crate::listener::listen(address),
+                    Ok(address) => quorate_system::listener::listen(address),
                     Err(_) => TcpListener::bind(address).await,
                 };
                 listener.map(|listener| Listener::Tls(listener, acceptor))

@@ -2,12 +2,10 @@
 //! which it runs.
 
 use crate::host::{Change, CollectionScan, Host, Position};
-use crate::settings::millis;
 use quorate_ledger::{LedgerError, Reader};
 use quorate_types::genesis::GenesisState;
 use quorate_types::state::{StateError, StateKey, StateReader, StateValue};
 use quorate_types::{ChainId, CollectionId, Height, OrganisationId, TimestampMs};
-use std::time::{SystemTime, UNIX_EPOCH};
 
 /// A node's ledger and system clock.
 pub struct LedgerHost {
@@ -64,7 +62,7 @@ impl Host for LedgerHost {
     }
 
     fn now(&self) -> TimestampMs {
-        TimestampMs(SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, millis))
+        quorate_system::now()
     }
 
     fn changes(&self, height: Height) -> Result<Option<Vec<Change>>, StateError> {

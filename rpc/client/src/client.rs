@@ -2,12 +2,12 @@
 
 use crate::access::Access;
 use crate::error::ClientError;
-use crate::resolver::Remembering;
 use quorate_rpc_types::block::{Block, BlockAnswer, BlockView, CommittedView, TransactionAnswer, Tx};
 use quorate_rpc_types::node::{Health, HealthOf, Status, StatusOf};
 use quorate_rpc_types::state::{Account, AccountView};
 use quorate_rpc_types::submit::SubmittedView;
 use quorate_rpc_types::{RpcError, VALUES_MAX, fits};
+use quorate_system::resolver::CachingResolver;
 use quorate_types::{AccountId, Height, Transaction, TransactionId};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -21,6 +21,8 @@ use url::Url;
 
 /// The default time limit of a request. It is longer than a node waits for a transaction to be committed.
 pub const TIMEOUT: Duration = Duration::from_secs(60);
+/// How long a DNS result is reused. A node's new address is found after this time.
+const ADDRESSES_FRESH_FOR: Duration = Duration::from_secs(1);
 /// How long an event stream may take to connect, including the TLS handshake.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 /// The maximum size of a response that the client reads, in bytes (64 MiB).
@@ -126,7 +128,8 @@ impl Client {
             .proxy(None)
             .tls_config(access.tls()?)
             .build();
-        let agent = Agent::with_parts(config, DefaultConnector::default(), Remembering::default());
+        let agent =
+            Agent::with_parts(config, DefaultConnector::default(), CachingResolver::new(ADDRESSES_FRESH_FOR));
         Ok(Self { agent, url, access })
     }
 

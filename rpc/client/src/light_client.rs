@@ -9,7 +9,6 @@ use quorate_rpc_types::state::StateCall;
 use quorate_rpc_types::{At, Call, Unproven};
 use quorate_types::proof::{LightClient, Proof, ProofError};
 use quorate_types::{CertifiedHeader, Epoch};
-use std::time::{SystemTime, UNIX_EPOCH};
 
 /// A client that verifies each response against its proof, so that you do not have to trust the node.
 ///
@@ -86,7 +85,7 @@ impl VerifyingClient {
         let latest = call.options().height == At::Latest;
         let found = self.believe(block, latest, |trusted| check_state(&call, answer, trusted))?;
         // Measure the age with the local clock, because the node's value is not proven.
-        let age = now().saturating_sub(found.timestamp_ms.0);
+        let age = quorate_system::now().0.saturating_sub(found.timestamp_ms.0);
         match call.options().max_age_ms.filter(|max| age > *max) {
             Some(max) => Err(ProofError::Other(format!(
                 "a block that is {age} ms old, but max_age_ms allows only {max} ms"
@@ -189,12 +188,6 @@ impl VerifyingClient {
         }
         None
     }
-}
-
-/// Returns the local time in Unix milliseconds.
-fn now() -> u64 {
-    let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-    u64::try_from(since.as_millis()).unwrap_or(u64::MAX)
 }
 
 impl Client {

@@ -48,6 +48,7 @@ pub use plain::Plain;
 pub use relay::{Access, Amendment, Handle, Relay, Upload};
 pub use store::{Change, Space, Step, Store};
 
+use quorate_system::{now, timestamp};
 use quorate_types::TimestampMs;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -57,18 +58,8 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-fn timestamp(time: SystemTime) -> TimestampMs {
-    TimestampMs(
-        u64::try_from(time.duration_since(UNIX_EPOCH).unwrap_or_default().as_millis()).unwrap_or(u64::MAX),
-    )
-}
-
 /// Converts a timestamp, capped at the end of the year 9999. A writer can set any time, but HTTP cannot
 /// express later ones.
 fn system_time(time: TimestampMs) -> SystemTime {
     UNIX_EPOCH + Duration::from_millis(time.0.min(253_402_300_799_000))
-}
-
-fn now() -> TimestampMs {
-    timestamp(SystemTime::now())
 }

@@ -16,17 +16,13 @@ pub fn of_receipt(receipt: &Receipt) -> impl Iterator<Item = Cow<'_, Log>> {
 
 /// Returns the logs of a contract call, or the `Transfer` log of a native transfer, mint or burn.
 pub fn of_event(event: &Event) -> impl Iterator<Item = Cow<'_, Log>> {
-    emitted(event).iter().map(Cow::Borrowed).chain(movement(event).and_then(transfer_log).map(Cow::Owned))
+    event.logs().iter().map(Cow::Borrowed).chain(movement(event).and_then(transfer_log).map(Cow::Owned))
 }
 
 /// Returns the number of items in [`of_event`], without building them.
 #[must_use]
 pub fn count(event: &Event) -> usize {
-    emitted(event).len() + usize::from(movement(event).is_some())
-}
-
-fn emitted(event: &Event) -> &[Log] {
-    if let Event::ContractRan { logs, .. } = event { logs } else { &[] }
+    event.logs().len() + usize::from(movement(event).is_some())
 }
 
 /// A native transfer, mint or burn.

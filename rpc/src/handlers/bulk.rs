@@ -17,7 +17,7 @@ use std::time::Duration;
 use tokio::time::{Instant, timeout_at};
 
 /// The maximum number of transactions in one batch submission.
-pub const MANY_MAX: usize = 1_000;
+pub const MANY_MAX: usize = quorate_rpc_types::submit::MANY_MAX;
 /// The maximum number of blocks in one response of `/v1/outcomes`.
 pub const OUTCOME_BLOCKS_MAX: usize = 64;
 /// The number of transactions after which a response of `/v1/outcomes` takes no further block.

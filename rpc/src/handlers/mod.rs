@@ -30,6 +30,7 @@ pub(crate) mod transactions;
 mod vault;
 
 pub(crate) use node::Ready;
+pub(crate) use quorate_system::now;
 pub use transaction_search::SEARCH_TIME_MAX;
 pub(crate) use transaction_search::{PAGE_BYTES_MAX, PAGE_TIME_MAX, page_bytes};
 
@@ -49,7 +50,7 @@ use std::net::{IpAddr, Ipv4Addr};
 use std::ops::Deref;
 use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, OnceLock};
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::Duration;
 use tokio::sync::{Semaphore, watch};
 use tokio::time::{Instant, timeout_at};
 
@@ -224,12 +225,6 @@ impl Api {
 /// Returns once the server stops.
 pub(crate) async fn stopped(stopping: &mut watch::Receiver<bool>) {
     let _ = stopping.wait_for(|stopping| *stopping).await;
-}
-
-/// Returns the current time of the node's system clock.
-pub(crate) fn now() -> TimestampMs {
-    let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-    TimestampMs(u64::try_from(now.as_millis()).unwrap_or(u64::MAX))
 }
 
 /// Builds a `not_found` error that names the heights which the node has searched.

@@ -99,10 +99,7 @@ pub fn revert_details(receipt: &ReceiptView) -> String {
 /// every constructor that a Quorate (non-Ethereum) account runs.
 #[must_use]
 pub fn factory_grant(receipt: &ReceiptView) -> Option<&'static str> {
-    let logs = receipt.events.iter().flat_map(|event| match event {
-        Event::ContractRan { logs, .. } => &logs[..],
-        _ => &[],
-    });
+    let logs = receipt.events.iter().flat_map(Event::logs);
     logs.filter(|log| log.topics.get(2) == Some(&Word::from(CREATE2_FACTORY))).find_map(|log| {
         let is_logged = |signature: &str| log.topics.first() == Some(&Word::keccak(signature.as_bytes()));
         GRANTS.into_iter().find(|(signature, _)| is_logged(signature)).map(|(_, what)| what)

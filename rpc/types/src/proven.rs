@@ -30,7 +30,7 @@ impl<T> Verified<T> {
 }
 
 #[inline(never)]
-fn other(what: &str) -> ProofError {
+pub(crate) fn other(what: &str) -> ProofError {
     ProofError::Other(what.to_owned())
 }
 

@@ -16,8 +16,10 @@
 //! did not act itself. Only `account` and `height` may appear with several values, except that
 //! `type = transaction` can accompany another type.
 
-use quorate_types::receipt::{Event, ReceiptStatus};
-use quorate_types::{AccountId, AssetId, Digest, Height, Transaction};
+use crate::block::TransactionAnswer;
+use crate::search::{Cursor, Notice};
+use quorate_types::receipt::{Event, Receipt, ReceiptStatus};
+use quorate_types::{AccountId, AssetId, Block, Digest, Height, Transaction};
 use std::str::FromStr;
 
 /// The maximum length of a query, in bytes.
@@ -69,10 +71,40 @@ impl Filter {
         (self.first..=self.last).contains(&height)
     }
 
+    /// Returns the notifications of a block that match the query and come after a cursor. Each is built when it is
+    /// requested. [`Self::covers`] checks the conditions on the height.
+    pub fn notices<'a>(
+        &'a self,
+        block: &'a Block,
+        receipts: &'a [Receipt],
+        after: Cursor,
+    ) -> impl Iterator<Item = Notice> + 'a {
+        let header = &block.header;
+        let height = header.height;
+        let whole_block = self.blocks.then(|| Notice::Block {
+            cursor: Cursor { height, index: None },
+            height,
+            hash: block.hash(),
+            timestamp_ms: header.timestamp_ms,
+            transactions: header.transaction_count,
+        });
+        let last_seen = after.index.filter(|_| after.height == height);
+        let transactions = (0..)
+            .zip(block.transactions.iter().zip(receipts))
+            .filter(move |(index, (transaction, receipt))| {
+                !self.blocks && Some(*index) > last_seen && self.matches(transaction, receipt)
+            })
+            .map(move |(index, (transaction, receipt))| Notice::Transaction {
+                cursor: Cursor { height, index: Some(index) },
+                transaction: Box::new(TransactionAnswer::new(header, index, transaction, receipt)),
+            });
+        whole_block.into_iter().chain(transactions)
+    }
+
     /// Returns whether a transaction meets all conditions except those on the height, which [`Self::covers`]
     /// checks.
     #[must_use]
-    pub fn matches(&self, transaction: &Transaction, receipt: &quorate_types::receipt::Receipt) -> bool {
+    pub fn matches(&self, transaction: &Transaction, receipt: &Receipt) -> bool {
         if self.success.is_some_and(|success| success != (receipt.status == ReceiptStatus::Success)) {
             return false;
         }

@@ -5,6 +5,9 @@ use crate::call::call;
 use quorate_types::{AccountId, Epoch, Height, Nonce, TransactionId, ValidatorIndex};
 use serde::{Deserialize, Serialize};
 
+/// The maximum number of transactions in one batch submission.
+pub const MANY_MAX: usize = 1_000;
+
 call! {
     /// Submits a transaction and returns immediately, without reporting whether it enters the mempool.
     BroadcastTxAsync = "broadcast_tx_async" -> SubmittedView {

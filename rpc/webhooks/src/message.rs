@@ -1,9 +1,6 @@
 //! The id and JSON body of a webhook request.
 
-use quorate_ledger::CommittedBlock;
-use quorate_rpc_types::block::TransactionAnswer;
-use quorate_rpc_types::query_language::Filter;
-use quorate_rpc_types::search::{Cursor, Notice};
+use quorate_rpc_types::search::Notice;
 use quorate_types::{ChainId, TimestampMs};
 use serde::Serialize;
 use serde_json::json;
@@ -69,33 +66,4 @@ impl Message {
     pub fn body(&self) -> &[u8] {
         &self.body
     }
-}
-
-/// Returns the event notifications of a block that match a filter and come after a cursor. Each is built when
-/// it is requested.
-pub(crate) fn notices<'a>(
-    block: &'a CommittedBlock,
-    filter: &'a Filter,
-    after: Cursor,
-) -> impl Iterator<Item = Notice> + 'a {
-    let header = &block.block.header;
-    let height = header.height;
-    let whole_block = filter.blocks.then(|| Notice::Block {
-        cursor: Cursor { height, index: None },
-        height,
-        hash: block.block.hash(),
-        timestamp_ms: header.timestamp_ms,
-        transactions: header.transaction_count,
-    });
-    let last_seen = after.index.filter(|_| after.height == height);
-    let transactions = (0..)
-        .zip(block.block.transactions.iter().zip(&block.receipts))
-        .filter(move |(index, (transaction, receipt))| {
-            !filter.blocks && Some(*index) > last_seen && filter.matches(transaction, receipt)
-        })
-        .map(move |(index, (transaction, receipt))| Notice::Transaction {
-            cursor: Cursor { height, index: Some(index) },
-            transaction: Box::new(TransactionAnswer::new(header, index, transaction, receipt)),
-        });
-    whole_block.into_iter().chain(transactions)
 }

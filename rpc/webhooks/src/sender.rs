@@ -4,17 +4,14 @@ use crate::message::Message;
 use crate::retry::Failure;
 use crate::secret::Secret;
 use crate::target::Target;
-use quorate_platform::clock::now;
+use quorate_system::now;
+use quorate_system::resolver::CachingResolver;
 use std::io::{self, Read};
-use std::net::SocketAddr;
-use std::sync::{Mutex, PoisonError};
-use std::time::{Duration, Instant, SystemTime};
+use std::time::{Duration, SystemTime};
 use ureq::Agent;
-use ureq::config::Config;
 use ureq::http::Uri;
 use ureq::tls::{RootCerts, TlsConfig};
-use ureq::unversioned::resolver::{DefaultResolver, ResolvedSocketAddrs, Resolver};
-use ureq::unversioned::transport::{DefaultConnector, NextTimeout};
+use ureq::unversioned::transport::DefaultConnector;
 
 /// The time limit of a whole attempt. The specification recommends 15 to 30 seconds.
 const TIMEOUT: Duration = Duration::from_secs(20);
@@ -44,7 +41,8 @@ impl Sender {
             .user_agent(concat!("quorate/", env!("CARGO_PKG_VERSION")))
             .tls_config(TlsConfig::builder().root_certs(authorities).build())
             .build();
-        let agent = Agent::with_parts(config, DefaultConnector::default(), CachingResolver::default());
+        let agent =
+            Agent::with_parts(config, DefaultConnector::default(), CachingResolver::new(ADDRESSES_FRESH_FOR));
         Self { agent, uri: target.uri.clone(), secrets: target.secrets.clone() }
     }
 
@@ -84,31 +82,4 @@ fn describe(error: ureq::Error) -> Failure {
         ureq::Error::Protocol(_) => "the receiver's response is not valid HTTP/1.1".to_owned(),
         error => format!("the request failed: {error}"),
     })
-}
-
-/// Remembers the addresses of one host. Otherwise `ureq` starts a thread to look them up before every request, even on an
-/// open connection.
-#[derive(Debug, Default)]
-struct CachingResolver {
-    system: DefaultResolver,
-    last: Mutex<Option<(Instant, Vec<SocketAddr>)>>,
-}
-
-impl Resolver for CachingResolver {
-    fn resolve(
-        &self,
-        uri: &Uri,
-        config: &Config,
-        timeout: NextTimeout,
-    ) -> Result<ResolvedSocketAddrs, ureq::Error> {
-        let mut last = self.last.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some((_, known)) = last.as_ref().filter(|(at, _)| at.elapsed() < ADDRESSES_FRESH_FOR) {
-            let mut addresses = self.empty();
-            known.iter().for_each(|address| addresses.push(*address));
-            return Ok(addresses);
-        }
-        let addresses = self.system.resolve(uri, config, timeout)?;
-        *last = Some((Instant::now(), addresses.to_vec()));
-        Ok(addresses)
-    }
 }

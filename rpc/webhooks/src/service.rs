@@ -7,7 +7,7 @@ use crate::slot::{Slot, Status};
 use crate::target::Target;
 use crate::worker::{self, SharedLedger, log_stop};
 use quorate_ledger::Reader;
-use quorate_platform::clock::now;
+use quorate_system::now;
 use quorate_types::Height;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

@@ -1,6 +1,6 @@
 //! The thread of one target. It reads durable blocks after the cursor and posts their events one at a time.
 
-use crate::message::{Message, notices};
+use crate::message::Message;
 use crate::progress::{Pending, Progress, Stop};
 use crate::read_budget::ReadBudget;
 use crate::retry::Failure;
@@ -84,7 +84,7 @@ impl Worker<'_> {
 
     fn deliver(&self, block: &CommittedBlock, after: Cursor) -> Result<(), Failure> {
         let header = &block.block.header;
-        for notice in notices(block, &self.target.filter, after) {
+        for notice in self.target.filter.notices(&block.block, &block.receipts, after) {
             let pending = Pending { cursor: notice.cursor(), timestamp_ms: header.timestamp_ms };
             if !self.slot.record(&self.target, |status| status.progress.pending = Some(pending)) {
                 return Ok(());

@@ -5,6 +5,7 @@
 
 use super::positions::{CONSUMER_NAME_BYTES_MAX, CONSUMERS_MAX, Positions, is_valid_name};
 use crate::error::LedgerError;
+use crate::file_errors::failed;
 use quorate_journal::{Disk, Lack, read_exact_at, write_all_at};
 use quorate_types::codec::{decode, encode};
 use quorate_types::{ChainId, Height};
@@ -89,10 +90,6 @@ impl PositionFiles {
         }
         Ok(content)
     }
-}
-
-fn failed(path: &Path) -> impl Fn(io::Error) -> LedgerError + '_ {
-    |source| LedgerError::Io { path: path.to_owned(), source }
 }
 
 fn encode_file(chain: ChainId, generation: u64, positions: &Positions) -> Vec<u8> {

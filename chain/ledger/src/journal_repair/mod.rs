@@ -79,7 +79,7 @@ impl JournalRepair {
     #[must_use]
     pub fn new(ledger: &Ledger, genesis: Arc<GenesisState>, scratch: PathBuf, reserve_bytes: u64) -> Self {
         // A failure is reported when the directory is needed.
-        let _ = past_state::remove(&scratch);
+        let _ = crate::file_errors::remove_directory(&scratch);
         let repairer = ledger.journal.repairer();
         // Reading the segments takes long, and until then at least the next block counts as missing.
         if repairer.aside_segments().is_ok_and(|segments| !segments.is_empty()) {

@@ -6,6 +6,7 @@
 use super::obstacle::Obstacle;
 use crate::error::LedgerError;
 use crate::executor::ParentState;
+use crate::file_errors::remove_directory;
 use crate::journal_records::read_long_commit;
 use crate::reader::Reader;
 use crate::replay::{Stored, pairs_below};
@@ -96,7 +97,7 @@ impl<'a> PastStates<'a> {
     }
 
     fn empty(&self, height: Height) -> Result<State, Obstacle> {
-        remove(self.directory)?;
+        remove_directory(self.directory)?;
         let store = SledStore::open(self.directory, CACHE_BYTES)?;
         Ok(State {
             chain: self.shared.chain,
@@ -112,19 +113,9 @@ impl<'a> PastStates<'a> {
 impl Drop for PastStates<'_> {
     fn drop(&mut self) {
         self.state = None;
-        if let Err(error) = remove(self.directory) {
+        if let Err(error) = remove_directory(self.directory) {
             tracing::warn!(%error, "cannot delete the temporary state of a journal repair");
         }
-    }
-}
-
-/// Deletes the temporary store's directory, if it exists.
-pub(super) fn remove(directory: &Path) -> Result<(), LedgerError> {
-    match std::fs::remove_dir_all(directory) {
-        Err(source) if source.kind() != std::io::ErrorKind::NotFound => {
-            Err(LedgerError::Io { path: directory.to_path_buf(), source })
-        }
-        _ => Ok(()),
     }
 }
 

@@ -2,6 +2,7 @@
 //! checksum matches, and a snapshot file is complete once its manifest (`.note`) exists.
 
 use crate::error::LedgerError;
+use crate::file_errors::{failed, found};
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_journal::{Disk, DiskFile, read_exact_at, write_all_at};
 use quorate_types::codec::{decode, encode};
@@ -50,17 +51,6 @@ impl Kind {
             Self::End => "end",
             Self::First => "first",
         }
-    }
-}
-
-fn failed(path: &Path) -> impl Fn(io::Error) -> LedgerError + '_ {
-    |source| LedgerError::Io { path: path.to_owned(), source }
-}
-
-fn found<T>(result: io::Result<T>) -> io::Result<Option<T>> {
-    match result {
-        Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
-        other => other.map(Some),
     }
 }
 

@@ -6,6 +6,7 @@
 use super::SledStore;
 use crate::data_directory::directory_bytes;
 use crate::error::LedgerError;
+use crate::file_errors::failed;
 use crate::journal_records::{front, is_commit};
 use quorate_journal::{self as journal, Disk};
 use quorate_types::Height;
@@ -84,10 +85,6 @@ fn copies_in(data: &Path) -> Result<Vec<(PathBuf, u64)>, LedgerError> {
     }
     numbered.sort_unstable();
     numbered.into_iter().map(|(_, path)| directory_bytes(&path).map(|bytes| (path, bytes))).collect()
-}
-
-fn failed(path: &Path) -> impl FnOnce(std::io::Error) -> LedgerError {
-    move |source| LedgerError::Io { path: path.to_path_buf(), source }
 }
 
 #[cfg(test)]

@@ -4,7 +4,8 @@ use super::domain::{Domain, signed_bytes};
 use crate::ids::{ChainId, PublicKey, Signature};
 use borsh::BorshSerialize;
 use ed25519_dalek::{Signer, SigningKey, VerifyingKey};
-use zeroize::Zeroizing;
+use serde::{Deserialize, Serialize};
+use zeroize::{Zeroize, Zeroizing};
 
 /// The reason why a public key cannot be registered.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
@@ -97,6 +98,17 @@ pub fn check_registrable(key: PublicKey) -> Result<(), KeyError> {
         return Err(KeyError::NotCanonical);
     }
     if parsed.is_weak() { Err(KeyError::Weak) } else { Ok(()) }
+}
+
+/// A secret as text in a key file. It is erased from memory when it is dropped.
+#[derive(Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct SecretText(pub String);
+
+impl Drop for SecretText {
+    fn drop(&mut self) {
+        self.0.zeroize();
+    }
 }
 
 #[cfg(test)]

@@ -27,6 +27,6 @@ pub use batch::verify_batch;
 pub use domain::{Domain, hash, signed_bytes};
 #[cfg(feature = "v0_5")]
 pub use key_names::{KeyKind, check_key_name};
-pub use keys::{KeyError, SecretKey, check_registrable};
+pub use keys::{KeyError, SecretKey, SecretText, check_registrable};
 pub use strict::{SignatureCheck, strict, verify_strict};
 pub use transactions::{SignedMessage, verify_zip215};

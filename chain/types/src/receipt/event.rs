@@ -334,6 +334,13 @@ impl Event {
         if let Self::ContractRan { contracts, .. } = self { contracts } else { &[] }
     }
 
+    /// Returns the logs that a `contract_ran` event reports. Other events have none.
+    #[cfg(feature = "v0_5")]
+    #[must_use]
+    pub fn logs(&self) -> &[Log] {
+        if let Self::ContractRan { logs, .. } = self { logs } else { &[] }
+    }
+
     /// Returns the balances that a `contract_ran` event reports. Other events have none.
     #[cfg(feature = "v0_5")]
     #[must_use]

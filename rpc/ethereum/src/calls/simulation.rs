@@ -20,8 +20,7 @@ use quorate_types::execution::{
 use quorate_types::parameters::Parameters;
 use quorate_types::receipt::ExecutionError;
 use quorate_types::state::{ContractReader, Roles};
-use quorate_types::{Address, TimestampMs, Word};
-use std::time::{SystemTime, UNIX_EPOCH};
+use quorate_types::{Address, Word};
 
 /// An upper bound on the work units (the measure of cost for quotas) that an Ethereum transaction costs for
 /// its signature, size and base gas.
@@ -238,7 +237,7 @@ fn environment(
     let mut environment = if request.block == BlockId::Pending {
         let parent = context.chain.reader.at(view.height)?;
         state.record_block(entry.number(view.height), parent.tip().block);
-        let time = now().max(view.timestamp_ms);
+        let time = quorate_system::now().max(view.timestamp_ms);
         Environment::new(&entry, parameters, view.height.next(), time, parent.tip().result.hash())
     } else {
         Environment::new(
@@ -260,9 +259,4 @@ fn environment(
     environment.gas_limit = overrides.gas_limit.map_or(environment.gas_limit, |gas| gas.0);
     environment.prevrandao = overrides.prev_randao.map_or(environment.prevrandao, |word| word.0);
     Ok(environment)
-}
-
-fn now() -> TimestampMs {
-    let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-    TimestampMs(u64::try_from(now.as_millis()).unwrap_or(u64::MAX))
 }

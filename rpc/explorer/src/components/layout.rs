@@ -3,7 +3,6 @@
 use crate::live_pages::Live;
 use crate::static_files;
 use maud::{DOCTYPE, Markup, html};
-use std::time::{SystemTime, UNIX_EPOCH};
 
 /// The title of the navigation entry that appears only on a chain with private data (records that only some
 /// organisations store).
@@ -39,7 +38,8 @@ pub(crate) fn page(title: &str, body: &Markup) -> Markup {
     let places = PLACES.into_iter().filter(|(name, _)| has_private_data || *name != COLLECTIONS);
     html! {
         (DOCTYPE)
-        html lang="en" data-now=(now_ms()) {
+        // The script uses the node's clock to show how long ago something happened.
+        html lang="en" data-now=(quorate_system::now().0) {
             head {
                 meta charset="utf-8";
                 meta name="viewport" content="width=device-width, initial-scale=1";
@@ -68,11 +68,6 @@ pub(crate) fn page(title: &str, body: &Markup) -> Markup {
             }
         }
     }
-}
-
-/// Returns the node's clock in milliseconds since 1970. The script uses it to show how long ago something happened.
-fn now_ms() -> u128 {
-    SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis()
 }
 
 /// Renders a page whose sections update live while it is open.

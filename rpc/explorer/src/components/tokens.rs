@@ -52,10 +52,7 @@ pub(crate) fn cells(labels: &Labels<'_>, transfer: &Transfer) -> [Markup; 3] {
 
 /// Shows the transfers that the logs of a transaction report, if there are any.
 pub(crate) fn transfers_section(labels: &Labels<'_>, receipt: &Receipt) -> Markup {
-    let logs = receipt.events.iter().flat_map(|event| match event {
-        Event::ContractRan { logs, .. } => &logs[..],
-        _ => &[],
-    });
+    let logs = receipt.events.iter().flat_map(Event::logs);
     let mut transfers = logs.filter_map(Transfer::of);
     let rows: Vec<_> = transfers.by_ref().take(TRANSFERS_MAX).map(|one| cells(labels, &one)).collect();
     let more = transfers.count();

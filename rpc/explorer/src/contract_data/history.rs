@@ -33,10 +33,7 @@ pub(crate) fn transactions_of(
 
 /// Returns the logs of a receipt in order.
 pub(crate) fn logs_of(receipt: &Receipt) -> impl Iterator<Item = &Log> {
-    receipt.events.iter().flat_map(|event| match event {
-        Event::ContractRan { logs, .. } => &logs[..],
-        _ => &[],
-    })
+    receipt.events.iter().flat_map(Event::logs)
 }
 
 /// Returns whether a transaction step (instruction) runs the EVM. Each such step of a successful transaction

@@ -5,9 +5,9 @@ use crate::encryption::EncryptedKey;
 use crate::secret::AccountSecret;
 use quorate_input::{FileKind, json};
 use quorate_types::PublicKey;
-use quorate_types::crypto::KeyKind;
+use quorate_types::crypto::{KeyKind, SecretText};
 use serde::{Deserialize, Serialize};
-use zeroize::{Zeroize, Zeroizing};
+use zeroize::Zeroizing;
 
 /// The contents of an account key file.
 #[derive(Clone, Debug)]
@@ -76,16 +76,6 @@ struct Form {
     /// file is rejected as the wrong kind of key, and not for an unknown field.
     #[serde(default, skip_serializing)]
     vote_record: Option<String>,
-}
-
-#[derive(Serialize, Deserialize)]
-#[serde(transparent)]
-struct SecretText(String);
-
-impl Drop for SecretText {
-    fn drop(&mut self) {
-        self.0.zeroize();
-    }
 }
 
 impl AccountKeyFile {

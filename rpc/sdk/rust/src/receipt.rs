@@ -34,10 +34,7 @@ impl Receipt {
 
     /// Returns the logs that contracts emitted, in order.
     pub fn logs(&self) -> impl Iterator<Item = &Log> {
-        self.committed.receipt.events.iter().flat_map(|event| match event {
-            Event::ContractRan { logs, .. } => &logs[..],
-            _ => &[],
-        })
+        self.committed.receipt.events.iter().flat_map(Event::logs)
     }
 }
 

@@ -20,11 +20,5 @@ pub(super) fn argument(name: &str) -> &str {
 
 /// Formats a duration in whole milliseconds, seconds, minutes, hours or days, rounded down.
 pub(super) fn span(ms: u64) -> String {
-    match ms / 1_000 {
-        0 => format!("{ms} ms"),
-        seconds @ 1..120 => format!("{seconds} s"),
-        seconds @ 120..7_200 => format!("{} min", seconds / 60),
-        seconds @ 7_200..172_800 => format!("{} h", seconds / 3_600),
-        seconds => format!("{} days", seconds / 86_400),
-    }
+    if ms < 1_000 { format!("{ms} ms") } else { quorate_rpc_types::recovery::span(ms) }
 }

@@ -5,6 +5,7 @@
 
 use super::collections::{CollectionRecords, RecordView, RecordsView};
 use super::fields::FieldValue;
+use crate::proven::other;
 use crate::state::StateCall;
 use quorate_types::codec::List;
 use quorate_types::ids::MerkleRoot;
@@ -132,11 +133,6 @@ pub struct CommittingTransaction {
     /// The organisations whose vaults (record stores) signed receipts for storing the private record. A
     /// receipt does not mean approval.
     pub receipts: Vec<OrganisationId>,
-}
-
-#[inline(never)]
-fn other(what: &str) -> ProofError {
-    ProofError::Other(what.to_owned())
 }
 
 impl OpenedRecord {

@@ -1,12 +1,13 @@
 //! The state store's own files, such as the checkpoint file, and helpers for sled's directory.
 
 use super::{DAMAGED, DAMAGED_BYTES_MAX};
+pub(super) use crate::file_errors::found;
 use crate::store::{Applied, Manifest};
 use borsh::BorshDeserialize;
 use quorate_types::codec::encode;
 use std::ffi::OsString;
 use std::fs::{self, File, TryLockError};
-use std::io::{self, ErrorKind, Write};
+use std::io::{self, Write};
 use std::path::Path;
 use std::time::Duration;
 
@@ -30,15 +31,6 @@ pub(super) struct Note {
     /// Whether the checkpoint's index runs (sorted sets of index entries) are files, and not rows of a sled
     /// table as before release 0.5.
     pub(super) has_run_files: bool,
-}
-
-/// Converts a `NotFound` error into `None`.
-pub(super) fn found<T>(result: io::Result<T>) -> io::Result<Option<T>> {
-    match result {
-        Ok(value) => Ok(Some(value)),
-        Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
-        Err(error) => Err(error),
-    }
 }
 
 /// Removes sled's unfinished snapshot files. With one in place, every `open` fails with `Corruption`

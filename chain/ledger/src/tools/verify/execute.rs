@@ -3,6 +3,7 @@
 use super::ToolError;
 use crate::error::LedgerError;
 use crate::executor::{BlockExecutor, WithExecutor};
+use crate::file_errors::remove_directory;
 use crate::journal_records::CommitRecord;
 use crate::options::LedgerOptions;
 use crate::snapshot::Shelf;
@@ -35,7 +36,7 @@ impl Execution {
         executor: &Arc<dyn BlockExecutor>,
     ) -> Result<Self, ToolError> {
         let (directory, mut height) = (scratch(directory), Height::ZERO);
-        remove(&directory)?;
+        remove_directory(&directory)?;
         if let Some(snapshot) = shelf.good().first().filter(|_| shelf.is_pruned()) {
             height = snapshot.id.height;
             plant(&directory, genesis, snapshot.id, |ask| Ok(shelf.answer(ask))).map_err(
@@ -104,14 +105,4 @@ impl Execution {
 /// deleted.
 pub(super) fn scratch(directory: &Path) -> PathBuf {
     directory.join("verify-scratch")
-}
-
-/// Removes the temporary ledger's directory, if it exists.
-pub(super) fn remove(directory: &Path) -> Result<(), ToolError> {
-    match std::fs::remove_dir_all(directory) {
-        Err(source) if source.kind() != std::io::ErrorKind::NotFound => {
-            Err(LedgerError::Io { path: directory.to_path_buf(), source }.into())
-        }
-        _ => Ok(()),
-    }
 }

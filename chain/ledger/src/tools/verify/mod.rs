@@ -144,7 +144,7 @@ impl WithExecutor<VerifyOptions> {
             progress,
         );
         if let Some(scratch) = &self.options.execute_in {
-            execute::remove(&execute::scratch(scratch))?;
+            crate::file_errors::remove_directory(&execute::scratch(scratch))?;
         }
         verified
     }

@@ -1,4 +1,4 @@
-//! Caches the DNS lookup of a node. `ureq` resolves the name before every call, even on an open connection,
+//! Caches the DNS lookup of a server. `ureq` resolves the name before every call, even on an open connection,
 //! and starts a thread to do so.
 
 use std::net::SocketAddr;
@@ -9,18 +9,23 @@ use ureq::http::Uri;
 use ureq::unversioned::resolver::{DefaultResolver, ResolvedSocketAddrs, Resolver};
 use ureq::unversioned::transport::NextTimeout;
 
-/// How long a DNS result is reused. A node's new address is found after this time.
-const FRESH_FOR: Duration = Duration::from_secs(1);
-
-/// A resolver that caches the last DNS result. One entry is enough, because a client has one node and follows
+/// A resolver that caches the last DNS result. One entry is enough, because a client has one server and follows
 /// no redirects.
-#[derive(Debug, Default)]
-pub(crate) struct Remembering {
+#[derive(Debug)]
+pub struct CachingResolver {
     system: DefaultResolver,
+    fresh_for: Duration,
     last: Mutex<Option<(Instant, Vec<SocketAddr>)>>,
 }
 
-impl Resolver for Remembering {
+impl CachingResolver {
+    /// Creates a resolver that reuses a result for the given time.
+    pub fn new(fresh_for: Duration) -> Self {
+        Self { system: DefaultResolver::default(), fresh_for, last: Mutex::default() }
+    }
+}
+
+impl Resolver for CachingResolver {
     fn resolve(
         &self,
         uri: &Uri,
@@ -28,7 +33,7 @@ impl Resolver for Remembering {
         timeout: NextTimeout,
     ) -> Result<ResolvedSocketAddrs, ureq::Error> {
         let last = || self.last.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some((_, known)) = last().as_ref().filter(|(at, _)| at.elapsed() < FRESH_FOR) {
+        if let Some((_, known)) = last().as_ref().filter(|(at, _)| at.elapsed() < self.fresh_for) {
             let mut addresses = self.empty();
             known.iter().for_each(|address| addresses.push(*address));
             return Ok(addresses);
@@ -45,7 +50,7 @@ mod tests {
 
     #[test]
     fn an_answer_is_used_while_it_is_fresh() {
-        let resolver = Remembering::default();
+        let resolver = CachingResolver::new(Duration::from_secs(1));
         let (after, reason) = (Duration::from_secs(60).into(), ureq::Timeout::Resolve);
         let timeout = NextTimeout { after, reason, per_read: None, per_write: None };
         let resolve =
@@ -55,7 +60,7 @@ mod tests {
         // One from the future is fresh however slow this machine is.
         *resolver.last.lock().unwrap() = Some((Instant::now() + Duration::from_hours(1), vec![moved]));
         assert_eq!(resolve().unwrap()[..], [moved]);
-        *resolver.last.lock().unwrap() = Some((Instant::now() - FRESH_FOR, vec![moved]));
+        *resolver.last.lock().unwrap() = Some((Instant::now() - resolver.fresh_for, vec![moved]));
         assert_eq!(resolve().unwrap()[..], [true_one]);
         assert_eq!(resolver.last.lock().unwrap().as_ref().unwrap().1, [true_one]);
     }

@@ -1,0 +1,20 @@
+//! The wall clock, TCP listeners and name lookups that Quorate's servers and clients share.
+
+#[cfg(feature = "listener")]
+pub mod listener;
+#[cfg(feature = "resolver")]
+pub mod resolver;
+
+use quorate_types::TimestampMs;
+use std::time::{SystemTime, UNIX_EPOCH};
+
+/// Returns the current time of the system clock.
+pub fn now() -> TimestampMs {
+    timestamp(SystemTime::now())
+}
+
+/// Converts a time to milliseconds since 1970. An earlier time becomes 0.
+pub fn timestamp(time: SystemTime) -> TimestampMs {
+    let since = time.duration_since(UNIX_EPOCH).unwrap_or_default();
+    TimestampMs(u64::try_from(since.as_millis()).unwrap_or(u64::MAX))
+}
