@@ -4,205 +4,125 @@ use crate::codec::encode_into;
 use crate::ids::ChainId;
 use borsh::BorshSerialize;
 
-/// The purpose of a hash or signature. Each purpose has its own tag, so that a hash or signature that was
-/// made for one purpose is never valid for another.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Domain {
+/// Defines [`Domain`] from a table of the domains and their tags.
+macro_rules! domains {
+    ($($(#[doc = $doc:literal])* $(#[cfg($only:meta)])? $domain:ident => $tag:literal,)*) => {
+        /// The purpose of a hash or signature. Each purpose has its own tag, so that a hash or signature that was
+        /// made for one purpose is never valid for another.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+        pub enum Domain {
+            $($(#[doc = $doc])* $(#[cfg($only)])? $domain,)*
+        }
+
+        impl Domain {
+            /// The list of all domains.
+            pub const ALL: [Self; if cfg!(feature = "v0_5") { 35 } else { 25 }] =
+                [$($(#[cfg($only)])? Self::$domain,)*];
+
+            /// Returns the domain's tag. It ends with a zero byte, so no tag is a prefix of another.
+            #[must_use]
+            pub const fn tag(self) -> &'static [u8] {
+                match self {
+                    $($(#[cfg($only)])? Self::$domain => $tag,)*
+                }
+            }
+        }
+    };
+}
+
+domains! {
     /// The hash of a block header.
-    Header,
+    Header => b"quorate/header/1\0",
     /// The hash of a block's execution result.
-    Result,
+    Result => b"quorate/result/1\0",
     /// The hash of a transaction receipt.
-    Receipt,
+    Receipt => b"quorate/receipt/1\0",
     /// The hash of a validator set.
-    ValidatorSet,
+    ValidatorSet => b"quorate/validator-set/1\0",
     /// The hash of the genesis document, which is the chain id.
-    Genesis,
+    Genesis => b"quorate/genesis/1\0",
     /// The hash of a state key, which determines the entry's position in the Merkle tree.
-    StateKey,
+    StateKey => b"quorate/state-key/1\0",
     /// The hash of a state entry's key and value.
-    StateValue,
+    StateValue => b"quorate/state-value/1\0",
     /// The hash of an issuer and a symbol, which is the asset id.
-    Asset,
+    Asset => b"quorate/asset/1\0",
     /// A signature on a transaction body.
-    Transaction,
+    Transaction => b"quorate/transaction/1\0",
     /// A primary's signature on a block proposal.
-    Proposal,
+    Proposal => b"quorate/proposal/1\0",
     /// A signature on a Prepare vote.
-    Prepare,
+    Prepare => b"quorate/prepare/1\0",
     /// A signature on a Commit vote.
-    Commit,
+    Commit => b"quorate/commit/1\0",
     /// A signature on a view change request (`Ask`).
-    Ask,
+    Ask => b"quorate/ask/1\0",
     /// A signature on a ViewChange message.
-    ViewChange,
+    ViewChange => b"quorate/view-change/1\0",
     /// A signature on a NewView message.
-    NewView,
+    NewView => b"quorate/new-view/1\0",
     /// A signature on a Suspect message, which reports that the primary is delaying a transaction.
-    Suspect,
+    Suspect => b"quorate/suspect/1\0",
     /// A signature on a validator's progress report (`Status`).
-    Status,
+    Status => b"quorate/status/1\0",
     /// A signature on a Recall message, in which a restarted validator requests the latest messages that its
     /// peers have seen it sign.
     // Protocol rule R47.
-    Recall,
+    Recall => b"quorate/recall/1\0",
     /// A signature on the reply to a restarted validator's request for the latest messages that it has signed
     /// (`Recall`).
-    Newest,
+    Newest => b"quorate/newest/1\0",
     /// The signature of a validator's offline identity key on its descriptor (its name, address and public
     /// keys).
-    Card,
+    Card => b"quorate/card/1\0",
     /// The signature of a consensus or network key on a validator descriptor, which proves possession of that
     /// key.
-    CardPossession,
+    CardPossession => b"quorate/card-possession/1\0",
     /// A signature on a validator set change, made with an identity key or with the new consensus key.
     // Protocol rules R46b, R52.
-    Seat,
+    Seat => b"quorate/seat/1\0",
     /// A validator's signature on an attestation of its latest block.
-    Attest,
+    Attest => b"quorate/attest/1\0",
     /// A validator's approval, signed with its offline identity key, of new chain parameters and a protocol
     /// version.
     // Protocol rule R52.
-    Parameters,
+    Parameters => b"quorate/parameters/1\0",
     /// A validator's approval, signed with its offline identity key, of a new chain admin.
     // Protocol rule R52.
-    Admin,
+    Admin => b"quorate/admin/1\0",
     /// A validator's approval, signed with its offline identity key, of the contract mode and the EVM chain
     /// id.
     #[cfg(feature = "v0_5")]
-    Contracts,
+    Contracts => b"quorate/contracts/1\0",
     /// The hash of a native account's id, from which its Ethereum address is derived.
     #[cfg(feature = "v0_5")]
-    Address,
+    Address => b"quorate/address/1\0",
     /// An organisation's signature on its vault descriptor, which lists the servers that store its private
     /// data.
     #[cfg(feature = "v0_5")]
-    Vaults,
+    Vaults => b"quorate/vaults/1\0",
     /// The hash of a private data collection's first terms (its members and rules), which is the collection's
     /// id.
     #[cfg(feature = "v0_5")]
-    Collection,
+    Collection => b"quorate/collection/1\0",
     /// An organisation's signature on the terms (members and rules) of a private data collection.
     #[cfg(feature = "v0_5")]
-    Terms,
+    Terms => b"quorate/terms/1\0",
     /// The salted hash of a field of a private record.
     #[cfg(feature = "v0_5")]
-    PrivateField,
+    PrivateField => b"quorate/private-field/1\0",
     /// The digest of a private record's fields.
     #[cfg(feature = "v0_5")]
-    PrivateContents,
+    PrivateContents => b"quorate/private-contents/1\0",
     /// The on-chain hash (commitment) that identifies a private record.
     #[cfg(feature = "v0_5")]
-    PrivateRecord,
+    PrivateRecord => b"quorate/private-record/1\0",
     /// The signature with which a private data vault confirms that it has stored a record.
     #[cfg(feature = "v0_5")]
-    PrivateHeld,
+    PrivateHeld => b"quorate/private-held/1\0",
     /// The signature with which a private data vault agrees to erase a record.
     #[cfg(feature = "v0_5")]
-    PrivateErase,
-}
-
-impl Domain {
-    /// Returns the domain's tag. It ends with a zero byte, so no tag is a prefix of another.
-    #[must_use]
-    pub const fn tag(self) -> &'static [u8] {
-        match self {
-            Self::Header => b"quorate/header/1\0",
-            Self::Result => b"quorate/result/1\0",
-            Self::Receipt => b"quorate/receipt/1\0",
-            Self::ValidatorSet => b"quorate/validator-set/1\0",
-            Self::Genesis => b"quorate/genesis/1\0",
-            Self::StateKey => b"quorate/state-key/1\0",
-            Self::StateValue => b"quorate/state-value/1\0",
-            Self::Asset => b"quorate/asset/1\0",
-            Self::Transaction => b"quorate/transaction/1\0",
-            Self::Proposal => b"quorate/proposal/1\0",
-            Self::Prepare => b"quorate/prepare/1\0",
-            Self::Commit => b"quorate/commit/1\0",
-            Self::Ask => b"quorate/ask/1\0",
-            Self::ViewChange => b"quorate/view-change/1\0",
-            Self::NewView => b"quorate/new-view/1\0",
-            Self::Suspect => b"quorate/suspect/1\0",
-            Self::Status => b"quorate/status/1\0",
-            Self::Recall => b"quorate/recall/1\0",
-            Self::Newest => b"quorate/newest/1\0",
-            Self::Card => b"quorate/card/1\0",
-            Self::CardPossession => b"quorate/card-possession/1\0",
-            Self::Seat => b"quorate/seat/1\0",
-            Self::Attest => b"quorate/attest/1\0",
-            Self::Parameters => b"quorate/parameters/1\0",
-            Self::Admin => b"quorate/admin/1\0",
-            #[cfg(feature = "v0_5")]
-            Self::Contracts => b"quorate/contracts/1\0",
-            #[cfg(feature = "v0_5")]
-            Self::Address => b"quorate/address/1\0",
-            #[cfg(feature = "v0_5")]
-            Self::Vaults => b"quorate/vaults/1\0",
-            #[cfg(feature = "v0_5")]
-            Self::Collection => b"quorate/collection/1\0",
-            #[cfg(feature = "v0_5")]
-            Self::Terms => b"quorate/terms/1\0",
-            #[cfg(feature = "v0_5")]
-            Self::PrivateField => b"quorate/private-field/1\0",
-            #[cfg(feature = "v0_5")]
-            Self::PrivateContents => b"quorate/private-contents/1\0",
-            #[cfg(feature = "v0_5")]
-            Self::PrivateRecord => b"quorate/private-record/1\0",
-            #[cfg(feature = "v0_5")]
-            Self::PrivateHeld => b"quorate/private-held/1\0",
-            #[cfg(feature = "v0_5")]
-            Self::PrivateErase => b"quorate/private-erase/1\0",
-        }
-    }
-
-    /// The list of all domains.
-    pub const ALL: [Self; if cfg!(feature = "v0_5") { 35 } else { 25 }] = [
-        Self::Header,
-        Self::Result,
-        Self::Receipt,
-        Self::ValidatorSet,
-        Self::Genesis,
-        Self::StateKey,
-        Self::StateValue,
-        Self::Asset,
-        Self::Transaction,
-        Self::Proposal,
-        Self::Prepare,
-        Self::Commit,
-        Self::Ask,
-        Self::ViewChange,
-        Self::NewView,
-        Self::Suspect,
-        Self::Status,
-        Self::Recall,
-        Self::Newest,
-        Self::Card,
-        Self::CardPossession,
-        Self::Seat,
-        Self::Attest,
-        Self::Parameters,
-        Self::Admin,
-        #[cfg(feature = "v0_5")]
-        Self::Contracts,
-        #[cfg(feature = "v0_5")]
-        Self::Address,
-        #[cfg(feature = "v0_5")]
-        Self::Vaults,
-        #[cfg(feature = "v0_5")]
-        Self::Collection,
-        #[cfg(feature = "v0_5")]
-        Self::Terms,
-        #[cfg(feature = "v0_5")]
-        Self::PrivateField,
-        #[cfg(feature = "v0_5")]
-        Self::PrivateContents,
-        #[cfg(feature = "v0_5")]
-        Self::PrivateRecord,
-        #[cfg(feature = "v0_5")]
-        Self::PrivateHeld,
-        #[cfg(feature = "v0_5")]
-        Self::PrivateErase,
-    ];
+    PrivateErase => b"quorate/private-erase/1\0",
 }
 
 /// Computes the BLAKE3 hash of the domain's tag followed by the canonical encoding of `value`.

@@ -234,89 +234,63 @@ pub enum Event {
     } = 115,
 }
 
+/// Defines [`Event::NAMES`] and [`Event::name`] from one table.
+macro_rules! event_names {
+    ($($(#[$only:meta])? $event:ident => $name:literal,)*) => {
+        impl Event {
+            /// The names of all event types, as they appear in the JSON field `type`.
+            pub const NAMES: [&'static str; if cfg!(feature = "v0_5") { 27 } else { 19 }] = [$($(#[$only])? $name,)*];
+
+            /// Returns the name of the event's type, as it appears in the JSON field `type`.
+            #[must_use]
+            pub const fn name(&self) -> &'static str {
+                match self {
+                    $($(#[$only])? Self::$event { .. } => $name,)*
+                }
+            }
+        }
+    };
+}
+
+event_names! {
+    OrganisationRegistered => "organisation_registered",
+    OrganisationStatusSet => "organisation_status_set",
+    AccountRegistered => "account_registered",
+    AccountKeysSet => "account_keys_set",
+    AccountRolesSet => "account_roles_set",
+    AccountStatusSet => "account_status_set",
+    Transferred => "transferred",
+    AssetCreated => "asset_created",
+    Minted => "minted",
+    Burned => "burned",
+    HolderFrozen => "holder_frozen",
+    DataPut => "data_put",
+    DataDeleted => "data_deleted",
+    DataTransferred => "data_transferred",
+    DocumentAnchored => "document_anchored",
+    AccountOrganisationSet => "account_organisation_set",
+    ParametersSet => "parameters_set",
+    AdminNamed => "admin_named",
+    SeatChanged => "seat_changed",
+    #[cfg(feature = "v0_5")]
+    ContractsSet => "contracts_set",
+    #[cfg(feature = "v0_5")]
+    ContractRan => "contract_ran",
+    #[cfg(feature = "v0_5")]
+    ContractFailed => "contract_failed",
+    #[cfg(feature = "v0_5")]
+    AddressLinked => "address_linked",
+    #[cfg(feature = "v0_5")]
+    VaultsSet => "vaults_set",
+    #[cfg(feature = "v0_5")]
+    CollectionSet => "collection_set",
+    #[cfg(feature = "v0_5")]
+    PrivatePut => "private_put",
+    #[cfg(feature = "v0_5")]
+    PrivateErased => "private_erased",
+}
+
 impl Event {
-    /// The names of all event types, as they appear in the JSON field `type`.
-    pub const NAMES: [&'static str; if cfg!(feature = "v0_5") { 27 } else { 19 }] = [
-        "organisation_registered",
-        "organisation_status_set",
-        "account_registered",
-        "account_keys_set",
-        "account_roles_set",
-        "account_status_set",
-        "transferred",
-        "asset_created",
-        "minted",
-        "burned",
-        "holder_frozen",
-        "data_put",
-        "data_deleted",
-        "data_transferred",
-        "document_anchored",
-        "account_organisation_set",
-        "parameters_set",
-        "admin_named",
-        "seat_changed",
-        #[cfg(feature = "v0_5")]
-        "contracts_set",
-        #[cfg(feature = "v0_5")]
-        "contract_ran",
-        #[cfg(feature = "v0_5")]
-        "contract_failed",
-        #[cfg(feature = "v0_5")]
-        "address_linked",
-        #[cfg(feature = "v0_5")]
-        "vaults_set",
-        #[cfg(feature = "v0_5")]
-        "collection_set",
-        #[cfg(feature = "v0_5")]
-        "private_put",
-        #[cfg(feature = "v0_5")]
-        "private_erased",
-    ];
-
-    /// Returns the name of the event's type, as it appears in the JSON field `type`.
-    #[must_use]
-    pub const fn name(&self) -> &'static str {
-        let place = match self {
-            Self::OrganisationRegistered { .. } => 0,
-            Self::OrganisationStatusSet { .. } => 1,
-            Self::AccountRegistered { .. } => 2,
-            Self::AccountKeysSet { .. } => 3,
-            Self::AccountRolesSet { .. } => 4,
-            Self::AccountStatusSet { .. } => 5,
-            Self::Transferred { .. } => 6,
-            Self::AssetCreated { .. } => 7,
-            Self::Minted { .. } => 8,
-            Self::Burned { .. } => 9,
-            Self::HolderFrozen { .. } => 10,
-            Self::DataPut { .. } => 11,
-            Self::DataDeleted { .. } => 12,
-            Self::DataTransferred { .. } => 13,
-            Self::DocumentAnchored { .. } => 14,
-            Self::AccountOrganisationSet { .. } => 15,
-            Self::ParametersSet { .. } => 16,
-            Self::AdminNamed { .. } => 17,
-            Self::SeatChanged { .. } => 18,
-            #[cfg(feature = "v0_5")]
-            Self::ContractsSet { .. } => 19,
-            #[cfg(feature = "v0_5")]
-            Self::ContractRan { .. } => 20,
-            #[cfg(feature = "v0_5")]
-            Self::ContractFailed { .. } => 21,
-            #[cfg(feature = "v0_5")]
-            Self::AddressLinked { .. } => 22,
-            #[cfg(feature = "v0_5")]
-            Self::VaultsSet { .. } => 23,
-            #[cfg(feature = "v0_5")]
-            Self::CollectionSet { .. } => 24,
-            #[cfg(feature = "v0_5")]
-            Self::PrivatePut { .. } => 25,
-            #[cfg(feature = "v0_5")]
-            Self::PrivateErased { .. } => 26,
-        };
-        Self::NAMES[place]
-    }
-
     /// Returns all accounts that the event names, including those that a contract call created, credited or debited.
     pub fn all_accounts(&self) -> impl Iterator<Item = AccountId> + '_ {
         let named = self.accounts().into_iter();
