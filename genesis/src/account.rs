@@ -70,11 +70,13 @@ impl GenesisAccount {
         }
     }
 
-    #[cfg_attr(not(feature = "v0_5"), allow(unused_variables))]
     pub(crate) fn check(&self, rules: u16) -> Result<(), GenesisError> {
         let (address, check_name): (_, fn(_) -> _) = (self.address, check_registrable);
         #[cfg(feature = "v0_5")]
         let check_name = if rules >= 3 { quorate_types::crypto::check_key_name } else { check_name };
+        // Without the feature, the other kinds of keys are unknown. Only the nodes of such a chain can check them.
+        #[cfg(not(feature = "v0_5"))]
+        let check_name = if rules >= 3 { |_| Ok(()) } else { check_name };
         #[cfg(feature = "v0_5")]
         self.check_wallet_and_roles(rules)?;
         let unsound = |source| GenesisError::Address { address, source };

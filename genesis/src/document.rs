@@ -11,7 +11,6 @@ use crate::unknown_fields;
 use borsh::BorshSerialize;
 use quorate_input::FileKind;
 use quorate_types::codec::Text;
-#[cfg(feature = "v0_5")]
 use quorate_types::contracts::ContractSettings;
 use quorate_types::crypto::{Domain, hash};
 use quorate_types::execution::{RULES_LATEST, check_parameters};
@@ -29,16 +28,10 @@ pub const VERSION: u32 = 1;
 /// Each version of the genesis document format, with the protocol version at which its chain starts. There is
 /// no document version 2. Version 4 is not listed, because its chain keeps the protocol version of its
 /// predecessor.
-const VERSIONS: &[(u32, u16)] = &[
-    (VERSION, 1),
-    (DEFAULT, 2),
-    #[cfg(feature = "v0_5")]
-    (WITH_CONTRACTS, 3),
-];
+const VERSIONS: &[(u32, u16)] = &[(VERSION, 1), (DEFAULT, 2), (WITH_CONTRACTS, 3)];
 /// The version of the documents that [`Genesis::merge`] creates.
 const DEFAULT: u32 = 3;
 /// The format version of genesis documents that have settings for smart contracts.
-#[cfg(feature = "v0_5")]
 const WITH_CONTRACTS: u32 = 5;
 /// The genesis document version for the new chain that disaster recovery creates, which keeps the old chain's
 /// protocol version.
@@ -58,7 +51,6 @@ struct Document {
     members: Vec<Card>,
     accounts: Vec<GenesisAccount>,
     parameters: Parameters,
-    #[cfg(feature = "v0_5")]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[borsh(serialize_with = "if_any")]
     contracts: Option<ContractSettings>,
@@ -100,7 +92,6 @@ impl Document {
             members,
             accounts: Vec::new(),
             parameters,
-            #[cfg(feature = "v0_5")]
             contracts: None,
             predecessor: None,
         })
@@ -110,13 +101,11 @@ impl Document {
     fn with_version(self, version: u32) -> Self {
         Self {
             version,
-            #[cfg(feature = "v0_5")]
             contracts: (version == WITH_CONTRACTS).then(|| self.contracts.unwrap_or_default()),
             ..self
         }
     }
 
-    #[cfg(feature = "v0_5")]
     fn check_contracts(&self) -> Result<(), GenesisError> {
         if self.contracts.is_some() != (self.version == WITH_CONTRACTS) {
             return Err(GenesisError::NotExact {
@@ -137,7 +126,7 @@ impl Document {
         match (&self.predecessor, self.version == SUCCESSOR) {
             (None, false) => {}
             (Some(old), true) if self.accounts.is_empty() => {
-                let known = Some(old.rules).filter(|rules| (1..=RULES_LATEST).contains(rules));
+                let known = Some(old.rules).filter(|rules| VERSIONS.iter().any(|(_, known)| known == rules));
                 return known.ok_or_else(|| {
                     unfit(
                         "this release does not support the predecessor chain's protocol version. Use the \
@@ -158,6 +147,9 @@ impl Document {
 }
 
 /// A validated genesis document.
+///
+/// Without the feature `v0_5`, the document of a chain with protocol version 3 gives the chain id and a light client,
+/// but no state to start a ledger from.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Genesis {
     document: Document,
@@ -210,7 +202,7 @@ impl Genesis {
     /// # Errors
     /// Fails if this release cannot start a chain with that protocol version.
     pub fn by_rules(self, rules: u16) -> Result<Self, GenesisError> {
-        let found = VERSIONS.iter().find(|(_, known)| *known == rules);
+        let found = VERSIONS.iter().find(|(_, known)| *known == rules && rules <= RULES_LATEST);
         let (version, _) = *found.ok_or_else(|| GenesisError::NotExact {
             place: "rules".to_owned(),
             what: format!("a new chain cannot start with protocol version {rules}. Use 1 to {RULES_LATEST}"),
@@ -309,7 +301,6 @@ impl Genesis {
         let seats = document.members.iter().map(|card| card.validator.clone()).collect();
         let validators = ValidatorSet::new(seats)?;
         check_parameters(document.rules()?, &document.parameters)?;
-        #[cfg(feature = "v0_5")]
         document.check_contracts()?;
         if document.predecessor.is_none() {
             check_accounts(&document)?;

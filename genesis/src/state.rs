@@ -3,6 +3,7 @@
 use crate::inheritance::{Inheritance, unfit};
 use crate::{Genesis, GenesisAccount, GenesisError};
 use quorate_types::codec::List;
+use quorate_types::execution::RULES_LATEST;
 use quorate_types::genesis::GenesisState;
 use quorate_types::state::{ADMINS_MAX, Account, Organisation, Roles, RulesEntry, StateKey, StateValue};
 use quorate_types::{Epoch, Height};
@@ -22,8 +23,10 @@ impl Genesis {
     /// the new chain's state comes from the file beside it, which is `genesis.state` for `genesis.json`.
     ///
     /// # Errors
-    /// Fails if that file is missing, or does not hold the state that the document names.
+    /// Fails if that file is missing or does not hold the state that the document names, or if this build cannot
+    /// execute the chain's protocol version.
     pub fn load_state(&self, document: &Path) -> Result<GenesisState, GenesisError> {
+        self.check_executable()?;
         match self.load_inheritance(document)? {
             Some(inheritance) => self.inherit(inheritance),
             None => Ok(self.to_state()),
@@ -57,6 +60,7 @@ impl Genesis {
     /// # Errors
     /// Fails if the document names another state or protocol version, or a consensus key that was used on the old chain.
     pub fn inherit(&self, inheritance: Inheritance) -> Result<GenesisState, GenesisError> {
+        self.check_executable()?;
         let Inheritance { root, mut entries, .. } = inheritance;
         let rules = match entries.get(&StateKey::Rules) {
             Some(StateValue::Rules(rules)) => rules.version,
@@ -90,6 +94,20 @@ impl Genesis {
             entry.number_offset = entry.number(old.height);
         }
         Ok(self.state_of(entries))
+    }
+
+    /// Fails if the chain needs a protocol version that this build can only be a client of (C40).
+    fn check_executable(&self) -> Result<(), GenesisError> {
+        if self.rules() <= RULES_LATEST {
+            return Ok(());
+        }
+        Err(GenesisError::NotExact {
+            place: "the genesis document".to_owned(),
+            what: format!(
+                "this program cannot execute protocol version {}. Build it with the Cargo feature `v0_5`",
+                self.rules()
+            ),
+        })
     }
 
     /// Adds the contract settings, and the preinstalled contracts if contracts are enabled.
@@ -164,12 +182,12 @@ impl Genesis {
     }
 
     /// Returns the state at height 0 of a chain that starts from scratch. For a chain that disaster recovery
-    /// creates, it returns an empty state, from which no ledger can start. [`Self::load_state`] handles both
-    /// cases.
+    /// creates, or one that this build cannot execute, it returns an empty state, from which no ledger can start.
+    /// [`Self::load_state`] handles all cases.
     #[must_use]
     pub fn to_state(&self) -> GenesisState {
         let mut entries = BTreeMap::new();
-        if self.predecessor().is_some() {
+        if self.predecessor().is_some() || self.check_executable().is_err() {
             return self.state_of(entries);
         }
         self.add_organisations(&mut entries);

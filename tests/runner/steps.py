@@ -147,10 +147,16 @@ FULL_STEPS = {
     ),
     "released-api": Step(
         "full",
-        "a program that matches the released enums, without the feature v0_5",
+        "0.4 programs compile without the feature v0_5",
         "python3 -B tests/released_api/check.py",
         lanes=("checks",),
         nice=5,
+    ),
+    "released-client": Step(
+        "full",
+        "a 0.4 program pays, reads and verifies on a devnet",
+        "python3 -B tests/released_api/check.py {debug}",
+        needs=("released-api",),
     ),
 }
 

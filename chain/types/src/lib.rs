@@ -64,6 +64,14 @@ pub mod certificate;
 pub mod codec;
 #[cfg(feature = "v0_5")]
 pub mod contracts;
+#[cfg(not(feature = "v0_5"))]
+pub mod contracts {
+    //! The contract settings that a genesis document can contain. The other contract types need the feature `v0_5`.
+
+    mod settings;
+
+    pub use settings::{ContractMode, ContractSettings, ContractsEntry, EVM_CHAIN_ID_MAX};
+}
 pub mod crypto;
 pub mod execution;
 mod formatting;
