@@ -43,22 +43,6 @@ pub(crate) fn parse(text: &str) -> Option<Word> {
     (0..zeros).try_fold(digits(&[whole, fraction].concat(), 10)?, |word, _| push_digit(word, 10, 0))
 }
 
-/// Formats a word as an unsigned decimal number.
-pub(crate) fn decimal(mut word: Word) -> String {
-    let mut reversed = Vec::new();
-    loop {
-        let mut remainder = 0;
-        for byte in word.0.iter_mut().skip_while(|byte| **byte == 0) {
-            let dividend = u16::from_be_bytes([remainder, *byte]);
-            (*byte, remainder) = ((dividend / 10).to_be_bytes()[1], (dividend % 10).to_be_bytes()[1]);
-        }
-        reversed.push(char::from(b'0' + remainder));
-        if word == Word::ZERO {
-            return reversed.iter().rev().collect();
-        }
-    }
-}
-
 /// Converts an EVM word that holds a length or an offset, or returns `None` if it is too large.
 pub(crate) fn to_usize(word: Word) -> Option<usize> {
     usize::try_from(word.to_u128()?).ok()

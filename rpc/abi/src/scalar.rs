@@ -100,8 +100,8 @@ impl Scalar {
     /// Returns the JSON form of a padded word, or `None` if the type has no such value.
     pub(crate) fn decode(self, word: Word) -> Option<Value> {
         self.holds(word).then(|| match self {
-            Self::Int(_) if word.0[0] >= 0x80 => format!("-{}", number::decimal(number::negate(word))).into(),
-            Self::Uint(_) | Self::Int(_) => number::decimal(word).into(),
+            Self::Int(_) if word.0[0] >= 0x80 => format!("-{}", number::negate(word).to_decimal()).into(),
+            Self::Uint(_) | Self::Int(_) => word.to_decimal().into(),
             Self::Address => Address::from_word(word).checksummed().into(),
             Self::Bool => Value::Bool(word != Word::ZERO),
             Self::Bytes(_) => hex::encode_prefixed(self.unpadded(&word)).into(),

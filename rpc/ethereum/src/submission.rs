@@ -129,27 +129,12 @@ fn check_sender(
 }
 
 pub(crate) fn insufficient_funds(sender: Address, balance: Amount, value: Word) -> Error {
-    let value = decimal(value);
+    let value = value.to_decimal();
     Error::rejected(format!(
         "insufficient funds for gas * price + value: address {} have {} want {value}",
         sender.checksummed(),
         balance.0
     ))
-}
-
-/// Formats a word as a decimal number, by repeated division.
-fn decimal(mut word: Word) -> String {
-    let mut digits = String::new();
-    while digits.is_empty() || word != Word::ZERO {
-        let mut remainder = 0_u16;
-        for byte in &mut word.0 {
-            let dividend = remainder * 256 + u16::from(*byte);
-            *byte = (dividend / 10).to_le_bytes()[0];
-            remainder = dividend % 10;
-        }
-        digits.insert_str(0, &remainder.to_string());
-    }
-    digits
 }
 
 pub(crate) fn not_a_deployer(sender: Address) -> Error {

@@ -42,6 +42,23 @@ impl Word {
         Self(Keccak256::digest(bytes).into())
     }
 
+    /// Formats the word as an unsigned decimal number.
+    #[must_use]
+    pub fn to_decimal(mut self) -> String {
+        let mut reversed = Vec::new();
+        loop {
+            let mut remainder = 0;
+            for byte in self.0.iter_mut().skip_while(|byte| **byte == 0) {
+                let dividend = u16::from_be_bytes([remainder, *byte]);
+                (*byte, remainder) = ((dividend / 10).to_be_bytes()[1], (dividend % 10).to_be_bytes()[1]);
+            }
+            reversed.push(char::from(b'0' + remainder));
+            if self == Self::ZERO {
+                return reversed.iter().rev().collect();
+            }
+        }
+    }
+
     /// Returns the word's value, or `None` if it does not fit into 128 bits.
     #[must_use]
     pub fn to_u128(self) -> Option<u128> {

@@ -72,7 +72,7 @@ impl<'a> Reader<'a> {
                 && at + 1 == path.selectors.len()
                 && let Some(length) = self.length(place, &shape)?
             {
-                let value = if self.shows_types { "uint256".to_owned() } else { number::decimal(length) };
+                let value = if self.shows_types { "uint256".to_owned() } else { length.to_decimal() };
                 return Ok((place, "uint256", value.into()));
             }
             place = self.select(place, &shape, selector)?;
@@ -123,8 +123,8 @@ impl<'a> Reader<'a> {
                 if let Some(length) = length.filter(|length| index >= *length) {
                     return Err(AbiError::new(format!(
                         "the index {} is out of bounds, because the array's length is {}",
-                        number::decimal(index),
-                        number::decimal(length)
+                        index.to_decimal(),
+                        length.to_decimal()
                     )));
                 }
                 let index = u64::from_be_bytes(*index.0.last_chunk().unwrap_or(&[0; 8]));
@@ -261,7 +261,7 @@ fn find<'a>(all: &'a [Value], name: &str, slot: Option<&str>, what: &str) -> Res
         ))),
         _ => {
             let at_slot = |json: &&Value| {
-                format!("{name}@{}", number::decimal(types::word(&json["slot"]).unwrap_or_default()))
+                format!("{name}@{}", types::word(&json["slot"]).unwrap_or_default().to_decimal())
             };
             let choices: Vec<String> = found.iter().map(at_slot).collect();
             Err(AbiError::new(format!(
