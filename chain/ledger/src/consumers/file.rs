@@ -10,7 +10,7 @@ use quorate_journal::{Disk, Lack, read_exact_at, write_all_at};
 use quorate_types::codec::{decode, encode};
 use quorate_types::{ChainId, Height};
 use std::io::{self, ErrorKind};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 
 const MAGIC: [u8; 8] = *b"QRTCONS1";
