@@ -3,9 +3,7 @@
 use super::Folder;
 use crate::error::{FileError, Result};
 use crate::store::complete;
-use quorate_rpc_types::folder::{
-    CHUNK_BYTES, Contents, Entries, InodeNumber, Key, PIECES_IN_LIST, Piece, digest,
-};
+use quorate_rpc_types::folder::{CHUNK_BYTES, Contents, InodeNumber, Key, PIECES_IN_LIST, Piece, digest};
 use quorate_types::Digest;
 use std::ops::Range;
 
