@@ -3,6 +3,7 @@
 #[cfg(feature = "v0_5")]
 mod contract_calls;
 
+use crate::block::TransactionAnswer;
 use borsh::io::{Read, Result as IoResult, Write};
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::codec::Bytes;
@@ -113,6 +114,15 @@ impl Movement {
             transfer.memo = memos.next().unwrap_or_default();
         }
         movements
+    }
+}
+
+impl TransactionAnswer {
+    /// Returns every amount that the transaction moved, as account statements list them. That includes mints, burns and the
+    /// payments of contract calls. The list is empty if the transaction failed.
+    #[must_use]
+    pub fn movements(&self) -> Vec<Movement> {
+        Movement::all_of(&self.transaction.instructions, &self.committed.receipt.events)
     }
 }
 

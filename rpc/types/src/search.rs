@@ -2,6 +2,7 @@
 
 use crate::block::{HeaderView, TransactionAnswer};
 use crate::call::call;
+use crate::movements::Movement;
 use crate::node::Trust;
 use crate::state::{first_page, from_one, per_page};
 use quorate_types::{BlockHash, Height, TimestampMs};
@@ -209,7 +210,8 @@ pub enum Notice {
         /// The transaction's position in the chain. Pass it as `since` to resume after this notification.
         cursor: Cursor,
         /// The transaction and its receipt.
-        #[serde(flatten)]
+        #[serde(flatten, serialize_with = "with_movements")]
+        #[cfg_attr(feature = "schema", schemars(with = "WithMovements<'static>"))]
         transaction: Box<TransactionAnswer>,
     },
     /// A block was committed. Subscribe with the query `type = block` to receive these notifications.
@@ -227,7 +229,32 @@ pub enum Notice {
     },
 }
 
+#[derive(Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+struct WithMovements<'a> {
+    #[serde(flatten)]
+    transaction: &'a TransactionAnswer,
+    /// Every amount that the transaction moved, as account statements list them. That includes mints, burns and the
+    /// payments of contract calls. Nodes of earlier releases omit the field.
+    #[cfg_attr(feature = "schema", schemars(skip_serializing_if = "Vec::is_empty"))]
+    movements: Vec<Movement>,
+}
+
+/// Adds the movements to a notification's JSON. Rust clients ignore them, and derive them from the receipt again.
+fn with_movements<S: Serializer>(transaction: &TransactionAnswer, serializer: S) -> Result<S::Ok, S::Error> {
+    WithMovements { transaction, movements: transaction.movements() }.serialize(serializer)
+}
+
 impl Notice {
+    /// Returns the [movements](TransactionAnswer::movements) of a transaction, and none for a block.
+    #[must_use]
+    pub fn movements(&self) -> Vec<Movement> {
+        match self {
+            Self::Transaction { transaction, .. } => transaction.movements(),
+            Self::Block { .. } => Vec::new(),
+        }
+    }
+
     /// Returns the notification's position in the chain, from which a subscription can resume.
     #[must_use]
     pub const fn cursor(&self) -> Cursor {

@@ -1,6 +1,7 @@
 //! The receipt that a successful call to send a transaction returns.
 
 use quorate_rpc_types::block::{CommittedView, TransactionAnswer, TransactionView};
+use quorate_rpc_types::movements::Movement;
 use quorate_types::TimestampMs;
 use quorate_types::contracts::Log;
 use quorate_types::receipt::Event;
@@ -22,6 +23,13 @@ pub struct Receipt {
 }
 
 impl Receipt {
+    /// Returns every amount that the transaction moved, as account statements list them. That includes mints, burns and the
+    /// payments of contract calls.
+    #[must_use]
+    pub fn movements(&self) -> Vec<Movement> {
+        Movement::all_of(&self.transaction.instructions, &self.committed.receipt.events)
+    }
+
     /// Returns the gas that the transaction's contract calls used.
     #[must_use]
     pub fn gas_used(&self) -> u64 {
