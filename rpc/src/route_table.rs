@@ -6,7 +6,7 @@ use crate::permission::{Allowed, Scope};
 use crate::schemas::step_input;
 use quorate_rpc_types::Call;
 use quorate_rpc_types::block::{Block, BlockByHash, BlockResults, Commit, HeaderAt, Light, SentTx, Tx};
-use quorate_rpc_types::building::{AssembleTx, DecodeTx, PrepareTx};
+use quorate_rpc_types::building::{AssembleTx, DecodeTx, PrepareWrittenTx};
 #[cfg(feature = "v0_5")]
 use quorate_rpc_types::contracts::{
     ContractCode, ContractRead, ContractSettingsOf, ContractStorage, EthereumAddress,
@@ -305,7 +305,7 @@ impl Growing {
         self.post("/contract_storage", Scope::Read, |api, call: ContractStorage| api.much_state(call));
         #[cfg(feature = "v0_5")]
         self.post("/contract_read", Scope::Read, |api, call: ContractRead| api.contract_read(call));
-        self.post("/transactions/prepare", Scope::Read, |api, call: PrepareTx| api.prepare_tx(call));
+        self.post("/transactions/prepare", Scope::Read, |api, call: PrepareWrittenTx| api.prepare_tx(call));
         self.post("/transactions/assemble", Scope::Read, |api, call: AssembleTx| api.assemble_tx(call));
         self.post("/transactions/decode", Scope::Read, |api, call: DecodeTx| api.decode_tx(call));
         self.post("/transactions/status", Scope::Read, |api, call: SignedTxStatus| api.signed_tx_status(call));

@@ -3,7 +3,7 @@
 //! OpenAPI 3.1 allows all of JSON Schema, but generators need a name for each object, plain enumerations, a discriminator
 //! for each union, and the integer formats that they know.
 
-use quorate_rpc_types::steps::{byte_fields, default_fields};
+use quorate_rpc_types::steps::{amount_fields, byte_fields, default_fields};
 use serde_json::{Map, Value, json};
 
 /// Returns a reference to a named schema.
@@ -28,11 +28,14 @@ pub(crate) fn step_input(step: &Value) -> Value {
         let kind = variant["properties"]["type"]["const"].as_str().unwrap_or_default();
         let mut optional: Vec<String> =
             default_fields(kind).into_iter().map(|(name, _)| name.to_owned()).collect();
-        let byte_fields = byte_fields(kind);
+        let (byte_fields, amount_fields) = (byte_fields(kind), amount_fields(kind));
         let Some(fields) = variant["properties"].as_object_mut() else { continue };
         optional.extend(
             fields.iter().filter(|(_, field)| field.get("anyOf").is_some()).map(|(name, _)| name.clone()),
         );
+        for name in amount_fields {
+            fields.entry(*name).and_modify(|field| *field = written_amount(field));
+        }
         for name in byte_fields.filter(|name| fields.contains_key(*name)).collect::<Vec<_>>() {
             let description =
                 format!("The field `{name}` as UTF-8 text instead of hexadecimal. Give only one of the two.");
@@ -44,6 +47,18 @@ pub(crate) fn step_input(step: &Value) -> Value {
         }
     }
     input
+}
+
+/// Derives the schema of an amount field in a request, where a unit may follow the number.
+fn written_amount(field: &Value) -> Value {
+    let description = format!(
+        "{} A plain whole number counts smallest units. The method `prepare_tx` also accepts `5.25 EUR` and `525 units`.",
+        field["description"].as_str().unwrap_or_default()
+    );
+    match field.get("anyOf") {
+        Some(_) => json!({ "description": description, "anyOf": [{ "type": "string" }, { "type": "null" }] }),
+        None => json!({ "description": description, "type": "string" }),
+    }
 }
 
 /// Rewrites all named schemas, and adds one for each variant of a union.
@@ -141,7 +156,7 @@ const EURO: &str = "3a21d84d704503a486015da6825e0f3eec800326698054b14fc410848d03
 
 fn example(name: &str) -> Option<Value> {
     let transfer =
-        json!({ "type": "transfer", "to": BOB, "asset": EURO, "amount": "525", "memo_text": "INV-7" });
+        json!({ "type": "transfer", "to": BOB, "asset": EURO, "amount": "525 units", "memo_text": "INV-7" });
     Some(match name {
         "AccountId" | "PublicKey" => json!(ALICE),
         "AssetId" => json!(EURO),

@@ -5,23 +5,29 @@ use super::submission::hex_bytes;
 use crate::errors::ApiError;
 use quorate_ledger::Reader;
 use quorate_rpc_types::building::{
-    AssembleTx, AssembledView, DecodeTx, EncodedTxView, KeySignature, PrepareTx,
+    AssembleTx, AssembledView, DecodeTx, EncodedTxView, KeySignature, PrepareWrittenTx,
 };
 use quorate_rpc_types::description::{AssetLabel, assets_of, describe};
 use quorate_rpc_types::idempotency::protect;
 use quorate_rpc_types::state::{Asset, StateCall};
 use quorate_rpc_types::status::PendingNonce;
+use quorate_rpc_types::steps::{WrittenStep, read_steps};
 use quorate_types::codec::{List, decode};
 use quorate_types::execution::check_form;
 use quorate_types::instruction::INSTRUCTIONS_MAX;
 use quorate_types::rejection::Rejection;
 use quorate_types::transaction::WITNESSES_MAX;
-use quorate_types::{Height, PublicKey, Signature, Step, Transaction, TransactionBody};
+use quorate_types::{AssetId, Height, PublicKey, Signature, Transaction, TransactionBody};
 use std::hash::{BuildHasher, RandomState};
 
 impl Api {
-    pub(crate) async fn prepare_tx(self, call: PrepareTx) -> Result<EncodedTxView, ApiError> {
-        let steps: Vec<Step> = call.instructions.into_iter().map(|input| input.0).collect();
+    pub(crate) async fn prepare_tx(self, call: PrepareWrittenTx) -> Result<EncodedTxView, ApiError> {
+        let read = move |reader: &Reader| {
+            let assets = call.instructions.iter().take(INSTRUCTIONS_MAX).filter_map(WrittenStep::asset);
+            read_steps(&call.instructions, call.account, &labels(reader, assets)?, call.strict_amounts)
+                .map_err(ApiError::BadParameters)
+        };
+        let (steps, amount_warnings) = self.reads.run(read).await?;
         let given = steps.len();
         let random = call.nonce.is_none().then(|| RandomState::new().hash_one(0));
         let steps = protect(call.account, steps, call.idempotency_key.as_ref(), random)
@@ -49,7 +55,9 @@ impl Api {
             version_3::check_prepared(reader, &body)?;
             view(reader, &body, None)
         };
-        self.reads.run(read).await
+        let mut prepared = self.reads.run(read).await?;
+        prepared.amount_warnings = amount_warnings;
+        Ok(prepared)
     }
 
     pub(crate) async fn assemble_tx(self, call: AssembleTx) -> Result<AssembledView, ApiError> {
@@ -166,6 +174,11 @@ fn view(
     let assets = assets_of(body);
     #[cfg(feature = "v0_5")]
     let assets = [assets, version_3::linked_assets(reader, body)?].concat();
+    Ok(EncodedTxView::new(reader.chain(), body, signed, describe(body, &labels(reader, assets)?)))
+}
+
+/// Returns the labels of those assets that exist.
+fn labels(reader: &Reader, assets: impl IntoIterator<Item = AssetId>) -> Result<Vec<AssetLabel>, ApiError> {
     let mut labels = Vec::new();
     for call in assets.into_iter().map(Asset::new) {
         match super::state::answer(reader, &call, call.options()) {
@@ -174,5 +187,5 @@ fn view(
             Err(error) => return Err(error),
         }
     }
-    Ok(EncodedTxView::new(reader.chain(), body, signed, describe(body, &labels)))
+    Ok(labels)
 }

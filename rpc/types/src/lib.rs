@@ -26,8 +26,9 @@
 //! # Transactions
 //!
 //! The node, the command line and the SDKs share these modules, so that they treat transactions alike. [`steps`] reads
-//! instructions from JSON, [`idempotency`] makes a payment execute at most once, [`description`] explains a transaction
-//! to its signers, and [`transaction_file`] carries it from one signer to the next.
+//! instructions from JSON, [`amount`] reads written amounts, [`idempotency`] makes a payment execute at most once,
+//! [`description`] explains a transaction to its signers, and [`transaction_file`] carries it from one signer to the
+//! next.
 //!
 //! # Verification
 //!
@@ -48,6 +49,7 @@
 //! The feature `schema` derives the JSON Schemas from which a node generates its OpenAPI and OpenRPC documents. The
 //! feature `v0_5` adds protocol version 3, with contracts and more kinds of keys.
 
+pub mod amount;
 pub mod block;
 pub mod building;
 pub mod call;

@@ -1,7 +1,11 @@
 //! Reads the steps (instructions) of a transaction from JSON that a person or a program has written.
 //!
 //! Steps are written as the API returns them, so byte strings are hexadecimal. Each such field also has a text form, such
-//! as `memo_text`.
+//! as `memo_text`. A [`StepInput`] has its amounts in smallest units, and a [`WrittenStep`] may also give them with a unit.
+
+mod written;
+
+pub use written::{WrittenStep, amount_fields, read_steps};
 
 use crate::time::Time;
 use quorate_types::codec::List;
@@ -88,16 +92,20 @@ impl TryFrom<Map<String, Value>> for StepInput {
     fn try_from(mut fields: Map<String, Value>) -> Result<Self, String> {
         // Generated clients send optional fields as null.
         fields.retain(|_, value| !value.is_null());
-        encode_text_fields(&mut fields)?;
+        let names: Vec<String> = fields.keys().cloned().collect();
+        let as_text = encode_text_fields(&mut fields)?;
         let kind = fields.get("type").and_then(Value::as_str).unwrap_or("a").to_owned();
         for (name, value) in default_fields(&kind) {
             fields.entry(name).or_insert(value);
         }
-        let names: Vec<String> = fields.keys().cloned().collect();
         let step = crate::json::read::<Step>(&Value::Object(fields));
         let mut step = step.map_err(|error| format!("invalid {kind} step: {error}"))?;
         let known = json!(step);
-        if let Some(unknown) = names.iter().find(|name| known.get(name).is_none()) {
+        let is_known = |name: &str| {
+            let encoded = name.strip_suffix("_text").filter(|field| as_text.contains(field));
+            known.get(encoded.unwrap_or(name)).is_some()
+        };
+        if let Some(unknown) = names.iter().find(|name| !is_known(name)) {
             return Err(format!("a {kind} step has no field {unknown:?}"));
         }
         sort_lists(&mut step.instruction)?;

@@ -13,11 +13,12 @@ use axum::extract::rejection::FormRejection;
 use axum::http::Extensions;
 use axum::response::Redirect;
 use maud::{Markup, html};
+use quorate_rpc_types::amount::{self, Mode, Unit};
 use quorate_rpc_types::state::Account;
 use quorate_types::codec::Bytes;
 use quorate_types::crypto::Domain;
 use quorate_types::instruction::Instruction;
-use quorate_types::{AccountId, Amount, AssetId, Transaction, TransactionBody};
+use quorate_types::{AccountId, AssetId, Transaction, TransactionBody};
 use serde::Deserialize;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
@@ -29,7 +30,7 @@ const AGAIN_AFTER: Duration = Duration::from_millis(20);
 pub(crate) struct Order {
     from: String,
     to: String,
-    amount: Amount,
+    amount: String,
     #[serde(default)]
     memo: String,
 }
@@ -105,7 +106,10 @@ async fn sign(explorer: &Explorer, from: &DemoAccount, order: &Order) -> Result<
         None => order.to.trim().parse().map_err(|error| bad("to", &error))?,
     };
     let memo = Bytes::new(order.memo.clone().into_bytes()).map_err(|error| bad("memo", &error))?;
-    let step = Instruction::Transfer { to, asset: AssetId::NATIVE, amount: order.amount, memo };
+    // The native asset has no decimals, so no amount that is accepted is ambiguous.
+    let amount = amount::read(&order.amount, Some(&Unit::native()), Mode::Step);
+    let amount = amount.map_err(|error| bad("amount", &error))?.units;
+    let step = Instruction::Transfer { to, asset: AssetId::NATIVE, amount, memo };
     let (chain, account) = (explorer.reader().chain(), AccountId::from(from.key.public()));
     let nonce = explorer.backend.account(Account::new(account)).await?.value.nonce;
     let body = TransactionBody::new(chain, account, nonce, vec![step])

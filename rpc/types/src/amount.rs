@@ -1,0 +1,267 @@
+//! The parser for written amounts, such as `5.25 EUR` or `525 units`.
+//!
+//! The command line, the API, the explorer and the SDKs all read amounts here. Two forms are ambiguous: a whole number
+//! without a unit, and a point that may separate thousands. The [`Mode`] decides how they are treated. Every other form
+//! has the same value wherever it is accepted.
+//!
+//! ```
+//! use quorate_rpc_types::amount::{Mode, Unit, read};
+//!
+//! let euro = Unit::new("EUR", 2);
+//! assert_eq!(read("25.00 EUR", Some(&euro), Mode::Strict)?.units.0, 2500);
+//! assert!(read("2500", Some(&euro), Mode::CommandLine)?.warning.is_some());
+//! assert!(read("2500", Some(&euro), Mode::Strict).is_err());
+//! # Ok::<(), String>(())
+//! ```
+
+#[cfg(test)]
+mod tests;
+
+use quorate_types::Amount;
+use quorate_types::genesis::NATIVE_SYMBOL;
+use quorate_types::text::shown;
+use serde::Serialize;
+use std::str::FromStr;
+
+/// The word that marks a number of an asset's smallest units.
+const UNITS: &str = "units";
+
+/// The symbol and decimals with which an asset's amounts are written.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Unit {
+    /// The asset's symbol, such as `EUR`.
+    pub symbol: String,
+    /// The number of decimal places.
+    pub decimals: u8,
+}
+
+impl Unit {
+    /// Creates the unit of an asset with this symbol and number of decimal places.
+    #[must_use]
+    pub fn new(symbol: &str, decimals: u8) -> Self {
+        Self { symbol: symbol.to_owned(), decimals }
+    }
+
+    /// Returns the unit of the native asset.
+    #[must_use]
+    pub fn native() -> Self {
+        Self::new(NATIVE_SYMBOL, 0)
+    }
+
+    /// Formats an amount with its decimals and symbol, such as `5.25 EUR`.
+    #[must_use]
+    pub fn count(&self, amount: Amount) -> String {
+        format!("{} {}", amount.with_decimals(self.decimals), crate::display_symbol(&self.symbol))
+    }
+}
+
+/// The treatment of ambiguous amounts. The modes other than `Strict` keep the values that earlier releases read.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Mode {
+    /// Rejects every ambiguous amount.
+    Strict,
+    /// Reads `2500` as smallest units, with a warning.
+    CommandLine,
+    /// Reads `2500` as smallest units, with a warning. It rejects `2500.5`, so that numbers without a unit cannot be mixed.
+    Step,
+    /// Reads `2500` as whole coins or shares, and the point in `1.250` as a decimal point. Both get a warning.
+    Sdk,
+}
+
+impl Mode {
+    /// Returns [`Self::Strict`] if `strict` is set, and otherwise this mode.
+    #[must_use]
+    pub const fn strict_if(self, strict: bool) -> Self {
+        if strict { Self::Strict } else { self }
+    }
+}
+
+/// The value of a written amount.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Reading {
+    /// The amount in the asset's smallest unit.
+    pub units: Amount,
+    /// A message for the user if the amount is ambiguous. It says how the amount was read.
+    pub warning: Option<String>,
+}
+
+impl Reading {
+    const fn unambiguous(units: Amount) -> Self {
+        Self { units, warning: None }
+    }
+}
+
+/// Reads a written amount of an asset. It is never rounded. `unit` is `None` if the asset is unknown.
+///
+/// # Errors
+/// Fails if the text is not an amount, and otherwise as [`WrittenAmount::read`] does.
+pub fn read(text: &str, unit: Option<&Unit>, mode: Mode) -> Result<Reading, String> {
+    WrittenAmount::parse(text, mode)?.read(unit, mode)
+}
+
+/// A written amount whose syntax is valid. Its value depends on the asset.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct WrittenAmount {
+    /// ASCII digits, with at most one point between them.
+    number: String,
+    /// A symbol, [`UNITS`] or nothing.
+    suffix: String,
+}
+
+impl FromStr for WrittenAmount {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let text = text.trim();
+        let end = text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len());
+        let (number, rest) = text.split_at(end);
+        let is_number = number.split('.').count() <= 2 && number.split('.').all(|part| !part.is_empty());
+        if !is_number || continues_number(rest) {
+            return Err(
+                "expected an amount such as \"5.25 EUR\" or \"525 units\", with the digits 0 to 9, a point \
+                        before any decimals, and no sign or thousands separators"
+                    .to_owned(),
+            );
+        }
+        let suffix = rest.trim_start();
+        if suffix == UNITS && number.contains('.') {
+            return Err(
+                "an asset's smallest unit cannot be divided. Write a whole number, as in \"525 units\""
+                    .to_owned(),
+            );
+        }
+        Ok(Self { number: number.to_owned(), suffix: suffix.to_owned() })
+    }
+}
+
+/// Returns whether the text after the leading digits is more of the number, in any script, instead of a symbol.
+fn continues_number(rest: &str) -> bool {
+    let word = rest.split_whitespace().next().unwrap_or_default();
+    let before_letters = word.split(char::is_alphabetic).next().unwrap_or_default();
+    let is_attached = !rest.starts_with(char::is_whitespace);
+    // A symbol may start with a digit, as 1INCH does. In `1 000 EUR`, the digits belong to the number.
+    let is_group = word.starts_with(char::is_numeric) && before_letters == word;
+    is_group
+        || word.starts_with([',', '\'', '_', '+', '-', '.'])
+        || (is_attached && before_letters.contains(char::is_numeric))
+}
+
+impl WrittenAmount {
+    pub(crate) fn parse(text: &str, mode: Mode) -> Result<Self, String> {
+        // Steps have always accepted a plus sign before a whole number.
+        let unsigned = text.strip_prefix('+').filter(|_| mode == Mode::Step && text.parse::<u128>().is_ok());
+        unsigned.unwrap_or(text).parse()
+    }
+
+    /// Returns the asset symbol that follows the number, if there is one.
+    #[must_use]
+    pub fn symbol(&self) -> Option<&str> {
+        Some(self.suffix.as_str()).filter(|suffix| !suffix.is_empty() && *suffix != UNITS)
+    }
+
+    /// Converts the amount to smallest units. It is never rounded. `unit` is `None` if the asset is unknown.
+    ///
+    /// # Errors
+    /// Fails if the amount has another asset's symbol, has too many decimals, is too large, needs the decimals of an
+    /// unknown asset, or is ambiguous in a way that `mode` rejects.
+    pub fn read(&self, unit: Option<&Unit>, mode: Mode) -> Result<Reading, String> {
+        let number = &self.number;
+        if self.suffix == UNITS {
+            return self.smallest_units().map(Reading::unambiguous);
+        }
+        if self.suffix.is_empty() && !number.contains('.') {
+            return self.read_whole_number(unit, mode);
+        }
+        let unit = unit.ok_or_else(|| {
+            format!("cannot convert the amount {number}, because the asset is unknown. Check the asset id")
+        })?;
+        if let Some(other) = self.symbol().filter(|symbol| *symbol != unit.symbol) {
+            return Err(format!(
+                "the asset's symbol is {:?}, but the amount is given in {other:?}",
+                unit.symbol
+            ));
+        }
+        let units = self.decimal(unit)?;
+        if self.may_separate_thousands(unit) {
+            return self.read_doubtful_point(units, unit, mode);
+        }
+        if mode == Mode::Step && self.suffix.is_empty() {
+            return Err(format!(
+                "the amount {number} needs its symbol, because a plain number in a step counts smallest units. Write \"{}\"",
+                unit.count(units)
+            ));
+        }
+        Ok(Reading::unambiguous(units))
+    }
+
+    fn smallest_units(&self) -> Result<Amount, String> {
+        self.decimal(&Unit::new(UNITS, 0))
+    }
+
+    fn decimal(&self, unit: &Unit) -> Result<Amount, String> {
+        let (number, symbol, decimals) = (&self.number, shown(&unit.symbol), unit.decimals);
+        Amount::from_decimal(number, decimals).ok_or_else(|| match number.split_once('.') {
+            Some((_, fraction)) if fraction.trim_end_matches('0').len() > usize::from(decimals) => format!(
+                "{number} {symbol} has too many decimals. {symbol} has {decimals} decimals, and an amount is never \
+                 rounded and has no thousands separators"
+            ),
+            _ => format!("{number} {symbol} is too large. An amount must be below 2^128 smallest units"),
+        })
+    }
+
+    /// Reads a number such as `2500`, which may count whole coins or smallest units.
+    fn read_whole_number(&self, unit: Option<&Unit>, mode: Mode) -> Result<Reading, String> {
+        let number = &self.number;
+        let units = match unit {
+            Some(unit) if mode == Mode::Sdk => self.decimal(unit)?,
+            _ => self.smallest_units()?,
+        };
+        if units == Amount(0) || unit.is_some_and(|unit| unit.decimals == 0) {
+            return Ok(Reading::unambiguous(units));
+        }
+        let (value, advice) = match unit {
+            Some(unit) => (
+                format!("{} ({units} units)", unit.count(units)),
+                format!(
+                    "Write \"{number} units\" if it counts smallest units, or \"{number} {0}\" if it counts whole {0}",
+                    shown(&unit.symbol)
+                ),
+            ),
+            None => (
+                format!("{units} units"),
+                format!("The asset is unknown, so check its id, or write \"{number} units\""),
+            ),
+        };
+        let problem = format!("the amount {number} is ambiguous, because it has no unit");
+        if mode == Mode::Strict {
+            return Err(format!("{problem}. {advice}"));
+        }
+        Ok(Reading { units, warning: Some(format!("{problem}. It is read as {value}. {advice}")) })
+    }
+
+    /// Returns whether the number is like `1.250`. If the asset has three decimals or more, the point is a decimal point,
+    /// because that is how its amounts are displayed.
+    fn may_separate_thousands(&self, unit: &Unit) -> bool {
+        self.number.split_once('.').is_some_and(|(whole, group)| {
+            group.len() == 3 && unit.decimals < 3 && !whole.trim_start_matches('0').is_empty()
+        })
+    }
+
+    /// Reads a number such as `1.250`. The advice never spells out the larger value, which could be pasted by mistake.
+    fn read_doubtful_point(&self, units: Amount, unit: &Unit, mode: Mode) -> Result<Reading, String> {
+        let (number, value) = (&self.number, unit.count(units));
+        let problem = format!(
+            "the amount {number} is ambiguous, because {} has {} decimals and the point may separate thousands",
+            shown(&unit.symbol),
+            unit.decimals
+        );
+        let advice = format!("Write \"{value}\" if that is the amount, and never use thousands separators");
+        if mode != Mode::Sdk || self.symbol().is_some() {
+            return Err(format!("{problem}. {advice}"));
+        }
+        Ok(Reading { units, warning: Some(format!("{problem}. It is read as {value}. {advice}")) })
+    }
+}

@@ -1,0 +1,182 @@
+//! Steps whose amounts are written with a unit, as `prepare_tx` and the files of `quorate tx steps` accept them.
+
+use super::{StepInput, byte_fields};
+use crate::amount::{self, Mode, Unit, WrittenAmount};
+use crate::description::AssetLabel;
+use quorate_types::state::asset_id;
+use quorate_types::{AccountId, Amount, AssetId, Instruction, Step};
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value, json};
+
+/// Returns the fields that hold amounts in an instruction of the given type.
+#[must_use]
+pub fn amount_fields(instruction: &str) -> &'static [&'static str] {
+    match instruction {
+        "transfer" | "mint" | "burn" => &["amount"],
+        "require_balance" => &["at_least"],
+        "create_asset" => &["supply", "supply_max"],
+        "call_contract" => &["value"],
+        _ => &[],
+    }
+}
+
+/// A [`StepInput`] whose amounts may have a unit, as in `5.25 EUR` or `525 units`. [`read_steps`] converts it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(try_from = "Map<String, Value>", into = "Value")]
+pub struct WrittenStep {
+    /// The step, with zero in place of each written amount.
+    step: Step,
+    /// The step's fields as they were written.
+    fields: Map<String, Value>,
+}
+
+fn kind(fields: &Map<String, Value>) -> &str {
+    fields.get("type").and_then(Value::as_str).unwrap_or_default()
+}
+
+/// Returns the name and the text of each amount in a step's fields.
+fn amounts(fields: &Map<String, Value>) -> impl Iterator<Item = (&'static str, &str)> {
+    amount_fields(kind(fields)).iter().filter_map(|name| Some((*name, fields.get(*name)?.as_str()?)))
+}
+
+impl TryFrom<Map<String, Value>> for WrittenStep {
+    type Error = String;
+
+    fn try_from(fields: Map<String, Value>) -> Result<Self, String> {
+        let mut without_amounts = fields.clone();
+        for (name, text) in amounts(&fields) {
+            WrittenAmount::parse(text, Mode::Step).map_err(|error| format!("invalid `{name}`: {error}"))?;
+            without_amounts.insert(name.to_owned(), json!(Amount(0)));
+        }
+        Ok(Self { step: StepInput::try_from(without_amounts)?.0, fields })
+    }
+}
+
+/// Returns the fields that were understood, with amounts and text as they were written.
+impl From<WrittenStep> for Value {
+    fn from(written: WrittenStep) -> Self {
+        let mut step = json!(written.step);
+        for (name, text) in amounts(&written.fields) {
+            step[name] = text.into();
+        }
+        for name in byte_fields(kind(&written.fields)) {
+            let text_name = format!("{name}_text");
+            if let Some(text) = written.fields.get(&text_name).filter(|text| text.is_string()) {
+                step[name] = Self::Null;
+                step[text_name] = text.clone();
+            }
+        }
+        step
+    }
+}
+
+impl WrittenStep {
+    /// Returns the issued asset whose label [`read_steps`] needs for this step, if any.
+    #[must_use]
+    pub fn asset(&self) -> Option<AssetId> {
+        match self.step.instruction {
+            Instruction::Transfer { asset, .. }
+            | Instruction::Mint { asset, .. }
+            | Instruction::Burn { asset, .. }
+            | Instruction::RequireBalance { asset, .. } => Some(asset).filter(|id| *id != AssetId::NATIVE),
+            _ => None,
+        }
+    }
+
+    /// Returns the name and the length in bytes of each field that was given in hexadecimal and is not empty.
+    pub fn hex_fields(&self) -> impl Iterator<Item = (&'static str, usize)> {
+        let length = |name| Some((name, self.fields.get(name)?.as_str()?.trim_start_matches("0x").len() / 2));
+        byte_fields(kind(&self.fields)).filter_map(length).filter(|(_, bytes)| *bytes > 0)
+    }
+}
+
+/// Converts the amounts in the steps of a transaction from `sender`. Returns the steps, and a warning for each ambiguous
+/// amount. `labels` should have a label for each [`WrittenStep::asset`], unless an earlier step creates the asset.
+///
+/// # Errors
+/// Fails if an amount cannot be read, or if it is ambiguous and `strict` is set.
+pub fn read_steps(
+    written: &[WrittenStep],
+    sender: AccountId,
+    labels: &[AssetLabel],
+    strict: bool,
+) -> Result<(Vec<Step>, Vec<String>), String> {
+    let mut units: Vec<_> =
+        labels.iter().map(|label| (label.id(), Unit::new(&label.symbol, label.decimals))).collect();
+    let (mut steps, mut warnings) = (Vec::new(), Vec::new());
+    for (one, number) in written.iter().zip(1..) {
+        let unit = match (&one.step.instruction, one.asset()) {
+            (Instruction::CreateAsset { symbol, decimals, .. }, _) => {
+                let unit = Unit::new(symbol, *decimals);
+                units.push((asset_id(one.step.actor.unwrap_or(sender), symbol), unit.clone()));
+                Some(unit)
+            }
+            (_, Some(asset)) => units.iter().find(|(id, _)| *id == asset).map(|(_, unit)| unit.clone()),
+            (_, None) => Some(Unit::native()),
+        };
+        let mut fields = one.fields.clone();
+        for (name, text) in amounts(&one.fields) {
+            let locate = |message| format!("`{name}` of step {number}: {message}");
+            let reading = amount::read(text, unit.as_ref(), Mode::Step.strict_if(strict)).map_err(locate)?;
+            fields.insert(name.to_owned(), json!(reading.units));
+            warnings.extend(reading.warning.map(locate));
+        }
+        steps.push(StepInput::try_from(fields)?.0);
+    }
+    Ok((steps, warnings))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_types::codec::Text;
+
+    const SENDER: AccountId = AccountId([1; 32]);
+
+    fn read(steps: &Value, strict: bool) -> Result<(Value, Vec<String>), String> {
+        let written = Vec::<WrittenStep>::deserialize(steps).map_err(|error| error.to_string())?;
+        let read = read_steps(&written, SENDER, &[], strict);
+        let sent_again = Vec::<WrittenStep>::deserialize(json!(written)).unwrap();
+        assert_eq!(read_steps(&sent_again, SENDER, &[], strict), read);
+        read.map(|(steps, warnings)| (json!(steps), warnings))
+    }
+
+    #[test]
+    fn every_amount_field_takes_the_decimals_of_an_asset_that_an_earlier_step_creates() {
+        let asset = asset_id(SENDER, &Text::new("EUR").unwrap());
+        let steps = json!([
+            { "type": "create_asset", "symbol": "EUR", "decimals": 2, "supply": "1 EUR", "supply_max": "2.5" },
+            { "type": "mint", "asset": asset, "to": SENDER, "amount": "3 EUR" },
+            { "type": "transfer", "asset": asset, "to": SENDER, "amount": "4 units", "memo_text": "7" },
+            { "type": "burn", "asset": asset, "amount": "0.05 EUR" },
+            { "type": "require_balance", "account": SENDER, "asset": asset, "at_least": "6 EUR" },
+        ]);
+        let (read, warnings) = read(&steps, true).unwrap();
+        let fields =
+            [(0, "supply"), (0, "supply_max"), (1, "amount"), (2, "amount"), (3, "amount"), (4, "at_least")];
+        assert_eq!(
+            fields.map(|(step, name)| read[step][name].clone()),
+            ["100", "250", "300", "4", "5", "600"]
+        );
+        assert_eq!((&read[2]["memo"], warnings), (&json!("37"), vec![]));
+    }
+
+    #[cfg(feature = "v0_5")]
+    #[test]
+    fn the_value_of_a_contract_call_is_of_the_native_asset() {
+        let call = |value| json!([{ "type": "call_contract", "address": format!("0x{}", "11".repeat(20)), "value": value }]);
+        assert_eq!(read(&call("5 UNIT"), true).unwrap().0[0]["value"], "5");
+        assert!(read(&call("5 EUR"), true).unwrap_err().starts_with("`value` of step 1"));
+    }
+
+    #[test]
+    fn an_unknown_asset_can_be_counted_only_in_smallest_units() {
+        let burn = |amount| json!([{ "type": "burn", "asset": "ab".repeat(32), "amount": amount }]);
+        let (steps, warnings) = read(&burn("5"), false).unwrap();
+        assert_eq!((&steps[0]["amount"], warnings.len()), (&json!("5"), 1));
+        assert_eq!(read(&burn("5 units"), true), Ok((steps, vec![])));
+        for (amount, strict) in [("5", true), ("5 EUR", false), ("5.0", true)] {
+            assert!(read(&burn(amount), strict).unwrap_err().contains("asset is unknown"), "{amount}");
+        }
+    }
+}
