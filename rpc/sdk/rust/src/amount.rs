@@ -2,6 +2,7 @@
 
 use crate::client::Client;
 use crate::error::{Error, ErrorKind};
+use quorate_rpc_types::amount::{self, Mode, Reading, Unit};
 use quorate_rpc_types::{At, state};
 use quorate_types::codec::Text;
 use quorate_types::genesis::NATIVE_SYMBOL;
@@ -10,6 +11,7 @@ use quorate_types::text::shown;
 use quorate_types::{AccountId, Amount, AssetId};
 use serde::{Deserialize, Serialize};
 use std::fmt;
+use std::io::Write;
 
 /// An asset with the properties that are needed to read and display its amounts.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -42,17 +44,38 @@ impl Asset {
         Self { id: AssetId::NATIVE, symbol: NATIVE_SYMBOL.to_owned(), issuer: None, decimals: 0 }
     }
 
-    /// Reads a decimal amount such as `5.25`. It is never rounded.
+    /// Reads an amount such as `5.25`, `5.25 EUR` or `525 units`. It is never rounded.
+    ///
+    /// An ambiguous amount causes a warning on standard error. With two decimals, `5` is then 5.00 and `1.250` is 1.25.
+    /// Prefer [`Self::strict_amount`], which rejects both.
     ///
     /// # Errors
-    /// Fails if the text is not a plain decimal number, has too many decimals, or is too large.
+    /// Fails if the text is not an amount of this asset, has too many decimals, or is too large.
     pub fn amount(&self, decimal: &str) -> Result<AssetAmount, Error> {
-        let Self { symbol, decimals, .. } = self;
-        Amount::from_decimal(decimal, *decimals).map(|units| self.units(units)).ok_or_else(|| {
-            Error::invalid(format_args!(
-                "{decimal:?} is not an amount of {symbol}. Write a number below 2^128 units with at most {decimals} \
-                 decimals, without a sign or separators"
-            ))
+        let reading = self.read_amount(decimal, false)?;
+        if let Some(warning) = reading.warning {
+            // A failure to print the warning must not fail the payment.
+            let _ = writeln!(std::io::stderr(), "warning: {warning}");
+        }
+        Ok(self.units(reading.units))
+    }
+
+    /// Reads an amount in strict mode, in which a text has the same value on the command line, in the API and in every SDK.
+    ///
+    /// # Errors
+    /// Fails as [`Self::amount`] does, and if the amount is ambiguous.
+    pub fn strict_amount(&self, text: &str) -> Result<AssetAmount, Error> {
+        Ok(self.units(self.read_amount(text, true)?.units))
+    }
+
+    /// Reads an amount as [`Self::amount`] or [`Self::strict_amount`] does, but returns a warning instead of printing it.
+    ///
+    /// # Errors
+    /// Fails as [`Self::amount`] does, and if `strict` is set and the amount is ambiguous.
+    pub fn read_amount(&self, text: &str, strict: bool) -> Result<Reading, Error> {
+        let unit = Unit::new(&self.symbol, self.decimals);
+        amount::read(text, Some(&unit), Mode::Sdk.strict_if(strict)).map_err(|cause| {
+            Error::invalid(format_args!("{text:?} is not an amount of {}: {cause}", shown(&self.symbol)))
         })
     }
 
@@ -66,7 +89,7 @@ impl Asset {
 /// Shows the amount with its symbol and issuer.
 impl fmt::Display for AssetAmount {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {}", self.units.with_decimals(self.asset.decimals), shown(&self.asset.symbol))?;
+        f.write_str(&Unit::new(&self.asset.symbol, self.asset.decimals).count(self.units))?;
         self.asset.issuer.map_or(Ok(()), |issuer| write!(f, " issued by {}", issuer.bech32m()))
     }
 }

@@ -22,7 +22,7 @@ export {
 } from "./private-records.js";
 export { type ContractTrust, type GenesisSource, Proof, type ProvenCode, type ProvenLogs, type ProvenResponse } from "./proof.js";
 export { NativeProvider, ProviderRpcError } from "./provider.js";
-export { Committed, Receipt, TransactionEvent, type Transfer } from "./records.js";
+export { type AssetMovement, Committed, Receipt, TransactionEvent, type Transfer } from "./records.js";
 export { Assertion, type KeyKind } from "./signatures.js";
 export { LocalSigner, Signer } from "./signers.js";
 export type { CompilerOutput, SolidityArgument, Variable } from "./solidity.js";

@@ -1,6 +1,7 @@
 /** Committed transactions, as receipts and as events. */
 import type * as api from "./api.js";
 import { decoder, fromHex } from "./bytes.js";
+import { shared } from "./core.js";
 import type { Proof } from "./proof.js";
 import { Address } from "./values.js";
 
@@ -16,6 +17,22 @@ export interface Transfer {
   units: bigint;
   /** The memo as text. Bytes that are not UTF-8 are replaced. */
   memo: string;
+}
+
+/** An amount that a transaction transferred, minted, burned or moved in a contract call. */
+export interface AssetMovement {
+  /** The account that was debited, or `null` if the amount was minted or a contract call has no single payer. */
+  sender: Address | null;
+  /** The account that was credited, or `null` if the amount was burned or a contract call has no single payee. */
+  to: Address | null;
+  /** The asset's id. Compare it with `Asset.id`. */
+  asset: string;
+  /** The amount in the asset's smallest unit. */
+  units: bigint;
+  /** The memo of a transfer as text, or an empty string. Bytes that are not UTF-8 are replaced. */
+  memo: string;
+  /** Whether the amount is a net effect of a contract call or an Ethereum transaction. */
+  contract: boolean;
 }
 
 /** A committed transaction with its outcome. */
@@ -56,7 +73,20 @@ export class Committed {
     return this.events.flatMap((event) => (event.type === "contract_ran" ? event.logs : []));
   }
 
-  /** The transfers that took effect. The list is empty if the transaction failed. */
+  /** Every amount that the transaction moved, as statements list them. The list is empty if the transaction failed. */
+  get movements(): AssetMovement[] {
+    const movements = shared().run("movements", { instructions: this.transaction.instructions, events: this.events }) as api.Movement[];
+    return movements.map((one) => ({
+      sender: one.from ? new Address(one.from) : null,
+      to: one.to ? new Address(one.to) : null,
+      asset: one.asset,
+      units: BigInt(one.amount),
+      memo: decoder.decode(fromHex(one.memo)),
+      contract: one.contract ?? false,
+    }));
+  }
+
+  /** The `transfer` steps that took effect. Unlike {@link Committed.movements}, it omits mints, burns and payments through contracts. */
   get transfers(): Transfer[] {
     return this.transaction.instructions.flatMap((step) => {
       if (step.type !== "transfer" || !this.succeeded) return [];

@@ -86,10 +86,19 @@ export class Asset {
     this.decimals = asset.decimals;
   }
 
-  /** Reads a decimal amount such as `"5.25"`. It is never rounded, and a JavaScript number is rejected. */
+  /**
+   * Reads an amount such as `"5.25"`, `"5.25 EUR"` or `"525 units"`. It is never rounded, and a JavaScript number is rejected.
+   *
+   * An ambiguous amount causes a warning on the console. With two decimals, `"5"` is then 5.00 and `"1.250"` is 1.25. Prefer
+   * {@link Asset.strictAmount}, which rejects both.
+   */
   amount(decimal: string): Amount {
-    if (typeof decimal !== "string") throw new InvalidInput(`an amount must be a string such as "5.25", not a ${typeof decimal}`);
-    return new Amount(this, BigInt(shared().run("amount", { asset: this, decimal }) as string));
+    return readAmount(this, decimal, false);
+  }
+
+  /** Reads an amount, and rejects an ambiguous one. Any other text has the same value in every Quorate tool. */
+  strictAmount(text: string): Amount {
+    return readAmount(this, text, true);
   }
 
   /** Returns an amount that is given in the asset's smallest unit. */
@@ -97,6 +106,13 @@ export class Asset {
     if (typeof units !== "bigint") throw new InvalidInput(`units must be a bigint such as 525n, not a ${typeof units}`);
     return new Amount(this, units);
   }
+}
+
+function readAmount(asset: Asset, text: string, strict: boolean): Amount {
+  if (typeof text !== "string") throw new InvalidInput(`an amount must be a string such as "5.25", not a ${typeof text}`);
+  const { units, warning } = shared().run("read_amount", { asset, text, strict }) as { units: string; warning: string | null };
+  if (warning !== null) console.warn(`warning: ${warning}`);
+  return new Amount(asset, BigInt(units));
 }
 
 /** An exact amount of one asset. */

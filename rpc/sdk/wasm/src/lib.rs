@@ -18,6 +18,7 @@
 //!
 //! An output frame has one of the fields `done`, `error`, `http`, `sleep_ms` and `sign`.
 
+mod amounts;
 mod contract_proofs;
 mod contracts;
 mod ethereum_port;

@@ -33,13 +33,8 @@ pub(crate) fn run(operation: &str, arguments: &Value) -> Option<Outcome> {
                 &Text::new(argument::<String>(arguments, "symbol")?)?
             )))
         },
-        "amount" => |arguments| {
-            Ok(json!(
-                argument::<Asset>(arguments, "asset")?
-                    .amount(&argument::<String>(arguments, "decimal")?)?
-                    .units
-            ))
-        },
+        "read_amount" => crate::amounts::read,
+        "movements" => crate::amounts::movements,
         "show_amount" => |arguments| {
             Ok(json!(argument::<Asset>(arguments, "asset")?.units(argument(arguments, "units")?).to_string()))
         },

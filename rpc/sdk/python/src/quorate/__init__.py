@@ -11,7 +11,7 @@ from ._http import Node
 from ._private import Collection, Vault
 from ._private_records import DisclosedRecord, Disclosure, Erasure, Fields, PrivateRecord, StoredRecord, UnexaminedRecord
 from ._proofs import Proof
-from ._records import Event, Payment, Transfer
+from ._records import AssetMovement, Event, Payment, Transfer
 from ._signatures import Assertion, KeyKind
 from ._signers import CallbackSigner, CommandSigner, LocalSigner, Pkcs11Signer, Signer
 from ._solidity import Contract
@@ -27,6 +27,7 @@ __all__ = [
     "Amount",
     "Assertion",
     "Asset",
+    "AssetMovement",
     "AsyncAccount",
     "AsyncClient",
     "AsyncCollection",

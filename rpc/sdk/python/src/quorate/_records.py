@@ -7,6 +7,7 @@ from dataclasses import KW_ONLY, dataclass
 from typing import Any
 
 from . import api
+from ._core import shared
 from ._values import Address, AddressLike
 
 
@@ -41,6 +42,24 @@ class Transfer:
     memo: str
 
 
+@dataclass(frozen=True)
+class AssetMovement:
+    """An amount that a transaction transferred, minted, burned or moved in a contract call."""
+
+    #: The account that was debited, or `None` if the amount was minted or a contract call has no single payer.
+    sender: Address | None
+    #: The account that was credited, or `None` if the amount was burned or a contract call has no single payee.
+    to: Address | None
+    #: The asset's id. Compare it with `Asset.id`.
+    asset: str
+    #: The amount in the asset's smallest unit.
+    units: int
+    #: The memo of a transfer as text, or an empty string. Bytes that are not UTF-8 are replaced.
+    memo: str
+    #: Whether the amount is a net effect of a contract call or an Ethereum transaction.
+    contract: bool
+
+
 class Committed:
     """A committed transaction with its outcome."""
 
@@ -61,8 +80,23 @@ class Committed:
         self.transaction: api.TransactionView = answer["transaction"]
 
     @property
+    def movements(self) -> list[AssetMovement]:
+        """Every amount that the transaction moved, as statements list them. The list is empty if the transaction failed."""
+        return [
+            AssetMovement(
+                one["from"] and Address(one["from"]),
+                one["to"] and Address(one["to"]),
+                one["asset"],
+                int(one["amount"]),
+                bytes.fromhex(one["memo"]).decode(errors="replace"),
+                one.get("contract", False),
+            )
+            for one in shared().run("movements", instructions=self.transaction["instructions"], events=self.events)
+        ]
+
+    @property
     def transfers(self) -> list[Transfer]:
-        """The transfers that took effect. The list is empty if the transaction failed."""
+        """The `transfer` steps that took effect. Unlike `movements`, it omits mints, burns and payments through contracts."""
         return [
             Transfer(
                 Address(step.get("actor") or self.transaction["account"]),

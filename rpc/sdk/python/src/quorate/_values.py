@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 from dataclasses import dataclass
 from decimal import Decimal
 from typing import Any, Protocol, cast
@@ -77,12 +78,28 @@ class Asset:
         return Asset(asset["id"], asset["symbol"], asset["issuer"] and Address(asset["issuer"]), asset["decimals"])
 
     def __call__(self, value: str | Decimal | int) -> Amount:
-        """Returns an exact amount in whole units, so `eur(5)` is five euros. It is never rounded, and a float is rejected."""
+        """Returns an exact amount, such as `eur("5.25")`, `eur("5.25 EUR")` or `eur("525 units")`. A float is rejected.
+
+        A number counts whole coins, so `eur(5)` is five euros. Ambiguous text causes a warning from the logger `quorate`.
+        With two decimals, `"5"` is then 5.00 and `"1.250"` is 1.25. Prefer `strict_amount`, which rejects both.
+        """
+        return self._read(value, strict=False)
+
+    def strict_amount(self, value: str | Decimal | int) -> Amount:
+        """Returns an exact amount, and rejects ambiguous text. Any other text has the same value in every Quorate tool."""
+        return self._read(value, strict=True)
+
+    def _read(self, value: str | Decimal | int, *, strict: bool) -> Amount:
+        # Only text can be ambiguous.
+        is_text = isinstance(value, str)
         if isinstance(value, Decimal) and value.is_finite() and abs(value.adjusted()) < 100:
             value = format(value, "f")
         if isinstance(value, bool) or not isinstance(value, (str, int)):
             raise InvalidInput(f'{value!r} is not an exact amount. Pass a string such as "5.25", a Decimal or an int')
-        return Amount(self, int(shared().run("amount", asset=vars(self), decimal=str(value))))
+        reading = shared().run("read_amount", asset=vars(self), text=str(value), strict=strict and is_text)
+        if is_text and reading["warning"]:
+            logging.getLogger("quorate").warning(reading["warning"])
+        return Amount(self, int(reading["units"]))
 
     def units(self, units: int) -> Amount:
         """Returns an amount that is given in the asset's smallest unit."""

@@ -2,6 +2,7 @@
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, reason = "a test program")]
 
+mod amounts;
 mod client_logic;
 mod private_guards;
 mod sdk;
