@@ -61,7 +61,7 @@ impl Output {
 }
 
 /// Formats JSON with invisible characters escaped, so that a terminal shows all of it.
-fn plain_json(json: &Value) -> String {
+pub fn plain_json(json: &Value) -> String {
     let text = json.to_string();
     if !text.contains(is_hidden) {
         return text;
@@ -81,11 +81,16 @@ fn plain_json(json: &Value) -> String {
 }
 
 fn line(text: &str) -> Result<(), PlatformError> {
+    print_bytes(format!("{}\n", text.trim_end()).as_bytes()).map(drop)
+}
+
+/// Prints bytes unchanged, and returns whether standard output still has a reader.
+pub fn print_bytes(bytes: &[u8]) -> Result<bool, PlatformError> {
     let mut stdout = std::io::stdout().lock();
-    match writeln!(stdout, "{}", text.trim_end()).and_then(|()| stdout.flush()) {
+    match stdout.write_all(bytes).and_then(|()| stdout.flush()) {
         // A reader such as `head` closes the pipe when it has read enough.
-        Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(()),
-        written => written.map_err(PlatformError::system("cannot write to standard output")),
+        Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(false),
+        written => written.map(|()| true).map_err(PlatformError::system("cannot write to standard output")),
     }
 }
 

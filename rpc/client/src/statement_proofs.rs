@@ -2,7 +2,7 @@
 
 use crate::client::Client;
 use crate::error::ClientError;
-use quorate_rpc_types::{SavedProof, Time};
+use quorate_rpc_types::{SavedProof, Time, statement};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -47,10 +47,6 @@ impl Client {
 /// Returns the time at which an error says to split the period in `params`, if that makes both parts shorter.
 fn split_time(error: &ClientError, params: &Value) -> Option<Time> {
     let ClientError::Rpc(error) = error else { return None };
-    let time: Time = error.message.split_once("Split the period at ")?.1.split(' ').next()?.parse().ok()?;
     let bound = |name| Time::deserialize(&params[name]).ok();
-    let is_inside = params.is_object()
-        && bound("from").is_none_or(|from| from.start() < time.start())
-        && bound("to").is_none_or(|to| time.start() < to.end());
-    is_inside.then(|| time.start().into())
+    statement::split_time(error, bound("from"), bound("to")).filter(|_| params.is_object())
 }

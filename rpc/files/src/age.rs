@@ -4,9 +4,9 @@
 
 use crate::error::{FileError, Result};
 use std::ffi::{OsStr, OsString};
-use std::io::{self, Write};
+use std::io::{self, Read, Write};
 use std::path::PathBuf;
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, ChildStdin, Command, ExitStatus, Stdio};
 
 /// The `age` keys with which a file relay encrypts and decrypts files.
 #[derive(Clone, Debug)]
@@ -56,6 +56,45 @@ impl Age {
     }
 }
 
+/// A running `age`, whose output can be read from this value. It is killed if it is dropped before it has finished.
+#[derive(Debug)]
+pub struct AgeProcess(Child);
+
+impl AgeProcess {
+    /// Starts the program as [`Age::start_program`] does, and returns the pipe for its input.
+    pub fn start(
+        arguments: impl IntoIterator<Item = OsString>,
+        output: Stdio,
+    ) -> io::Result<(Self, ChildStdin)> {
+        let mut age = Self(Age::start_program(arguments, Stdio::piped(), output)?);
+        let input = age.0.stdin.take().ok_or_else(|| io::Error::other("cannot open a pipe to `age`"))?;
+        Ok((age, input))
+    }
+
+    /// Waits for the program's end, and returns its status and its message. Close its input and read its output first.
+    pub fn finish(&mut self) -> io::Result<(ExitStatus, String)> {
+        let mut message = Vec::new();
+        if let Some(stderr) = self.0.stderr.take() {
+            stderr.take(4096).read_to_end(&mut message)?;
+        }
+        Ok((self.0.wait()?, String::from_utf8_lossy(&message).into_owned()))
+    }
+}
+
+impl Read for AgeProcess {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        self.0.stdout.as_mut().map_or(Ok(0), |output| output.read(buffer))
+    }
+}
+
+impl Drop for AgeProcess {
+    fn drop(&mut self) {
+        // Both calls do nothing if the program has finished.
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
+}
+
 /// Returns the arguments that encrypt for these recipients.
 fn encrypting(recipients: &[String]) -> impl Iterator<Item = OsString> {
     let options = recipients.iter().map(|one| format!("--recipient={one}").into());
@@ -76,20 +115,17 @@ pub(crate) fn count_recipients(stored: &[u8]) -> usize {
 }
 
 fn run(arguments: impl IntoIterator<Item = OsString>, input: &[u8]) -> Result<Vec<u8>> {
-    let mut child = Age::start_program(arguments, Stdio::piped(), Stdio::piped())
-        .map_err(|error| FileError::Encrypted(error.to_string()))?;
-    let stdin = child.stdin.take();
-    let (written, output) = std::thread::scope(|threads| {
-        let writing = threads.spawn(move || stdin.is_some_and(|mut stdin| stdin.write_all(input).is_ok()));
-        let output = child.wait_with_output();
-        (writing.join().unwrap_or(false), output)
+    let failed = |cause: &dyn std::fmt::Display| FileError::Encrypted(cause.to_string());
+    let (mut age, mut stdin) =
+        AgeProcess::start(arguments, Stdio::piped()).map_err(|error| failed(&error))?;
+    let mut output = Vec::new();
+    let (written, ended) = std::thread::scope(|threads| {
+        let writing = threads.spawn(move || stdin.write_all(input).is_ok());
+        let ended = age.read_to_end(&mut output).and_then(|_| age.finish());
+        (writing.join().unwrap_or(false), ended)
     });
-    let output = output.map_err(|error| FileError::Encrypted(format!("cannot read from `age`: {error}")))?;
-    if written && output.status.success() {
-        return Ok(output.stdout);
+    match ended.map_err(|error| failed(&format!("cannot read from `age`: {error}")))? {
+        (status, _) if written && status.success() => Ok(output),
+        (_, said) => Err(failed(&said.lines().next().unwrap_or("`age` failed without an error message"))),
     }
-    let said = String::from_utf8_lossy(&output.stderr);
-    Err(FileError::Encrypted(
-        said.lines().next().unwrap_or("`age` failed without an error message").to_owned(),
-    ))
 }

@@ -40,7 +40,7 @@ mod store;
 mod tests;
 mod threads;
 
-pub use age::Age;
+pub use age::{Age, AgeProcess};
 pub use chain::{Chain, Node, Settings, Writers};
 pub use error::FileError;
 pub use folder::{Attributes, Folder, Report};

@@ -76,6 +76,14 @@ pub struct BlockAtView {
     pub trust: Trust,
 }
 
+impl BlockAtView {
+    /// Returns the heights of the headers that prove this response, each with whether it must be later than the time.
+    pub fn boundary(&self) -> impl Iterator<Item = (Height, bool)> + use<> {
+        let before = (self.height > Height::ZERO).then_some((self.height, false));
+        before.into_iter().chain((!self.latest).then(|| (Height(self.height.0.saturating_add(1)), true)))
+    }
+}
+
 /// Values at regular times, oldest first.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "{T}Series"))]

@@ -138,9 +138,7 @@ impl Client {
         let mut call = BlockAt::default();
         call.time = time;
         let found = self.ask(&call).await?;
-        let before = (found.height > Height::ZERO).then_some((found.height, false));
-        let after = (!found.latest).then(|| (Height(found.height.0.saturating_add(1)), true));
-        for (height, is_later) in [before, after].into_iter().flatten().filter(|_| self.is_verifying()) {
+        for (height, is_later) in found.boundary().filter(|_| self.is_verifying()) {
             let header = self.block(HeaderAt { height: At::Height(height), prove: true }).await?;
             if (header.timestamp_ms > time.last()) != is_later {
                 return Err(Error::unverified(

@@ -3,8 +3,10 @@
 use crate::client::Client;
 use crate::error::{Error, ErrorKind};
 use crate::lists::advance;
-use quorate_rpc_types::statement::{Evidence, STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf};
-use quorate_rpc_types::{Call, SavedProof, Time};
+use quorate_rpc_types::statement::{
+    Evidence, STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf, split_time,
+};
+use quorate_rpc_types::{Call, SavedProof};
 use quorate_types::Epoch;
 use quorate_types::proof::LightClient;
 use serde::{Deserialize, Serialize};
@@ -54,16 +56,7 @@ impl WholeStatement {
 
     /// Appends the statement of the next period. The limits of both proofs apply to the result.
     fn append(&mut self, Self { statement: later, mut unproven, .. }: Self) -> Result<(), Error> {
-        let statement = &mut self.statement;
-        if statement.closing != later.opening {
-            return Err(Error::unverified(
-                "a part of the statement does not start where the previous one ends",
-            ));
-        }
-        statement.to_ms = later.to_ms;
-        statement.period_ended = later.period_ended;
-        statement.closing = later.closing;
-        statement.movements.extend(later.movements);
+        self.statement.join(later).map_err(Error::unverified)?;
         unproven.retain(|limit| !self.unproven.contains(limit));
         self.unproven.extend(unproven);
         Ok(())
@@ -127,19 +120,10 @@ impl Client {
                     return Err(Error::unverified("a part of the statement ends before its period does"));
                 }
                 Ok(saved) => return Ok((saved, rest)),
-                Err(error) => split_time(&error, &part).ok_or(error)?,
+                Err(error) => error.rpc().and_then(|rpc| split_time(rpc, part.from, part.to)).ok_or(error)?,
             };
             part.to = Some(time);
             rest.insert(whole.clone()).from = Some(time);
         }
     }
-}
-
-/// Returns the time at which an error says to split a period, if that makes both parts shorter.
-fn split_time(error: &Error, period: &StatementOf) -> Option<Time> {
-    let word = error.rpc()?.message.split_once("Split the period at ")?.1.split(' ').next()?;
-    let time = word.parse::<Time>().ok()?.start();
-    let is_inside =
-        period.from.is_none_or(|from| from.start() < time) && period.to.is_none_or(|to| time < to.end());
-    is_inside.then(|| time.into())
 }

@@ -12,6 +12,7 @@ pub use csv::Csv;
 pub use evidence::{BlockEvidence, Boundary, Evidence, PROVEN_TRANSACTIONS_MAX};
 
 use crate::call::call;
+use crate::error::RpcError;
 use crate::movements::TransactionRow;
 use crate::time::Time;
 use quorate_types::codec::Bytes;
@@ -212,6 +213,26 @@ impl Statement {
         }
         Some(balance)
     }
+
+    /// Appends the statement of the next period. Fails unless that starts where this one ends.
+    pub fn join(&mut self, later: Self) -> Result<(), &'static str> {
+        if self.closing != later.opening {
+            return Err("a part of the statement does not start where the previous one ends");
+        }
+        self.to_ms = later.to_ms;
+        self.period_ended = later.period_ended;
+        self.closing = later.closing;
+        self.movements.extend(later.movements);
+        Ok(())
+    }
+}
+
+/// Returns the time at which a node's error says to split a statement's period, if that makes both parts shorter.
+pub fn split_time(error: &RpcError, from: Option<Time>, to: Option<Time>) -> Option<Time> {
+    let word = error.message.split_once("Split the period at ")?.1.split(' ').next()?;
+    let time = word.parse::<Time>().ok()?.start();
+    let is_inside = from.is_none_or(|from| from.start() < time) && to.is_none_or(|to| time < to.end());
+    is_inside.then(|| time.into())
 }
 
 /// Reads an account's balance of an asset, which is zero if the account does not exist.
