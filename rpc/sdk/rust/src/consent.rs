@@ -7,7 +7,8 @@ use crate::client::Client;
 use crate::consent_policy::Consent;
 use crate::error::{Error, ErrorKind};
 use crate::lock::lock;
-use quorate_rpc_types::state::{Account, QueryState};
+use quorate_rpc_types::At;
+use quorate_rpc_types::state::{Account, AccountView, QueryState};
 use quorate_types::proof::Hexed;
 use quorate_types::state::{Standing, StateKey, StateValue};
 use quorate_types::{AccountId, Nonce, OrganisationId, TransactionBody};
@@ -28,9 +29,9 @@ impl Client {
             if lock(checked).contains(&account) {
                 continue;
             }
-            let (warning, is_final) = match self.awaiting_consent(account).await {
+            let (warning, is_final) = match self.organisation_awaiting(account).await {
                 Ok(Some(organisation)) if consent != Consent::Only(organisation) => {
-                    let warning = describe(account, organisation);
+                    let warning = Consent::warning(account.bech32m(), organisation);
                     if consent != Consent::Warn {
                         return Err(Error::consent_refused(&warning));
                     }
@@ -64,8 +65,10 @@ impl Client {
     pub(crate) async fn consent_warnings(&self, body: &TransactionBody) -> Vec<String> {
         let mut warnings = Vec::new();
         for account in once(body.account).chain(body.parties()) {
-            warnings.extend(match self.awaiting_consent(account).await {
-                Ok(organisation) => organisation.map(|organisation| describe(account, organisation)),
+            warnings.extend(match self.organisation_awaiting(account).await {
+                Ok(organisation) => {
+                    organisation.map(|organisation| Consent::warning(account.bech32m(), organisation))
+                }
                 Err(error) => describe_failure(account, &error),
             });
         }
@@ -74,28 +77,33 @@ impl Client {
 
     /// Returns the account's organisation if the account has not consented to it yet. A missing account is an error,
     /// because the node may lag behind the one that receives the transaction.
-    async fn awaiting_consent(&self, id: AccountId) -> Result<Option<OrganisationId>, Error> {
+    async fn organisation_awaiting(&self, id: AccountId) -> Result<Option<OrganisationId>, Error> {
         let missing =
             || Error::new(ErrorKind::NotFound, format_args!("the node has no account {}", id.bech32m()));
         let account = self.state(Account::new(id)).await?.value.ok_or_else(missing)?;
+        self.awaiting_consent(&account, At::Latest).await
+    }
+
+    /// Returns an account's organisation if the account, as read at `height`, has neither sent a transaction nor agreed as
+    /// a party to one. Its next signature then gives that organisation control of it.
+    ///
+    /// # Errors
+    /// Fails as [`Self::state`] does. A node is asked only if the account itself does not settle the question.
+    pub async fn awaiting_consent(
+        &self,
+        account: &AccountView,
+        height: At,
+    ) -> Result<Option<OrganisationId>, Error> {
         let Some(organisation) = account.organisation.filter(|_| account.nonce == Nonce::ZERO) else {
             return Ok(None);
         };
-        let entry = self.state(QueryState::new(Hexed(StateKey::Standing(id)))).await?.value;
+        let standing = QueryState { height, ..QueryState::new(Hexed(StateKey::Standing(account.address))) };
+        let entry = self.state(standing).await?.value;
         Ok(match entry.and_then(|entry| entry.value) {
             Some(Hexed(StateValue::Standing(Standing { agreed: true, .. }))) => None,
             _ => Some(organisation),
         })
     }
-}
-
-fn describe(account: AccountId, organisation: OrganisationId) -> String {
-    format!(
-        "the account {} is registered for the organisation {organisation}, and this transaction gives its consent. The \
-         organisation's admins can then replace the account's keys and take its funds. If you did not choose that \
-         organisation, read \"Consent to an organisation\" in docs/concepts/accounts.md",
-        account.bech32m()
-    )
 }
 
 /// Returns the warning for a failed check. There is none while all accounts come from the genesis document.

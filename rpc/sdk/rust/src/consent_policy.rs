@@ -2,6 +2,7 @@
 
 use crate::error::Error;
 use quorate_types::OrganisationId;
+use std::fmt::Display;
 use std::str::FromStr;
 
 /// The response to a transaction that would give an account's consent to its organisation, whose admins can then replace
@@ -17,6 +18,18 @@ pub enum Consent {
     Refuse,
     /// Consent to this organisation without a warning, and refuse every other.
     Only(OrganisationId),
+}
+
+impl Consent {
+    /// Returns the warning for a transaction that gives an account's consent to its organisation.
+    #[must_use]
+    pub fn warning(account: impl Display, organisation: impl Display) -> String {
+        format!(
+            "the account {account} is registered for the organisation {organisation}, and this transaction gives its consent. \
+             The organisation's admins can then replace the account's keys and take its funds. If you did not choose that \
+             organisation, read \"Consent to an organisation\" in docs/concepts/accounts.md"
+        )
+    }
 }
 
 impl FromStr for Consent {
