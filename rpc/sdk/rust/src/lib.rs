@@ -28,6 +28,7 @@
 mod abi_calls;
 mod account;
 mod amount;
+mod approvals;
 mod batch;
 mod client;
 mod consent;
@@ -60,6 +61,7 @@ mod verification;
 pub use abi_calls::{Contract, ReadContractOptions};
 pub use account::{Account, SendOptions};
 pub use amount::{Asset, AssetAmount};
+pub use approvals::{Approval, Approvals, merge_files};
 pub use client::{Client, Settings};
 pub use consent_policy::Consent;
 pub use delivery::{Sending, Sent};

@@ -54,7 +54,7 @@ impl Account {
 }
 
 impl Client {
-    async fn check_file(&self, file: &TransactionFile) -> Result<(), Error> {
+    pub(crate) async fn check_file(&self, file: &TransactionFile) -> Result<(), Error> {
         let chain = self.chain_id().await?;
         if file.chain != chain {
             return Err(Error::invalid(format_args!(
@@ -66,13 +66,17 @@ impl Client {
     }
 
     /// Describes a transaction file for a signer, with the symbols, issuers and decimals that the chain has. It
-    /// warns of each account that the transaction would make consent to its organisation.
+    /// warns of each account that the transaction would make consent to its organisation. It also counts the
+    /// [`approvals`](Self::approvals), and warns if the file is void or has the signature of a wrong key.
     ///
     /// # Errors
     /// Fails if the file is for another chain or has an invalid signature, or if no node responds.
     pub async fn review(&self, file: &TransactionFile) -> Result<Description, Error> {
         self.check_file(file).await?;
         let mut description = self.describe(file).await?;
+        let approvals = self.approvals(file).await?;
+        description.lines.extend(approvals.accounts.iter().map(|approval| format!("Approvals: {approval}.")));
+        description.warnings.extend(approvals.warnings());
         description.warnings.extend(self.consent_warnings(&file.body).await);
         Ok(description)
     }
