@@ -4,10 +4,9 @@
 
 use quorate_genesis::{Genesis, KeyFile, KeyKind};
 use quorate_rpc_client::types::At;
-use quorate_rpc_client::types::block::{Block, Tx};
+use quorate_rpc_client::types::block::{Block, Outcome, Tx};
 use quorate_rpc_client::types::state::Account;
 use quorate_rpc_client::{Client, VerifyingClient};
-use quorate_types::receipt::ReceiptStatus;
 use quorate_types::{AccountId, Amount, AssetId, Instruction, Transaction, TransactionBody};
 use std::path::Path;
 
@@ -26,7 +25,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     let transfer = Instruction::Transfer { to, asset: AssetId::NATIVE, amount: Amount(5), memo };
     let body = TransactionBody::new(chain, sender, node.account(sender)?.nonce, vec![transfer])?;
     let committed = node.broadcast_tx_commit(&Transaction::sign(body, chain, &[key.secret()])?)?;
-    assert_eq!(committed.receipt.status, ReceiptStatus::Success);
+    assert_eq!(committed.receipt.status, Outcome::Success);
     let read = node.account(to)?;
     assert_eq!(read.balances[0].amount, Amount(receiver.balance.0 + 5));
 
