@@ -2,7 +2,6 @@
 
 use crate::client::Client;
 use crate::error::{Error, ErrorKind};
-use crate::failover::Attempts;
 use crate::host::Signer;
 use crate::receipt::Receipt;
 use quorate_rpc_types::block::{Outcome as Executed, TransactionAnswer};
@@ -184,13 +183,9 @@ impl Account {
     /// # Errors
     /// Fails if the account does not exist, or if no node responds.
     pub async fn pending_nonces(&self) -> Result<PendingNonceView, Error> {
-        let (mut attempts, mut route) = (Attempts::new(&self.client), self.client.route(None));
-        let view = loop {
-            match pending_nonces(&mut route, attempts.node, self.address).await {
-                Ok(view) => break view,
-                Err(error) => attempts.failed(error).await?,
-            }
-        };
+        let ask =
+            |node| async move { pending_nonces(&mut self.client.route(None), node, self.address).await };
+        let view = self.client.on_any_node(ask).await?;
         self.nonces.observe(&view, self.client.0.host.elapsed());
         Ok(view)
     }

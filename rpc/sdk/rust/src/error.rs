@@ -58,7 +58,6 @@ struct Details {
     rpc: Option<RpcError>,
     transaction: Option<Transaction>,
     receipt: Option<Receipt>,
-    proof: Option<ProofError>,
     status: Option<Box<TxStatusView>>,
     /// The result of the last attempt to deliver the transaction.
     last: Option<Error>,
@@ -79,7 +78,6 @@ impl Error {
             rpc: None,
             transaction: None,
             receipt: None,
-            proof: None,
             status: None,
             last: None,
             conflict: None,
@@ -246,12 +244,6 @@ impl Error {
         self.0.last.as_ref()
     }
 
-    /// Returns the reason why a proof was rejected, which includes the evidence of a fork.
-    #[must_use]
-    pub fn proof_error(&self) -> Option<&ProofError> {
-        self.0.proof.as_ref().or_else(|| self.last_failure()?.proof_error())
-    }
-
     /// Returns the status of a payment that was made, but whose receipt no node has.
     #[must_use]
     pub fn status(&self) -> Option<&TxStatusView> {
@@ -331,10 +323,8 @@ impl From<RpcError> for Error {
 }
 
 impl From<ProofError> for Error {
-    fn from(cause: ProofError) -> Self {
-        let mut error = Self::unverified(&cause);
-        error.0.proof = Some(cause);
-        error
+    fn from(error: ProofError) -> Self {
+        Self::unverified(error)
     }
 }
 

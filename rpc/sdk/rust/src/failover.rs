@@ -46,9 +46,17 @@ impl Client {
     /// # Errors
     /// Fails in the same cases as [`Self::ask`].
     pub async fn ask_json<T: DeserializeOwned>(&self, method: &str, params: &Value) -> Result<T, Error> {
+        self.on_any_node(|node| self.call_node(node, method, params)).await
+    }
+
+    /// Runs a read on the nodes in turn, until one succeeds or a further attempt is useless.
+    pub(crate) async fn on_any_node<T, F: Future<Output = Result<T, Error>>>(
+        &self,
+        read: impl Fn(usize) -> F,
+    ) -> Result<T, Error> {
         let mut attempts = Attempts::new(self);
         loop {
-            let error = match self.call_node(attempts.node, method, params).await {
+            let error = match read(attempts.node).await {
                 Ok(answer) => return Ok(answer),
                 Err(error) => error,
             };

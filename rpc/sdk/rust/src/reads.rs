@@ -2,7 +2,6 @@
 
 use crate::client::Client;
 use crate::error::{Error, ErrorKind};
-use crate::failover::Attempts;
 use quorate_rpc_types::block::{BlockCall, Light};
 use quorate_rpc_types::proven::Verified;
 use quorate_rpc_types::state::{StateAnswer, StateCall};
@@ -35,17 +34,15 @@ impl Client {
             min_height = min_height.max(self.seen_height());
         }
         (params["min_height"], params["prove"]) = (json!(min_height), json!(self.is_verifying()));
-        let mut attempts = Attempts::new(self);
-        loop {
-            let error = match self.state_at_node(attempts.node, &call, &params).await {
-                Ok(found) if found.height < min_height => {
-                    Error::unverified("it is older than a block that was seen before")
-                }
-                Ok(found) => return Ok(found),
-                Err(error) => error,
-            };
-            attempts.failed(error).await?;
-        }
+        let (call, params) = (&call, &params);
+        let read = |node| async move {
+            let found = self.state_at_node(node, call, params).await?;
+            if found.height < min_height {
+                return Err(Error::unverified("it is older than a block that was seen before"));
+            }
+            Ok(found)
+        };
+        self.on_any_node(read).await
     }
 
     async fn state_at_node<C: StateCall>(
@@ -100,14 +97,7 @@ impl Client {
     /// Fails with [`ErrorKind::NotFound`] if no node has the item, which cannot be proven.
     pub async fn block<C: BlockCall>(&self, call: C) -> Result<Verified<C::Value>, Error> {
         let call = call.proven();
-        let mut attempts = Attempts::new(self);
-        loop {
-            let error = match self.block_at_node(attempts.node, &call).await {
-                Ok(found) => return Ok(found),
-                Err(error) => error,
-            };
-            attempts.failed(error).await?;
-        }
+        self.on_any_node(|node| self.block_at_node(node, &call)).await
     }
 
     /// Runs a call that has `prove` set on one node.
@@ -146,14 +136,7 @@ impl Client {
             .as_object_mut()
             .ok_or_else(|| Error::invalid("the parameters must be an object"))?
             .insert("prove".into(), true.into());
-        let mut attempts = Attempts::new(self);
-        loop {
-            let error = match self.proof_at_node(attempts.node, method, &params).await {
-                Ok(saved) => return Ok(saved),
-                Err(error) => error,
-            };
-            attempts.failed(error).await?;
-        }
+        self.on_any_node(|node| self.proof_at_node(node, method, &params)).await
     }
 
     async fn proof_at_node(&self, node: usize, method: &str, params: &Value) -> Result<SavedProof, Error> {

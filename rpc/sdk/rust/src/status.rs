@@ -65,15 +65,9 @@ impl Client {
     /// # Errors
     /// Fails if no node gives a valid response.
     pub async fn status_of(&self, transaction: &Transaction) -> Result<TxStatusView, Error> {
-        let mut attempts = Attempts::new(self);
-        loop {
-            let error = match status(&mut self.route(None), attempts.node, transaction, Duration::ZERO).await
-            {
-                Ok(status) => return Ok(status.into()),
-                Err(error) => error,
-            };
-            attempts.failed(error).await?;
-        }
+        let ask =
+            |node| async move { status(&mut self.route(None), node, transaction, Duration::ZERO).await };
+        self.on_any_node(ask).await.map(Into::into)
     }
 
     /// Reports the status of the payment that `sender` made with an idempotency key. A status of `committed` is verified if

@@ -50,7 +50,8 @@ async fn only_a_client_that_trusts_its_node_signs_again_without_a_proof() {
         let error = send(verifying(&node, Duration::from_secs(1)), SendOptions::default()).await.unwrap_err();
         assert_eq!((error.kind(), error.is_retry_safe()), (ErrorKind::OutcomeUnknown, false), "{error}");
         assert_eq!(error.node_error().unwrap().reason(), "nonce_taken");
-        assert_eq!(error.proof_error().is_some(), script == Script::ForgedConflict);
+        let is_unverified = error.last_failure().unwrap().kind() == ErrorKind::Unverified;
+        assert_eq!(is_unverified, script == Script::ForgedConflict);
         assert_eq!(node.paid_nonces(), [0]);
     }
     let node = ScriptedNode::start(Script::OldAndOvertaken);
