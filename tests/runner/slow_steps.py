@@ -75,6 +75,10 @@ SLOW_STEPS = {
         LINTED,
         packages="jq",
     ),
+    "client-bugs": compiling(
+        "bugs in the shared nonces, retries and verdicts, which a test of each client must detect",
+        "tests/client-bugs/check.py",
+    ),
     "platforms": compiling("compilation for macOS and ARM Linux", "tests/platforms/check.sh"),
     "package": Step(
         "all",

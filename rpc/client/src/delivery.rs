@@ -62,3 +62,28 @@ impl Transport for Direct<'_> {
         self.started.elapsed()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_scripted_node::{FIRST_NONCE, Script, ScriptedNode, genesis, payer};
+    use quorate_types::{Height, Instruction, Nonce, TransactionBody};
+
+    fn deliver(script: Script, nonce: u64) -> Result<Option<CommittedView>, ClientError> {
+        let (chain, key) = (genesis().to_light_client().chain(), payer());
+        let step = Instruction::RequireHeightBelow { height: Height(9) };
+        let body = TransactionBody::new(chain, key.public().into(), Nonce(nonce), vec![step]).unwrap();
+        let transaction = Transaction::sign(body, chain, &[&key]).unwrap();
+        Client::new(&ScriptedNode::start(script).url)?.deliver(&transaction, true, Duration::ZERO)
+    }
+
+    #[test]
+    fn a_delivery_ends_with_the_receipt_the_rejection_or_a_temporary_error() {
+        let committed = deliver(Script::FalseRejection("nonce_taken"), FIRST_NONCE).unwrap();
+        assert_eq!(committed.map(|committed| committed.height), Some(Height(1)));
+        let rejected = deliver(Script::Honest, FIRST_NONCE + 1).unwrap_err();
+        assert_eq!((rejected.reason(), rejected.may_be_done()), (Some("nonce_gap"), false));
+        let overtaken = deliver(Script::Overtaken, FIRST_NONCE).unwrap_err();
+        assert!(overtaken.is_transient() && overtaken.may_be_done(), "{overtaken}");
+    }
+}
