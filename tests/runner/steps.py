@@ -87,6 +87,12 @@ FULL_STEPS = {
         "python3 -B tests/books/agree.py {optimised}",
         packages="postgresql procps sqlite3",
     ),
+    "index-connections": Step(
+        "full",
+        "the indexer connects to PostgreSQL where psql does, or names the setting that it does not support",
+        "python3 -B tests/books/index_connections.py {optimised}",
+        packages="openssl postgresql",
+    ),
     "examples": Step(
         "full",
         "the console examples of the README and the tutorials",

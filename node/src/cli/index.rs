@@ -25,9 +25,10 @@ const RETRY_SECONDS: u32 = 60;
 /// stop or crash, it continues with the next block and writes nothing twice.
 #[derive(Debug, Args)]
 pub(crate) struct IndexArgs {
-    /// An SQLite file, which is created if needed, or a URL such as
-    /// `postgres://USER@HOST/DATABASE?sslmode=verify-full`. To keep a password out of the process list, set
-    /// PGPASSWORD or put the URL in the environment variable.
+    /// An SQLite file, which is created if needed, a URL such as
+    /// `postgres://USER@HOST/DATABASE?sslmode=verify-full`, or settings such as `host=HOST dbname=DATABASE`. As
+    /// in psql, variables such as PGSSLMODE supply further settings. To keep a password out of the process list,
+    /// use PGPASSWORD or `~/.pgpass`, or put the URL in the environment variable.
     #[arg(
         long,
         env = "QUORATE_DATABASE",
@@ -62,8 +63,7 @@ fn failed(error: IndexError) -> CliError {
 }
 
 pub(crate) fn run(args: &IndexArgs, output: Output) -> Result<(), CliError> {
-    let password = std::env::var("PGPASSWORD").ok();
-    let mut options = Options::new(Location::parse(&args.database, password.as_deref()).map_err(failed)?);
+    let mut options = Options::new(Location::parse(&args.database, None).map_err(failed)?);
     options.genesis.clone_from(&args.genesis);
     options.exit_when_caught_up = args.exit_when_caught_up;
     let retry_for = args.retry_for.or(args.exit_when_caught_up.then_some(RETRY_SECONDS));

@@ -18,6 +18,7 @@ use quorate_types::{AccountId, AssetId, ChainId, CollectionId, Commitment, Heigh
 use std::collections::{BTreeMap, HashMap};
 use std::hash::Hash;
 use std::str::FromStr;
+use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 /// How long an indexer waits for another one to disconnect. PostgreSQL notices a killed client only after its statement.
@@ -31,8 +32,8 @@ pub(crate) struct Position {
 }
 
 /// A connection to a database with the current schema. After an error it must be dropped.
-pub(crate) struct Database {
-    store: Box<dyn Store>,
+pub(crate) struct Database<'a> {
+    store: Box<dyn Store + 'a>,
 }
 
 fn parsed<T: FromStr>(text: Option<&String>) -> Result<T, IndexError> {
@@ -40,10 +41,10 @@ fn parsed<T: FromStr>(text: Option<&String>) -> Result<T, IndexError> {
     value.ok_or_else(|| IndexError::Inconsistent("a stored number or hash is missing or invalid".to_owned()))
 }
 
-impl Database {
+impl<'a> Database<'a> {
     /// Connects as the only indexer, and applies the migrations that the database lacks in one transaction.
-    pub(crate) fn open(location: &Location) -> Result<Self, IndexError> {
-        let mut database = Self { store: location.open()? };
+    pub(crate) fn open(location: &Location, stop: &'a AtomicBool) -> Result<Self, IndexError> {
+        let mut database = Self { store: location.open(stop)? };
         let started = Instant::now();
         while !database.store.claim()? {
             if started.elapsed() >= CLAIM_WAIT {

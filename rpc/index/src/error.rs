@@ -9,7 +9,7 @@ use quorate_types::{ChainId, Height};
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum IndexError {
-    /// The database's path or URL is invalid. The text never contains the URL.
+    /// The database's path or one of its connection settings is invalid. The text never contains the password.
     #[error("invalid database location: {0}")]
     Location(String),
     /// The database cannot be reached, or has rejected a statement.

@@ -126,6 +126,9 @@ pub fn run(
         if !error.is_transient() || indexer.first_height.is_none() || expired {
             return Err(error);
         }
+        if stop.load(Ordering::Relaxed) {
+            break;
+        }
         (indexer.report)(Report::Retrying(&error));
         let pause = (pause * 2).clamp(PAUSES.0, PAUSES.1);
         indexer.outage = Some((since, pause));
@@ -152,7 +155,7 @@ impl Indexer<'_> {
 
     /// Follows the chain over one database connection. Each round starts from the position that the database has stored.
     fn follow(&mut self) -> Result<(), IndexError> {
-        let mut database = Database::open(&self.options.database)?;
+        let mut database = Database::open(&self.options.database, self.stop)?;
         loop {
             database.check_in_place()?;
             let position = database.position()?;
@@ -196,7 +199,7 @@ impl Indexer<'_> {
         }
     }
 
-    fn initialise(&self, database: &mut Database, chain: ChainId) -> Result<(), IndexError> {
+    fn initialise(&self, database: &mut Database<'_>, chain: ChainId) -> Result<(), IndexError> {
         let node_height = self.progress.node_height;
         if let (Some(genesis), Some(path)) = (&self.genesis, &self.options.genesis) {
             return database.initialise(genesis, &genesis.load_state(path)?, node_height);
@@ -211,7 +214,7 @@ impl Indexer<'_> {
 
     fn catch_up(
         &mut self,
-        database: &mut Database,
+        database: &mut Database<'_>,
         position: Position,
         status: &Status,
     ) -> Result<(), IndexError> {

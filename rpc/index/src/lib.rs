@@ -28,6 +28,7 @@ mod fetch;
 mod follow;
 mod genesis;
 mod implicit_accounts;
+mod libpq;
 mod location;
 mod postgres;
 mod private_data;
@@ -35,7 +36,6 @@ mod rows;
 mod sqlite;
 mod store;
 mod tables;
-mod tls;
 
 pub use error::IndexError;
 pub use follow::{Options, Progress, Report, run};

@@ -1,23 +1,13 @@
-//! Parses the path or URL of a database. No error or description contains the password.
+//! Parses the path or connection string of a database. No error or description contains the password.
 
 use crate::error::IndexError;
+use crate::libpq::{self, Environment, Server};
 use crate::postgres::Postgres;
 use crate::sqlite::Sqlite;
 use crate::store::Store;
-use crate::tls;
-use percent_encoding::percent_decode_str;
-use postgres::Config;
-use postgres::config::Host;
-use std::fmt;
 use std::path::PathBuf;
-use std::time::Duration;
-use tokio_postgres_rustls::MakeRustlsConnect;
-
-const URL_FORM: &str = "a PostgreSQL URL has the form postgres://USER:PASSWORD@HOST:PORT/DATABASE?sslmode=MODE. Check \
-    its port and options, and percent-encode special characters in the password, such as @ as %40";
-const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
-/// The time after which a server that does not acknowledge packets counts as lost.
-const SILENCE_TIMEOUT: Duration = Duration::from_secs(30);
+use std::sync::atomic::AtomicBool;
+use std::{env, fmt};
 
 /// An SQLite file or a PostgreSQL database. It is displayed without the password.
 #[derive(Clone)]
@@ -26,93 +16,55 @@ pub struct Location(Kind);
 #[derive(Clone)]
 enum Kind {
     Sqlite(PathBuf),
-    Postgres(Box<Config>, MakeRustlsConnect),
+    Postgres(Box<Server>),
 }
 
 impl Location {
-    /// Parses a `postgres://` URL or the path of an SQLite file. `password` applies if a URL has none.
+    /// Parses a `postgres://` URL, a connection string such as `host=db dbname=books`, or the path of an SQLite file.
+    ///
+    /// As in `psql`, the `PG…` environment variables supply the settings that the text lacks. `password` takes the place
+    /// of `PGPASSWORD`.
     ///
     /// # Errors
-    /// Returns [`IndexError::Location`] if the text is an invalid or unsupported URL, or if its `sslrootcert` file cannot be
-    /// read.
+    /// Returns [`IndexError::Location`] if a setting is invalid or not supported, or if a certificate or key cannot be
+    /// read. The error names the setting.
     pub fn parse(text: &str, password: Option<&str>) -> Result<Self, IndexError> {
-        if let Some(("postgres" | "postgresql", rest)) = text.split_once("://") {
-            return parse_postgres(rest, password).map(Self);
+        Self::parse_in(text, &|variable| match (variable, password) {
+            ("PGPASSWORD", Some(password)) => Some(password.into()),
+            ("HOME", _) => env::home_dir().map(PathBuf::into_os_string),
+            _ => env::var_os(variable),
+        })
+    }
+
+    fn parse_in(text: &str, environment: Environment<'_>) -> Result<Self, IndexError> {
+        if libpq::is_connection_string(text) {
+            return Ok(Self(Kind::Postgres(Box::new(Server::parse(text, environment)?))));
         }
         // A mistyped URL must not become the name of a file, which would also reveal its password.
         let has_credentials = text.split_once('@').is_some_and(|(before, _)| before.contains(':'));
         let signs = [":/", "postgres:", "postgresql:", "password=", "host=", "dbname="];
         if text.is_empty() || has_credentials || signs.iter().any(|sign| text.contains(sign)) {
-            let expected = "expected the path of an SQLite file, or a URL that starts with postgres://";
+            let expected = "expected the path of an SQLite file, a URL that starts with postgres://, or settings such as \
+                host=HOST dbname=DATABASE";
             return Err(IndexError::Location(expected.to_owned()));
         }
         Ok(Self(Kind::Sqlite(text.into())))
     }
 
-    pub(crate) fn open(&self) -> Result<Box<dyn Store>, IndexError> {
+    /// Connects to the database. Setting `stop` ends any wait for a PostgreSQL server.
+    pub(crate) fn open<'a>(&self, stop: &'a AtomicBool) -> Result<Box<dyn Store + 'a>, IndexError> {
         Ok(match &self.0 {
             Kind::Sqlite(path) => Box::new(Sqlite::open(path, self.to_string())?),
-            Kind::Postgres(config, tls) => Box::new(Postgres::open(config, tls.clone(), self.to_string())?),
+            Kind::Postgres(server) => Box::new(Postgres::open(server, stop)?),
         })
     }
-}
-
-/// Parses a URL without its scheme. The driver's errors are not shown, because they can quote a part of the password.
-fn parse_postgres(url: &str, password: Option<&str>) -> Result<Kind, IndexError> {
-    let invalid = || IndexError::Location(URL_FORM.to_owned());
-    if url.rsplit_once('@').is_some_and(|(credentials, _)| credentials.contains(['@', '/', '?'])) {
-        return Err(invalid());
-    }
-    let (address, query) = url.split_once('?').unwrap_or((url, ""));
-    let (mut mode, mut root_file, mut others) = ("prefer", None, Vec::new());
-    for option in query.split('&').filter(|option| !option.is_empty()) {
-        match option.split_once('=') {
-            Some(("sslmode", value)) => mode = value,
-            Some(("sslrootcert", value)) => root_file = Some(percent_decode_str(value).decode_utf8_lossy()),
-            Some(("sslcert" | "sslkey", _)) => {
-                return Err(IndexError::Location(
-                    "client certificates are not supported. Use a password".to_owned(),
-                ));
-            }
-            _ => others.push(option),
-        }
-    }
-    let mut config: Config =
-        format!("postgres://{address}?{}", others.join("&")).parse().map_err(|_| invalid())?;
-    if config.get_hosts().is_empty() {
-        return Err(invalid());
-    }
-    let (negotiation, connector) = tls::configure(mode, root_file.as_deref())?;
-    config.ssl_mode(negotiation);
-    if let (None, Some(password)) = (config.get_password(), password) {
-        config.password(password);
-    }
-    if config.get_application_name().is_none() {
-        config.application_name("quorate index");
-    }
-    config.connect_timeout(config.get_connect_timeout().copied().unwrap_or(CONNECT_TIMEOUT));
-    config.tcp_user_timeout(config.get_tcp_user_timeout().copied().unwrap_or(SILENCE_TIMEOUT));
-    config.keepalives_idle(config.get_keepalives_idle().min(SILENCE_TIMEOUT));
-    Ok(Kind::Postgres(Box::new(config), connector))
 }
 
 impl fmt::Display for Location {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.0 {
             Kind::Sqlite(path) => write!(f, "the SQLite database {}", path.display()),
-            Kind::Postgres(config, _) => {
-                let name = config.get_dbname().or(config.get_user()).unwrap_or("of this user");
-                let host = match config.get_hosts().first() {
-                    Some(Host::Tcp(host)) => host.clone(),
-                    Some(Host::Unix(directory)) => directory.display().to_string(),
-                    None => String::new(),
-                };
-                write!(
-                    f,
-                    "the PostgreSQL database {name} at {host}:{}",
-                    config.get_ports().first().unwrap_or(&5432)
-                )
-            }
+            Kind::Postgres(server) => server.fmt(f),
         }
     }
 }
@@ -120,5 +72,51 @@ impl fmt::Display for Location {
 impl fmt::Debug for Location {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         fmt::Display::fmt(self, f)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_location_is_shown_without_its_password() {
+        for (text, shown) in [
+            ("reports/chain.sqlite", "the SQLite database reports/chain.sqlite"),
+            ("user=ann port=1", "the PostgreSQL database ann at /var/run/postgresql:1"),
+            ("year=2026/chain.sqlite", "the SQLite database year=2026/chain.sqlite"),
+            ("postgres://ann:s3cret@db.example/books", "the PostgreSQL database books at db.example:5432"),
+            ("postgresql://ann@db:6432/books?password=s3cret", "the PostgreSQL database books at db:6432"),
+            (
+                "postgres://ann:s3cret%40%2F@[::1]?sslmode=verify-full",
+                "the PostgreSQL database ann at ::1:5432",
+            ),
+            (
+                "postgres:///books?host=/run/postgresql",
+                "the PostgreSQL database books at /run/postgresql:5432",
+            ),
+            ("postgres:///books", "the PostgreSQL database books at /var/run/postgresql:5432"),
+            ("user = ann password = s3cret host = a,b", "the PostgreSQL database ann at a:5432, b:5432"),
+        ] {
+            let location = Location::parse_in(text, &|_| None).unwrap();
+            assert_eq!([location.to_string(), format!("{location:?}")], [shown; 2]);
+        }
+    }
+
+    #[test]
+    fn a_mistyped_url_is_not_taken_for_a_file() {
+        for text in [
+            "postgre://ann:s3cret@db/books",
+            "postgres:/ann:s3cret@db",
+            "ann:s3cret@db",
+            "db password=s3cret",
+            "",
+        ] {
+            let error = Location::parse_in(text, &|_| None).unwrap_err().to_string();
+            assert!(
+                error.contains("starts with postgres://") && !error.contains("s3cret"),
+                "{text}: {error}"
+            );
+        }
     }
 }

@@ -1,13 +1,15 @@
 //! The PostgreSQL store. It appends rows with a binary `COPY`, and sends each kind of change as one statement.
 
 use crate::error::IndexError;
+use crate::libpq::{Server, Session};
 use crate::store::{Change, Store};
 use crate::tables::{Row, Table, Value, joined};
-use postgres::types::Type;
-use postgres::{Client, Config, SimpleQueryMessage};
-use std::error::Error;
-use std::io::Write;
-use tokio_postgres_rustls::MakeRustlsConnect;
+use bytes::Bytes;
+use futures::SinkExt;
+use std::pin::pin;
+use std::sync::atomic::AtomicBool;
+use tokio_postgres::SimpleQueryMessage;
+use tokio_postgres::types::Type;
 
 const MIGRATIONS: [&str; 4] = [
     include_str!("../migrations/postgres/0001_tables.sql"),
@@ -25,47 +27,12 @@ const CLAIM: &str = "SET tcp_keepalives_idle = 30; SET tcp_keepalives_interval =
     SELECT pg_try_advisory_lock(1903521650, hashtext(coalesce(current_schema(), '')))";
 /// The signature, flags and extension length that start a binary `COPY`.
 const COPY_HEADER: &[u8] = b"PGCOPY\n\xff\r\n\0\0\0\0\0\0\0\0\0";
+/// The field count of -1 that ends a binary `COPY`.
+const COPY_TRAILER: &[u8] = b"\xff\xff";
 /// Rows are sent in pieces, so that the server inserts one piece while the next is encoded.
 const ROWS_PER_PIECE: usize = 256;
-/// Prefixes of the SQLSTATE codes for lost connections, conflicts, exhausted resources, shutdowns, timeouts and standbys.
-const TRANSIENT_STATES: [&str; 7] = ["08", "40", "53", "57", "55P03", "25P03", "25006"];
 
-pub(crate) struct Postgres {
-    client: Client,
-    description: String,
-}
-
-fn failure(database: &str, error: &postgres::Error) -> IndexError {
-    let (cause, transient) = match error.as_db_error() {
-        Some(error) => {
-            let state = error.code().code();
-            let advice = match state {
-                "28P01" | "28000" => ". Check the user, the password and sslmode",
-                "3D000" => ". Create it with `createdb`",
-                "42501" | "3F000" => {
-                    ". The user must be able to create tables, for example as the database's owner"
-                }
-                "42P07" => ". Give the index a database or a schema of its own",
-                _ => "",
-            };
-            (
-                format!("{}{advice}", error.message()),
-                TRANSIENT_STATES.iter().any(|prefix| state.starts_with(prefix)),
-            )
-        }
-        None if error.source().is_some_and(|source| source.to_string() == "password missing") => {
-            ("the server requires a password. Set PGPASSWORD to the user's password".to_owned(), false)
-        }
-        None => {
-            let cause =
-                error.source().map_or_else(|| error.to_string(), |source| format!("{error}: {source}"));
-            let advice =
-                "Check that the server is running, and check the URL's host, port, password and TLS options";
-            (format!("{cause}. {advice}"), true)
-        }
-    };
-    IndexError::Database { database: database.to_owned(), cause, transient }
-}
+pub(crate) struct Postgres<'a>(Session<'a>);
 
 fn push_field(out: &mut Vec<u8>, bytes: &[u8]) {
     out.extend((bytes.len() as u32).to_be_bytes());
@@ -134,34 +101,22 @@ fn key_condition(table: &Table) -> String {
     joined(table.keys(), " AND ", |key| format!("stored.{key} = given.{key}"))
 }
 
-impl Postgres {
-    pub(crate) fn open(
-        config: &Config,
-        tls: MakeRustlsConnect,
-        description: String,
-    ) -> Result<Self, IndexError> {
-        let client = config.connect(tls).map_err(|error| failure(&description, &error))?;
-        let mut store = Self { client, description };
+impl<'a> Postgres<'a> {
+    pub(crate) fn open(server: &Server, stop: &'a AtomicBool) -> Result<Self, IndexError> {
+        let mut store = Self(Session::open(server, stop)?);
         let encoding = store.first_row("SHOW server_encoding")?.concat();
         if encoding != "UTF8" {
             let cause = format!(
                 "its encoding is {encoding}, which cannot hold every memo. Create a database with \
                  `createdb --encoding UTF8 --template template0`"
             );
-            return Err(IndexError::Database { database: store.description, cause, transient: false });
+            return Err(IndexError::Database { database: server.to_string(), cause, transient: false });
         }
         Ok(store)
     }
-
-    fn with<T>(
-        &mut self,
-        work: impl FnOnce(&mut Client) -> Result<T, postgres::Error>,
-    ) -> Result<T, IndexError> {
-        work(&mut self.client).map_err(|error| failure(&self.description, &error))
-    }
 }
 
-impl Store for Postgres {
+impl Store for Postgres<'_> {
     fn migrations(&self) -> &'static [&'static str] {
         &MIGRATIONS
     }
@@ -175,7 +130,7 @@ impl Store for Postgres {
     }
 
     fn execute(&mut self, sql: &str) -> Result<(), IndexError> {
-        self.with(|client| client.batch_execute(sql))
+        self.0.run(async |client| client.batch_execute(sql).await)
     }
 
     fn first_row(&mut self, sql: &str) -> Result<Vec<String>, IndexError> {
@@ -185,25 +140,22 @@ impl Store for Postgres {
             }
             _ => None,
         };
-        Ok(self.with(|client| client.simple_query(sql))?.iter().find_map(texts).unwrap_or_default())
+        let messages = self.0.run(async |client| client.simple_query(sql).await)?;
+        Ok(messages.iter().find_map(texts).unwrap_or_default())
     }
 
     fn append(&mut self, table: &Table, rows: &[Row]) -> Result<(), IndexError> {
         let sql = format!("COPY {} ({}) FROM STDIN (FORMAT binary)", table.name, table.columns.join(", "));
-        let database = &self.description;
-        let mut writer = self.client.copy_in(&sql).map_err(|error| failure(database, &error))?;
-        let mut piece = COPY_HEADER.to_vec();
-        let sent = rows.chunks(ROWS_PER_PIECE).try_for_each(|rows| {
-            rows.iter().for_each(|row| push_row(&mut piece, row));
-            writer.write_all(&piece).map(|()| piece.clear())
-        });
-        let sent = sent.and_then(|()| writer.write_all(&(-1_i16).to_be_bytes()));
-        // The server's error is more specific than that of a failed write.
-        writer.finish().map_err(|error| failure(database, &error))?;
-        sent.map_err(|error| IndexError::Database {
-            database: database.clone(),
-            cause: error.to_string(),
-            transient: true,
+        self.0.run(async |client| {
+            let mut sink = pin!(client.copy_in(&sql).await?);
+            sink.feed(Bytes::from_static(COPY_HEADER)).await?;
+            for rows in rows.chunks(ROWS_PER_PIECE) {
+                let mut piece = Vec::new();
+                rows.iter().for_each(|row| push_row(&mut piece, row));
+                sink.send(piece.into()).await?;
+            }
+            sink.feed(Bytes::from_static(COPY_TRAILER)).await?;
+            sink.finish().await.map(drop)
         })
     }
 
@@ -228,7 +180,7 @@ impl Store for Postgres {
             }
         };
         let records = records(table, rows);
-        Ok(self.with(|client| client.execute_typed(&sql, &[(&records, Type::TEXT)]))? as usize)
+        Ok(self.0.run(async |client| client.execute_typed(&sql, &[(&records, Type::TEXT)]).await)? as usize)
     }
 
     fn look_up(
@@ -244,8 +196,13 @@ impl Store for Postgres {
             name = table.name,
         );
         let records = records(table, keys);
-        self.with(|client| {
-            client.query_typed(&sql, &[(&records, Type::TEXT)])?.iter().map(|row| row.try_get(0)).collect()
+        self.0.run(async |client| {
+            client
+                .query_typed(&sql, &[(&records, Type::TEXT)])
+                .await?
+                .iter()
+                .map(|row| row.try_get(0))
+                .collect()
         })
     }
 }
