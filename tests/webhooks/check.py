@@ -251,6 +251,10 @@ class Checks:
             done = node.run("webhook", "add", "trial", "--url", self.other.url, "--since", str(since))
             assert done.returncode == 0 and warning in done.stderr and bool(done.stderr) == bool(warning), done.stderr
             node.cli("webhook", "remove", "trial")
+        node.cli("webhook", "add", "trial", "--url", self.other.url, "--since", str(10**9))
+        assert "not a date" in node.cli("webhook", "resume", "trial", "--since", str(10**9 + 1))["warning"]
+        until("the node warns", lambda: any("is ahead" in line and str(10**9 + 1) in line for line in node.log.read_text().splitlines()))
+        node.cli("webhook", "remove", "trial")
         assert "blocks_lost" in add(node, "late", self.other, "--since", "0", "--query", "type = block")
         self.expect_loss(node, 1)
         node.cli("webhook", "remove", "late")

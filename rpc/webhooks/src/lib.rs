@@ -24,6 +24,7 @@ mod sender;
 mod service;
 mod slot;
 mod target;
+mod tls;
 mod worker;
 
 pub use error::WebhookError;

@@ -4,17 +4,20 @@ use crate::message::Message;
 use crate::retry::Failure;
 use crate::secret::Secret;
 use crate::target::Target;
+use crate::tls::TlsConnector;
 use quorate_system::now;
 use quorate_system::resolver::CachingResolver;
+use quorate_tls::CertificateError;
 use std::io::{self, Read};
 use std::time::{Duration, SystemTime};
 use ureq::Agent;
 use ureq::http::Uri;
-use ureq::tls::{RootCerts, TlsConfig};
-use ureq::unversioned::transport::DefaultConnector;
+use ureq::unversioned::transport::{Connector, TcpConnector};
 
 /// The time limit of a whole attempt. The specification recommends 15 to 30 seconds.
 const TIMEOUT: Duration = Duration::from_secs(20);
+/// How long a response's body may take after its headers. A later body is not read, and its connection is closed.
+const BODY_WAIT: Duration = Duration::from_millis(10);
 /// The maximum size of a response's headers, and the most that is read of its body, in bytes.
 pub const RESPONSE_BYTES_MAX: usize = 64 * 1024;
 /// How long the addresses of a receiver are reused.
@@ -30,19 +33,18 @@ pub struct Sender {
 impl Sender {
     /// Creates the client. It connects when the first message is sent.
     pub fn new(target: &Target) -> Self {
-        let authorities = target.authorities.clone().unwrap_or(RootCerts::WebPki);
         let config = Agent::config_builder()
             .timeout_global(Some(TIMEOUT))
+            .timeout_recv_body(Some(BODY_WAIT))
             .http_status_as_error(false)
             .max_redirects(0)
             .max_response_header_size(RESPONSE_BYTES_MAX)
             // Only the target's settings decide where events go, so a proxy in the environment is ignored.
             .proxy(None)
             .user_agent(concat!("quorate/", env!("CARGO_PKG_VERSION")))
-            .tls_config(TlsConfig::builder().root_certs(authorities).build())
             .build();
-        let agent =
-            Agent::with_parts(config, DefaultConnector::default(), CachingResolver::new(ADDRESSES_FRESH_FOR));
+        let connector = ().chain(TcpConnector::default()).chain(TlsConnector(target.authorities.clone()));
+        let agent = Agent::with_parts(config, connector, CachingResolver::new(ADDRESSES_FRESH_FOR));
         Self { agent, uri: target.uri.clone(), secrets: target.secrets.clone() }
     }
 
@@ -76,7 +78,10 @@ fn describe(error: ureq::Error) -> Failure {
     Failure::new(match error {
         ureq::Error::Timeout(_) => format!("the receiver did not respond within {} s", TIMEOUT.as_secs()),
         ureq::Error::HostNotFound => "the receiver's host name was not found".to_owned(),
-        ureq::Error::Io(error) => format!("the connection to the receiver failed: {error}"),
+        ureq::Error::Io(error) => match CertificateError::behind(&error) {
+            Some(reason) => format!("the receiver's TLS certificate was rejected: {reason}"),
+            None => format!("the connection to the receiver failed: {error}"),
+        },
         // These messages can quote the URL or the response.
         ureq::Error::BadUri(_) => "the URL is invalid".to_owned(),
         ureq::Error::Protocol(_) => "the receiver's response is not valid HTTP/1.1".to_owned(),

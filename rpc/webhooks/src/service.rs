@@ -122,8 +122,22 @@ impl Webhooks {
         match progress.stopped {
             Some(stop) => log_stop(&name, stop),
             None => {
-                tracing::info!(webhook = name, after = %progress.cursor, "delivering events to a webhook")
+                tracing::info!(webhook = name, after = %progress.cursor, "delivering events to a webhook");
+                self.warn_if_ahead(&name, &progress);
             }
+        }
+    }
+
+    fn warn_if_ahead(&self, name: &str, progress: &Progress) {
+        let height = self.reader.tip().height;
+        if progress.cursor.height > height {
+            tracing::warn!(
+                webhook = name,
+                cursor = %progress.cursor,
+                height = height.0,
+                "a webhook's cursor is ahead of this node, so nothing is delivered until the node reaches it. \
+                 If that is not intended, run `quorate webhook resume` with --since"
+            );
         }
     }
 
@@ -223,14 +237,8 @@ impl Webhooks {
                     error = progress.last_error,
                     "a webhook is behind. Run `quorate webhook list` for its status"
                 );
-            } else if progress.cursor.height > self.reader.tip().height {
-                tracing::warn!(
-                    webhook = name,
-                    cursor = %progress.cursor,
-                    height = height.0,
-                    "a webhook's cursor is ahead of this node, so nothing is delivered until the node reaches it. \
-                     If that is not intended, run `quorate webhook resume` with --since"
-                );
+            } else {
+                self.warn_if_ahead(name, progress);
             }
         }
     }

@@ -2,15 +2,13 @@
 
 use crate::error::WebhookError;
 use crate::secret::Secret;
-use quorate_input::pem;
 use quorate_rpc_types::query_language::Filter;
 use quorate_rpc_types::search::Cursor;
+use quorate_tls::Authorities;
 use quorate_types::ChainId;
-use rustls::RootCertStore;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use ureq::http::Uri;
-use ureq::tls::{Certificate, RootCerts};
 use url::{Host, Url};
 
 /// The maximum number of targets of one node. Each takes a thread, a connection and one of the ledger's
@@ -49,6 +47,7 @@ pub struct TargetSettings {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub allow_http: bool,
     /// The PEM certificates of the authorities that may sign the receiver's certificate, instead of the public ones.
+    /// It can also be the receiver's self-signed certificate.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ca: Option<String>,
 }
@@ -84,7 +83,7 @@ pub struct Target {
     origin: String,
     pub(crate) filter: Filter,
     pub(crate) secrets: Vec<Secret>,
-    pub(crate) authorities: Option<RootCerts>,
+    pub(crate) authorities: Authorities,
 }
 
 impl Target {
@@ -154,7 +153,10 @@ impl Target {
             origin: url.origin().ascii_serialization(),
             filter: settings.query.parse().map_err(|error| WebhookError(format!("{error}")))?,
             secrets: settings.secrets.iter().map(|secret| secret.parse()).collect::<Result<_, _>>()?,
-            authorities: settings.ca.as_deref().map(parse_authorities).transpose()?,
+            authorities: settings
+                .ca
+                .as_deref()
+                .map_or_else(|| Ok(Authorities::public()), parse_authorities)?,
             settings,
         })
     }
@@ -211,13 +213,7 @@ fn parse_url(text: &str, allow_http: bool) -> Result<Url, WebhookError> {
     Ok(url)
 }
 
-/// Reads certificate authorities, and fails for one that the HTTP client would drop without an error.
-fn parse_authorities(text: &str) -> Result<RootCerts, WebhookError> {
-    let invalid =
-        |cause: &dyn fmt::Display| WebhookError(format!("the certificate authority is invalid: {cause}"));
-    let certificates = pem::certificates(text.as_bytes()).map_err(|error| invalid(&error))?;
-    for der in &certificates {
-        RootCertStore::empty().add(der.as_slice().into()).map_err(|error| invalid(&error))?;
-    }
-    Ok(certificates.iter().map(|der| Certificate::from_der(der).to_owned()).collect::<Vec<_>>().into())
+fn parse_authorities(text: &str) -> Result<Authorities, WebhookError> {
+    Authorities::from_pem(text.as_bytes())
+        .map_err(|error| WebhookError(format!("the certificate authority is invalid: {error}")))
 }

@@ -7,8 +7,12 @@ use quorate_webhooks::{
     BACKOFF_MAX, Failure, Message, NAME_BYTES_MAX, RESPONSE_BYTES_MAX, RETRY_AFTER_MAX, SECRETS_MAX, Secret,
     Sender, TARGETS_MAX, Target, TargetSettings,
 };
+use rcgen::{BasicConstraints, CertificateParams, IsCa, KeyPair};
+use rustls::pki_types::PrivateKeyDer;
+use rustls::{ServerConfig, ServerConnection, StreamOwned};
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
+use std::sync::Arc;
 use std::time::{Duration, UNIX_EPOCH};
 
 const SECRET: &str = "whsec_AAECAwQFBgcICQoLDA0ODxAREhMUFRYX";
@@ -28,6 +32,12 @@ fn message() -> Message {
     Message::of_notice(ChainId([0xab; 32]), &notice).unwrap()
 }
 
+fn read_request(stream: &mut impl Read) -> std::io::Result<()> {
+    let mut request = BufReader::new(stream);
+    while request.read_line(&mut String::new())? > "\r\n".len() {}
+    request.read_exact(&mut vec![0; message().body().len()])
+}
+
 /// Sends one message to a server that reads the request and then calls `respond`.
 fn exchange<T: Send>(respond: impl FnOnce(&mut TcpStream) -> T + Send) -> (Result<u16, Failure>, T) {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
@@ -35,10 +45,9 @@ fn exchange<T: Send>(respond: impl FnOnce(&mut TcpStream) -> T + Send) -> (Resul
     let sender = Sender::new(&Target::new(settings("books", &url)).unwrap());
     std::thread::scope(|scope| {
         let server = scope.spawn(move || {
-            let mut request = BufReader::new(listener.accept().unwrap().0);
-            request.by_ref().lines().map(Result::unwrap).find(String::is_empty).unwrap();
-            request.read_exact(&mut vec![0; message().body().len()]).unwrap();
-            respond(request.get_mut())
+            let mut stream = listener.accept().unwrap().0;
+            read_request(&mut stream).unwrap();
+            respond(&mut stream)
         });
         (sender.send(&message()), server.join().unwrap())
     })
@@ -139,6 +148,63 @@ fn only_a_2xx_status_is_a_success() {
     let throttled = answer("429 Too Many Requests\r\nretry-after: 7").unwrap_err();
     assert_eq!((throttled.is_gone(), throttled.retry_after), (false, Some(Duration::from_secs(7))));
     assert_eq!(exchange(|_| ()).0.unwrap_err().status, None);
+}
+
+#[test]
+fn a_body_that_does_not_arrive_is_not_awaited() {
+    for framing in ["content-length: 2", "transfer-encoding: chunked", "connection: close"] {
+        let (result, next_read) = exchange(|stream| {
+            write!(stream, "HTTP/1.1 200 OK\r\n{framing}\r\n\r\n").unwrap();
+            // A sender that waited for the body would keep the connection for its whole time limit of 20 seconds.
+            stream.set_read_timeout(Some(Duration::from_secs(15))).unwrap();
+            stream.read(&mut [0]).ok()
+        });
+        assert_eq!((result, next_read), (Ok(200), Some(0)), "{framing}");
+    }
+}
+
+/// Returns a self-signed certificate that is marked as an authority, as `openssl req -x509` creates it, and a server's
+/// configuration with it.
+fn self_signed(host: &str) -> (String, Arc<ServerConfig>) {
+    let key = KeyPair::generate().unwrap();
+    let mut parameters = CertificateParams::new([host.to_owned()]).unwrap();
+    parameters.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
+    let certificate = parameters.self_signed(&key).unwrap();
+    let key = PrivateKeyDer::Pkcs8(key.serialize_der().into());
+    let config =
+        ServerConfig::builder().with_no_client_auth().with_single_cert(vec![certificate.der().clone()], key);
+    (certificate.pem(), Arc::new(config.unwrap()))
+}
+
+/// Sends two messages over TLS, which must share one connection.
+fn exchange_over_tls(server: &Arc<ServerConfig>, authority: Option<&str>) -> Result<u16, Failure> {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let mut settings = settings("books", &format!("https://{}/hook", listener.local_addr().unwrap()));
+    settings.ca = authority.map(str::to_owned);
+    let connection = ServerConnection::new(Arc::clone(server)).unwrap();
+    std::thread::scope(|scope| {
+        scope.spawn(move || {
+            let mut stream = StreamOwned::new(connection, listener.accept().unwrap().0);
+            while read_request(&mut stream).is_ok() {
+                stream.write_all(b"HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\nok").unwrap();
+            }
+        });
+        let sender = Sender::new(&Target::new(settings).unwrap());
+        sender.send(&message()).and_then(|_| sender.send(&message()))
+    })
+}
+
+#[test]
+fn a_self_signed_certificate_is_accepted_only_if_it_is_the_authority_and_names_the_host() {
+    let (certificate, server) = self_signed("127.0.0.1");
+    let (other_certificate, other_server) = self_signed("books.example");
+    assert_eq!(exchange_over_tls(&server, Some(&certificate)), Ok(200));
+    for (server, authority) in
+        [(&server, None), (&server, Some(&*other_certificate)), (&other_server, Some(&*other_certificate))]
+    {
+        let failure = exchange_over_tls(server, authority).unwrap_err().to_string();
+        assert!(failure.contains("TLS certificate was rejected"), "{failure}");
+    }
 }
 
 #[test]
