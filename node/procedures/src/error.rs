@@ -1,12 +1,13 @@
 //! The error type of all procedures.
 
+use quorate_abi::AbiError;
 use quorate_config::ConfigError;
 use quorate_genesis::GenesisError;
 use quorate_governance::GovernanceError;
 use quorate_ledger::LedgerError;
 use quorate_ledger::tools::ToolError;
 use quorate_platform::PlatformError;
-use quorate_rpc_client::{ClientError, RpcError};
+use quorate_rpc_client::{ClientError, RpcError, Unproven};
 use quorate_signer::SignerError;
 use quorate_supervisor::SupervisorError;
 use quorate_types::TransactionId;
@@ -110,6 +111,18 @@ macro_rules! from_library {
 }
 
 from_library!(GovernanceError, SupervisorError);
+
+impl From<AbiError> for Error {
+    fn from(error: AbiError) -> Self {
+        Self::Usage(error.to_string())
+    }
+}
+
+impl From<Unproven> for Error {
+    fn from(error: Unproven) -> Self {
+        Self::Client(error.into())
+    }
+}
 
 impl Error {
     /// Converts the error of a request whose response had to be proven.

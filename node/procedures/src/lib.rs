@@ -15,14 +15,20 @@
 //! }
 //! ```
 
+pub mod abi_files;
 pub mod account_keys;
 pub mod amounts;
 pub mod consent_rule;
+pub mod contract;
 pub mod contract_output;
 mod error;
 pub mod links;
+pub mod private;
+pub mod proof;
+pub mod query;
 pub mod receipts;
 mod session;
+pub mod statement;
 mod trust;
 pub mod tx;
 

@@ -1,23 +1,18 @@
-//! Reads the files of ABIs, artifacts and storage layouts that commands take.
+//! The options that name the files of ABIs and storage layouts.
 
 use crate::error::CliError;
 use clap::Args;
 use quorate_abi::storage::Layout;
-use quorate_abi::{Abi, AbiError, Artifact, select_contract};
-use quorate_input::FileKind;
-use quorate_platform::ErrorContext;
-use quorate_platform::files::read_as;
-use serde_json::Value;
-use std::path::{Path, PathBuf};
-
-const SELECT: &str = "Select one with --contract NAME";
+use quorate_abi::{Abi, Artifact};
+use quorate_procedures::abi_files;
+use std::path::PathBuf;
 
 #[derive(Debug, Default, Args)]
 pub(crate) struct AbiFiles {
     /// A contract's ABI as JSON, as an artifact of Hardhat or Foundry, or as one signature per line. Repeat the option
     /// for further contracts. Linked assets need none.
     #[arg(long = "abi", value_name = "FILE")]
-    abis: Vec<PathBuf>,
+    pub(super) abis: Vec<PathBuf>,
 }
 
 #[derive(Debug, Default, Args)]
@@ -36,89 +31,17 @@ impl AbiFiles {
         !self.abis.is_empty()
     }
 
-    /// Returns one ABI with the items of all files, and the constructor of the first.
     pub(super) fn read(&self) -> Result<Abi, CliError> {
-        let mut all = self.abis.iter().map(|path| abi(path));
-        let first = all.next().transpose()?.unwrap_or_default();
-        all.try_fold(first, |mut merged, abi| {
-            merged.extend(&abi?);
-            Ok(merged)
-        })
+        abi_files::abis(&self.abis)
     }
 
-    /// Returns the compiled contract artifacts among the ABI files that the user gave. A file without init
-    /// code is skipped.
     pub(super) fn artifacts(&self) -> Vec<Artifact> {
-        // A pipe can be read only once.
-        let files = self.abis.iter().filter(|path| path.is_file());
-        files.filter_map(|path| Artifact::parse(&text(path).ok()?).ok()).collect()
+        abi_files::artifacts(&self.abis)
     }
 }
 
 impl LayoutFile {
     pub(super) fn read(&self) -> Result<Option<Layout>, CliError> {
-        let Some(path) = &self.layout else { return Ok(None) };
-        let text = text(path)?;
-        if !is_json(&text) {
-            let cause =
-                "this is not JSON. Write the layout with `forge inspect CONTRACT storageLayout --json`";
-            return Err(CliError::in_file(path, cause));
-        }
-        from_json(path, &text, (self.contract.as_deref(), SELECT), Layout::from_json).map(Some)
+        self.layout.as_ref().map(|path| abi_files::layout(path, self.contract.as_deref())).transpose()
     }
-}
-
-fn text(path: &Path) -> Result<String, CliError> {
-    let text = read_as(path, FileKind::OTHER)?;
-    if path.extension().is_some_and(|extension| extension == "sol" || extension == "vy") {
-        let cause =
-            "this is source code. Compile it first, for example with `forge build`, and pass the JSON output";
-        return Err(CliError::in_file(path, cause));
-    }
-    Ok(text)
-}
-
-fn is_json(text: &str) -> bool {
-    text.trim_start().starts_with(['{', '['])
-}
-
-fn from_json<T>(
-    path: &Path,
-    text: &str,
-    (contract, advice): (Option<&str>, &str),
-    read: fn(&Value) -> Result<T, AbiError>,
-) -> Result<T, CliError> {
-    quorate_input::json::check(text, FileKind::OTHER).map_err(|error| CliError::in_file(path, error))?;
-    let json: Value = serde_json::from_str(text).map_err(|error| CliError::in_file(path, error))?;
-    let selected = select_contract(&json, contract)
-        .map_err(|error| CliError::in_file(path, format!("{error}. {advice}")))?;
-    read(selected).map_err(|error| CliError::in_file(path, error))
-}
-
-fn abi(path: &Path) -> Result<Abi, CliError> {
-    let text = text(path)?;
-    if is_json(&text) {
-        return from_json(path, &text, (None, "Give the artifact of one contract"), Abi::from_json);
-    }
-    Abi::parse(&text).map_err(|error| CliError::in_file(path, error))
-}
-
-/// Reads a compiled contract artifact, or init code in hex whose ABI is in `abis`. The artifact's ABI gets
-/// their items too.
-pub(super) fn artifact(path: &Path, contract: Option<&str>, abis: &AbiFiles) -> Result<Artifact, CliError> {
-    let text = text(path)?;
-    if is_json(&text) {
-        let mut artifact = from_json(path, &text, (contract, SELECT), Artifact::from_json)?;
-        artifact.abi.extend(&abis.read()?);
-        return Ok(artifact);
-    }
-    let artifact = Artifact::new(abis.read()?, &text).map_err(|error| CliError::in_file(path, error))?;
-    if abis.is_given() {
-        return Ok(artifact);
-    }
-    Err(CliError::in_file(path, "this file has only the code. Add its ABI with --abi, or use an artifact"))
-}
-
-pub(super) fn usage(error: AbiError) -> CliError {
-    CliError::Usage(error.to_string())
 }

@@ -2,14 +2,13 @@
 
 use super::amounts::Units;
 use super::node_address::NodeAddress;
-use super::receipts::failure;
-use super::trust::Trust;
+use super::query::receipt;
 use crate::error::CliError;
 use clap::{Args, Subcommand};
-use quorate_platform::output::Output;
-use quorate_platform::output::end_with_reader;
+use quorate_platform::output::{Output, end_with_reader};
+use quorate_procedures::Session;
 use quorate_rpc_client::Events;
-use quorate_rpc_client::types::block::Outcome;
+use quorate_rpc_client::types::block::{Outcome, ReceiptView};
 use quorate_rpc_client::types::search::{Cursor, Notice};
 use serde_json::json;
 
@@ -43,7 +42,8 @@ pub(crate) struct FollowArgs {
 pub(crate) fn run(command: &EventsCommand, output: Output) -> Result<(), CliError> {
     let EventsCommand::Follow(args) = command;
     end_with_reader()?;
-    let (client, units) = (args.node.client()?, Units::of(&Trust::default().session(&args.node)?)?);
+    let client = args.node.client()?;
+    let units = Units::of(&Session::new(client.clone(), None))?;
     if let Some(since) = args.since
         && let Ok(status) = client.status()
         && since.height > status.height
@@ -67,12 +67,11 @@ fn line(notice: &Notice, units: &Units) -> String {
             format!("{cursor}  block {hash}, {transactions} transactions")
         }
         Notice::Transaction { cursor, transaction } => {
-            let receipt = &transaction.committed.receipt;
-            let done = match (receipt.status, receipt.error) {
-                (Outcome::Failed, Some(error)) => format!("failed: {}", failure(error)),
-                (Outcome::Failed, None) => "failed".to_owned(),
-                (Outcome::Success, _) => {
-                    let events = receipt.events.iter().map(|event| units.in_words(&json!(event)).to_string());
+            let ReceiptView { status, events, .. } = &transaction.committed.receipt;
+            let done = match status {
+                Outcome::Failed => receipt(transaction),
+                Outcome::Success => {
+                    let events = events.iter().map(|event| units.in_words(&json!(event)).to_string());
                     events.collect::<Vec<_>>().join(" ")
                 }
             };

@@ -11,6 +11,7 @@ use quorate_devnet::program;
 use quorate_files::{Report, Writers};
 use quorate_platform::files::{check_out, write_out};
 use quorate_platform::output::{Output, command_line, table};
+use quorate_procedures::proof::explanation::file_in_words;
 use quorate_rpc_client::types::Call;
 use quorate_rpc_client::types::folder::{FileAt, FolderPath};
 use quorate_rpc_client::{ClientError, SavedProof};
@@ -202,7 +203,7 @@ fn evidence(
         "Saved to {0}. Verify it with: quorate proof verify {0} --genesis genesis.json --file YOUR_COPY",
         out.display()
     );
-    let text = super::proof::file_in_words(&verified.value).unwrap_or_default() + &next;
+    let text = file_in_words(&verified.value).unwrap_or_default() + &next;
     Ok(output.answer(&text, &json!({ "file": out, "height": verified.height, "value": verified.value }))?)
 }
 

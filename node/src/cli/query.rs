@@ -1,31 +1,23 @@
 //! `quorate query`. With `--json`, it prints the node's response unchanged. With `--genesis`, it accepts only
 //! responses with a valid proof.
 
-mod block_queries;
-mod contracts;
 mod lists;
-mod moment;
-mod paging;
-mod pruned;
-mod state_queries;
+mod source;
 mod text_output;
 
-pub(super) use lists::{ADDRESS_COLUMNS, Period};
-pub(super) use moment::Moment;
-pub(super) use paging::{Paging, bad_response, fetch};
-pub(super) use pruned::{explain_missing_state, explain_pruned};
-use state_queries::state_with_height;
-pub(super) use state_queries::{Read, age, checked_state, read};
+pub(super) use lists::{Paging, Period};
+pub(super) use source::{Moment, Source};
+pub(super) use text_output::receipt;
 
 use super::amounts::{AssetArg, Units};
-use super::consent_rule::organisation_without_consent;
-use super::links::AccountArg;
 use super::node_address::NodeAddress;
-use super::trust::Trust;
 use crate::error::CliError;
-use block_queries::{block, names};
 use clap::Subcommand;
 use quorate_platform::output::Output;
+use quorate_procedures::Session;
+use quorate_procedures::consent_rule::organisation_without_consent;
+use quorate_procedures::links::AccountArg;
+use quorate_procedures::query::{address_at, bad_response, read, token_address, validator_names, validators};
 use quorate_rpc_client::types::block::{Block, BlockView, TransactionAnswer, Tx, parse_id_or_hash};
 use quorate_rpc_client::types::contracts::{AnyAddress, ContractSettingsOf};
 use quorate_rpc_client::types::epochs::Epochs;
@@ -37,10 +29,8 @@ use quorate_rpc_client::types::sync::{Search, SyncOf};
 use quorate_rpc_client::types::{At, Call};
 use quorate_types::codec::Bytes;
 use quorate_types::instruction::DATA_KEY_BYTES_MAX;
-use quorate_types::proof::LightClient;
-use quorate_types::{AccountId, AssetId, Epoch, Height, TransactionId};
+use quorate_types::{AccountId, Epoch, Height, TransactionId};
 use serde_json::{Value, json};
-use state_queries::{state, validators};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum QueryCommand {
@@ -65,9 +55,7 @@ pub(crate) enum QueryCommand {
         /// The block's height [default: the latest].
         height: Option<u64>,
         #[command(flatten)]
-        node: NodeAddress,
-        #[command(flatten)]
-        trust: Trust,
+        source: Source,
     },
     /// Show a committed transaction and its receipt.
     Tx {
@@ -75,9 +63,7 @@ pub(crate) enum QueryCommand {
         #[arg(value_parser = parse_id_or_hash)]
         id: TransactionId,
         #[command(flatten)]
-        node: NodeAddress,
-        #[command(flatten)]
-        trust: Trust,
+        source: Source,
     },
     /// Show an account's balances, keys, roles and remaining quota.
     ///
@@ -89,9 +75,7 @@ pub(crate) enum QueryCommand {
         #[command(flatten)]
         moment: Moment,
         #[command(flatten)]
-        node: NodeAddress,
-        #[command(flatten)]
-        trust: Trust,
+        source: Source,
     },
     /// Show an account's Ethereum address, or the owner of one.
     ///
@@ -102,16 +86,12 @@ pub(crate) enum QueryCommand {
         #[command(flatten)]
         moment: Moment,
         #[command(flatten)]
-        node: NodeAddress,
-        #[command(flatten)]
-        trust: Trust,
+        source: Source,
     },
     /// Show the contract mode and the EVM chain id.
     ContractSettings {
         #[command(flatten)]
-        node: NodeAddress,
-        #[command(flatten)]
-        trust: Trust,
+        source: Source,
     },
     /// Show an account's pending nonce and any stuck nonces.
     Nonce {
@@ -127,9 +107,7 @@ pub(crate) enum QueryCommand {
         #[command(flatten)]
         moment: Moment,
         #[command(flatten)]
-        node: NodeAddress,
-        #[command(flatten)]
-        trust: Trust,
+        source: Source,
     },
     /// Show a data entry, which is a key and value that an account stores.
     #[command(visible_alias = "get")]
@@ -141,18 +119,14 @@ pub(crate) enum QueryCommand {
         #[command(flatten)]
         moment: Moment,
         #[command(flatten)]
-        node: NodeAddress,
-        #[command(flatten)]
-        trust: Trust,
+        source: Source,
     },
     #[command(flatten)]
     List(lists::ListCommand),
     /// Show the current validator set.
     Validators {
         #[command(flatten)]
-        node: NodeAddress,
-        #[command(flatten)]
-        trust: Trust,
+        source: Source,
     },
     /// List validator set changes and key rotations, newest first.
     Epochs {
@@ -169,9 +143,7 @@ pub(crate) enum QueryCommand {
     #[command(visible_alias = "consensus-params")]
     Params {
         #[command(flatten)]
-        node: NodeAddress,
-        #[command(flatten)]
-        trust: Trust,
+        source: Source,
     },
     /// List the node's connected peers.
     #[command(visible_alias = "net-info")]
@@ -221,57 +193,43 @@ pub(crate) fn run(command: &QueryCommand, output: Output) -> Result<(), CliError
         }
         QueryCommand::Status { node } => ask(node, &StatusOf {}, text_output::status, output),
         QueryCommand::Sync { node } => ask(node, &SyncOf {}, text_output::sync, output),
-        QueryCommand::Block { height, node, trust } => {
-            let call = Block { height: height.map(Height).into(), prove: false };
-            let text = |view: &BlockView, _: &Units, trusted: Option<&LightClient>| {
-                let header = &view.block.header;
-                (header.timestamp_ms, text_output::block(view, names(node, trusted, header.epoch).as_deref()))
+        QueryCommand::Block { height, source } => {
+            let text = |view: &BlockView, session: &Session| {
+                let names = validator_names(session, view.block.header.epoch);
+                Ok((view.block.header.timestamp_ms, text_output::block(view, names.as_deref())))
             };
-            block(node, trust, call, text, output)
+            source.show_block(Block { height: height.map(Height).into(), prove: false }, text, output)
         }
-        QueryCommand::Tx { id, node, trust } => transaction(*id, node, trust, output),
+        QueryCommand::Tx { id, source } => transaction(*id, source, output),
         QueryCommand::Nonce { address, node } => {
             ask(node, &PendingNonce { address: *address }, text_output::nonces, output)
         }
-        QueryCommand::Account { address, moment, node, trust } => {
-            let address = address.find(&node.client()?)?;
-            let call = |height| Account { height, ..Account::new(address) };
-            let text = |view: &_, height| {
-                let consent = consent_row(view, height, node, trust);
-                Ok(text_output::account(view, consent, &Units::of(&trust.session(node)?)?))
-            };
-            state_with_height(node, trust, Some(moment), call, text, output)
+        QueryCommand::Account { address, moment, source } => account(*address, moment, source, output),
+        QueryCommand::Address { address, moment, source } => {
+            let found = moment.read(&source.session()?, |height| address_at(*address, height))?;
+            source.show(&found, |view| Ok(text_output::address(view)), output)
         }
-        QueryCommand::Address { address, moment, node, trust } => state(
-            node,
-            trust,
-            Some(moment),
-            |at| contracts::address_at(*address, at),
-            contracts::address,
-            output,
-        ),
-        QueryCommand::ContractSettings { node, trust } => {
-            state(node, trust, None, |_| ContractSettingsOf::new(), contracts::settings, output)
+        QueryCommand::ContractSettings { source } => {
+            let found = Moment::default().read(&source.session()?, |_| ContractSettingsOf::new())?;
+            source.show(&found, |view| Ok(text_output::settings(view)), output)
         }
-        QueryCommand::Asset { asset, moment, node, trust } => {
-            let id = find_asset(asset, node, trust)?;
-            let call = |height| Asset { height, ..Asset::new(id) };
-            let text = |view: &_, height| Ok(text_output::asset(view, token_row(id, height, node, trust)?));
-            state_with_height(node, trust, Some(moment), call, text, output)
-        }
-        QueryCommand::Data { namespace, key, moment, node, trust } => {
+        QueryCommand::Asset { asset, moment, source } => show_asset(asset, moment, source, output),
+        QueryCommand::Data { namespace, key, moment, source } => {
             let key = Bytes::<DATA_KEY_BYTES_MAX>::new(key.clone().into_bytes());
             let key = key.map_err(|error| CliError::Usage(format!("invalid data entry key: {error}")))?;
             let call = |height| Data { height, ..Data::new(*namespace, key) };
-            state(node, trust, Some(moment), call, text_output::data, output)
+            source.show(&moment.read(&source.session()?, call)?, |view| Ok(text_output::data(view)), output)
         }
         QueryCommand::List(command) => lists::run(command, output),
-        QueryCommand::Validators { node, trust } => validators(node, trust, output),
+        QueryCommand::Validators { source } => {
+            source.show(&validators(&source.session()?)?, |set| Ok(text_output::validators(set)), output)
+        }
         QueryCommand::Epochs { before, limit, node } => {
             ask(node, &Epochs { before: before.map(Epoch), per_page: *limit }, text_output::epochs, output)
         }
-        QueryCommand::Params { node, trust } => {
-            state(node, trust, None, |_| ConsensusParams::new(), text_output::parameters, output)
+        QueryCommand::Params { source } => {
+            let found = Moment::default().read(&source.session()?, |_| ConsensusParams::new())?;
+            source.show(&found, |view| Ok(text_output::parameters(view)), output)
         }
         QueryCommand::Peers { node } => ask(node, &NetInfo {}, text_output::peers, output),
         QueryCommand::Mempool { node } => mempool(node, output),
@@ -286,56 +244,44 @@ pub(crate) fn run(command: &QueryCommand, output: Output) -> Result<(), CliError
     }
 }
 
-fn transaction(id: TransactionId, node: &NodeAddress, trust: &Trust, output: Output) -> Result<(), CliError> {
-    let text = |tx: &TransactionAnswer, units: &Units, _: Option<&LightClient>| {
-        (tx.timestamp_ms, text_output::transaction(tx, units))
+fn transaction(id: TransactionId, source: &Source, output: Output) -> Result<(), CliError> {
+    let text = |tx: &TransactionAnswer, session: &Session| {
+        Ok((tx.timestamp_ms, text_output::transaction(tx, &Units::of(session)?)))
     };
-    block(node, trust, Tx { id, prove: false }, text, output).inspect_err(|error| {
+    source.show_block(Tx { id, prove: false }, text, output).inspect_err(|error| {
         if matches!(error, CliError::Client(_) | CliError::Refused(_)) && !output.is_json() {
-            show_uncommitted(node, id, output);
+            show_uncommitted(&source.node, id, output);
         }
     })
 }
 
-/// Returns the id of an asset. With a genesis document, it verifies that the asset has the given symbol.
-fn find_asset(asset: &AssetArg, node: &NodeAddress, trust: &Trust) -> Result<AssetId, CliError> {
-    let id = asset.find(&node.client()?)?;
-    if trust.genesis().is_some() && matches!(asset, AssetArg::Symbol(_)) {
-        let proven = read(node, trust, Asset::new(id))?.value;
-        asset.check_symbol(
-            &proven.ok_or_else(|| bad_response("it lists an asset that does not exist"))?.symbol,
-        )?;
-    }
-    Ok(id)
+fn account(address: AccountArg, moment: &Moment, source: &Source, output: Output) -> Result<(), CliError> {
+    let session = source.session()?;
+    let address = address.find(&session.node)?;
+    let account = moment.read(&session, |height| Account { height, ..Account::new(address) })?;
+    let consent = |view: &_| consent_row(view, account.found.height, &session);
+    source.show(&account, |view| Ok(text_output::account(view, consent(view), &Units::of(&session)?)), output)
 }
 
-/// Returns the row with an asset's ERC-20 address, unless it is the native asset or the chain has never had
-/// contracts.
-fn token_row(
-    id: AssetId,
-    height: Height,
-    node: &NodeAddress,
-    trust: &Trust,
-) -> Result<Option<(&'static str, String)>, CliError> {
-    // Nodes of earlier releases lack both methods.
-    let settings = node.client()?.ask(&ContractSettingsOf::new());
-    if id == AssetId::NATIVE || !settings.is_ok_and(|settings| settings.value.evm_chain_id != 0) {
-        return Ok(None);
+/// Prints an asset. With a genesis document, it verifies that the asset has the given symbol.
+fn show_asset(asset: &AssetArg, moment: &Moment, source: &Source, output: Output) -> Result<(), CliError> {
+    let session = source.session()?;
+    let id = asset.find(&session.node)?;
+    if session.trust.is_some() && matches!(asset, AssetArg::Symbol(_)) {
+        let proven = session.find(Asset::new(id))?;
+        let proven = proven.ok_or_else(|| bad_response("it lists an asset that does not exist"))?;
+        asset.check_symbol(&proven.symbol)?;
     }
-    let call = contracts::address_at(AnyAddress::Account(AccountId(id.0)), At::Height(height));
-    Ok(read(node, trust, call)?.value.as_ref().map(contracts::token_row))
+    let asset = moment.read(&session, |height| Asset { height, ..Asset::new(id) })?;
+    let token = || token_address(&session, id, asset.found.height);
+    source.show(&asset, |view| Ok(text_output::asset(view, token()?)), output)
 }
 
 /// Returns a warning for an account that has an organisation, but had not consented to it at this height.
-fn consent_row(
-    account: &AccountView,
-    height: Height,
-    node: &NodeAddress,
-    trust: &Trust,
-) -> Option<(&'static str, String)> {
+fn consent_row(account: &AccountView, height: Height, session: &Session) -> Option<(&'static str, String)> {
     let entry = |call: QueryState| {
         let call = QueryState { height: At::Height(height), ..call };
-        read(node, trust, call).map(|read| read.value.and_then(|entry| entry.value))
+        read(session, call).map(|read| read.found.value.and_then(|entry| entry.value))
     };
     let finding = match organisation_without_consent(account, entry) {
         Ok(None) => return None,

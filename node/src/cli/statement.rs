@@ -1,21 +1,25 @@
 //! `quorate statement`, which prints or saves an account statement.
 
 use super::amounts::AssetArg;
-use super::links::AccountArg;
-use super::node_address::NodeAddress;
-use super::proof::save_part;
-use super::query::{Period, bad_response, explain_pruned, fetch};
-use super::statement_output::{Assurance, Export, verified_statement};
-use super::trust::Trust;
+use super::query::{Period, Source};
+use super::terminal::Terminal;
 use crate::error::CliError;
 use clap::Args;
-use quorate_platform::output::Output;
-use quorate_rpc_client::types::Call;
-use quorate_rpc_client::types::statement::{STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf};
-use quorate_rpc_client::{Client, SavedProof, VerifyingClient};
-use serde::Deserialize;
+use quorate_platform::interruption::create_file;
+use quorate_platform::output::{Output, print_bytes};
+use quorate_platform::{ErrorContext, PlatformError};
+use quorate_procedures::Session;
+use quorate_procedures::links::AccountArg;
+use quorate_procedures::query::explain_pruned;
+use quorate_procedures::statement::{Format, StatementPages};
+use quorate_rpc_client::types::statement::{Csv, StatementOf};
 use serde_json::json;
+use std::io::Write;
 use std::path::PathBuf;
+
+const FORMATS: [&str; 3] = ["text", "csv", "json"];
+/// Extensions of formats that users may expect, and that a text file must not pretend to have.
+const UNSUPPORTED: [&str; 5] = ["html", "ods", "pdf", "xls", "xlsx"];
 
 /// Print an account statement for one asset and period.
 ///
@@ -37,113 +41,113 @@ pub(crate) struct StatementArgs {
     #[arg(long, value_name = "FILE")]
     proof: Option<PathBuf>,
     #[command(flatten)]
-    node: NodeAddress,
-    #[command(flatten)]
-    trust: Trust,
+    source: Source,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Export {
+    /// The format of the statement [default: by the extension of --out, otherwise text].
+    #[arg(long, value_parser = FORMATS, ignore_case = true)]
+    format: Option<String>,
+    /// Write CSV with decimal commas and semicolons, for spreadsheets in German and many other languages.
+    #[arg(long)]
+    decimal_comma: bool,
+    /// Write the statement to this new file. The file appears only once it is complete.
+    #[arg(long, value_name = "FILE")]
+    out: Option<PathBuf>,
 }
 
 pub(crate) fn run(args: &StatementArgs, output: Output) -> Result<(), CliError> {
     args.export.check(output)?;
-    if args.proof.as_deref().is_some_and(|proof| args.export.writes_to(proof)) {
+    if args.proof.is_some() && args.proof == args.export.out {
         return Err(CliError::Usage("--proof and --out name the same file. Give two names".to_owned()));
     }
-    export(args, output).map_err(|error| explain_pruned(error, &args.node))
+    let session = args.source.session()?.reporting(Terminal::new(output));
+    let written = fetch(args, &session).and_then(|statement| args.export.write(statement, output));
+    written.map_err(|error| explain_pruned(error, &session.node))
 }
 
-fn export(args: &StatementArgs, output: Output) -> Result<(), CliError> {
-    let client = args.node.client()?;
+fn fetch(args: &StatementArgs, session: &Session) -> Result<StatementPages, CliError> {
     let mut call = StatementOf::default();
-    call.address = args.address.find(&client)?;
-    call.asset = args.asset.as_ref().map(|asset| asset.find(&client)).transpose()?;
+    call.address = args.address.find(&session.node)?;
+    call.asset = args.asset.as_ref().map(|asset| asset.find(&session.node)).transpose()?;
     (call.from, call.to) = (args.period.from, args.period.to);
-    if args.proof.is_none() && args.trust.genesis().is_none() {
-        return stream(args, &client, call, output);
+    if args.proof.is_none() && session.trust.is_none() {
+        return StatementPages::fetch(session, call);
     }
-
-    let mut verifying = args.trust.client(&args.node)?;
-    let mut whole = None;
-    let params = json!(call);
-    for (number, saved) in (1..).zip(client.save_proof_parts(StatementOf::METHOD, params.clone())) {
-        let saved = saved?;
-        let part = read_proof(args, verifying.as_mut(), &saved)?;
-        whole = Some(match whole {
-            None => part,
-            Some(earlier) => join(earlier, part)?,
-        });
-        if let Some(path) = &args.proof {
-            output.progress(&save_part(path, &params, number, &saved)?.message);
-        }
-    }
-    let (statement, assurance) = whole.ok_or_else(|| bad_response("it has no proof"))?;
-    args.export.write(statement, || Ok(None), &assurance, output)
+    StatementPages::prove(session, &call, args.proof.as_deref(), |part| {
+        args.asset.iter().try_for_each(|asset| asset.check_symbol(&part.symbol))
+    })
 }
 
-/// Returns the statement in a proof. It is verified if the user has given a genesis document.
-fn read_proof(
-    args: &StatementArgs,
-    verifying: Option<&mut VerifyingClient>,
-    saved: &SavedProof,
-) -> Result<(Statement, Assurance), CliError> {
-    let Some(verifying) = verifying else {
-        let statement = Statement::deserialize(&json!(saved)["result"]).map_err(bad_response)?;
-        return Ok((statement, Assurance::Node));
-    };
-    let mut trusted = verifying.trusted().clone();
-    let verified = args.trust.ask(verifying, |_| Ok(saved.verify_learning(&mut trusted)?))?;
-    let (statement, assurance) = verified_statement(&verified.value)?;
-    args.asset.iter().try_for_each(|asset| asset.check_symbol(&statement.symbol))?;
-    Ok((statement, assurance))
-}
+impl Export {
+    /// Returns whether any of the account statement's output options was given.
+    pub(crate) const fn is_requested(&self) -> bool {
+        self.format.is_some() || self.decimal_comma || self.out.is_some()
+    }
 
-/// Joins the statements of two consecutive periods. The limits of both proofs apply to the result.
-fn join(
-    (mut statement, mut assurance): (Statement, Assurance),
-    (later, later_assurance): (Statement, Assurance),
-) -> Result<(Statement, Assurance), CliError> {
-    if statement.closing != later.opening {
-        return Err(bad_response("a part of the statement does not start where the previous one ends"));
+    /// Rejects contradictory options and an existing file, before any work is done.
+    pub(crate) fn check(&self, output: Output) -> Result<(), CliError> {
+        match &self.out {
+            Some(path) if path.symlink_metadata().is_ok() => {
+                Err(PlatformError::OutputExists(path.clone()).into())
+            }
+            _ => self.format(output).map(drop),
+        }
     }
-    statement.to_ms = later.to_ms;
-    statement.period_ended = later.period_ended;
-    statement.closing = later.closing;
-    statement.movements.extend(later.movements);
-    if let (Assurance::Verified(limits), Assurance::Verified(mut more)) = (&mut assurance, later_assurance) {
-        more.retain(|limit| !limits.contains(limit));
-        limits.extend(more);
-    }
-    Ok((statement, assurance))
-}
 
-/// Writes the account statement one page at a time, so that its length does not affect the memory use.
-fn stream(
-    args: &StatementArgs,
-    client: &Client,
-    mut call: StatementOf,
-    output: Output,
-) -> Result<(), CliError> {
-    call.limit = Some(STATEMENT_PAGE_MAX);
-    let first: StatementAnswer = fetch(client, StatementOf::METHOD, &json!(call))?;
-    if let Some(start) =
-        first.statement.from_ms.filter(|start| first.statement.closing.timestamp_ms < Some(*start))
-        && !first.statement.period_ended
-    {
-        output.progress(&format!(
-            "warning: the period has not begun on the chain, which has no block at or after {}. Both balances are \
-             the current balance. Check --from",
-            start.utc()
-        ));
+    fn format(&self, output: Output) -> Result<Format, CliError> {
+        let extension = self.out.as_ref().and_then(|path| path.extension()?.to_str());
+        let is_unsupported = |found: &&str| UNSUPPORTED.iter().any(|known| found.eq_ignore_ascii_case(known));
+        if let Some(extension) = extension.filter(is_unsupported).filter(|_| self.format.is_none()) {
+            return Err(CliError::Usage(format!(
+                "cannot write a statement as .{extension}. Use .csv for a spreadsheet, or print the explorer's page"
+            )));
+        }
+        let name = self.format.as_deref().or(extension).map(str::to_ascii_lowercase);
+        let prints_json = output.is_json() && self.out.is_none();
+        let csv = Format::Csv(Csv::new(self.decimal_comma));
+        let format = match name.as_deref() {
+            Some("text") => Format::Text,
+            Some("csv") => csv,
+            Some("json") => Format::Json,
+            _ if self.decimal_comma => csv,
+            _ if output.is_json() => Format::Json,
+            _ => Format::Text,
+        };
+        let usage = |message: &str| Err(CliError::Usage(message.to_owned()));
+        match format {
+            Format::Text | Format::Json if self.decimal_comma => {
+                usage("--decimal-comma applies only to CSV. Remove it, or use --format csv")
+            }
+            Format::Text | Format::Csv(_) if prints_json => {
+                usage("--json cannot print a statement in another format. Remove it, or add --out FILE")
+            }
+            format => Ok(format),
+        }
     }
-    call.cursor = first.next;
-    let next_page = || {
-        if call.cursor.is_none() {
-            return Ok(None);
-        }
-        let page: StatementAnswer = fetch(client, StatementOf::METHOD, &json!(call))?;
-        if page.next == call.cursor {
-            return Err(bad_response("it repeats its cursor"));
-        }
-        call.cursor = page.next;
-        Ok(Some(page.statement))
-    };
-    args.export.write(first.statement, next_page, &Assurance::Node, output)
+
+    /// Prints a statement, or writes it to a file that gets its name only once it is complete.
+    pub(crate) fn write(&self, mut statement: StatementPages, output: Output) -> Result<(), CliError> {
+        let format = self.format(output)?;
+        let Some(path) = &self.out else {
+            statement.write(format, |text| Ok(print_bytes(text)?))?;
+            if matches!(format, Format::Csv(_)) && statement.unproven.is_some() {
+                output.progress(&statement.assurance());
+            }
+            return Ok(());
+        };
+        let movements = create_file(path, 0o644, |file| {
+            statement.write(format, |text| {
+                file.write_all(text).map(|()| true).map_err(CliError::file("write", path))
+            })
+        })?;
+        let period_ended = statement.page.period_ended;
+        let json =
+            json!({ "file": path.to_string_lossy(), "movements": movements, "period_ended": period_ended });
+        let kind = if period_ended { "statement" } else { "provisional statement" };
+        let count = if movements == 1 { "1 movement".to_owned() } else { format!("{movements} movements") };
+        let text = format!("Wrote a {kind} with {count} to {}.\n{}", path.display(), statement.assurance());
+        Ok(output.answer(&text, &statement.with_assurance(json))?)
+    }
 }

@@ -65,7 +65,7 @@ pub(crate) fn conclude(error: Option<&CliError>, output: Output) {
 }
 
 /// Shows `details` and asks for confirmation on the terminal, unless the user has passed `--yes`.
-pub(super) fn confirm(details: &str, question: &str, yes: bool, output: Output) -> Result<(), CliError> {
+fn confirm(details: &str, question: &str, yes: bool, output: Output) -> Result<(), CliError> {
     let asks = !yes && io::stdin().is_terminal();
     // A person who is asked must see the details even with --json.
     let output = if asks { Output::new(false) } else { output };

@@ -5,7 +5,6 @@ use crate::error::CliError;
 use clap::Args;
 use quorate_platform::ErrorContext;
 use quorate_procedures::Session;
-use quorate_rpc_client::{ClientError, VerifyingClient};
 use quorate_types::proof::Pin;
 use std::path::{Path, PathBuf};
 
@@ -33,23 +32,6 @@ impl Trust {
     /// Returns the path of the trusted genesis document, if one was given.
     pub(crate) fn genesis(&self) -> Option<&Path> {
         self.genesis.as_deref()
-    }
-
-    /// Returns a client that verifies every response, or `None` if the node is trusted.
-    pub(crate) fn client(&self, node: &NodeAddress) -> Result<Option<VerifyingClient>, CliError> {
-        self.session(node)?.verifying()
-    }
-
-    /// Makes a call through a verifying client, and saves the evidence if the call reveals a fork.
-    pub(super) fn ask<T>(
-        &self,
-        client: &mut VerifyingClient,
-        call: impl FnOnce(&mut VerifyingClient) -> Result<T, ClientError>,
-    ) -> Result<T, CliError> {
-        call(client).or_else(|error| match self.get()? {
-            Some(trust) => Err(trust.refusal(error, client.trusted())),
-            None => Err(error.into()),
-        })
     }
 }
 

@@ -5,23 +5,19 @@
 use crate::contract_output::{missing_function, revert_text};
 use crate::error::Error;
 use crate::links::{name, unlinked_asset, unlinked_receiver};
+use crate::query::has_code;
 use crate::receipts::failure_with_advice;
 use quorate_abi::Abi;
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::At;
 use quorate_rpc_client::types::block::ReceiptView;
 use quorate_rpc_client::types::contract_calls::{ESTIMATED_GAS, created_address, factory_grant, revert_data};
-use quorate_rpc_client::types::contracts::{AnyAddress, ContractRead, ContractSettingsOf, EthereumAddress};
+use quorate_rpc_client::types::contracts::{ContractRead, ContractSettingsOf};
 use quorate_types::codec::Bytes;
 use quorate_types::contracts::{CODE_BYTES_MAX, CREATE2_FACTORY, ContractMode};
 use quorate_types::receipt::ExecutionError;
 use quorate_types::state::{AccountStatus, Roles};
-use quorate_types::{AccountId, Address, AssetId, Instruction, Step, Word};
-
-fn has_code(node: &Client, address: Address) -> Option<bool> {
-    let found = node.ask(&EthereumAddress::new(AnyAddress::Ethereum(address))).ok()?;
-    Some(found.value.code_hash.is_some())
-}
+use quorate_types::{AccountId, AssetId, Instruction, Step, Word};
 
 /// Rejects a transfer of the native asset to a contract, which would fail with `not_permitted`.
 pub(super) fn check_transfers(node: &Client, steps: &[Step]) -> Result<(), Error> {
@@ -29,7 +25,7 @@ pub(super) fn check_transfers(node: &Client, steps: &[Step]) -> Result<(), Error
         if let Instruction::Transfer { to, asset, .. } = &step.instruction
             && *asset == AssetId::NATIVE
             && let Some(address) = to.wallet_address()
-            && has_code(node, address) == Some(true)
+            && has_code(node, address, At::Latest) == Some(true)
         {
             return Err(Error::Usage(format!(
                 "cannot transfer the native unit to {0}, because it is a contract and a transfer would run none of its \
@@ -47,7 +43,7 @@ pub(super) fn check_callee(node: &Client, steps: &[Step]) -> Result<(), Error> {
     let first = steps.iter().map(|step| &step.instruction).find(|step| step.gas_limit().is_some());
     let Some(Instruction::CallContract { address, gas: ESTIMATED_GAS, .. }) = first else { return Ok(()) };
     let is_precompile = matches!(Word::from(*address).to_u128(), Some(0x01..=0x11 | 0x100));
-    if is_precompile || has_code(node, *address) != Some(false) {
+    if is_precompile || has_code(node, *address, At::Latest) != Some(false) {
         return Ok(());
     }
     if address.is_asset() {
@@ -111,7 +107,7 @@ fn cause(node: &Client, actor: AccountId, call: &Instruction, abi: &Abi) -> Opti
         ));
     }
     let created = created_address(call)?;
-    if has_code(node, created)? {
+    if has_code(node, created, At::Latest)? {
         return Some(format!(
             "The contract {} exists already, so choose another salt",
             created.checksummed()

@@ -1,19 +1,13 @@
 //! `quorate contract`, which works with Solidity contracts through their ABIs and storage layouts.
 //!
-//! `transact.rs` builds a transaction instruction and hands it to the code of `quorate tx`, so all options
+//! `calls.rs` builds a transaction instruction and hands it to the code of `quorate tx`, so all options
 //! for signing apply.
 
 #![allow(rustdoc::broken_intra_doc_links, reason = "the help texts show Solidity arrays and mappings")]
 
-mod build_output;
-mod function;
+mod calls;
 mod prove;
-mod publications;
-mod publish;
-mod read;
-mod trace;
-mod transact;
-mod verify_source;
+mod sources;
 
 use crate::error::CliError;
 use clap::Subcommand;
@@ -25,23 +19,23 @@ pub(crate) enum ContractCommand {
     ///
     /// The contract is created through the CREATE2 factory, which is therefore the constructor's `msg.sender`. Pass the
     /// owner as an argument. The address depends only on the code, the arguments and the salt.
-    Deploy(transact::DeployArgs),
+    Deploy(calls::DeployArgs),
     /// Call a contract's function in a transaction.
     ///
     /// With --wait, the command prints the function's result and the decoded logs, or the contract's error.
     #[command(visible_alias = "send")]
-    Call(transact::CallArgs),
+    Call(calls::CallArgs),
     /// Run a contract's function without a transaction.
     ///
     /// The result comes from the node and has no proof. Use `quorate contract prove` for a value that you can verify.
-    Read(read::ReadArgs),
+    Read(calls::ReadArgs),
     /// Show and decode the logs of a transaction, or save their proof.
     Logs(prove::LogsArgs),
     /// Show the internal calls of a committed transaction.
     ///
     /// The node executes the transaction again, so the trace has no proof. An older transaction needs a node with
     /// `history` turned on.
-    Trace(trace::TraceArgs),
+    Trace(calls::TraceArgs),
     /// Prove a contract's variable, storage slots or code.
     ///
     /// With --out, the command saves a proof that `quorate proof verify` checks offline. With --genesis, it verifies the
@@ -52,27 +46,27 @@ pub(crate) enum ContractCommand {
     /// The command stores them as data entries of your account, which count against its state quota. Everybody who can read
     /// the chain can read them, and they stay in its blocks. They apply to every contract with the same code, and replace
     /// your earlier publication for it. The command is safe to repeat after an interruption.
-    Publish(publish::PublishArgs),
+    Publish(sources::PublishArgs),
     /// Remove your publication for a contract from the state.
-    Unpublish(publish::PublisherArgs),
+    Unpublish(sources::PublisherArgs),
     /// Compile a contract's published sources and compare with its code.
     ///
     /// The compiler runs on your machine. The command fails unless the sources compile to the published ABI and to the code
     /// on the chain, apart from immutable values and library addresses, which it prints. It does not check the constructor
     /// or the contract's storage.
-    VerifySource(verify_source::VerifySourceArgs),
+    VerifySource(sources::VerifySourceArgs),
 }
 
 pub(crate) fn run(command: &ContractCommand, output: Output) -> Result<(), CliError> {
     match command {
-        ContractCommand::Deploy(args) => transact::deploy(args, output),
-        ContractCommand::Call(args) => transact::call(args, output),
-        ContractCommand::Read(args) => read::run(args, output),
+        ContractCommand::Deploy(args) => calls::deploy(args, output),
+        ContractCommand::Call(args) => calls::call(args, output),
+        ContractCommand::Read(args) => calls::read(args, output),
         ContractCommand::Logs(args) => prove::logs(args, output),
-        ContractCommand::Trace(args) => trace::run(args, output),
+        ContractCommand::Trace(args) => calls::trace(args, output),
         ContractCommand::Prove(args) => prove::run(args, output),
-        ContractCommand::Publish(args) => publish::publish(args, output),
-        ContractCommand::Unpublish(args) => publish::unpublish(args, output),
-        ContractCommand::VerifySource(args) => verify_source::run(args, output),
+        ContractCommand::Publish(args) => sources::publish(args, output),
+        ContractCommand::Unpublish(args) => sources::unpublish(args, output),
+        ContractCommand::VerifySource(args) => sources::verify(args, output),
     }
 }

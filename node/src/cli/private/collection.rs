@@ -1,23 +1,23 @@
-//! `quorate private collection`: signs and submits the terms (members and rules) of a private data
+//! `quorate private collection`: proposes, signs and submits the terms (members and rules) of a private data
 //! collection, and shows collections.
 
-use super::chain_state::ChainState;
-use super::propose::{self, ProposeArgs};
-use super::quoting::quote;
-use super::signing::{SenderArgs, identity_key};
-use super::terms_file::{TermsFile, is_signed_by_all};
-use super::terms_text;
+use super::arguments::{SenderArgs, identity_key};
 use crate::cli::account_keys::Unlocking;
-use crate::cli::query::{self, Paging};
-use crate::cli::terminal::confirm;
+use crate::cli::query::{Paging, Source};
+use crate::cli::terminal::Terminal;
 use crate::error::CliError;
 use clap::{Args, Subcommand};
-use quorate_platform::ErrorContext;
-use quorate_platform::clock::now;
-use quorate_platform::files::replace;
+use quorate_input::duration::ambiguity_warning;
+use quorate_platform::files::{replace, write_out};
 use quorate_platform::output::{Output, quoted, table};
-use quorate_rpc_client::types::private::{CollectionOf, CollectionRow, CollectionView, ListCollections};
-use quorate_types::{CollectionId, OrganisationId};
+use quorate_procedures::private::collection::{self, Changes, check_against_chain, lineage, read_collection};
+use quorate_procedures::private::organisation::quote;
+use quorate_procedures::private::terms_file::TermsFile;
+use quorate_procedures::private::terms_text;
+use quorate_rpc_client::Client;
+use quorate_rpc_client::types::Time;
+use quorate_rpc_client::types::private::{CollectionRow, CollectionView, ListCollections};
+use quorate_types::{CollectionId, OrganisationId, TimestampMs};
 use std::path::{Path, PathBuf};
 
 #[derive(Debug, Subcommand)]
@@ -32,7 +32,7 @@ pub(crate) enum CollectionCommand {
         #[command(flatten)]
         sender: SenderArgs,
         #[command(flatten)]
-        chain: ChainState,
+        chain: Source,
     },
     /// Show a collection's current terms and its number of records.
     Show {
@@ -40,7 +40,7 @@ pub(crate) enum CollectionCommand {
         #[arg(value_name = "ID")]
         collection: CollectionId,
         #[command(flatten)]
-        chain: ChainState,
+        chain: Source,
     },
     /// List the collections on the chain.
     ///
@@ -52,6 +52,50 @@ pub(crate) enum CollectionCommand {
         #[command(flatten)]
         paging: Paging,
     },
+}
+
+/// Write the terms of a new collection, or its next version, to a file.
+///
+/// Each member then signs the file with `quorate private collection sign`. A next version starts from the current terms, so
+/// give only the changes. The name, the members and all other terms are public.
+#[derive(Debug, Args)]
+pub(crate) struct ProposeArgs {
+    /// The terms file to create.
+    #[arg(long, value_name = "FILE")]
+    out: PathBuf,
+    /// Propose the next version of the collection with this id. `quorate private status` shows the ids of your collections.
+    #[arg(long, value_name = "ID")]
+    collection: Option<CollectionId>,
+    /// The collection's name, of at most 64 bytes.
+    #[arg(long, value_name = "TEXT", required_unless_present = "collection")]
+    name: Option<String>,
+    /// An organisation that writes and reads. Repeat the option for each one, including your own.
+    #[arg(long, visible_alias = "writer", value_name = "ORGANISATION", value_delimiter = ',')]
+    member: Vec<OrganisationId>,
+    /// An organisation that only reads, such as a permanent auditor.
+    #[arg(long, value_name = "ORGANISATION", value_delimiter = ',')]
+    reader: Vec<OrganisationId>,
+    /// A member that leaves the collection.
+    #[arg(long, value_name = "ORGANISATION", value_delimiter = ',', requires = "collection")]
+    remove: Vec<OrganisationId>,
+    /// The time of the oldest records that a member may read, such as 2027-01-31, or `all` [default: now for a member that
+    /// joins an existing collection].
+    #[arg(long, value_name = "ORGANISATION=TIME", value_parser = since)]
+    since: Vec<(OrganisationId, TimestampMs)>,
+    /// The number of members that must store a record before it is committed [default: 2, or 1 with a single member].
+    #[arg(long, value_name = "N")]
+    copies: Option<u8>,
+    /// The number of members that must agree to erase a record [default: all members].
+    #[arg(long, value_name = "N")]
+    erasers: Option<u8>,
+    /// The time after which a new record expires and is deleted, such as 90days, or `never` [default: never].
+    #[arg(long, value_name = "DURATION")]
+    lifetime: Option<String>,
+    /// The latest time at which the terms can be adopted [default: in seven days].
+    #[arg(long, value_name = "TIME")]
+    until: Option<Time>,
+    #[command(flatten)]
+    chain: Source,
 }
 
 /// Review proposed terms, and sign them with your identity key.
@@ -77,12 +121,12 @@ pub(crate) struct SignArgs {
     #[command(flatten)]
     unlocking: Unlocking,
     #[command(flatten)]
-    chain: ChainState,
+    chain: Source,
 }
 
 pub(super) fn run(command: &CollectionCommand, output: Output) -> Result<(), CliError> {
     match command {
-        CollectionCommand::Propose(args) => propose::run(args, output),
+        CollectionCommand::Propose(args) => propose(args, output),
         CollectionCommand::Sign(args) => sign(args, output),
         CollectionCommand::Submit { files, sender, chain } => submit(files, sender, chain, output),
         CollectionCommand::Show { collection, chain } => show(*collection, chain, output),
@@ -90,124 +134,123 @@ pub(super) fn run(command: &CollectionCommand, output: Output) -> Result<(), Cli
             let mut call = ListCollections::default();
             call.member = *member;
             let line = |CollectionRow { id, terms, records, .. }: &CollectionRow| {
-                format!(
-                    "{id}  {:>7}  {:>7}  {records:>9}  {}",
-                    terms.version,
-                    terms.members.len(),
-                    quote(&terms.name)
-                )
+                let (version, members) = (terms.version, terms.members.len());
+                format!("{id}  {version:>7}  {members:>7}  {records:>9}  {}", quote(&terms.name))
             };
-            paging.print(
-                &call,
-                &format!("{:64}  version  members    records  name", "collection"),
-                line,
-                output,
-            )
+            let heading = format!("{:64}  version  members    records  name", "collection");
+            paging.print(&call, &heading, line, output)
         }
     }
 }
 
-fn show(id: CollectionId, chain: &ChainState, output: Output) -> Result<(), CliError> {
-    let chains = chain.lineage(chain.chain_id(None, "the node")?, false)?;
-    let check = |view: &CollectionView| {
-        let is_signed = is_signed_by_all(&view.terms, id, &view.signatures, &chains);
-        is_signed.then_some(()).ok_or_else(|| query::bad_response("not all members have signed these terms"))
-    };
+fn show(id: CollectionId, chain: &Source, output: Output) -> Result<(), CliError> {
+    let session = chain.session()?;
     let text = |view: &CollectionView| {
-        let mut rows = terms_text::rows(id, &view.terms, &|id| chain.label(id));
+        let mut rows = terms_text::rows(id, &view.terms, Some(&session.node));
         rows.push(("records", view.count.to_string()));
-        table(&rows)
+        Ok(table(&rows))
     };
-    query::checked_state(&chain.node, &chain.trust, &CollectionOf::new(id), check, text, output)
+    chain.show(&read_collection(&session, id)?, text, output)
+}
+
+fn propose(args: &ProposeArgs, output: Output) -> Result<(), CliError> {
+    let changes = Changes {
+        name: args.name.as_deref(),
+        member: &args.member,
+        reader: &args.reader,
+        remove: &args.remove,
+        since: &args.since,
+        copies: args.copies,
+        erasers: args.erasers,
+        lifetime_ms: args.lifetime.as_deref().map(|text| lifetime_ms(text, output)).transpose()?,
+        until_ms: args.until.map(Time::last),
+    };
+    let session = args.chain.session()?;
+    let (file, review) = collection::propose(&session, args.collection, &changes)?;
+    write_out(&args.out, &file.to_bytes(), |_| false)?;
+    print_signers(&review, &file, &args.out, Some(&session.node), output)
 }
 
 fn sign(args: &SignArgs, output: Output) -> Result<(), CliError> {
     let mut file = TermsFile::read(&args.file, &args.merge)?;
-    if !args.offline {
-        check_against_chain(&file, &args.file, &args.chain).map_err(|error| match error {
+    let session = (!args.offline).then(|| args.chain.session()).transpose()?;
+    if let Some(session) = &session {
+        check_against_chain(&file, &args.file, session).map_err(|error| match error {
             CliError::Client(cause) if cause.is_transient() => {
                 CliError::Usage(format!("{cause}. To sign without a node, pass --offline"))
             }
             error => error,
         })?;
     }
-    let label = |id: OrganisationId| if args.offline { id.to_string() } else { args.chain.label(id) };
+    let node = session.as_ref().map(|session| &session.node);
     let identity = args.identity.as_ref().map(|path| identity_key(path, &args.unlocking)).transpose()?;
-    let signer = identity.as_ref().map(|identity| OrganisationId(identity.public().0));
-    let chains = args.chain.lineage(file.chain_id, args.offline)?;
-    let mut review = terms_text::proposal(&file, file.verified_previous(&chains, signer), &label);
-    if let Some((identity, organisation)) = identity.zip(signer) {
-        if !file.may_sign(organisation) {
-            return Err(CliError::Usage(format!(
-                "cannot sign for {organisation}, because it is a member of neither these terms nor the current ones. Check \
-                 --identity"
-            )));
-        }
-        review += "\nChain admins choose the display names. Confirm each id with its member over another channel.\n";
-        confirm(
-            &std::mem::take(&mut review),
-            &format!("Sign these terms for {organisation}?"),
-            args.yes,
-            output,
-        )?;
-        file.add(file.terms.sign(file.chain_id, file.collection, &identity));
-    }
+    let chains = lineage(file.chain_id, args.chain.trust.genesis(), node)?;
+    let review = if let Some(identity) = identity {
+        collection::sign(&mut file, &identity, &chains, node, &Terminal { output, yes: args.yes })?;
+        String::new()
+    } else {
+        terms_text::proposal(&file, file.verified_previous(&chains, None), node)
+    };
     if args.identity.is_some() || !args.merge.is_empty() {
         replace(&args.file, &file.to_bytes())?;
     }
-    let path = quoted(&args.file);
+    print_signers(&review, &file, &args.file, node, output)
+}
+
+/// Prints a review of the terms, their signers, and the next command to run.
+fn print_signers(
+    review: &str,
+    file: &TermsFile,
+    path: &Path,
+    node: Option<&Client>,
+    output: Output,
+) -> Result<(), CliError> {
+    let path = quoted(path);
     let next = if file.is_complete() {
         format!("To submit:  quorate private collection submit {path} --key FILE")
     } else {
         format!("To sign:  quorate private collection sign {path} --identity FILE")
     };
-    let text = format!("{review}\n{}\n{next}", terms_text::signers(&file, &label));
+    let text = format!("{review}\n{}\n{next}", terms_text::signers(file, node));
     Ok(output.answer(text.trim_start(), &file.summary())?)
 }
 
-fn submit(
-    paths: &[PathBuf],
-    sender: &SenderArgs,
-    chain: &ChainState,
-    output: Output,
-) -> Result<(), CliError> {
+fn submit(paths: &[PathBuf], sender: &SenderArgs, chain: &Source, output: Output) -> Result<(), CliError> {
     let Some((path, copies)) = paths.split_first() else { return Ok(()) };
     let file = TermsFile::read(path, copies)?;
-    check_against_chain(&file, path, chain)?;
-    let label = |id| chain.label(id);
+    let session = chain.session()?;
+    check_against_chain(&file, path, &session)?;
+    let node = Some(&session.node);
     if !file.is_complete() {
         return Err(CliError::Usage(format!(
             "the terms were not submitted, because signatures are missing. Each member signs with `quorate private \
              collection sign`.\n{}",
-            terms_text::signers(&file, &label).trim_end()
+            terms_text::signers(&file, node).trim_end()
         )));
     }
     let mut result = file.summary();
-    sender.open()?.commit(&chain.client()?, &file.instruction()?, &mut result, output)?;
-    Ok(output.answer(&table(&terms_text::rows(file.collection, &file.terms, &label)), &result)?)
+    sender.open()?.commit(&session.node, file.instruction()?, &mut result, Terminal::new(output))?;
+    Ok(output.answer(&table(&terms_text::rows(file.collection, &file.terms, node)), &result)?)
 }
 
-/// Fails unless the proposed terms (members and rules) of a private data collection are for the node's chain,
-/// follow its current terms, and have not expired.
-fn check_against_chain(file: &TermsFile, path: &Path, chain: &ChainState) -> Result<(), CliError> {
-    chain.chain_id(Some(file.chain_id), "the file")?;
-    let current = chain.collection(file.collection)?.map(|(view, _)| view.terms);
-    let problem = if current.as_ref() == Some(&file.terms) {
-        return Err(CliError::in_file(
-            path,
-            "the chain has already adopted these terms, so nothing is left to do",
-        ));
-    } else if current != file.previous {
-        let version = current
-            .map_or_else(|| "no such collection".to_owned(), |terms| format!("version {}", terms.version));
-        format!("the previous terms in the file are not those on the chain, which has {version}")
-    } else if file.terms.until_ms < now() {
-        format!("the terms could be adopted only until {}", file.terms.until_ms.utc())
-    } else {
-        return Ok(());
-    };
-    Err(CliError::in_file(
-        path,
-        format!("{problem}. Create a new file with `quorate private collection propose`"),
-    ))
+fn lifetime_ms(text: &str, output: Output) -> Result<u64, CliError> {
+    if text == "never" {
+        return Ok(0);
+    }
+    if let Some(warning) = ambiguity_warning("--lifetime", text) {
+        output.progress(&format!("warning: {warning}"));
+    }
+    let milliseconds =
+        humantime::parse_duration(text).ok().and_then(|time| u64::try_from(time.as_millis()).ok());
+    milliseconds.filter(|ms| *ms > 0).ok_or_else(|| {
+        CliError::Usage(format!(
+            "invalid --lifetime {text:?}. Give a duration such as 90days or 12h, or `never`"
+        ))
+    })
+}
+
+fn since(text: &str) -> Result<(OrganisationId, TimestampMs), String> {
+    let (id, time) = text.split_once('=').ok_or("expected an organisation's id, `=`, and a time or `all`")?;
+    let time = if time == "all" { TimestampMs::ZERO } else { time.parse::<Time>()?.start() };
+    Ok((id.parse().map_err(|error| format!("invalid organisation id: {error}"))?, time))
 }

@@ -1,29 +1,11 @@
 //! `quorate private`: sets up vaults (organisations' stores of private records) and collections (sets of
 //! records that organisations share), and writes, reads and erases private records.
-//!
-//! `key` works on a vault's key file. `vaults` and `collection` work with identity keys and the chain's
-//! public state. The other commands call the node's vault through `vault_access`, with a token. No error
-//! message repeats the name or the value of a field.
 
-mod age_program;
-mod chain_state;
+mod arguments;
 mod collection;
-mod disclose;
-mod erase;
-mod export;
-mod field_input;
-mod get;
-mod import;
+mod files;
 mod key;
-mod list;
-mod propose;
-mod put;
-mod quoting;
-mod signing;
-mod status;
-mod terms_file;
-mod terms_text;
-mod vault_access;
+mod records;
 mod vaults;
 
 use crate::error::CliError;
@@ -41,14 +23,14 @@ pub(crate) enum PrivateCommand {
     /// Create, change and show collections of private records.
     #[command(subcommand)]
     Collection(collection::CollectionCommand),
-    Put(put::PutArgs),
-    Get(get::GetArgs),
-    List(list::ListArgs),
-    Erase(erase::EraseArgs),
-    Status(status::StatusArgs),
-    Disclose(disclose::DiscloseArgs),
-    Export(export::ExportArgs),
-    Import(import::ImportArgs),
+    Put(records::PutArgs),
+    Get(records::GetArgs),
+    List(records::ListArgs),
+    Erase(records::EraseArgs),
+    Status(records::StatusArgs),
+    Disclose(files::DiscloseArgs),
+    Export(files::ExportArgs),
+    Import(files::ImportArgs),
 }
 
 pub(crate) fn run(command: &PrivateCommand, output: Output) -> Result<(), CliError> {
@@ -56,13 +38,13 @@ pub(crate) fn run(command: &PrivateCommand, output: Output) -> Result<(), CliErr
         PrivateCommand::Key(command) => key::run(command, output),
         PrivateCommand::Vaults(command) => vaults::run(command, output),
         PrivateCommand::Collection(command) => collection::run(command, output),
-        PrivateCommand::Put(args) => put::run(args, output),
-        PrivateCommand::Get(args) => get::run(args, output),
-        PrivateCommand::List(args) => list::run(args, output),
-        PrivateCommand::Erase(args) => erase::run(args, output),
-        PrivateCommand::Status(args) => status::run(args, output),
-        PrivateCommand::Disclose(args) => disclose::run(args, output),
-        PrivateCommand::Export(args) => export::run(args, output),
-        PrivateCommand::Import(args) => import::run(args, output),
+        PrivateCommand::Put(args) => records::put(args, output),
+        PrivateCommand::Get(args) => records::get(args, output),
+        PrivateCommand::List(args) => records::list(args, output),
+        PrivateCommand::Erase(args) => records::erase(args, output),
+        PrivateCommand::Status(args) => records::status(args, output),
+        PrivateCommand::Disclose(args) => files::disclose(args, output),
+        PrivateCommand::Export(args) => files::export(args, output),
+        PrivateCommand::Import(args) => files::import(args, output),
     }
 }

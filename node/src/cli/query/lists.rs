@@ -1,26 +1,27 @@
-//! The subcommands of `quorate query` that list blocks, transactions and state entries. Lists have no proofs.
+//! The subcommands of `quorate query` that list blocks, transactions and state entries, and their paging. Lists have no
+//! proofs.
 
-use super::paging::Paging;
 use super::text_output::word;
 use crate::cli::amounts::{AssetArg, Unit, Units};
-use crate::cli::links::name;
-use crate::cli::trust::Trust;
+use crate::cli::node_address::NodeAddress;
 use crate::error::CliError;
 use clap::{Args, Subcommand};
-use quorate_platform::output::Output;
-use quorate_rpc_client::types::Time;
+use quorate_platform::output::{Output, end_with_reader, quoted};
+use quorate_procedures::Session;
+use quorate_procedures::links::{ADDRESS_COLUMNS, issuer_name, name};
+use quorate_procedures::query::{bad_response, explain_pruned, fetch};
 use quorate_rpc_client::types::lists::{
     AccountRow, BlockRow, DataRow, HolderRow, ListAccounts, ListAssets, ListBlocks, ListData, ListHolders,
-    ListOrganisations, ListTransactions,
+    ListOrganisations, ListTransactions, Page,
 };
 use quorate_rpc_client::types::movements::{Movement, TransactionRow, display_text};
-use quorate_rpc_client::types::state::{AssetView, OrganisationView};
+use quorate_rpc_client::types::state::{AssetView, OrganisationView, PER_PAGE_MAX};
+use quorate_rpc_client::types::{Call, Time};
 use quorate_types::codec::Bytes;
 use quorate_types::text::shown;
 use quorate_types::{AccountId, Digest, OrganisationId};
-
-/// The width of an address, in columns.
-pub(crate) const ADDRESS_COLUMNS: usize = 66;
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum ListCommand {
@@ -129,15 +130,11 @@ pub(super) fn run(command: &ListCommand, output: Output) -> Result<(), CliError>
         ListCommand::Assets { symbol, paging } => {
             let mut call = ListAssets::default();
             call.symbol.clone_from(symbol);
-            paging.print(
-                &call,
-                &format!("{:64}  {:ADDRESS_COLUMNS$}  supply", "asset", "issuer"),
-                asset,
-                output,
-            )
+            let heading = format!("{:64}  {:ADDRESS_COLUMNS$}  supply", "asset", "issuer");
+            paging.print(&call, &heading, asset, output)
         }
         ListCommand::Holders { asset, paging } => {
-            let units = Units::of(&Trust::default().session(&paging.node)?)?;
+            let units = Units::of(&Session::new(paging.node.client()?, None))?;
             let mut call = ListHolders::default();
             call.id = asset.find(&paging.node.client()?)?;
             let line = |row: &HolderRow| {
@@ -153,12 +150,8 @@ pub(super) fn run(command: &ListCommand, output: Output) -> Result<(), CliError>
         ListCommand::Organisations { paging } => {
             let line =
                 |row: &OrganisationView| format!("{}  {:6}  {}", row.id, word(&row.status), shown(&row.name));
-            paging.print(
-                &ListOrganisations::default(),
-                &format!("{:64}  status  name", "organisation"),
-                line,
-                output,
-            )
+            let heading = format!("{:64}  status  name", "organisation");
+            paging.print(&ListOrganisations::default(), &heading, line, output)
         }
         ListCommand::Accounts { organisation, paging } => {
             let mut call = ListAccounts::default();
@@ -186,7 +179,7 @@ fn transactions(filter: &Filter, paging: &Paging, output: Output) -> Result<(), 
     call.memo.clone_from(&filter.memo);
     call.digest = filter.digest;
     (call.from, call.to) = (filter.period.from, filter.period.to);
-    let units = Units::of(&Trust::default().session(&paging.node)?)?;
+    let units = Units::of(&Session::new(paging.node.client()?, None))?;
     paging.print(&call, "", |row| transaction(row, &units), output)
 }
 
@@ -224,8 +217,7 @@ fn movement(movement: &Movement, units: &Units) -> String {
 
 fn asset(asset: &AssetView) -> String {
     let unit = Unit { symbol: shown(&asset.symbol).into_owned(), decimals: asset.decimals };
-    let issuer = asset.issuer.map_or_else(|| "the genesis document".to_owned(), AccountId::bech32m);
-    format!("{}  {issuer:ADDRESS_COLUMNS$}  {}", asset.id, unit.count(asset.supply))
+    format!("{}  {:ADDRESS_COLUMNS$}  {}", asset.id, issuer_name(asset.issuer), unit.count(asset.supply))
 }
 
 fn account(row: &AccountRow) -> String {
@@ -236,4 +228,79 @@ fn account(row: &AccountRow) -> String {
 
 fn entry(row: &DataRow) -> String {
     format!("{}  {:>9}  {:>7}  {}", row.owner.bech32m(), row.written.0, row.size, display_text(&row.key))
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Paging {
+    /// The order of the results [default: desc for blocks and transactions, otherwise asc].
+    #[arg(long, value_parser = ["asc", "desc"], ignore_case = true)]
+    order: Option<String>,
+    /// Continue after an earlier page. Keep the other options the same.
+    #[arg(long)]
+    cursor: Option<String>,
+    /// The maximum number of results on a page, up to 100 [default: 30].
+    #[arg(long, value_name = "COUNT", value_parser = clap::value_parser!(u32).range(1..=i64::from(PER_PAGE_MAX)))]
+    limit: Option<u32>,
+    /// Print all pages. With --json, each page is one line.
+    #[arg(long)]
+    all: bool,
+    #[command(flatten)]
+    pub(crate) node: NodeAddress,
+}
+
+impl Paging {
+    /// Prints one page or all pages. `heading` precedes the first item, and `line` formats each item.
+    pub(crate) fn print<T: DeserializeOwned, C: Call<Answer = Page<T>>>(
+        &self,
+        call: &C,
+        heading: &str,
+        line: impl Fn(&T) -> String,
+        output: Output,
+    ) -> Result<(), CliError> {
+        let client = self.node.client()?;
+        let mut params = json!(call);
+        params["order"] = json!(self.order.as_deref().map(str::to_ascii_lowercase));
+        params["cursor"] = json!(self.cursor);
+        params["limit"] = json!(self.limit.or(self.all.then_some(PER_PAGE_MAX)));
+        if self.all {
+            end_with_reader()?;
+        }
+        let mut is_empty = true;
+        loop {
+            let json: Value =
+                fetch(&client, C::METHOD, &params).map_err(|error| explain_pruned(error, &client))?;
+            let page: Page<T> = serde::Deserialize::deserialize(&json).map_err(bad_response)?;
+            if output.is_json() {
+                output.answer("", &json)?;
+            } else if !page.items.is_empty() {
+                let heading = (is_empty && !heading.is_empty()).then(|| heading.to_owned());
+                let lines: Vec<_> = heading.into_iter().chain(page.items.iter().map(&line)).collect();
+                output.text(&lines.join("\n"))?;
+                is_empty = false;
+            }
+            match page.next.as_deref().filter(|_| self.all) {
+                None => return Ok(output.text(&footer(&page, is_empty))?),
+                Some(next) if params["cursor"] == next => return Err(bad_response("it repeats its cursor")),
+                Some(next) => params["cursor"] = json!(next),
+            }
+        }
+    }
+}
+
+fn footer<T>(page: &Page<T>, is_empty: bool) -> String {
+    let more = match (&page.next, is_empty) {
+        (Some(next), true) => {
+            format!("no results yet. Continue with --cursor {}, or use --all", quoted(next))
+        }
+        (Some(next), false) => format!("more with --cursor {}, or use --all", quoted(next)),
+        (None, true) => "no results".to_owned(),
+        (None, false) => "no more results".to_owned(),
+    };
+    match page.first_block {
+        None => more,
+        Some(first) => format!(
+            "{more}\nThe list is incomplete, because this node has pruned or not indexed the blocks before \
+             height {first}. Query an archive node for those."
+        ),
+    }
 }

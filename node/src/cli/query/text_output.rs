@@ -1,18 +1,21 @@
 //! Formats the results of `quorate query` as text.
 
-use super::contracts;
 use crate::cli::amounts::{Unit, Units};
-use crate::cli::receipts::failure;
 use quorate_platform::output::table;
+use quorate_procedures::links::issuer_name;
+use quorate_procedures::receipts::{failure, private_event_row};
 use quorate_rpc_client::types::block::{BlockView, Outcome, TransactionAnswer};
+use quorate_rpc_client::types::contracts::{ContractSettingsView, EthereumAddressView};
 use quorate_rpc_client::types::epochs::{EpochView, EpochsView};
 use quorate_rpc_client::types::node::{NetInfoView, Status, UnconfirmedView};
 use quorate_rpc_client::types::search::FoundTransactions;
 use quorate_rpc_client::types::state::{AccountView, AssetView, DataView, ValidatorsView};
 use quorate_rpc_client::types::status::PendingNonceView;
 use quorate_rpc_client::types::sync::{Searched, SyncView};
+use quorate_types::crypto::KeyKind;
 use quorate_types::parameters::Parameters;
 use quorate_types::proof::Pin;
+use quorate_types::receipt::Event;
 use quorate_types::text::{shown, shown_lines};
 use quorate_types::{AccountId, Nonce, ValidatorIndex};
 use serde::Serialize;
@@ -88,7 +91,7 @@ pub(super) fn block(view: &BlockView, names: Option<&[String]>) -> String {
     table(&rows)
 }
 
-fn receipt(answer: &TransactionAnswer) -> String {
+pub(crate) fn receipt(answer: &TransactionAnswer) -> String {
     let receipt = &answer.committed.receipt;
     match (receipt.status, receipt.error) {
         (Outcome::Success, _) => "success".to_owned(),
@@ -110,7 +113,7 @@ pub(super) fn transaction(answer: &TransactionAnswer, units: &Units) -> String {
     for instruction in &said.instructions {
         rows.push(("instruction", units.in_words(&json!(instruction)).to_string()));
     }
-    rows.extend(contracts::transaction_rows(answer, units));
+    rows.extend(contract_rows(answer, units));
     table(&rows)
 }
 
@@ -164,9 +167,8 @@ pub(super) fn nonces(view: &PendingNonceView) -> String {
     table(&rows) + advice
 }
 
-pub(super) fn asset(asset: &AssetView, token: Option<(&'static str, String)>) -> String {
+pub(super) fn asset(asset: &AssetView, token: Option<EthereumAddressView>) -> String {
     let unit = Unit { symbol: asset.symbol.to_string(), decimals: asset.decimals };
-    let issuer = asset.issuer.map_or_else(|| "the genesis document".to_owned(), AccountId::bech32m);
     let most = asset
         .supply_max
         .map_or_else(|| "no maximum".to_owned(), |max| format!("at most {}", unit.count(max)));
@@ -176,12 +178,15 @@ pub(super) fn asset(asset: &AssetView, token: Option<(&'static str, String)>) ->
     let mut rows = vec![
         ("asset", asset.id.to_string()),
         ("symbol", asset.symbol.to_string()),
-        ("issuer", issuer),
+        ("issuer", issuer_name(asset.issuer)),
         ("supply", format!("{}, {most}", unit.count(asset.supply))),
         ("decimals", asset.decimals.to_string()),
         ("rules", rules.join(", ")),
     ];
-    rows.extend(token);
+    if let Some(token) = token {
+        let link = if token.linked { "linked" } else { "not linked" };
+        rows.push(("ERC-20", format!("{}, {link}", token.ethereum_address.checksummed())));
+    }
     table(&rows)
 }
 
@@ -193,7 +198,7 @@ fn readable(bytes: &[u8]) -> String {
     }
 }
 
-pub(super) fn data(data: &DataView, _: &Units) -> String {
+pub(super) fn data(data: &DataView) -> String {
     table(&[
         ("namespace", data.namespace.bech32m()),
         ("key", readable(&data.key)),
@@ -229,7 +234,7 @@ pub(super) fn epochs(found: &EpochsView) -> String {
     found.epochs.iter().map(line).chain([more]).collect::<Vec<_>>().join("\n")
 }
 
-pub(super) fn parameters(parameters: &Parameters, _: &Units) -> String {
+pub(super) fn parameters(parameters: &Parameters) -> String {
     let json = json!(parameters);
     let rows = json.as_object().into_iter().flatten();
     table(&rows.map(|(name, value)| (name.as_str(), value.to_string())).collect::<Vec<_>>())
@@ -301,4 +306,70 @@ pub(super) fn found(Searched { found, first_block }: &Searched<FoundTransactions
 /// Returns the name that a value has in JSON.
 pub(super) fn word(value: &impl Serialize) -> String {
     json!(value).as_str().unwrap_or_default().to_owned()
+}
+
+pub(super) fn settings(view: &ContractSettingsView) -> String {
+    let chain_id = if view.evm_chain_id == 0 { "none".to_owned() } else { view.evm_chain_id.to_string() };
+    table(&[
+        ("mode", view.mode.to_string()),
+        ("EVM chain id", chain_id),
+        ("block number", format!("height + {}", view.number_offset)),
+    ])
+}
+
+pub(super) fn address(view: &EthereumAddressView) -> String {
+    let linked = match (view.ethereum_address.is_reserved(), view.linked) {
+        (false, _) => "not needed",
+        (true, true) => "yes",
+        (true, false) if view.ethereum_address.is_asset() => "no, so contracts cannot use the asset",
+        (true, false) => "no, so the Ethereum address cannot receive payments",
+    };
+    let owner = match view.asset {
+        Some(asset) => ("asset", asset.to_string()),
+        None => ("account", view.account.map_or_else(|| "none".to_owned(), AccountId::bech32m)),
+    };
+    let contract =
+        view.code_hash.map_or_else(|| "no".to_owned(), |hash| format!("yes, with the code hash {hash}"));
+    table(&[
+        ("ethereum", view.ethereum_address.checksummed()),
+        owner,
+        ("linked", linked.to_owned()),
+        ("contract", contract),
+    ])
+}
+
+/// Returns the rows that describe a transaction's Ethereum hash, its keys other than Ed25519, and its contract calls.
+fn contract_rows(answer: &TransactionAnswer, units: &Units) -> Vec<(&'static str, String)> {
+    let transaction = &answer.transaction;
+    let mut rows =
+        Vec::from_iter(transaction.ethereum_hash().map(|hash| ("ethereum hash", hash.to_string())));
+    for (key, kind) in transaction.signers.iter().zip(transaction.signer_kinds()) {
+        let name = AccountId(key.0)
+            .wallet_address()
+            .map_or_else(|| key.to_string(), |address| address.checksummed());
+        rows.extend((kind != KeyKind::Ed25519).then(|| ("signer", format!("{name} ({})", word(&kind)))));
+    }
+    rows.extend(answer.committed.receipt.events.iter().filter_map(private_event_row));
+    for event in &answer.committed.receipt.events {
+        match event {
+            Event::ContractRan { gas_used, contracts, logs, balances, .. } => {
+                rows.push(("gas used", gas_used.to_string()));
+                rows.extend(contracts.iter().map(|address| ("created", address.checksummed())));
+                rows.extend(logs.iter().map(|log| ("log", json!(log).to_string())));
+                for change in balances.iter() {
+                    let [before, after] =
+                        [change.before, change.after].map(|amount| units.words(change.asset, amount));
+                    rows.push(("balance", format!("{} from {before} to {after}", change.account.bech32m())));
+                }
+            }
+            Event::ContractFailed { gas_used, revert_data } => {
+                rows.push(("gas used", gas_used.to_string()));
+                rows.extend(
+                    (!revert_data.is_empty()).then(|| ("revert data", hex::encode_prefixed(&**revert_data))),
+                );
+            }
+            _ => {}
+        }
+    }
+    rows
 }

@@ -25,7 +25,6 @@ use quorate_keys::OpenKey;
 use quorate_platform::files::check_out;
 use quorate_platform::output::Output;
 use quorate_procedures::Session;
-pub(super) use quorate_procedures::bad;
 use quorate_procedures::tx::{Sender, Sent, file, review, steps, submit};
 use quorate_rpc_client::Client;
 use quorate_types::{AccountId, Height, Instruction, Nonce, Step, TransactionBody};

@@ -3,7 +3,6 @@
 use super::approval::{Approved, attended, check_home, nobody, own_seat};
 use super::change::{self, Change, Sender};
 use super::old_keys::OldKeys;
-use crate::cli::query::age;
 use crate::error::CliError;
 use clap::Args;
 use quorate_config::ConfigFile;
@@ -16,6 +15,7 @@ use quorate_platform::clock::now;
 use quorate_platform::files::replace;
 use quorate_platform::interruption::uninterrupted;
 use quorate_platform::output::{Output, command_line, quoted, table};
+use quorate_procedures::query::age;
 use quorate_signer::VoteJournal;
 use quorate_types::codec::Text;
 use quorate_types::validator::{ADDRESS_BYTES_MAX, Card, KEYS_KEPT_MS, Validator};

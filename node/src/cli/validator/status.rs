@@ -1,12 +1,12 @@
 //! `quorate validator status`.
 
 use crate::cli::node_address::NodeAddress;
-use crate::cli::query::age;
 use crate::error::CliError;
 use quorate_governance::Reachability;
 use quorate_governance::{ChainState, describe_quorum, validator_address, validator_names};
 use quorate_platform::clock::now;
 use quorate_platform::output::{Output, command_line, table};
+use quorate_procedures::query::age;
 use quorate_rpc_client::types::recovery::{RecoveryOf, RecoveryView, SeatRecovery, span};
 use quorate_types::ValidatorSet;
 use quorate_types::text::shown;

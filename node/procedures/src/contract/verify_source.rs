@@ -1,0 +1,141 @@
+//! Compiles published sources on the user's machine, and compares the result with the contract's code.
+
+use super::publications::Publications;
+use crate::error::Error;
+use quorate_abi::published::{Comparison, Compiled, HashCheck, Kind, Metadata, Sources, check_hash};
+use quorate_platform::ErrorContext;
+use quorate_rpc_client::types::publishers::ListPublishers;
+use quorate_rpc_client::types::state::PER_PAGE_MAX;
+use quorate_types::AccountId;
+use quorate_types::text::shown;
+use serde_json::Value;
+use std::io::{Seek, Write};
+use std::path::Path;
+use std::process::Command;
+
+/// Published sources that compile to a contract's code.
+#[non_exhaustive]
+pub struct VerifiedSource {
+    /// The contract's path and name, ready for display.
+    pub contract: String,
+    /// The account that has published the sources.
+    pub publisher: AccountId,
+    /// The version of the compiler that was run, ready for display.
+    pub compiler: String,
+    /// The ways in which the compiled code differs from the code on the chain.
+    pub comparison: Comparison,
+}
+
+/// A contract's metadata as an account has published it on the ledger, with all of its source files.
+struct Complete {
+    publisher: AccountId,
+    metadata: Metadata,
+    /// The compiler's standard JSON input.
+    input: Value,
+    check: HashCheck,
+}
+
+/// Compiles the sources that `publisher` or else anybody has published for a contract with the program `solc`.
+pub fn verify_source(
+    chain: &Publications,
+    publisher: Option<AccountId>,
+    solc: &Path,
+) -> Result<VerifiedSource, Error> {
+    chain.reject_asset()?;
+    let Complete { publisher, metadata, input, check } = choose(chain, publisher)?;
+    let (path, name) = metadata.target();
+    let contract = shown(&format!("{path}:{name}")).into_owned();
+    let wanted = shown(metadata.compiler());
+    chain.session.user.progress(&format!("compiling {contract}, as published by {}", publisher.bech32m()));
+
+    let compiled = Compiled::parse(&compile(solc, &input)?, &metadata).map_err(|error| {
+        let program = solc.display();
+        Error::Usage(format!(
+            "{program} cannot compile the sources: {error}. They were built with solc {wanted}"
+        ))
+    })?;
+    let used = shown(compiled.compiler());
+    let comparison = compiled.compare(chain.address, &chain.code, &metadata, check).map_err(|error| {
+        let next = if used == wanted {
+            "Do not rely on this publication".to_owned()
+        } else {
+            format!("The publication names solc {wanted}, but this is {used}. Try again with that version")
+        };
+        Error::Usage(format!("the source is not verified, because {error}. {next}"))
+    })?;
+    Ok(VerifiedSource { contract, publisher, compiler: used.into_owned(), comparison })
+}
+
+/// Returns the oldest complete publication of the contract's sources that matches the metadata hash in its
+/// code, or else the oldest complete one.
+fn choose(chain: &Publications, wanted: Option<AccountId>) -> Result<Complete, Error> {
+    let publishers = match wanted {
+        Some(publisher) => vec![publisher],
+        None => {
+            let mut call = ListPublishers::default();
+            call.code_hash = chain.code_hash;
+            call.limit = Some(PER_PAGE_MAX);
+            let mut rows = chain.session.node.ask(&call)?.items;
+            rows.sort_by_key(|row| row.written);
+            rows.iter().take(PER_PAGE_MAX as usize).map(|row| row.publisher).collect()
+        }
+    };
+    let mut fallback = None;
+    for publisher in publishers {
+        match load(chain, publisher)? {
+            Some(found) if found.check != HashCheck::Differs => return Ok(found),
+            found => fallback = fallback.or(found),
+        }
+    }
+    fallback.ok_or_else(|| {
+        let nobody = wanted.map_or("nobody has".to_owned(), |one| format!("{} has not", one.bech32m()));
+        Error::Usage(format!(
+            "{nobody} published the complete sources of {}. Ask its deployer to run `quorate contract publish`",
+            chain.address.checksummed()
+        ))
+    })
+}
+
+/// Reads the sources that an account has published for a contract. Returns `None` if the publication is
+/// malformed or lacks a source file, because anybody can publish anything.
+fn load(chain: &Publications, publisher: AccountId) -> Result<Option<Complete>, Error> {
+    let head = chain.head(publisher)?.filter(|head| head.kind == Kind::Metadata);
+    let Some(head) = head else { return Ok(None) };
+    let Some(json) = chain.text(publisher, head.interface)? else { return Ok(None) };
+    let Ok(metadata) = Metadata::parse(&json) else { return Ok(None) };
+    let sources = head.sources.map(|blob| chain.text(publisher, blob)).transpose()?.flatten();
+    let sources: Sources = sources.and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default();
+    let input = metadata.compiler_input(&sources).ok();
+    Ok(input.map(|input| Complete { publisher, metadata, input, check: check_hash(&chain.code, &json) }))
+}
+
+/// Runs the compiler and returns its output. It runs in an empty directory, so that an `import` cannot read local files.
+fn compile(program: &Path, input: &Value) -> Result<Vec<u8>, Error> {
+    let prepare = || -> std::io::Result<_> {
+        let mut file = tempfile::tempfile()?;
+        file.write_all(input.to_string().as_bytes())?;
+        file.rewind()?;
+        let is_path = program.components().count() > 1;
+        Ok((
+            file,
+            tempfile::tempdir()?,
+            if is_path { std::path::absolute(program)? } else { program.to_owned() },
+        ))
+    };
+    let (file, directory, absolute) =
+        prepare().map_err(Error::system("cannot prepare the compiler's input"))?;
+    let result =
+        Command::new(absolute).arg("--standard-json").current_dir(directory.path()).stdin(file).output();
+    let failure = match result {
+        Ok(done) if done.status.success() => return Ok(done.stdout),
+        Ok(done) => {
+            let message: String = String::from_utf8_lossy(&done.stderr).trim().chars().take(500).collect();
+            format!("{} ({})", shown(&message), done.status)
+        }
+        Err(error) => error.to_string(),
+    };
+    Err(Error::Usage(format!(
+        "cannot run the compiler {}: {failure}. Pass the path of solc as --solc",
+        program.display()
+    )))
+}

@@ -1,0 +1,187 @@
+//! Writes a file that proves chosen fields of private records to an outsider.
+
+use crate::error::Error;
+use crate::query::{ask, bad_response};
+use quorate_platform::{ErrorContext, files};
+use quorate_rpc_client::types::block::Light;
+use quorate_rpc_client::types::private::{
+    COLLECTION_PAGE_MAX, ChosenFields, CollectionRecords, DISCLOSURE_BYTES_MAX, Disclosure, OPEN_RECORDS_MAX,
+    PrivateDisclose, PrivateOpen, RecordState,
+};
+use quorate_rpc_client::types::state::StateCall;
+use quorate_rpc_client::types::{At, Call, VALUES_MAX, fits};
+use quorate_rpc_client::{Client, ClientError, SavedProof};
+use quorate_types::codec::List;
+use quorate_types::proof::Proof;
+use quorate_types::{CollectionId, Commitment, Height};
+use serde::Serialize;
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::Write;
+use std::path::Path;
+
+const OTHER_FIELDS: &str = "it discloses other records or fields than the requested ones";
+
+/// Writes the disclosure of one record to a new file, and returns the numbers of its disclosed and hidden fields.
+pub fn disclose(vault: &Client, call: &PrivateDisclose, path: &Path) -> Result<(u64, u64), Error> {
+    let file = Value::Object(ask(vault, call)?.file);
+    let text = format!("{file:#}\n");
+    // The parser's message is dropped, because it can repeat a field's value.
+    let saved = SavedProof::from_json(&text).map_err(|_| bad_response("it is not a disclosure file"))?;
+    if !saved.disclosure().is_some_and(|disclosure| call.is_answered_by(disclosure)) {
+        return Err(bad_response(OTHER_FIELDS));
+    }
+    write(path, &text)?;
+    let record = &file["disclosure"]["records"][0];
+    let opened = record["fields"].as_array().map_or(0, Vec::len) as u64;
+    Ok((opened, record["count"].as_u64().unwrap_or(0).saturating_sub(opened)))
+}
+
+/// The disclosure of a whole collection, while it is being fetched.
+pub struct Draft<'a> {
+    /// The client for the API calls that need no access to the node's private data vault.
+    public: &'a Client,
+    collection: CollectionId,
+    /// The proof of the first page of the collection's list of records.
+    head: SavedProof,
+    /// The height at which the list is complete.
+    pub height: Height,
+    /// The commitments (salted hashes) of all records, newest first.
+    pub records: Vec<Commitment>,
+    disclosure: Disclosure,
+    /// The size in bytes of the disclosure file's parts that were fetched so far, as JSON.
+    bytes: usize,
+}
+
+impl<'a> Draft<'a> {
+    /// Fetches the proven list of a collection's records. All of them are withheld so far.
+    pub fn new(public: &'a Client, collection: CollectionId) -> Result<Self, Error> {
+        let first = json!(CollectionRecords::new(collection, None, None));
+        let head = public.save_proof(CollectionRecords::METHOD, first)?;
+        let (proof, disclosure) = (head.proof()?, Disclosure::default());
+        let height = proof.block.header.height;
+        let mut draft = Self { public, collection, head, height, records: Vec::new(), disclosure, bytes: 0 };
+        draft.records = draft.list(&proof)?;
+        Ok(draft)
+    }
+
+    fn charge(&mut self, part: &impl Serialize) -> Result<(), Error> {
+        self.bytes += json!(part).to_string().len();
+        if self.bytes > DISCLOSURE_BYTES_MAX { Err(too_large()) } else { Ok(()) }
+    }
+
+    /// Fetches the remaining pages of the collection's proven list of private records, and returns all their
+    /// commitments (salted hashes), newest first.
+    fn list(&mut self, head: &Proof) -> Result<Vec<Commitment>, Error> {
+        let collection = self.collection;
+        let first = CollectionRecords::new(collection, None, None).replay(head).map_err(ClientError::from)?;
+        let mut page = first.ok_or_else(|| Error::Usage(format!("there is no collection {collection}")))?;
+        let (mut commitments, mut at) = (Vec::new(), At::Height(self.height));
+        loop {
+            commitments.extend(page.records.iter().map(|record| record.commitment));
+            if page.next.is_none() {
+                return Ok(commitments);
+            }
+            let mut call = CollectionRecords::new(collection, page.next, Some(COLLECTION_PAGE_MAX)).proven();
+            (call.height, call.min_height) = (at, Some(self.height));
+            let answer = match ask(self.public, &call) {
+                // The node no longer keeps the head's state. The links between records are the same in later states.
+                Err(Error::Client(error))
+                    if at != At::Latest
+                        && matches!(error.reason(), Some("pruned" | "not_provable" | "not_indexed")) =>
+                {
+                    (at, call.height) = (At::Latest, At::Latest);
+                    ask(self.public, &call)?
+                }
+                answer => answer?,
+            };
+            let proof = answer.proof.ok_or_else(|| bad_response("a page of records has no proof"))?;
+            self.charge(&proof)?;
+            self.disclosure.pages.push(*proof);
+            page = answer.value;
+        }
+    }
+
+    /// Asks the vault to reveal the chosen fields of the records in `only`, or of all if it is empty. Returns the
+    /// number of records that stay withheld for each reason.
+    pub fn open(
+        &mut self,
+        vault: &Client,
+        chosen: &ChosenFields,
+        only: &[Commitment],
+        retained: bool,
+    ) -> Result<BTreeMap<&'static str, u64>, Error> {
+        let mut records = self.records.clone();
+        let mut unknown: BTreeSet<_> = only.iter().collect();
+        records.retain(|commitment| only.is_empty() || unknown.remove(commitment));
+        if let Some(unknown) = unknown.first() {
+            return Err(Error::Usage(format!("the collection has no record {unknown}. Check --only")));
+        }
+        let (mut wanted, mut unopened, mut found) = (&records[..], BTreeMap::new(), BTreeSet::new());
+        while let Ok(batch) = List::new(wanted.iter().take(OPEN_RECORDS_MAX).copied().collect()) {
+            let mut call = PrivateOpen::new(self.collection, batch, chosen.clone());
+            (call.retained, call.min_height) = (retained, Some(self.height));
+            let answer = ask(vault, &call)?;
+            if !call.is_answered_by(&answer) {
+                return Err(bad_response(OTHER_FIELDS));
+            }
+            let rest = wanted.get(answer.records.len() + answer.unopened.len()..);
+            wanted = rest
+                .filter(|rest| rest.len() < wanted.len())
+                .ok_or_else(|| bad_response("it has a wrong number of records"))?;
+            for record in answer.unopened {
+                let is_served = record.state == RecordState::Available;
+                *unopened
+                    .entry(if is_served { "no_chosen_field" } else { record.state.name() })
+                    .or_default() += 1;
+            }
+            self.charge(&answer.records)?;
+            let names =
+                answer.records.iter().flat_map(|record| record.fields.iter().map(|field| &field.name));
+            found.extend(names.filter(|name| chosen.contains(name)).cloned());
+            self.disclosure.records.extend(answer.records);
+        }
+        match chosen.first_missing(|name| found.contains(name)) {
+            Some(position) => Err(Error::Usage(format!(
+                "no record that this vault can read has the field that --field number {position} names. Check its \
+                 spelling with `quorate private list`"
+            ))),
+            None => Ok(unopened),
+        }
+    }
+
+    /// Writes the disclosure to a new file, and returns the number of records with disclosed fields.
+    pub fn save(self, path: &Path) -> Result<usize, Error> {
+        let opened = self.disclosure.records.len();
+        let mut saved = self.head.with_disclosure(self.disclosure);
+        // The validator set may have changed while the pages were being fetched.
+        if let Some(from) = saved.lacks_end_of() {
+            saved.add_ends(ask(self.public, &Light { from })?.ends);
+        }
+        if saved.lacks_end_of().is_some() {
+            return Err(bad_response("it lacks validator set changes"));
+        }
+        write(path, &serde_json::to_string(&saved).map_err(|error| Error::Stopped(error.to_string()))?)?;
+        Ok(opened)
+    }
+}
+
+fn too_large() -> Error {
+    Error::Usage(format!(
+        "the disclosure would exceed {DISCLOSURE_BYTES_MAX} bytes or {VALUES_MAX} JSON values, which verifiers reject. \
+         Choose fewer fields, or fewer records with --only"
+    ))
+}
+
+/// Creates the file atomically, and readable only by its owner.
+fn write(path: &Path, text: &str) -> Result<(), Error> {
+    if text.len() > DISCLOSURE_BYTES_MAX || !fits(text.as_bytes()) {
+        return Err(too_large());
+    }
+    let written = files::unnamed_in(files::folder_of(path), 0o600).and_then(|mut file| {
+        file.write_all(text.as_bytes())?;
+        file.as_file().sync_all()?;
+        file.persist_noclobber(path).map(drop).map_err(|error| error.error)
+    });
+    written.map_err(Error::file("write", path))
+}

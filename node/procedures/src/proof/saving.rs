@@ -1,0 +1,79 @@
+//! Writes a proof to its file, or the parts of a large statement's proof to numbered files.
+
+use crate::error::Error;
+use quorate_platform::{ErrorContext, files};
+use quorate_rpc_client::types::statement::StatementOf;
+use quorate_rpc_client::types::{Call, SAVED_BYTES_MAX};
+use quorate_rpc_client::{Client, SavedProof};
+use serde_json::{Value, json};
+use std::path::{Path, PathBuf};
+
+/// Calls a method and saves its proof. Returns each file that was written, with a message that explains how to verify it.
+pub fn save(
+    node: &Client,
+    method: &str,
+    params: &Value,
+    path: &Path,
+) -> Result<Vec<(PathBuf, String)>, Error> {
+    files::check_out(path, |text| asks_for(text, method, params))?;
+    let parts = (1..).zip(node.save_proof_parts(method, params.clone()));
+    parts.map(|(number, saved)| save_part(path, params, number, &saved?)).collect()
+}
+
+/// Writes one part of the proof of a query with `params`, counted from 1. The only part of a proof goes to `path` itself.
+pub(crate) fn save_part(
+    path: &Path,
+    params: &Value,
+    number: usize,
+    saved: &SavedProof,
+) -> Result<(PathBuf, String), Error> {
+    let is_only_part = number == 1 && saved.params["to"] == params["to"];
+    let path = if is_only_part { path.to_owned() } else { new_part_path(path, number)? };
+    save_to(&path, saved).map(|message| (path, message))
+}
+
+/// Returns the file for one part of a proof. It fails if a file of an earlier run could be mistaken for this proof or
+/// for one of its parts.
+fn new_part_path(path: &Path, number: usize) -> Result<PathBuf, Error> {
+    let part = |number: usize| {
+        let mut name = path.as_os_str().to_owned();
+        name.push(format!(".part{number}"));
+        PathBuf::from(name)
+    };
+    match [path.to_owned(), part(number), part(number + 1)]
+        .iter()
+        .find(|file| file.symlink_metadata().is_ok())
+    {
+        Some(file) => Err(Error::in_file(
+            file,
+            "the proof needs several files, and this earlier file could be mistaken for one of them. Move it, or \
+             choose another name for the proof",
+        )),
+        None => Ok(part(number)),
+    }
+}
+
+/// Writes a proof file, and returns a message that explains how to verify it. It replaces only an earlier proof of the
+/// same query.
+fn save_to(path: &Path, saved: &SavedProof) -> Result<String, Error> {
+    let mut text = serde_json::to_string_pretty(saved).map_err(|error| Error::Stopped(error.to_string()))?;
+    // Indentation could take a long statement over the size limit of proof files.
+    if saved.method == StatementOf::METHOD && text.len() > SAVED_BYTES_MAX {
+        text = json!(saved).to_string();
+    }
+    files::write_out(path, text.as_bytes(), |there| asks_for(there, &saved.method, &saved.params))?;
+    let path = path.display();
+    Ok(format!("Saved to {path}. Verify it with: quorate proof verify {path} --genesis genesis.json"))
+}
+
+/// Checks whether a file's text is a proof of this query.
+fn asks_for(text: &str, method: &str, params: &Value) -> bool {
+    let asked = |params: &Value| {
+        let mut params = params.clone();
+        params.as_object_mut().and_then(|params| params.remove("prove"));
+        params
+    };
+    SavedProof::from_json(text).is_ok_and(|kept| {
+        kept.disclosure().is_none() && kept.method == method && asked(&kept.params) == asked(params)
+    })
+}

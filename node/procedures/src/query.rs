@@ -1,0 +1,266 @@
+//! Reads the latest or an earlier state from a node, with proofs if the session has a genesis document, and explains why a
+//! read has failed.
+
+use crate::error::Error;
+use crate::session::Session;
+use quorate_rpc_client::types::block::HeaderAt;
+use quorate_rpc_client::types::contracts::{
+    AnyAddress, ContractSettingsOf, EthereumAddress, EthereumAddressView,
+};
+use quorate_rpc_client::types::epochs::Epochs;
+use quorate_rpc_client::types::history::BlockAt;
+use quorate_rpc_client::types::recovery::span;
+use quorate_rpc_client::types::state::{StateAnswer, StateCall, Validators, ValidatorsView};
+use quorate_rpc_client::types::statement::StatementOf;
+use quorate_rpc_client::types::sync::SyncOf;
+use quorate_rpc_client::types::{At, Call, Time};
+use quorate_rpc_client::{Client, ClientError, Verified};
+use quorate_types::proof::ProofError;
+use quorate_types::validator::VALIDATORS_MAX;
+use quorate_types::{AccountId, Address, AssetId, Epoch, Height, TimestampMs};
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+use std::time::Duration;
+
+/// The maximum number of attempts at one request while the node is busy, limits the client's rate, or has a
+/// private data vault that is catching up.
+const ATTEMPTS: usize = 5;
+const LONGEST_PAUSE: Duration = Duration::from_secs(5);
+
+/// Requests one page of many. It waits and retries if the node asks for that, so that a long download survives a rate limit.
+pub fn fetch<T: DeserializeOwned>(client: &Client, method: &str, params: &Value) -> Result<T, Error> {
+    for _ in 1..ATTEMPTS {
+        match client.call(method, params) {
+            Err(ClientError::Rpc(error))
+                if matches!(error.reason(), "busy" | "rate_limited" | "vault_catching_up") =>
+            {
+                std::thread::sleep(error.retry_after().unwrap_or_default().min(LONGEST_PAUSE));
+            }
+            answer => return Ok(answer?),
+        }
+    }
+    Ok(client.call(method, params)?)
+}
+
+/// Makes a typed call as [`fetch`] does.
+pub fn ask<C: Call>(client: &Client, call: &C) -> Result<C::Answer, Error> {
+    fetch(client, C::METHOD, &json!(call))
+}
+
+/// Returns the error for a response that no correct node sends.
+pub fn bad_response(cause: impl std::fmt::Display) -> Error {
+    Error::Other(format!("the node's response is invalid: {cause}. Try another node").into())
+}
+
+/// Formats the time since a block was created.
+pub fn age(at: TimestampMs) -> String {
+    span(quorate_platform::clock::now().0.saturating_sub(at.0))
+}
+
+/// The result of a state query.
+#[non_exhaustive]
+pub struct Read<T> {
+    /// The item, with the block that was read. The item is `None` if it is proven not to exist.
+    pub found: Verified<Option<T>>,
+    /// The words that name the item after "there is no".
+    pub name: String,
+    /// The node's response, or the verified value.
+    pub json: Value,
+    /// A sentence that explains how the block relates to the requested time, if there was one.
+    pub note: Option<String>,
+}
+
+/// Runs a state query. Unlike [`Session::find`], it fails if a trusted node does not have the item.
+pub fn read<C: StateCall + Clone>(session: &Session, call: C) -> Result<Read<C::Value>, Error> {
+    if let Some(found) = session.verified(|client| client.state(call.clone()))? {
+        let json =
+            json!({ "height": found.height, "timestamp_ms": found.timestamp_ms, "value": found.value });
+        return Ok(Read { found, name: call.name(), json, note: None });
+    }
+    let json: Value = session.node.call(C::METHOD, &json!(call))?;
+    let StateAnswer { value, height, timestamp_ms, .. } = C::Answer::deserialize(&json).map_err(|error| {
+        Error::Usage(format!(
+            "cannot parse the node's response: {error}. The node may run an incompatible release"
+        ))
+    })?;
+    let found = Verified { value: Some(value), height, timestamp_ms };
+    Ok(Read { found, name: call.name(), json, note: None })
+}
+
+/// Reads all validators, fetching as many API pages of 100 as needed.
+pub fn validators(session: &Session) -> Result<Read<ValidatorsView>, Error> {
+    let mut all = read(session, Validators::default())?;
+    let mut page = 2;
+    while let Some(set) = &mut all.found.value
+        && set.validators.len() < (set.total as usize).min(VALIDATORS_MAX)
+    {
+        let call = Validators { page, height: At::Height(all.found.height), ..Validators::default() };
+        let more = read(session, call)?.found.value;
+        let Some(seats) = more.map(|set| set.validators).filter(|seats| !seats.is_empty()) else { break };
+        set.validators.extend(seats);
+        // In a verified response, the value is nested under `value`.
+        let place = if session.trust.is_some() { "/value/validators" } else { "/validators" };
+        if let Some(shown) = all.json.pointer_mut(place) {
+            *shown = json!(set.validators);
+        }
+        page += 1;
+    }
+    Ok(Read { name: "validator set".to_owned(), ..all })
+}
+
+/// Returns the names of an epoch's validators by index, from the light client if there is one and otherwise
+/// from the node. Older nodes do not provide them.
+pub fn validator_names(session: &Session, epoch: Epoch) -> Option<Vec<String>> {
+    if let Some(trusted) = session.trusted().ok()? {
+        return Some(
+            trusted.validators(epoch).ok()?.validators().iter().map(|seat| seat.name.to_string()).collect(),
+        );
+    }
+    let found = session.node.ask(&Epochs { before: Some(epoch.next()), per_page: 1 }).ok()?;
+    Some(found.epochs.into_iter().find(|one| one.epoch == epoch)?.names)
+}
+
+/// Returns the request for an Ethereum address and its owner at a height.
+pub fn address_at(address: AnyAddress, height: At) -> EthereumAddress {
+    let mut call = EthereumAddress::new(address);
+    call.height = height;
+    call
+}
+
+/// Returns whether an address has code, or `None` if the request fails. The response is not verified.
+pub(crate) fn has_code(node: &Client, address: Address, height: At) -> Option<bool> {
+    Some(node.ask(&address_at(AnyAddress::Ethereum(address), height)).ok()?.value.code_hash.is_some())
+}
+
+/// Returns an asset's ERC-20 address, unless it is the native asset or the chain has never had contracts.
+pub fn token_address(
+    session: &Session,
+    id: AssetId,
+    at: Height,
+) -> Result<Option<EthereumAddressView>, Error> {
+    // Nodes of earlier releases lack both methods.
+    let settings = session.node.ask(&ContractSettingsOf::new());
+    if id == AssetId::NATIVE || !settings.is_ok_and(|settings| settings.value.evm_chain_id != 0) {
+        return Ok(None);
+    }
+    Ok(read(session, address_at(AnyAddress::Account(AccountId(id.0)), At::Height(at)))?.found.value)
+}
+
+/// The block that a height or a time selects.
+#[derive(Default)]
+struct Selected {
+    height: At,
+    /// A sentence that explains how the block relates to the time.
+    note: Option<String>,
+    /// Whether the block is proven to be the last one at or before the time.
+    is_proven: bool,
+}
+
+/// Returns the block at `height`, or the last one at or before `time`, or else the latest one.
+pub fn height_at(session: &Session, height: Option<u64>, time: Option<Time>) -> Result<At, Error> {
+    select(session, height, time).map(|selected| selected.height)
+}
+
+/// Runs the state query that `call` creates for the block that [`height_at`] returns.
+pub fn read_at<C: StateCall + Clone>(
+    session: &Session,
+    height: Option<u64>,
+    time: Option<Time>,
+    call: impl FnOnce(At) -> C,
+) -> Result<Read<C::Value>, Error> {
+    let Selected { height, note, is_proven } =
+        select(session, height, time).map_err(|error| explain_pruned(error, &session.node))?;
+    let mut read =
+        read(session, call(height)).map_err(|error| explain_missing_state(error, &session.node, height))?;
+    if session.trust.is_some() && note.is_some() {
+        read.json["time_proven"] = is_proven.into();
+    }
+    Ok(Read { note, ..read })
+}
+
+/// Finds the selected block. With a genesis document, it verifies the headers on both sides of the time.
+fn select(session: &Session, height: Option<u64>, time: Option<Time>) -> Result<Selected, Error> {
+    let Some(time) = time else {
+        height.map_or(Ok(()), |height| check_provable(Height(height), session))?;
+        return Ok(Selected { height: height.map(Height).into(), ..Selected::default() });
+    };
+    let mut call = BlockAt::default();
+    call.time = time;
+    let found = session.node.ask(&call)?;
+    check_provable(found.height, session)?;
+    let (height, last) = (found.height, time.last().utc());
+    let verified = session.verified(|client| {
+        for (side, is_later) in found.boundary() {
+            let header = client.block(HeaderAt { height: At::Height(side), prove: true })?;
+            if (header.timestamp_ms > time.last()) != is_later {
+                let what = format!("block {height}, which is not the last one at or before {last}");
+                return Err(ProofError::Other(what).into());
+            }
+        }
+        Ok(())
+    })?;
+    let note = match (verified.is_some(), found.latest) {
+        (true, false) => format!("block {height} is proven to be the last one at or before {last}"),
+        (true, true) => format!(
+            "not verified: that block {height} is the last one at or before {last}. The node reports no \
+             later block"
+        ),
+        (false, false) => format!("block {height} is the last one at or before {last}"),
+        (false, true) => format!("block {height} is the node's latest. A later one may still precede {last}"),
+    };
+    let is_proven = verified.is_some() && !found.latest;
+    Ok(Selected { height: At::Height(height), note: Some(note), is_proven })
+}
+
+fn check_provable(height: Height, session: &Session) -> Result<(), Error> {
+    if height == Height::ZERO && session.trust.is_some() {
+        let message = "the state before the first block has no proof, because no validator has signed it. Read it \
+                       in the genesis document, or remove --genesis";
+        return Err(Error::Usage(message.to_owned()));
+    }
+    Ok(())
+}
+
+/// Adds the earliest time that the node can serve to an error with the reason `pruned`. Other errors are unchanged.
+pub fn explain_pruned(mut error: Error, node: &Client) -> Error {
+    if let Error::Client(ClientError::Rpc(rpc)) | Error::Refused(rpc) = &mut error
+        && rpc.reason() == "pruned"
+    {
+        let time_of = |height| {
+            let call = HeaderAt { height: At::Height(Height(height)), prove: false };
+            let header = node.ask(&call).ok()?.value.header;
+            // The proof of a statement needs a block before its period.
+            Some(Time::from(TimestampMs(header.timestamp_ms.0.saturating_add(1))))
+        };
+        let advice = match rpc.data["first"].as_u64().and_then(time_of) {
+            Some(time) => format!("Its history starts at {time}. For earlier times, use"),
+            None => "For earlier data, use".to_owned(),
+        };
+        rpc.message = format!("{}. {advice} an archive node with `history` turned on", rpc.message);
+    }
+    error
+}
+
+/// Explains an error from reading the state at `at`. A node without `history` reports an older state as `pruned`, even
+/// if it still has the blocks from which to rebuild it.
+pub(crate) fn explain_missing_state(mut error: Error, node: &Client, at: At) -> Error {
+    if let Error::Client(ClientError::Rpc(rpc)) | Error::Refused(rpc) = &mut error
+        && rpc.reason() == "pruned"
+        && let Some(height) = at.height().filter(|height| lacks_only_history(node, *height))
+    {
+        rpc.message = format!(
+            "this node does not index history, so it cannot read the state at height {height}, although it still has \
+             the blocks. Use another node, or ask its operator to set history = true"
+        );
+        return error;
+    }
+    explain_pruned(error, node)
+}
+
+/// Returns whether the node has the block at `height` and has `history` turned off.
+fn lacks_only_history(node: &Client, height: Height) -> bool {
+    // No method reports the setting, but a request for a statement checks it before anything else.
+    node.ask(&SyncOf {}).is_ok_and(|sync| sync.first_block <= height.max(Height(1)))
+        && node.ask(&StatementOf::default()).is_err_and(|error| error.reason() == Some("not_indexed"))
+}
