@@ -1,10 +1,6 @@
-//! Parses and formats amounts such as `5.25 EUR`.
-//!
-//! Each asset's symbol and decimals are requested from a node once, and are verified if the command verifies proofs.
+//! The arguments that name amounts and assets. `quorate_procedures::amounts` converts them.
 
-mod amount_argument;
 mod asset_argument;
 
-pub(crate) use amount_argument::AmountArg;
 pub(crate) use asset_argument::AssetArg;
-pub(crate) use quorate_procedures::amounts::{Unit, Units};
+pub(crate) use quorate_procedures::amounts::{Unit, Units, WrittenAmount};

@@ -2,7 +2,7 @@
 
 mod succeed;
 
-use super::amounts::{AmountArg, Unit};
+use super::amounts::{Unit, Units, WrittenAmount};
 use super::parameter_checks;
 use super::validator::contract_settings::{self, chain_id_parser, missing_chain_id, mode_parser};
 use crate::error::CliError;
@@ -118,9 +118,10 @@ impl FromStr for AccountArg {
         let (address, rest) = text.split_once('=').ok_or("expected ADDRESS=AMOUNT[,ROLE...]")?;
         let mut rest = rest.split(',');
         let address = address.parse().map_err(|error| format!("invalid address: {error}"))?;
-        let amount: AmountArg =
+        let amount: WrittenAmount =
             rest.next().unwrap_or_default().parse().map_err(|error| format!("invalid amount: {error}"))?;
-        let amount = amount.of_new(&Unit::native()).map_err(|error| error.to_string())?;
+        let amount =
+            Units::unknown().read_in(&amount, Some(&Unit::native())).map_err(|error| error.to_string())?;
         let account = GenesisAccount::member(address, amount);
         let roles = rest.try_fold(Roles::NONE, |roles, name| match Roles::named(name) {
             Some(role) => Ok(roles | role),

@@ -1,8 +1,8 @@
 //! Looks up the symbols and decimals of assets, and formats amounts with them.
 
-use super::unit::Unit;
 use crate::error::Error;
 use crate::session::Session;
+use quorate_rpc_client::types::amount::Unit;
 use quorate_rpc_client::types::description::{AssetLabel, assets_of};
 use quorate_rpc_client::types::state::{Account, AccountView, Asset, StateCall};
 use quorate_types::{AccountId, Amount, AssetId, TransactionBody};
@@ -16,7 +16,9 @@ const ADDRESS_FIELDS: [&str; 9] =
 
 /// A cached lookup of assets' symbols and decimals.
 pub struct Units {
-    session: Option<Session>,
+    /// Whether an ambiguous amount is rejected. Otherwise the session's user gets a warning.
+    pub strict: bool,
+    pub(super) session: Option<Session>,
     known: RefCell<BTreeMap<AssetId, Option<AssetLabel>>>,
 }
 
@@ -24,13 +26,13 @@ impl Units {
     /// Creates a lookup without a node. Amounts of assets other than the native one can then be shown only in
     /// their smallest units.
     pub fn unknown() -> Self {
-        Self { session: None, known: RefCell::default() }
+        Self { strict: false, session: None, known: RefCell::default() }
     }
 
     /// Creates a lookup that queries a node, and verifies its responses if a genesis document is given.
     pub fn of(session: &Session) -> Result<Self, Error> {
         session.trusted()?;
-        Ok(Self { session: Some(session.clone()), known: RefCell::default() })
+        Ok(Self { strict: false, session: Some(session.clone()), known: RefCell::default() })
     }
 
     /// Queries the state, or returns `None` if no node is available.
@@ -43,9 +45,7 @@ impl Units {
         if asset == AssetId::NATIVE {
             return Ok(Some(Unit::native()));
         }
-        Ok(self
-            .label(asset)?
-            .map(|label| Unit { symbol: label.symbol.to_string(), decimals: label.decimals }))
+        Ok(self.label(asset)?.map(|label| Unit::new(&label.symbol, label.decimals)))
     }
 
     /// Returns the issuer, symbol and decimals of an issued asset, or `None` if there is no such asset.
@@ -110,9 +110,7 @@ impl Units {
                 let asset = read("asset").and_then(|id| id.parse().ok());
                 // An asset that is being created carries its own symbol and decimals.
                 let new = object.get("decimals").and_then(Value::as_u64).and_then(|n| u8::try_from(n).ok());
-                let new = new
-                    .zip(read("symbol"))
-                    .map(|(decimals, symbol)| Unit { symbol: symbol.to_owned(), decimals });
+                let new = new.zip(read("symbol")).map(|(decimals, symbol)| Unit::new(symbol, decimals));
                 let word = |(name, value): (&String, &Value)| {
                     let amount = value.as_str().and_then(|text| text.parse().ok()).map(Amount);
                     let word = match (name.as_str(), amount, asset, &new) {
@@ -134,7 +132,7 @@ impl Units {
     }
 
     /// Returns the asset with this symbol that an account holds.
-    pub fn held(&self, account: AccountId, symbol: &str) -> Result<AssetId, Error> {
+    pub(super) fn held(&self, account: AccountId, symbol: &str) -> Result<AssetId, Error> {
         let account: Option<AccountView> = self.ask(Account::new(account))?;
         let (balances, all) =
             account.map_or_else(Default::default, |account| (account.balances, account.holdings));

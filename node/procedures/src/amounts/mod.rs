@@ -1,7 +1,7 @@
-//! Looks up the symbols and decimals of assets, and formats amounts such as `5.25 EUR` with them.
+//! Looks up the symbols and decimals of assets, and reads and formats amounts such as `5.25 EUR` with them.
 
 mod lookup;
-mod unit;
+mod reading;
 
 pub use lookup::Units;
-pub use unit::Unit;
+pub use quorate_rpc_client::types::amount::{Unit, WrittenAmount};

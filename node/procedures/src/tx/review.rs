@@ -31,7 +31,7 @@ fn moves(step: &Step, account: AccountId, units: &Units) -> Option<String> {
             format!("burning {} held by {}", units.exactly(*asset, *amount), name(actor))
         }
         Instruction::CreateAsset { symbol, decimals, supply, .. } => {
-            let unit = Unit { symbol: symbol.to_string(), decimals: *decimals };
+            let unit = Unit::new(symbol, *decimals);
             let (id, supply) = (asset_id(actor, symbol), unit.count(*supply));
             format!(
                 "creating the asset {} with the id {id}, and giving {supply} to {}",

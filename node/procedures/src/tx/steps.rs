@@ -7,73 +7,24 @@ use crate::session::User;
 use quorate_input::{FileKind, json};
 use quorate_platform::ErrorContext;
 use quorate_platform::files::read_as;
-use quorate_rpc_client::types::steps::{byte_fields, default_fields, encode_text_fields};
+use quorate_rpc_client::types::steps::WrittenStep;
 use quorate_types::codec::Bytes;
-use quorate_types::{Digest, Instruction, Step};
-use serde::{Deserialize, Serialize};
-use serde_json::{Map, Value};
+use quorate_types::{Digest, Instruction};
 use std::path::Path;
 
-/// A transaction step (an instruction, with the account that it acts for) as it is written in the file of
-/// `quorate tx steps`.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-#[serde(try_from = "Map<String, Value>", into = "Value")]
-struct WrittenStep {
-    step: Step,
-    /// The byte fields that were given in their text form.
-    as_text: Vec<&'static str>,
-    /// The byte fields that were given in hex and are not empty, with their length in bytes.
-    as_hex: Vec<(&'static str, usize)>,
-}
-
-impl TryFrom<Map<String, Value>> for WrittenStep {
-    type Error = String;
-
-    fn try_from(mut fields: Map<String, Value>) -> Result<Self, String> {
-        let as_text = encode_text_fields(&mut fields)?;
-        let kind = fields.get("type").and_then(Value::as_str).unwrap_or_default().to_owned();
-        if kind == "call_contract" {
-            for (name, value) in default_fields(&kind) {
-                fields.entry(name).or_insert(value);
-            }
-        }
-        let length =
-            |name: &'static str| Some((name, fields.get(name)?.as_str()?.trim_start_matches("0x").len() / 2));
-        let as_hex = byte_fields(&kind).filter(|name| !as_text.contains(name)).filter_map(length);
-        let as_hex = as_hex.filter(|(_, bytes)| *bytes > 0).collect();
-        let step = Step::deserialize(Value::Object(fields)).map_err(|error| error.to_string())?;
-        Ok(Self { step, as_text, as_hex })
-    }
-}
-
-/// Gives the fields the names that the file used, so that the reader can recognise unknown ones.
-impl From<WrittenStep> for Value {
-    fn from(written: WrittenStep) -> Self {
-        let mut step = serde_json::json!(written.step);
-        for name in written.as_text {
-            if let Some(fields) = step.as_object_mut()
-                && let Some(value) = fields.remove(name)
-            {
-                fields.insert(format!("{name}_text"), value);
-            }
-        }
-        step
-    }
-}
-
 /// Reads a transaction's steps (instructions) from a file, and reports a note for each field that is read as
-/// hex, because digits can be meant as text.
-pub fn read(path: &Path, user: &dyn User) -> Result<Vec<Step>, Error> {
+/// hex, because digits can be meant as text. [`Units::read_steps`](crate::amounts::Units::read_steps) converts their amounts.
+pub fn read(path: &Path, user: &dyn User) -> Result<Vec<WrittenStep>, Error> {
     let written: Vec<WrittenStep> = json::parse_list(&read_as(path, FileKind::STEPS)?, FileKind::STEPS)
         .map_err(|error| Error::in_file(path, error))?;
     for (index, step) in written.iter().enumerate() {
-        for (name, bytes) in &step.as_hex {
+        for (name, bytes) in step.hex_fields() {
             user.progress(&format!(
                 "note: [{index}].{name} is read as hex and has {bytes} bytes. To give text, use `{name}_text` instead"
             ));
         }
     }
-    Ok(written.into_iter().map(|written| written.step).collect())
+    Ok(written)
 }
 
 /// Builds the instruction that timestamps a document. The file is hashed as a stream, because it may not fit
@@ -108,13 +59,14 @@ mod tests {
     fn a_memo_is_hex_and_has_a_text_form() {
         let (text, hex) =
             (transfer(r#""memo_text": "2027""#).unwrap(), transfer(r#""memo": "32303237""#).unwrap());
-        assert_eq!(text.step, hex.step);
-        assert_eq!((text.as_hex, hex.as_hex), (vec![], vec![("memo", 4)]));
+        assert_eq!((text.hex_fields().next(), hex.hex_fields().next()), (None, Some(("memo", 4))));
+        let steps = crate::amounts::Units::unknown().read_steps(&[text, hex], Default::default()).unwrap();
+        assert_eq!(steps[0], steps[1]);
         for (fields, expected) in [
             (r#""memo": "Invoice 5""#, "[0].memo at line 1: `memo` must be hex"),
             (r#""memo": "", "memo_text": "a""#, "not both"),
             (r#""memo_text": 5"#, "[0].memo_text at line 1: `memo_text` must be text"),
-            (r#""memo": "", "key_text": "a""#, "[0].key_text at line 1: there is no such field"),
+            (r#""memo": "", "key_text": "a""#, "[0].key_text at line 1: a transfer step has no field"),
             (r#""memo": "", "amount": "2""#, "[0].amount at line 1: duplicate field"),
         ] {
             let error = transfer(fields).unwrap_err();

@@ -216,7 +216,7 @@ fn movement(movement: &Movement, units: &Units) -> String {
 }
 
 fn asset(asset: &AssetView) -> String {
-    let unit = Unit { symbol: shown(&asset.symbol).into_owned(), decimals: asset.decimals };
+    let unit = Unit::new(&asset.symbol, asset.decimals);
     format!("{}  {:ADDRESS_COLUMNS$}  {}", asset.id, issuer_name(asset.issuer), unit.count(asset.supply))
 }
 

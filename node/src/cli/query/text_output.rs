@@ -168,7 +168,7 @@ pub(super) fn nonces(view: &PendingNonceView) -> String {
 }
 
 pub(super) fn asset(asset: &AssetView, token: Option<EthereumAddressView>) -> String {
-    let unit = Unit { symbol: asset.symbol.to_string(), decimals: asset.decimals };
+    let unit = Unit::new(&asset.symbol, asset.decimals);
     let most = asset
         .supply_max
         .map_or_else(|| "no maximum".to_owned(), |max| format!("at most {}", unit.count(max)));

@@ -1,7 +1,7 @@
 //! The subcommands of `quorate tx` that each build one instruction.
 
 use super::arguments::{SigningArgs, account_id};
-use crate::cli::amounts::{AmountArg, AssetArg, Unit, Units};
+use crate::cli::amounts::{AssetArg, Unit, Units, WrittenAmount};
 use crate::error::CliError;
 use clap::{Subcommand, ValueEnum};
 use quorate_input::FileKind;
@@ -26,7 +26,7 @@ pub(crate) enum InstructionCommand {
         /// The amount, such as "5.25 EUR". A whole number without a symbol counts the asset's smallest units,
         /// so with two decimals 525 means 5.25.
         #[arg(long, value_name = "AMOUNT")]
-        amount: AmountArg,
+        amount: WrittenAmount,
         /// The asset's id [default: the sender's asset with the amount's symbol, or the native asset UNIT if
         /// there is no symbol].
         #[arg(long, value_name = "ID")]
@@ -146,10 +146,10 @@ pub(crate) enum InstructionCommand {
         /// The initial supply, which the issuer receives, such as "1000.00". A whole number without a symbol
         /// counts the asset's smallest units.
         #[arg(long, value_name = "AMOUNT", default_value = "0")]
-        supply: AmountArg,
+        supply: WrittenAmount,
         /// The maximum supply, in the same format as --supply [default: no maximum].
         #[arg(long, value_name = "AMOUNT")]
-        supply_max: Option<AmountArg>,
+        supply_max: Option<WrittenAmount>,
         /// Allow the issuer to mint more of the asset later.
         #[arg(long)]
         mintable: bool,
@@ -173,7 +173,7 @@ pub(crate) enum InstructionCommand {
         /// The amount, such as "5.25 EUR". A whole number without a symbol counts the asset's smallest units,
         /// so with two decimals 525 means 5.25.
         #[arg(long, value_name = "AMOUNT")]
-        amount: AmountArg,
+        amount: WrittenAmount,
         #[command(flatten)]
         signing: SigningArgs,
     },
@@ -185,7 +185,7 @@ pub(crate) enum InstructionCommand {
         /// The amount, such as "5.25 EUR". A whole number without a symbol counts the asset's smallest units,
         /// so with two decimals 525 means 5.25.
         #[arg(long, value_name = "AMOUNT")]
-        amount: AmountArg,
+        amount: WrittenAmount,
         #[command(flatten)]
         signing: SigningArgs,
     },
@@ -338,7 +338,7 @@ impl InstructionCommand {
             Self::Transfer { to, ref amount, asset, ref memo, .. } => {
                 let memo =
                     Bytes::new(memo.clone().unwrap_or_default().into_bytes()).map_err(bad("--memo"))?;
-                let (asset, amount) = amount.find(asset, sender, units)?;
+                let (asset, amount) = units.read(amount, asset, sender)?;
                 Instruction::Transfer { to, asset, amount, memo }
             }
             Self::RegisterOrganisation { organisation, ref name, .. } => {
@@ -377,17 +377,18 @@ impl InstructionCommand {
                 ..
             } => {
                 let rules = AssetRules { mint: mintable, burn: burnable, freeze: freezable };
-                let unit = Unit { symbol: symbol.clone(), decimals };
+                let unit = Unit::new(symbol, decimals);
                 let symbol = Text::new(symbol.as_str()).map_err(bad("--symbol"))?;
-                let supply = supply.of_new(&unit)?;
-                let supply_max = supply_max.as_ref().map(|most| most.of_new(&unit)).transpose()?;
+                let supply = units.read_in(supply, Some(&unit))?;
+                let supply_max =
+                    supply_max.as_ref().map(|most| units.read_in(most, Some(&unit))).transpose()?;
                 Instruction::CreateAsset { symbol, decimals, rules, supply_max, supply }
             }
             Self::Mint { asset, to, ref amount, .. } => {
-                Instruction::Mint { asset, to, amount: amount.find(Some(asset), sender, units)?.1 }
+                Instruction::Mint { asset, to, amount: units.read(amount, Some(asset), sender)?.1 }
             }
             Self::Burn { asset, ref amount, .. } => {
-                Instruction::Burn { asset, amount: amount.find(Some(asset), sender, units)?.1 }
+                Instruction::Burn { asset, amount: units.read(amount, Some(asset), sender)?.1 }
             }
             Self::FreezeHolder { ref asset, holder, thaw, .. } => {
                 let asset = asset.of_issuer(sender, "freeze holders of", units)?;

@@ -1,7 +1,7 @@
 //! The subcommands of `quorate tx` that call and deploy contracts.
 
 use super::arguments::{SigningArgs, account_id};
-use crate::cli::amounts::{AmountArg, AssetArg, Unit, Units};
+use crate::cli::amounts::{AssetArg, Unit, Units, WrittenAmount};
 use crate::error::CliError;
 use clap::{Args, Subcommand};
 use quorate_platform::ErrorContext;
@@ -73,7 +73,7 @@ pub(crate) enum ContractCommand {
 pub(crate) struct CallArgs {
     /// The amount of the native asset to send to the contract. One UNIT is one wei.
     #[arg(long, value_name = "AMOUNT", default_value = "0")]
-    value: AmountArg,
+    value: WrittenAmount,
     /// The gas limit [default: an estimate from simulating the transaction].
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(BASE_GAS..=TRANSACTION_GAS_MAX))]
     gas: Option<u64>,
@@ -81,7 +81,8 @@ pub(crate) struct CallArgs {
 
 impl CallArgs {
     pub(crate) fn value(&self) -> Result<Amount, CliError> {
-        self.value.of_new(&Unit::native())
+        // The native asset has no decimals, so no amount that is accepted is ambiguous.
+        Units::unknown().read_in(&self.value, Some(&Unit::native()))
     }
 
     pub(crate) fn gas(&self) -> u64 {

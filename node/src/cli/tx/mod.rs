@@ -87,9 +87,9 @@ pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), CliError> {
         TxCommand::Contract(command) => make(command.signing(), None, output, |account, units| {
             Ok(vec![command.instruction(account, units)?.into()])
         }),
-        TxCommand::Steps { files, signing } => make(&signing, None, output, |_, _| {
+        TxCommand::Steps { files, signing } => make(&signing, None, output, |account, units| {
             let lists = files.iter().map(|file| steps::read(file, &Terminal::new(output)));
-            Ok(lists.collect::<Result<Vec<_>, _>>()?.concat())
+            units.read_steps(&lists.collect::<Result<Vec<_>, _>>()?.concat(), account)
         }),
         TxCommand::File(command) => files::run(&command, output),
         TxCommand::Submit { file, sending, abis } => {
