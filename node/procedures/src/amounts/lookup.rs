@@ -35,6 +35,11 @@ impl Units {
         Ok(Self { strict: false, session: Some(session.clone()), known: RefCell::default() })
     }
 
+    /// Adds the label of an asset, so that no node is asked for it.
+    pub fn learn(&self, label: AssetLabel) {
+        self.known.borrow_mut().insert(label.id(), Some(label));
+    }
+
     /// Queries the state, or returns `None` if no node is available.
     pub fn ask<C: StateCall>(&self, call: C) -> Result<Option<C::Value>, Error> {
         self.session.as_ref().map_or(Ok(None), |session| session.find(call))
@@ -163,5 +168,19 @@ impl Units {
                 )))
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn without_a_node_only_a_new_asset_is_shown_with_its_symbol() {
+        let made = json!({ "type": "create_asset", "symbol": "EUR", "decimals": 2, "supply": "525", "supply_max": null });
+        assert_eq!(Units::unknown().in_words(&made)["supply"], "5.25 EUR");
+        let moved = json!([{ "asset": "ab".repeat(32), "amount": "525", "to": "x" }]);
+        assert_eq!(Units::unknown().in_words(&moved)[0]["amount"], "525 units");
     }
 }

@@ -54,6 +54,9 @@ pub(crate) struct SigningArgs {
     /// transactions of the account with this key, at most one succeeds. The key is public. It implies --wait.
     #[arg(long, value_name = "TEXT")]
     pub(super) idempotency_key: Option<IdempotencyKey>,
+    /// Reject an ambiguous amount, such as 2500 of an asset with decimals, instead of warning about it.
+    #[arg(long, env = "QUORATE_STRICT_AMOUNTS", value_parser = clap::builder::BoolishValueParser::new())]
+    pub(super) strict_amounts: bool,
     /// The expected chain id. The command fails if the node runs another chain [default: the node's chain].
     #[arg(long, value_name = "ID")]
     pub(super) chain_id: Option<ChainId>,

@@ -23,8 +23,8 @@ pub(crate) enum InstructionCommand {
         /// The address of the receiving account.
         #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
         to: AccountId,
-        /// The amount, such as "5.25 EUR". A whole number without a symbol counts the asset's smallest units,
-        /// so with two decimals 525 means 5.25.
+        /// The amount, such as "5.25 EUR" or "525 units". A whole number without a unit counts the asset's smallest
+        /// units, so with two decimals 525 means 5.25 and causes a warning.
         #[arg(long, value_name = "AMOUNT")]
         amount: WrittenAmount,
         /// The asset's id [default: the sender's asset with the amount's symbol, or the native asset UNIT if
@@ -170,8 +170,8 @@ pub(crate) enum InstructionCommand {
         /// The address of the receiving account.
         #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
         to: AccountId,
-        /// The amount, such as "5.25 EUR". A whole number without a symbol counts the asset's smallest units,
-        /// so with two decimals 525 means 5.25.
+        /// The amount, such as "5.25 EUR" or "525 units". A whole number without a unit counts the asset's smallest
+        /// units, so with two decimals 525 means 5.25 and causes a warning.
         #[arg(long, value_name = "AMOUNT")]
         amount: WrittenAmount,
         #[command(flatten)]
@@ -182,8 +182,8 @@ pub(crate) enum InstructionCommand {
         /// The asset's id.
         #[arg(long, value_name = "ID")]
         asset: AssetId,
-        /// The amount, such as "5.25 EUR". A whole number without a symbol counts the asset's smallest units,
-        /// so with two decimals 525 means 5.25.
+        /// The amount, such as "5.25 EUR" or "525 units". A whole number without a unit counts the asset's smallest
+        /// units, so with two decimals 525 means 5.25 and causes a warning.
         #[arg(long, value_name = "AMOUNT")]
         amount: WrittenAmount,
         #[command(flatten)]

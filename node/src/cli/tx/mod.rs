@@ -8,6 +8,8 @@ mod commands;
 mod contracts;
 mod files;
 mod status;
+#[cfg(test)]
+mod tests;
 
 use super::abi_files::AbiFiles;
 use super::amounts::Units;
@@ -40,10 +42,11 @@ pub(crate) enum TxCommand {
     ///
     /// Either all instructions take effect or none does. The file holds a list of instructions in the API's
     /// format. Add `actor` to an instruction that acts for another account than the sender: `[{"type":
-    /// "transfer", "actor": …, "to": …, "asset": …, "amount": "5", "memo_text": "Invoice 5"}]`.
+    /// "transfer", "actor": …, "to": …, "asset": …, "amount": "5.25 EUR", "memo_text": "Invoice 5"}]`.
     ///
     /// The fields `memo`, `key`, `value` and `metadata` are hex. To give text, use `memo_text`, `key_text`,
-    /// `value_text` or `metadata_text` instead. Amounts are whole numbers of the smallest unit, in quotes.
+    /// `value_text` or `metadata_text` instead. Write an amount in quotes, as "5.25 EUR" or "525 units". A whole
+    /// number without a unit counts the smallest units.
     ///
     /// A `call_contract` step has an `address`, and optionally `input` in hex, an amount as `value`, and `gas`. The field
     /// `time_ms` of a time condition can be a date such as "2027-03-31T17:00Z".
@@ -126,8 +129,10 @@ fn make(
     let account = sender(args.account, &keys)?;
     args.out.as_deref().map_or(Ok(()), |path| check_out(path, |_| false))?;
     let session = args.trust.session(args.node())?.reporting(Terminal::new(output));
-    let (mut sender, units) = (Sender::new(&session, account, &keys, args.chain_id)?, Units::of(&session)?);
+    let (mut sender, mut units) =
+        (Sender::new(&session, account, &keys, args.chain_id)?, Units::of(&session)?);
     sender.abi = abi;
+    units.strict = args.strict_amounts;
     let mut steps = steps(account, &units)?;
     review::announce(&session, &units, account, &steps);
     if !steps.is_empty() {
