@@ -171,7 +171,7 @@ def main(devnet: Path) -> None:
         agreement = seller.agreement("asset1")
         print("seller reads the agreement of:", agreement and names[agreement.writer or ""])
         receipt = buyer.party.client.submit(buyer.accept("asset1", seller.offer("asset1", message)))
-        print("sold for", buyer.party.client.native.units(receipt.transfers[0].units))
+        print("sold for", buyer.party.client.native.units(receipt.movements[0].units))
         show(seller, "asset1")
         show(buyer, "asset1")
 

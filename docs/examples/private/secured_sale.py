@@ -205,7 +205,7 @@ def main(devnet: Path) -> None:
         with refusal("buyer transfers"):
             buyer.offer(asset, bid)
         receipt = buyer.client.submit(buyer.accept(asset, bid, seller.offer(asset, bid)))
-        print("sold for", buyer.client.native.units(receipt.transfers[0].units))
+        print("sold for", buyer.client.native.units(receipt.movements[0].units))
         show_public(asset, seller, buyer)
         show_private(buyer, asset, "properties")
         with refusal("seller reads the properties"):
