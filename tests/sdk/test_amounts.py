@@ -1,0 +1,140 @@
+"""One table of amounts through the API, the command line and the SDKs, and the movements of events against a statement.
+
+Two Rust tests read the same table without a node: that of the Rust SDK, and that of the option `--amount`.
+"""
+
+import json
+import shutil
+from collections.abc import Callable
+from decimal import Decimal
+from pathlib import Path
+from typing import Any
+
+import pytest
+from quorate import Account, Amount, Asset, Client, errors, steps
+
+from network import ROOT, TYPESCRIPT, Devnet, run
+
+TABLE = json.loads((ROOT / "tests/amounts/table.json").read_text(encoding="utf-8"))
+ROWS = TABLE["amounts"]
+#: Either `units` and a list of `warnings`, or an `error`.
+Outcome = dict[str, Any]
+
+
+def check(row: dict[str, str], mode: str, outcome: Outcome) -> None:
+    expected = row[mode]
+    if expected in TABLE["errors"]:
+        assert TABLE["errors"][expected] in outcome.get("error", ""), (mode, row, outcome)
+    else:
+        assert outcome.get("units", "") + " warning" * len(outcome.get("warnings", [])) == expected, (mode, row, outcome)
+        assert all("is ambiguous" in warning for warning in outcome["warnings"])
+
+
+@pytest.fixture(scope="module")
+def assets(devnet: Devnet) -> dict[str, Asset]:
+    """The assets of the table by their symbols. Their issuer is an account of this module."""
+    with devnet.client() as client:
+        issuer = client.account(devnet.fund())
+        issued = {symbol: decimals for symbol, decimals in TABLE["decimals"].items() if symbol != "UNIT"}
+        created = [steps.create_asset(symbol, decimals, 10**6) for symbol, decimals in issued.items()]
+        client.account(devnet.admin).send([steps.set_account_roles(issuer, ["member", "issuer"])])
+        issuer.send(created)
+        return {"UNIT": client.native} | {symbol: client.asset(symbol, issuer=issuer) for symbol in issued}
+
+
+def transfer_step(devnet: Devnet, assets: dict[str, Asset], row: dict[str, str]) -> dict[str, str]:
+    return {"type": "transfer", "to": devnet.other.address.hex, "asset": assets[row["asset"]].id, "amount": row["text"]}
+
+
+def in_typescript(node_project: Path, transactions: list[Any]) -> Any:
+    program = shutil.copy(TYPESCRIPT / "test/amounts.js", node_project)
+    return json.loads(run("node", "--liftoff-only", program, input=json.dumps({"table": TABLE, "transactions": transactions})).stdout)
+
+
+def test_the_api_reads_the_table(devnet: Devnet, assets: dict[str, Asset]) -> None:
+    assert len(ROWS) == 200
+    for row in ROWS:
+        for mode, options in [("step", {}), ("strict", {"strict_amounts": True})]:
+            request = {"account": devnet.admin.address.hex, "nonce": 0, "instructions": [transfer_step(devnet, assets, row)], **options}
+            answer = devnet.rest("/v1/transactions/prepare", request)
+            if "error" in answer:
+                assert answer["error"]["data"]["reason"] == "bad_parameters"
+                check(row, mode, {"error": answer["error"]["message"]})
+            else:
+                check(row, mode, {"units": answer["instructions"][0]["amount"], "warnings": answer.get("amount_warnings", [])})
+
+
+def test_the_program_looks_up_decimals_and_reports_warnings_in_json(devnet: Devnet, assets: dict[str, Asset], tmp_path: Path) -> None:
+    def sign(*command: object, **variables: str) -> Outcome:
+        (out := tmp_path / "out.tx").unlink(missing_ok=True)
+        done = devnet.cli("tx", *command, "--account", devnet.admin.address, "--out", out, "--json", check=False, **variables)
+        report = json.loads(done.stderr or "{}")
+        if done.returncode:
+            return {"error": report["error"]["message"]}
+        signed = json.loads(out.read_text(encoding="utf-8"))["says"]["instructions"]
+        return {"units": next(step["amount"] for step in signed if step["type"] == "transfer"), "warnings": report.get("warnings", [])}
+
+    for row in (row for row in ROWS if row["asset"] == "EUR" and row["text"] in ("2500", "2500.5", "1.250 EUR")):
+        step = transfer_step(devnet, assets, row)
+        (file := tmp_path / "steps.json").write_text(json.dumps([step]))
+        transfer = ["transfer", "--to", step["to"], "--asset", step["asset"], "--amount", step["amount"]]
+        check(row, "command_line", sign(*transfer))
+        check(row, "strict", sign(*transfer, QUORATE_STRICT_AMOUNTS="1"))
+        check(row, "step", sign("steps", file))
+        check(row, "strict", sign("steps", file, "--strict-amounts"))
+
+
+def test_python_reads_the_table(caplog: pytest.LogCaptureFixture) -> None:
+    def outcome(read: Callable[[Any], Amount], value: object) -> Outcome:
+        caplog.clear()
+        try:
+            return {"units": str(read(value).units), "warnings": caplog.messages}
+        except errors.InvalidInput as error:
+            return {"error": str(error)}
+
+    for row in ROWS:
+        asset = Asset("ab" * 32, row["asset"], None, TABLE["decimals"][row["asset"]])
+        check(row, "sdk", outcome(asset, row["text"]))
+        check(row, "strict", outcome(asset.strict_amount, row["text"]))
+    euro = Asset("ab" * 32, "EUR", None, 2)
+    for read in (euro, euro.strict_amount):
+        for number, units in [(2500, "250000"), (Decimal("1.250"), "125")]:
+            assert outcome(read, number) == {"units": units, "warnings": []}
+
+
+def test_typescript_reads_the_table(node_project: Path) -> None:
+    for row, outcomes in zip(ROWS, in_typescript(node_project, [])["amounts"], strict=True):
+        check(row, "sdk", outcomes["sdk"])
+        check(row, "strict", outcomes["strict"])
+
+
+def test_movements_agree_with_the_statement(devnet: Devnet, client: Client, me: Account, node_project: Path) -> None:
+    bank = client.account(devnet.admin)
+    bank.send([steps.create_asset("MOVED", 2, 10**6, rules={"mint": True, "burn": True, "freeze": False})])
+    asset = client.asset("MOVED", issuer=bank)
+    bank.send([steps.link_address("asset", asset.id), steps.link_address("account", me)])
+    token_payment = bank.call(client.contract(asset), "transfer", me, asset("25.00"))
+    # JavaScript rounds this height to a number that is not a valid height.
+    steps_of_bank = [steps.require_height_below(2**64 - 1), steps.mint(me, asset("3.00")), steps.transfer(me, asset("1.00"), memo="Zürich")]
+    mixed = bank.send(steps_of_bank)
+    with pytest.raises(errors.TransactionFailed):
+        me.send([steps.transfer(bank, asset("1.00")), steps.transfer(bank, asset("99.00"))])
+    last = me.send([steps.burn(asset("0.50"))])
+    assert (token_payment.transfers, [one.units for one in mixed.transfers]) == ([], [100])
+
+    events = []
+    for event in client.events(account=me, since=str(token_payment.height - 1)):
+        events.append(event)
+        if event.id == last.id:
+            break
+    movements = [one for event in events for one in event.movements]
+    lines = client.statement(me, asset).movements
+    booked = [(one.to == me.address, one.units, one.memo, one.contract) for one in movements]
+    assert booked == [(True, 2500, "", True), (True, 300, "", False), (True, 100, "Zürich", False), (False, 50, "", False)]
+    assert booked == [(line.credit, line.amount.units, line.memo, line.contract) for line in lines]
+
+    notices = devnet.rest(f"/v1/events/poll?query=account%3D{me.address}&since={token_payment.height - 1}")["notices"]
+    rows = [[one.sender and one.sender.hex, one.to and one.to.hex, one.asset, str(one.units), one.memo, one.contract] for one in movements]
+    assert in_typescript(node_project, notices)["movements"] == rows
+    sent = [[one["from"], one["to"], one["asset"], one["amount"]] for notice in notices for one in notice["movements"]]
+    assert sent == [row[:4] for row in rows]
