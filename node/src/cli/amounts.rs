@@ -1,6 +1,3 @@
-//! The arguments that name amounts and assets. `quorate_procedures::amounts` converts them.
+//! The arguments that name amounts and assets.
 
-mod asset_argument;
-
-pub(crate) use asset_argument::AssetArg;
-pub(crate) use quorate_procedures::amounts::{Unit, Units, WrittenAmount};
+pub(crate) use quorate_procedures::amounts::{AssetArg, Unit, Units, WrittenAmount};

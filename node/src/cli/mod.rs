@@ -48,7 +48,6 @@ use parsing::{gist, without_empty};
 use quorate_engine::process::{PROBE_COMMAND, probe_store, restart_process};
 use quorate_ledger::{LedgerError, SledStore};
 use quorate_platform::output::Output;
-use quorate_procedures::links;
 use quorate_supervisor::{LAUNCH_COMMAND, MAINTENANCE_COMMAND};
 use serde_json::json;
 use std::path::PathBuf;

@@ -1,8 +1,8 @@
-//! An asset on the command line, given by its id, its symbol or its ERC-20 address.
+//! An asset that a user names by its id, its symbol or its ERC-20 address.
 
-use crate::cli::links::{name, unlinked_asset};
-use crate::error::CliError;
-use quorate_procedures::amounts::Units;
+use super::lookup::Units;
+use crate::error::Error;
+use crate::links::{name, unlinked_asset};
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::contracts::{AnyAddress, EthereumAddress, EthereumAddressView};
 use quorate_rpc_client::types::lists::ListAssets;
@@ -13,10 +13,13 @@ use quorate_types::text::shown;
 use quorate_types::{AccountId, Address, AssetId};
 use std::str::FromStr;
 
-/// An asset as the user gives it on the command line.
+/// An asset as the user names it.
 #[derive(Clone, Debug)]
-pub(crate) enum AssetArg {
+#[non_exhaustive]
+pub enum AssetArg {
+    /// The id of the asset.
     Id(AssetId),
+    /// A symbol, which different issuers can share.
     Symbol(String),
     /// The ERC-20 address of a ledger asset that its issuer has linked to the EVM, so that contracts can use
     /// it as a token.
@@ -25,9 +28,9 @@ pub(crate) enum AssetArg {
 
 /// Returns the asset in a node's response about an ERC-20 address. It needs no proof, because the address is
 /// derived from the asset's id.
-fn linked_asset(address: Address, found: Option<EthereumAddressView>) -> Result<AssetId, CliError> {
+fn linked_asset(address: Address, found: Option<EthereumAddressView>) -> Result<AssetId, Error> {
     let asset = found.and_then(|found| found.asset).filter(|asset| asset_address(*asset) == address);
-    asset.ok_or_else(|| CliError::Usage(format!("{}. Until then, give its id", unlinked_asset(address))))
+    asset.ok_or_else(|| Error::Usage(format!("{}. Until then, give its id", unlinked_asset(address))))
 }
 
 impl FromStr for AssetArg {
@@ -52,7 +55,7 @@ impl FromStr for AssetArg {
 
 impl AssetArg {
     /// Returns the asset's id. A symbol must belong to exactly one asset, because any issuer can reuse it.
-    pub(crate) fn find(&self, client: &Client) -> Result<AssetId, CliError> {
+    pub fn find(&self, client: &Client) -> Result<AssetId, Error> {
         let symbol = match self {
             Self::Id(id) => return Ok(*id),
             Self::Token(address) => {
@@ -71,10 +74,10 @@ impl AssetArg {
         };
         match &page.items[..] {
             [asset] if page.next.is_none() => Ok(asset.id),
-            [] => Err(CliError::Usage(format!(
+            [] => Err(Error::Usage(format!(
                 "no asset has the symbol {symbol:?}. List the assets with: quorate query assets"
             ))),
-            assets => Err(CliError::Usage(format!(
+            assets => Err(Error::Usage(format!(
                 "several assets have the symbol {symbol:?}. Give the id of one instead:\n{}{}",
                 assets.iter().map(choice).collect::<Vec<_>>().join("\n"),
                 if page.next.is_some() { "\nList the others with: quorate query assets" } else { "" }
@@ -84,12 +87,7 @@ impl AssetArg {
 
     /// Returns the id of an asset for a transaction instruction that only the asset's issuer can send, such
     /// as linking it to an ERC-20 address. A symbol selects one of the sender's own assets.
-    pub(crate) fn of_issuer(
-        &self,
-        sender: AccountId,
-        verb: &str,
-        units: &Units,
-    ) -> Result<AssetId, CliError> {
+    pub fn of_issuer(&self, sender: AccountId, verb: &str, units: &Units) -> Result<AssetId, Error> {
         let symbol = match self {
             Self::Id(id) => return Ok(*id),
             Self::Token(address) => {
@@ -102,9 +100,9 @@ impl AssetArg {
         };
         let id = quorate_types::codec::Text::new(symbol.as_str())
             .map(|symbol| quorate_types::state::asset_id(sender, &symbol))
-            .map_err(|error| CliError::Usage(format!("invalid asset symbol: {error}")))?;
+            .map_err(|error| Error::Usage(format!("invalid asset symbol: {error}")))?;
         units.label(id)?.map(|_| id).ok_or_else(|| {
-            CliError::Usage(format!(
+            Error::Usage(format!(
                 "only an asset's issuer can {verb} it, and {} has issued no asset with the symbol {symbol:?}. Check the \
                  symbol and --key",
                 name(sender)
@@ -113,10 +111,10 @@ impl AssetArg {
     }
 
     /// Checks that the asset which a node has chosen for a symbol has that symbol.
-    pub(crate) fn check_symbol(&self, proven: &str) -> Result<(), CliError> {
+    pub fn check_symbol(&self, proven: &str) -> Result<(), Error> {
         match self {
             Self::Symbol(symbol) if symbol.to_lowercase() != proven.to_lowercase() => {
-                Err(CliError::Usage(format!(
+                Err(Error::Usage(format!(
                     "the node returned the asset {proven:?} for the symbol {symbol:?}. Give the asset's id instead"
                 )))
             }
