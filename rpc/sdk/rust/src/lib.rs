@@ -47,6 +47,7 @@ mod multi_party;
 #[cfg(feature = "native")]
 mod native;
 pub mod private;
+mod proxy;
 mod reads;
 mod receipt;
 #[cfg(test)]
@@ -74,6 +75,7 @@ pub use multi_party::sign_file;
 pub use native::{
     ClientBuilder, FileCheckpoint, identity_from_file, save_proof, signer_from_file, signer_from_key,
 };
+pub use proxy::Proxy;
 pub use quorate_abi as abi;
 pub use quorate_keys as keys;
 pub use quorate_rpc_types as api;

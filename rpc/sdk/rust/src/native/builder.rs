@@ -109,7 +109,8 @@ impl ClientBuilder {
     /// Creates the client. It connects on the first request, which must run within a Tokio runtime.
     ///
     /// # Errors
-    /// Fails if a URL, a token, a certificate, the genesis document or `QUORATE_CONSENT` is invalid.
+    /// Fails if a URL, a token, a certificate, the genesis document or `QUORATE_CONSENT` is invalid, or if
+    /// [`Proxy::for_url`](crate::Proxy::for_url) refuses the proxy settings.
     pub fn build(mut self) -> Result<Client, Error> {
         if let Some(path) = &self.genesis_file {
             let text = File::open(path).and_then(|file| FileKind::GENESIS.read_text(&file));
@@ -122,7 +123,8 @@ impl ClientBuilder {
             Some(consent) => consent,
             None => std::env::var_os("QUORATE_CONSENT").unwrap_or_default().to_string_lossy().parse()?,
         };
-        let host = TokioHost::new(&self.settings.urls, self.tokens, &self.tls)?;
+        let host =
+            TokioHost::new(&self.settings.urls, self.tokens, &self.tls, |name| std::env::var(name).ok())?;
         Client::with_host(self.settings, host)
     }
 }

@@ -2,22 +2,29 @@
 
 use crate::error::Error;
 use crate::host::{BoxFuture, Host, RESPONSE_BYTES_MAX, Request, Response};
+use crate::proxy::Proxy;
 use http_body_util::{BodyExt, Full, Limited};
-use hyper::body::Bytes;
-use hyper::header::{AUTHORIZATION, CONTENT_TYPE, HeaderValue};
+use hyper::body::{Bytes, Incoming};
+use hyper::header::{AUTHORIZATION, CONTENT_TYPE, HOST, HeaderValue, PROXY_AUTHORIZATION};
+use hyper::http::uri::Authority;
 use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
 use hyper_util::client::legacy::Client;
-use hyper_util::client::legacy::connect::HttpConnector;
-use hyper_util::rt::{TokioExecutor, TokioTimer};
+use hyper_util::client::legacy::connect::proxy::Tunnel;
+use hyper_util::client::legacy::connect::{Connect, HttpConnector};
+use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use quorate_input::pem;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::{ClientConfig, RootCertStore};
 use std::hash::{BuildHasher, RandomState};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use tokio::net::TcpStream;
 
 type Failure = Box<dyn std::error::Error + Send + Sync>;
+type Post = hyper::Request<Full<Bytes>>;
+type Pool<C> = Client<HttpsConnector<C>, Full<Bytes>>;
 
 /// The PEM texts that configure TLS.
 #[derive(Default)]
@@ -48,46 +55,121 @@ impl Tls {
     }
 }
 
+/// The way to one node.
+enum Route {
+    Direct,
+    /// A proxy that receives each `http` request on a new connection.
+    Forward(Proxy),
+    /// A pool of `https` connections, each of which is a tunnel through a proxy.
+    Tunnel(Box<Pool<Tunnel<HttpConnector>>>),
+}
+
+struct Node {
+    url: String,
+    authorization: Option<HeaderValue>,
+    route: Route,
+}
+
 pub(super) struct TokioHost {
-    http: Client<HttpsConnector<HttpConnector>, Full<Bytes>>,
-    /// The URL and the `Authorization` header of each node.
-    nodes: Vec<(String, Option<HeaderValue>)>,
+    direct: Pool<HttpConnector>,
+    nodes: Vec<Node>,
+    bypasses_plain_proxy: AtomicBool,
     started: Instant,
 }
 
+fn tcp() -> HttpConnector {
+    let mut tcp = HttpConnector::new();
+    tcp.set_nodelay(true);
+    tcp.enforce_http(false);
+    tcp
+}
+
+/// Creates a pool of connections. It repeats only requests of which nothing was sent.
+fn pool<C>(tls: &ClientConfig, connector: C) -> Pool<C>
+where
+    HttpsConnector<C>: Connect + Clone,
+{
+    let builder = HttpsConnectorBuilder::new().with_tls_config(tls.clone()).https_or_http().enable_http1();
+    Client::builder(TokioExecutor::new())
+        .pool_timer(TokioTimer::new())
+        .build(builder.wrap_connector(connector))
+}
+
+fn tunnel(proxy: &Proxy) -> Result<Tunnel<HttpConnector>, Failure> {
+    let Proxy { host, port, authorization } = proxy;
+    let url =
+        if host.contains(':') { format!("http://[{host}]:{port}") } else { format!("http://{host}:{port}") };
+    let tunnel = Tunnel::new(url.parse()?, tcp());
+    Ok(match authorization {
+        Some(value) => tunnel.with_auth(value.parse()?),
+        None => tunnel,
+    })
+}
+
+async fn forward(proxy: &Proxy, mut post: Post) -> Result<hyper::Response<Incoming>, Failure> {
+    let host = post.uri().authority().map_or("", Authority::as_str).parse()?;
+    post.headers_mut().insert(HOST, host);
+    if let Some(value) = &proxy.authorization {
+        post.headers_mut().insert(PROXY_AUTHORIZATION, value.parse()?);
+    }
+    let stream = TcpStream::connect((&*proxy.host, proxy.port))
+        .await
+        .map_err(|error| format!("cannot connect to the proxy {}:{}: {error}", proxy.host, proxy.port))?;
+    stream.set_nodelay(true)?;
+    let (mut sender, connection) = hyper::client::conn::http1::handshake(TokioIo::new(stream)).await?;
+    tokio::spawn(connection);
+    Ok(sender.send_request(post).await?)
+}
+
 impl TokioHost {
-    pub(super) fn new(urls: &[String], tokens: Vec<Option<String>>, tls: &Tls) -> Result<Self, Error> {
+    /// Creates the host. `variable` reads the environment variables that select proxies.
+    pub(super) fn new(
+        urls: &[String],
+        tokens: Vec<Option<String>>,
+        tls: &Tls,
+        variable: impl Fn(&str) -> Option<String>,
+    ) -> Result<Self, Error> {
         let config = tls.config().map_err(|error| {
             Error::invalid(format_args!("cannot use the TLS certificate or key: {error}"))
         })?;
-        let mut tcp = HttpConnector::new();
-        tcp.set_nodelay(true);
-        tcp.enforce_http(false);
-        let connector = HttpsConnectorBuilder::new()
-            .with_tls_config(config)
-            .https_or_http()
-            .enable_http1()
-            .wrap_connector(tcp);
         let mut nodes = Vec::new();
         for (url, token) in urls.iter().zip(tokens) {
             let header =
                 token.map(|token| HeaderValue::try_from(format!("Bearer {}", token.trim()))).transpose();
-            let header = header
+            let authorization = header
                 .map_err(|_| Error::invalid("an API token contains characters that HTTP does not allow"))?;
-            nodes.push((url.trim_end_matches('/').to_owned(), header));
+            let route = match Proxy::for_url(url, &variable)? {
+                None => Route::Direct,
+                Some(proxy) if url.starts_with("http://") => Route::Forward(proxy),
+                Some(proxy) => {
+                    let tunnel = tunnel(&proxy).map_err(|error| {
+                        Error::invalid(format_args!("cannot use the proxy {}: {error}", proxy.host))
+                    })?;
+                    Route::Tunnel(Box::new(pool(&config, tunnel)))
+                }
+            };
+            nodes.push(Node { url: url.trim_end_matches('/').to_owned(), authorization, route });
         }
-        let http = Client::builder(TokioExecutor::new()).pool_timer(TokioTimer::new()).build(connector);
-        Ok(Self { http, nodes, started: Instant::now() })
+        let direct = pool(&config, tcp());
+        Ok(Self { direct, nodes, bypasses_plain_proxy: AtomicBool::new(false), started: Instant::now() })
     }
 
     async fn exchange(&self, request: Request) -> Result<Response, Failure> {
-        let (url, token) = &self.nodes[request.node];
+        let Node { url, authorization, route } = &self.nodes[request.node];
         let mut post =
             hyper::Request::post(format!("{url}{}", request.path)).header(CONTENT_TYPE, request.content_type);
-        if let Some(token) = token {
+        if let Some(token) = authorization {
             post = post.header(AUTHORIZATION, token);
         }
-        let (head, body) = self.http.request(post.body(Full::from(request.body))?).await?.into_parts();
+        let post = post.body(Full::from(request.body))?;
+        let response = match route {
+            Route::Tunnel(pool) => pool.request(post).await?,
+            Route::Forward(proxy) if !self.bypasses_plain_proxy.load(Ordering::SeqCst) => {
+                forward(proxy, post).await?
+            }
+            Route::Direct | Route::Forward(_) => self.direct.request(post).await?,
+        };
+        let (head, body) = response.into_parts();
         Ok(Response::new(
             head.status.as_u16(),
             Limited::new(body, RESPONSE_BYTES_MAX).collect().await?.to_bytes().into(),
@@ -124,5 +206,67 @@ impl Host for TokioHost {
 
     fn random(&self) -> u64 {
         getrandom::u64().unwrap_or_else(|_| RandomState::new().hash_one(SystemTime::now()))
+    }
+
+    fn bypass_plain_proxy(&self) {
+        self.bypasses_plain_proxy.store(true, Ordering::SeqCst);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Settings;
+    use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
+    use tokio::net::TcpListener;
+
+    /// Returns a listener, and a client of the URL whose variable `ALL_PROXY` names that listener.
+    async fn behind_proxy(url: &str) -> (TcpListener, crate::Client) {
+        let proxy = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let value = format!("http://ann:pass@{}", proxy.local_addr().unwrap());
+        let urls = vec![url.to_owned()];
+        let variable = |name: &str| (name == "ALL_PROXY").then(|| value.clone());
+        let host = TokioHost::new(&urls, vec![Some("token".to_owned())], &Tls::default(), variable).unwrap();
+        (proxy, crate::Client::with_host(Settings::new(urls), host).unwrap())
+    }
+
+    /// Accepts one request, responds with an empty result, and returns the request's head in lower case.
+    async fn serve(listener: &TcpListener) -> String {
+        let mut stream = BufReader::new(listener.accept().await.unwrap().0);
+        let mut head = String::new();
+        while stream.read_line(&mut head).await.unwrap() > "\r\n".len() {}
+        stream.write_all(b"HTTP/1.1 200 OK\r\ncontent-length: 13\r\n\r\n{\"result\":{}}").await.unwrap();
+        head.to_lowercase()
+    }
+
+    /// Returns the head of the first request that a listener receives while a call runs.
+    async fn head_of<T>(listener: &TcpListener, call: impl Future<Output = T>) -> String {
+        tokio::select! {
+            head = serve(listener) => head,
+            _ = call => panic!("the call ended without a request to this listener"),
+        }
+    }
+
+    #[tokio::test]
+    async fn http_is_forwarded_and_https_is_tunnelled_without_the_token() {
+        for (url, start, has_token) in [
+            ("http://127.0.0.1:1/api", "post http://127.0.0.1:1/api/ http/1.1\r\n", true),
+            ("https://127.0.0.1:1/api", "connect 127.0.0.1:1 http/1.1\r\n", false),
+        ] {
+            let (proxy, client) = behind_proxy(url).await;
+            let head = head_of(&proxy, client.chain_id()).await;
+            assert!(head.starts_with(start) && head.contains("host: 127.0.0.1:1\r\n"), "{head}");
+            assert!(head.contains("proxy-authorization: basic yw5uonbhc3m="), "{head}");
+            assert_eq!(head.contains("bearer token"), has_token, "{head}");
+        }
+    }
+
+    #[tokio::test]
+    async fn a_vault_without_tls_is_reached_directly() {
+        let node = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let (_proxy, client) = behind_proxy(&format!("http://{}", node.local_addr().unwrap())).await;
+        let vault = client.vault(client.clone()).unwrap();
+        let head = head_of(&node, vault.status()).await;
+        assert!(head.starts_with("post / http/1.1") && !head.contains("proxy"), "{head}");
     }
 }
