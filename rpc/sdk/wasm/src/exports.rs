@@ -1,4 +1,4 @@
-//! The two functions that the host language calls in this WebAssembly module. Its messages (frames) pass
+//! The functions that the host language calls in this WebAssembly module. Its messages (frames) pass
 //! through the exported memory.
 
 #![allow(unsafe_code, reason = "an export has its own name, which `no_mangle` keeps")]
@@ -8,15 +8,39 @@ use std::cell::RefCell;
 thread_local! {
     static INPUT: RefCell<Vec<u8>> = const { RefCell::new(Vec::new()) };
     static OUTPUT: RefCell<Vec<u8>> = const { RefCell::new(Vec::new()) };
+    static CLAIMED: RefCell<Vec<Vec<u8>>> = const { RefCell::new(Vec::new()) };
 }
 
-/// Resizes the input buffer, and returns its address. The address is valid until the next call of this function.
+/// Replaces the input buffer, frees the last output frame, and returns the buffer's address. The address is valid until the
+/// next call of this function.
 #[unsafe(no_mangle)]
 extern "C" fn reserve(capacity: usize) -> *mut u8 {
-    INPUT.with_borrow_mut(|input| {
-        input.resize(capacity, 0);
-        input.as_mut_ptr()
+    OUTPUT.take();
+    INPUT.take();
+    INPUT.set(vec![0; capacity]);
+    INPUT.with_borrow_mut(Vec::as_mut_ptr)
+}
+
+/// Allocates unused bytes until the next call of `release`, and returns their address, or 0 if there are not so many.
+///
+/// WebAssembly's memory cannot shrink. The host finds its free parts this way, and returns their pages to the system.
+#[unsafe(no_mangle)]
+extern "C" fn claim(bytes: usize) -> *mut u8 {
+    CLAIMED.with_borrow_mut(|claimed| {
+        let mut block = Vec::new();
+        if claimed.try_reserve(1).is_err() || block.try_reserve_exact(bytes).is_err() {
+            return std::ptr::null_mut();
+        }
+        let address = block.as_mut_ptr();
+        claimed.push(block);
+        address
     })
+}
+
+/// Frees everything that `claim` has allocated.
+#[unsafe(no_mangle)]
+extern "C" fn release() {
+    CLAIMED.take();
 }
 
 /// Processes and then erases the frame in the input buffer, which follows its length there. Afterwards the buffer starts with

@@ -15,7 +15,7 @@ use quorate_sdk::types::transaction::KeyWitness;
 use quorate_sdk::types::{
     AccountId, Amount, ChainId, Height, PublicKey, Step, Transaction, TransactionBody, Word,
 };
-use quorate_sdk::{Asset, Error, ErrorKind, TransactionFile, WholeStatement};
+use quorate_sdk::{Asset, Error, ErrorKind, Proxy, TransactionFile, WholeStatement, merge_files};
 use serde_json::{Value, json};
 
 /// Runs the SDK operation with this name, or returns `None` if it is not one of this module.
@@ -61,7 +61,17 @@ pub(crate) fn run(operation: &str, arguments: &Value) -> Option<Outcome> {
         "verify_logs" => contract_proofs::verify_logs,
         "verify_disclosure" => crate::private::verify_disclosure,
         "attach_signature" => attach_signature,
+        "merge_transaction_files" => |arguments| {
+            let mut file = transaction_file(arguments)?;
+            merge_files(&mut file, &transaction_file(&arguments["other"])?)?;
+            Ok(file_json(&file))
+        },
+        "remove_signature" => remove_signature,
         "read_transaction_file" => |arguments| Ok(file_json(&transaction_file(arguments)?)),
+        "proxy" => |arguments| {
+            let variable = |name: &str| arguments["variables"][name].as_str().map(str::to_owned);
+            Ok(json!(Proxy::for_url(&argument::<String>(arguments, "url")?, variable)?))
+        },
         "check_vectors" => crate::vectors::check,
         _ => return crate::keys::run(operation, arguments),
     };
@@ -140,6 +150,16 @@ fn attach_signature(arguments: &Value) -> Outcome {
     let witness = argument::<KeySignature>(arguments, "signature")?.to_witness(&file.signing_bytes());
     file.add(witness.map_err(Error::invalid)?);
     file.check_signatures().map_err(Error::invalid)?;
+    Ok(file_json(&file))
+}
+
+fn remove_signature(arguments: &Value) -> Outcome {
+    let mut file = transaction_file(arguments)?;
+    let key = PublicKey(argument::<AccountId>(arguments, "key")?.0);
+    if !file.keys().contains(&key) {
+        return Err(Error::invalid(format_args!("the file has no signature by {key}")));
+    }
+    file.remove(key);
     Ok(file_json(&file))
 }
 

@@ -55,6 +55,8 @@ pub(crate) async fn run(operation: &str, arguments: &Value) -> Outcome {
         "height_at" => json!(client.height_at(argument(arguments, "time")?).await?),
         "poll_events" => json!(client.poll_events(&text("query")?, argument(arguments, "since")?).await?),
         "review" => json!(client.review(&transaction_file(arguments)?).await?),
+        "approvals" => json!(client.approvals(&transaction_file(arguments)?).await?),
+        "approve" => approve(client, arguments).await?,
         "submit" => json!(client.submit(&transaction_file(arguments)?).await?),
         "send" => json!(account(client, arguments)?.send(steps(arguments)?, options(arguments)?).await?),
         "prepare" => {
@@ -87,6 +89,12 @@ pub(crate) async fn run(operation: &str, arguments: &Value) -> Outcome {
         }
         _ => return Err(Error::invalid(format_args!("there is no operation {operation:?}"))),
     })
+}
+
+async fn approve(client: &Client, arguments: &Value) -> Outcome {
+    let mut file = transaction_file(arguments)?;
+    client.approve(&mut file, &EffectSigner(argument(arguments, "signer")?)).await?;
+    Ok(file_json(&file))
 }
 
 fn connect(arguments: &Value) -> Outcome {
