@@ -1,8 +1,13 @@
 """The fixtures that the SDK tests share."""
 
+import os
+
 import pytest
 
 from network import WORK, Devnet, run
+
+# The SDKs follow the machine's proxy settings, which package managers still need.
+os.environ["no_proxy"] = "127.0.0.1,localhost," + os.environ.get("no_proxy", os.environ.get("NO_PROXY", ""))
 
 
 @pytest.fixture(scope="session")

@@ -4,7 +4,7 @@ import asyncio
 import json
 
 import pytest
-from quorate import AsyncClient, Proof, Signer, errors, steps
+from quorate import AsyncClient, Proof, Signer, encoding, errors, steps
 
 from network import VAULT, Proxy
 
@@ -113,6 +113,17 @@ def test_a_node_cannot_lie_about_a_variable(devnet, vault):
         client.contract(vault.address, VAULT).variable("limit")
 
 
+def test_a_review_shows_the_symbol_and_decimals_that_a_contract_reports(client, owner, vault):
+    # The contract returns the text USD for `symbol()`, and 6 for any other call.
+    runtime = "5f3560e01c6395d89b4114601657" + "60065f5260205ff3" + "5b60205f52630355534460235260605ff3"
+    code = f"60{len(runtime) // 2:02x}8060095f395ff3{runtime}"
+    owner.send([steps.deploy_contract(code)])
+    transfer = "a9059cbb" + f"{0x34:064x}{1_500_000:064x}"
+    for address, is_token in [(encoding.contract_address(code), True), (vault.address, False)]:
+        review = str(client.review(owner.prepare([steps.call_contract(address, input=transfer, gas=100_000)])))
+        assert "pays 1500000 units of the token" in review and ("so 1500000 units are 1.500000 USD" in review) == is_token
+
+
 def test_a_linked_asset_needs_no_abi_or_layout(devnet):
     async def main():
         async with AsyncClient(devnet.urls, genesis=devnet.genesis) as client:
@@ -131,5 +142,12 @@ def test_a_linked_asset_needs_no_abi_or_layout(devnet):
             assert (await token.variable("symbol")).value == "SDKPY"
             for receipt, units in [(paid, 500), (called, 125)]:
                 assert [log.args["value"] for log in (await receipt.proof()).verify_logs(devnet.genesis, address=asset).logs] == [units]
+
+            file = await holder.prepare([token.step("transfer", "0x" + "34" * 20, 125), token.step("approve", "0x" + "34" * 20, 2**256 - 1)])
+            review, offline = str(await client.review(file)), str(file.describe())
+            assert "pays 1.25 SDKPY issued by" in review and "pays 125 units of the token" in offline
+            assert "Step 2 is an unlimited approval" in review and "Step 2 is an unlimited approval" in offline
+            decoded = await client.api.decode_tx(file.content["body"])
+            assert "pays 1.25 SDKPY issued by" in "".join(decoded["description"]["lines"])
 
     asyncio.run(main())

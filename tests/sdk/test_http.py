@@ -26,13 +26,19 @@ def exchange(response, times=1, **request):
                     connection.recv(1)
                 else:
                     connection.sendall(response)
+            closed.release()
 
-    requests = []
+    def post():
+        answer = connections.post(REQUEST | request, b"{}")
+        closed.acquire()
+        return answer
+
+    requests, closed = [], threading.Semaphore(0)
     with socket.create_server(("127.0.0.1", port := free_ports())) as listener:
         threading.Thread(target=serve, daemon=True).start()
         connections = Connections(Node(f"http://127.0.0.1:{port}/a%20b/ü/", token="secret"))
         try:
-            return [connections.post(REQUEST | request, b"{}") for _ in range(times)][-1], requests
+            return [post() for _ in range(times)][-1], requests
         finally:
             connections.close()
 
@@ -59,6 +65,21 @@ def test_every_framing_is_read_and_a_closed_connection_is_replaced(response):
 def test_an_incomplete_or_invalid_response_is_an_error(response):
     with pytest.raises(OSError, match="closed before the end|not valid HTTP"):
         exchange(response)
+
+
+def test_a_committed_payment_whose_response_is_lost_is_not_reported_as_rejected(devnet):
+    def hook(request, forward):
+        if request["method"] != "broadcast_tx_sync":
+            return forward()
+        if sent:
+            return {"error": {"code": 1, "message": "the keys have changed", "data": {"reason": "unauthorised"}}}
+        sent.append(forward())
+        return None
+
+    sent = []
+    with Proxy(devnet.urls[0], hook) as proxy, devnet.client([proxy.url]) as client:
+        receipt = client.account(devnet.fund()).transfer(devnet.other, client.native(1))
+    assert receipt.id == sent[0]["result"]["id"]
 
 
 def test_a_silent_server_times_out():

@@ -16,7 +16,7 @@ from ._signatures import Assertion, KeyKind
 from ._signers import CallbackSigner, CommandSigner, LocalSigner, Pkcs11Signer, Signer
 from ._solidity import Contract
 from ._statements import Movement, Statement
-from ._transaction_file import Description, TransactionFile
+from ._transaction_file import Approval, Approvals, Description, TransactionFile
 from ._values import Address, AddressLike, Amount, Asset
 from .errors import QuorateError
 
@@ -25,6 +25,8 @@ __all__ = [
     "Address",
     "AddressLike",
     "Amount",
+    "Approval",
+    "Approvals",
     "Assertion",
     "Asset",
     "AssetMovement",

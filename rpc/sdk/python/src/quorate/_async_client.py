@@ -29,7 +29,7 @@ from ._proofs import Proof, genesis_hex
 from ._records import Committed, Event, Payment
 from ._signers import Signer
 from ._statements import Statement
-from ._transaction_file import Description, TransactionFile
+from ._transaction_file import Approval, Approvals, Description, TransactionFile
 from ._values import Address, AddressLike, Amount, Asset, asset_id
 from .errors import InvalidInput, QuorateError, Unverified, from_core
 
@@ -119,7 +119,7 @@ class AsyncClient:
         node, settings = Node(url, token, tls), {"url": url, "timeout_ms": round(timeout * 1000)}
         check_token(node)
         self._core.run("private_connect", vault=settings)
-        return AsyncVault(self._vault_drivers.setdefault(node, AsyncDriver(self._core, [node])), settings)
+        return AsyncVault(self._vault_drivers.setdefault(node, AsyncDriver(self._core, [node], is_vault=True)), settings)
 
     async def sign_vaults(self, descriptor: api.VaultDescriptor, identity: Signer) -> api.StepInput:
         """Signs a vault descriptor with the organisation's identity key, and returns the step that publishes it."""
@@ -230,8 +230,18 @@ class AsyncClient:
         return Proof((await self._driver.run("proof", {"method": method, "params": params})).encode())
 
     async def review(self, file: TransactionFile) -> Description:
-        """Describes a transaction file for a signer, with the symbols, issuers and decimals that the chain has."""
+        """Describes a transaction file for a signer, with the symbols and decimals that the chain has, and counts its approvals."""
         return Description(**await self._driver.run("review", {"file": file.data.hex()}))
+
+    async def approvals(self, file: TransactionFile) -> Approvals:
+        """Checks a transaction file against the current nonce, keys and thresholds of its accounts."""
+        found = await self._driver.run("approvals", {"file": file.data.hex()})
+        return Approvals([Approval(**one) for one in found["accounts"]], found["void"], found["foreign"])
+
+    async def approve(self, file: TransactionFile, signer: Signer) -> TransactionFile:
+        """Returns a copy with one more signature, or raises `InvalidInput` if the file is void or the key cannot sign for it."""
+        signed = await self._driver.run("approve", {"file": file.data.hex(), "signer": signer.public_key}, [signer])
+        return TransactionFile(signed["text"])
 
     async def submit(self, file: TransactionFile) -> AsyncReceipt:
         """Submits a transaction file, and returns its receipt once it has succeeded. It is safe to repeat this.

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import asyncio
+import os
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any
 
 from ._core import Core, failure
 from ._driver import signer_of
-from ._http import RESPONSE_BYTES, Node
+from ._http import RESPONSE_BYTES, Node, proxy_for
 from ._signatures import key_signature
 from ._signers import Signer
 from .errors import InvalidInput
@@ -20,10 +20,12 @@ if TYPE_CHECKING:
 class AsyncDriver:
     """Runs operations on one instance of the core. Any number of tasks of one event loop can use it at once."""
 
-    def __init__(self, core: Core, nodes: Sequence[Node]) -> None:
+    def __init__(self, core: Core, nodes: Sequence[Node], *, is_vault: bool = False) -> None:
         self._is_closed = False
         self._core, self._nodes = core, nodes
-        self._session: aiohttp.ClientSession | None = None
+        self._proxies = [proxy_for(core, node, is_vault=is_vault) for node in nodes]
+        #: The session of each process. A forked process neither uses nor closes its parent's, which shares its sockets.
+        self._sessions: dict[int, aiohttp.ClientSession] = {}
 
     async def run(self, operation: str, arguments: dict[str, Any], signers: Sequence[Signer] = ()) -> Any:
         """Runs an operation to its end, and returns its result."""
@@ -47,19 +49,30 @@ class AsyncDriver:
                 return {"signatures": [key_signature(signer.public_key, one) for one in await signer.sign_many_async(messages)]}, b""
             except Exception as error:  # noqa: BLE001 (only the core knows whether earlier transactions are under way)
                 return failure(error), b""
+        import asyncio
+
         await asyncio.sleep(effect["sleep_ms"] / 1000)
         return {}, b""
 
     async def _post(self, request: dict[str, Any], body: bytes) -> tuple[dict[str, Any], bytes]:
-        # The import takes a quarter of a second, which users of the blocking client are spared.
+        # The imports take a third of a second, which users of the blocking client are spared.
+        import asyncio
+
         import aiohttp
 
-        self._session = self._session or aiohttp.ClientSession(cookie_jar=aiohttp.DummyCookieJar())
-        node, content = self._nodes[request["node"]], bytearray()
+        if (session := self._sessions.get(os.getpid())) is None:
+            session = self._sessions[os.getpid()] = aiohttp.ClientSession(cookie_jar=aiohttp.DummyCookieJar())
+        node, proxy, content = self._nodes[request["node"]], self._proxies[request["node"]], bytearray()
         url, timeout = node.url.rstrip("/") + request["path"], aiohttp.ClientTimeout(total=request["timeout_ms"] / 1000)
+        headers = node.headers(request)
+        route: dict[str, Any] = {"proxy": proxy.url} if proxy else {}
+        if proxy and url.startswith("https://"):
+            route["proxy_headers"] = proxy.headers
+        elif proxy:
+            headers |= proxy.headers
         try:
-            async with self._session.post(
-                url, data=body, headers=node.headers(request), timeout=timeout, allow_redirects=False, ssl=node.tls or True
+            async with session.post(
+                url, data=body, headers=headers, timeout=timeout, allow_redirects=False, ssl=node.tls or True, **route
             ) as response:
                 async for chunk in response.content.iter_any():
                     content += chunk
@@ -72,6 +85,5 @@ class AsyncDriver:
     async def close(self) -> None:
         """Closes the connections, and ends the event streams."""
         self._is_closed = True
-        session, self._session = self._session, None
-        if session:
+        if session := self._sessions.pop(os.getpid(), None):
             await session.close()

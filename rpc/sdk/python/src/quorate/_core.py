@@ -7,28 +7,24 @@ import functools
 import itertools
 import json
 import os
-import struct
-import threading
 import time
 from datetime import date, datetime
-from importlib import resources
-from typing import Any, cast
+from typing import Any
 
 import wasmtime
 
-from .errors import InvalidInput, from_core
+from ._compiler import compiled
+from ._files import MIB
+from ._forks import ForkSafeLock
+from ._instance import Instance
+from .errors import InvalidInput, QuorateError, from_core
 
-_compiling = threading.Lock()
+#: An instance whose memory has grown beyond this size gives it back.
+KEPT_BYTES = 32 * MIB
+#: The input after which a large instance looks for free memory again.
+INPUT_BETWEEN_TRIMS = MIB
 
-
-@functools.cache
-def _module() -> tuple[wasmtime.Engine, wasmtime.Module]:
-    config = wasmtime.Config()
-    # Without the cache, each process compiles the module again, which takes about a second.
-    with contextlib.suppress(wasmtime.WasmtimeError):
-        config.cache = True
-    engine = wasmtime.Engine(config)
-    return engine, wasmtime.Module(engine, resources.files("quorate").joinpath("core.wasm").read_bytes())
+_compiling = ForkSafeLock()
 
 
 def _as_json(value: object) -> str:
@@ -46,49 +42,84 @@ def _as_json(value: object) -> str:
 _encode = json.JSONEncoder(separators=(",", ":"), default=_as_json).encode
 
 
+def _header(task: int, fields: dict[str, Any]) -> bytes:
+    clocks = {"task": task, "elapsed_ms": time.monotonic_ns() // 1_000_000, "unix_ms": time.time_ns() // 1_000_000}
+    return _encode(clocks | fields).encode()
+
+
+def _interrupted(cause: str) -> QuorateError:
+    return QuorateError(f"the call was interrupted, because {cause}", {"retry_safe": False})
+
+
 class Core:
-    """One instance of the module. Any thread can use it."""
+    """One instance of the module. Any thread can use it, and so can a forked process."""
 
-    def __init__(self) -> None:
+    def __init__(self, *, is_stateless: bool = False) -> None:
+        """Creates an instance. A stateless one is replaced when it fails or grows large."""
+        self._lock, self._is_stateless = ForkSafeLock(), is_stateless
         with _compiling:
-            engine, module = _module()
-        self._store = wasmtime.Store(engine)
-        exports = wasmtime.Instance(self._store, module, []).exports(self._store)
-        self._memory = cast("wasmtime.Memory", exports["memory"])
-        self._reserve = cast("wasmtime.Func", exports["reserve"])
-        self._exchange = cast("wasmtime.Func", exports["exchange"])
-        self._lock = threading.Lock()
+            self._compiled = compiled()
+            self._instance: Instance | None = Instance(*self._compiled)
         self._tasks = itertools.count()
-        self._capacity = self._input = 0
-        self._view = self._map()
-
-    def _map(self) -> memoryview:
-        """Returns the instance's memory. The view is valid until the memory grows."""
-        return memoryview(self._memory.get_buffer_ptr(self._store)).cast("B")
-
-    def _call(self, function: wasmtime.Func, *arguments: int) -> Any:
-        """Calls a function, and renews the view if the memory has grown."""
-        try:
-            return function(self._store, *arguments)
-        finally:
-            if self._memory.data_len(self._store) != len(self._view):
-                self._view = self._map()
+        self._waiting: set[int] = set()
+        self._process = os.getpid()
+        self._is_running = False
+        self._untrimmed_input = 0
 
     def exchange(self, task: int, fields: dict[str, Any], body: bytes = b"") -> tuple[dict[str, Any], bytes]:
         """Starts, resumes or cancels a task, and returns its next effect or its result."""
-        clocks = {"task": task, "elapsed_ms": time.monotonic_ns() // 1_000_000, "unix_ms": time.time_ns() // 1_000_000}
-        header = _encode(clocks | fields).encode()
-        frame = b"".join(((len(header) + 1 + len(body)).to_bytes(4, "little"), header, b"\n", body))
+        header = _header(task, fields)
         with self._lock:
-            if len(frame) > self._capacity:
-                capacity = max(2 * len(frame), 64 * 1024)
-                self._input, self._capacity = self._call(self._reserve, capacity) & 0xFFFFFFFF, capacity
-            self._view[self._input : self._input + len(frame)] = frame
-            self._call(self._exchange)
-            start, length = struct.unpack_from("<II", self._view, self._input)
-            output = bytes(self._view[start : start + length])
-        header, _, rest = output.partition(b"\n")
-        return json.loads(header.decode()), rest
+            if self._is_running:
+                raise _interrupted("a signal handler or finalizer used the SDK during another call")
+            try:
+                self._is_running = True
+                if self._process != os.getpid():
+                    self._cancel_inherited_tasks()
+                if "result" in fields and task not in self._waiting:
+                    raise _interrupted("the process was forked, or another call ran out of memory")
+                return self._advance(task, header, body)
+            except wasmtime.Trap as trap:
+                self._discard()
+                raise _interrupted("the SDK's core has stopped, which usually means that it ran out of memory") from trap
+            finally:
+                self._is_running = False
+
+    def _advance(self, task: int, header: bytes, body: bytes) -> tuple[dict[str, Any], bytes]:
+        if self._instance is None:
+            if not self._is_stateless:
+                raise _interrupted("an earlier call ran out of memory. Create a new client")
+            self._instance = Instance(*self._compiled)
+        self._untrimmed_input += len(header) + len(body)
+        self._waiting.add(task)
+        line, _, rest = self._instance.exchange(header, body).partition(b"\n")
+        effect = json.loads(line.decode())
+        if "done" in effect or "error" in effect:
+            self._waiting.remove(task)
+            self._give_back_memory(self._instance)
+        return effect, rest
+
+    def _give_back_memory(self, instance: Instance) -> None:
+        if instance.memory_bytes <= KEPT_BYTES:
+            return
+        if self._is_stateless and not self._waiting:
+            self._discard()
+        elif self._untrimmed_input > INPUT_BETWEEN_TRIMS:
+            # A client keeps its instance, or else a node could make it forget the heights and validator sets that it has seen.
+            self._untrimmed_input = 0
+            instance.trim()
+
+    def _cancel_inherited_tasks(self) -> None:
+        """Frees the nonces of the parent's tasks, which nothing resumes in a forked process."""
+        for task in list(self._waiting):
+            self._advance(task, _header(task, {}), b"")
+        self._process = os.getpid()
+
+    def _discard(self) -> None:
+        instance, self._instance = self._instance, None
+        self._waiting.clear()
+        if instance:
+            instance.close()
 
     def task(self, operation: str, arguments: dict[str, Any]) -> Task:
         """Starts an operation."""
@@ -125,20 +156,17 @@ class Task:
     def cancel(self) -> None:
         """Ends the task if it is still waiting."""
         if self.is_waiting:
-            self._core.exchange(self._number, {})
+            # A core that has stopped holds no nonces.
+            with contextlib.suppress(QuorateError):
+                self._core.exchange(self._number, {})
 
 
 @functools.cache
 def shared() -> Core:
     """Returns the instance for operations that keep no state."""
-    return Core()
+    return Core(is_stateless=True)
 
 
 def failure(error: BaseException) -> dict[str, Any]:
     """Returns the result of an effect that raised an exception."""
     return {"failure": f"{type(error).__name__}: {error}".encode(errors="replace").decode().removesuffix(": ")}
-
-
-if hasattr(os, "register_at_fork"):
-    # Another thread may have held the instance's lock at the time of the fork.
-    os.register_at_fork(after_in_child=shared.cache_clear)

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from ._core import Core, failure
-from ._http import Connections, Node
+from ._http import Connections, Node, proxy_for
 from ._signatures import key_signature
 from ._signers import Signer
 from .errors import InvalidInput
@@ -21,10 +21,10 @@ def signer_of(request: dict[str, Any], signers: Sequence[Signer]) -> tuple[Signe
 class Driver:
     """Runs operations on one instance of the core. Any number of threads can use it at once."""
 
-    def __init__(self, core: Core, nodes: Sequence[Node]) -> None:
+    def __init__(self, core: Core, nodes: Sequence[Node], *, is_vault: bool = False) -> None:
         self._is_closed = False
         self._core = core
-        self._connections = [Connections(node) for node in nodes]
+        self._connections = [Connections(node, proxy_for(core, node, is_vault=is_vault)) for node in nodes]
 
     def run(self, operation: str, arguments: dict[str, Any], signers: Sequence[Signer] = ()) -> Any:
         """Runs an operation to its end, and returns its result."""

@@ -2,19 +2,18 @@
 
 from __future__ import annotations
 
-import asyncio
 import getpass
 import importlib
 import os
 import subprocess
 import sys
-import threading
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Sequence
 from typing import Any
 
 from . import _files
 from ._core import Core, shared
+from ._forks import ForkSafeLock
 from ._signatures import KeyKind, key_name, signing_input
 from ._values import Address
 from .errors import InvalidInput, SignerFailed
@@ -45,6 +44,9 @@ class Signer(ABC):
 
     async def sign_many_async(self, messages: Sequence[bytes]) -> list[bytes]:
         """Signs for the async client. By default, it runs `sign_many` on another thread."""
+        # Programs that use only the blocking client start faster without this import.
+        import asyncio
+
         return await asyncio.to_thread(self.sign_many, messages)
 
     def __repr__(self) -> str:
@@ -186,7 +188,7 @@ class Pkcs11Signer(Signer):
             pkcs11: Any = importlib.import_module("pkcs11")
         except ImportError as error:
             raise SignerFailed("signing through PKCS#11 needs the package python-pkcs11, which is the extra `pkcs11`") from error
-        self._lock = threading.Lock()
+        self._lock = ForkSafeLock()
         self._mechanism = pkcs11.Mechanism.EDDSA if self.kind == "ed25519" else pkcs11.Mechanism.ECDSA
         key_type = pkcs11.KeyType.EC_EDWARDS if self.kind == "ed25519" else pkcs11.KeyType.EC
         try:
@@ -203,5 +205,6 @@ class Pkcs11Signer(Signer):
 
     def sign(self, message: bytes) -> bytes:
         """Signs within the token."""
+        content = signing_input(self.kind, message)
         with self._lock:
-            return bytes(self._key.sign(signing_input(self.kind, message), mechanism=self._mechanism))
+            return bytes(self._key.sign(content, mechanism=self._mechanism))

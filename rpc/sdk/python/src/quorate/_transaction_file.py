@@ -26,6 +26,34 @@ class Description:
         return "\n".join([*self.lines, *(f"Warning: {warning}" for warning in self.warnings)])
 
 
+@dataclass(frozen=True)
+class Approval:
+    """The signatures that one account has given to a transaction."""
+
+    #: The address of the sender, the sponsor or the actor of a step, in hexadecimal.
+    account: str
+    #: The total weight of the account's keys that have a valid signature in the file.
+    weight: int
+    #: The weight that the account needs.
+    threshold: int
+    #: The account's keys that have signed.
+    signed: list[str]
+    #: The account's other keys.
+    missing: list[str]
+
+
+@dataclass(frozen=True)
+class Approvals:
+    """The state of a transaction file on the chain."""
+
+    #: The accounts that must sign, starting with the sender. Before the chain's first block, a verifying client lists none.
+    accounts: list[Approval]
+    #: The reason why the file cannot be committed any more, if its nonce is used or it has expired.
+    void: str | None
+    #: The keys in the file that may not sign it. Nodes reject the transaction until their signatures are removed.
+    foreign: list[str]
+
+
 class TransactionFile:
     """A transaction with the signatures that it has collected so far."""
 
@@ -60,3 +88,11 @@ class TransactionFile:
         """Returns a copy with a signature that was made elsewhere, such as by a wallet or, as an `Assertion`, by a passkey."""
         converted = key_signature(Address(key).hex, signature)
         return TransactionFile(shared().run("attach_signature", file=self.data.hex(), signature=converted)["text"])
+
+    def merge(self, other: TransactionFile) -> TransactionFile:
+        """Returns a copy that also has the signatures of another copy of the same transaction. This needs no node."""
+        return TransactionFile(shared().run("merge_transaction_files", file=self.data.hex(), other={"file": other.data.hex()})["text"])
+
+    def remove_signature(self, key: AddressLike) -> TransactionFile:
+        """Returns a copy without the signature of a key. Copies that others hold keep it, so this withdraws no approval."""
+        return TransactionFile(shared().run("remove_signature", file=self.data.hex(), key=key)["text"])
