@@ -41,7 +41,8 @@ def test_a_guide_prints_what_it_shows(fresh, page, language, command):
     is_first = page.startswith("first") and language != "sh"
     assert not is_first or len([line for line in code[0].splitlines() if line]) <= 10
     # A tutorial's blocks are the parts of one program, and the blocks of the other guides are alternatives.
-    for program in code if is_first else ["\n".join(code)]:
+    # The second block of the TypeScript guide needs a browser.
+    for program in code[: 1 if language == "js" else None] if is_first else ["\n".join(code)]:
         (fresh.directory / command[-1]).write_text(program)
         printed = run(*command, cwd=fresh.directory, env=fresh.environment()).stdout
         assert expected_output(page).search(printed), printed

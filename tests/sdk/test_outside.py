@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from guides import blocks, expected_output
-from network import ROOT, WORK, needs, run
+from network import ROOT, WORK, link_package, needs, run
 
 pytestmark = pytest.mark.outside
 CLIENTS = Path(__file__).with_name("generated")
@@ -32,6 +32,20 @@ def test_typescript_installs_from_git(devnet, tmp_path):
     run("npm", "install", "--no-audit", "--no-fund", f"git+file://{ROOT}#{commit}::path:rpc/sdk/typescript", cwd=tmp_path)
     (tmp_path / "pay.mjs").write_text(blocks("first-transaction-typescript.md", "js", devnet)[0])
     check_guide(devnet, "first-transaction-typescript.md", "node", tmp_path / "pay.mjs")
+
+
+def test_jest_loads_the_package_without_settings(devnet, tmp_path):
+    (tmp_path / "package.json").write_text("{}")
+    run("npm", "install", "--no-audit", "--no-fund", next(WORK.glob("packages/*.tgz")), cwd=tmp_path)
+    link_package(tmp_path, "jest", "30.2.0")
+    (tmp_path / "pay.test.js").write_text(f"""
+        const {{ Client, Signer }} = require("quorate");
+        test("a payment succeeds", async () => {{
+          const q = new Client("{devnet.urls[0]}", {{ genesis: "{devnet.genesis}" }});
+          const me = q.account(await Signer.fromFile("{devnet.keys[1]}"));
+          expect((await me.transfer("{devnet.admin.address}", q.native.amount("1"))).succeeded).toBe(true);
+        }}, 60_000);""")
+    assert "1 passed" in run("node", "node_modules/jest/bin/jest.js", cwd=tmp_path, env=devnet.environment()).stderr
 
 
 @pytest.mark.parametrize("source", ["git", "archive"])

@@ -12,7 +12,7 @@ from decimal import Decimal
 import pytest
 from quorate import Address, AsyncClient, Client, Payment, Proof, Signer, TransactionFile, errors, steps
 
-from network import Devnet, free_ports, until
+from network import Devnet, free_ports, run, until
 
 
 def test_a_repeated_payment_returns_the_first_receipt_and_other_steps_conflict(devnet, client, me):
@@ -130,6 +130,21 @@ def test_a_file_passes_between_the_sdk_and_the_command_line(devnet, client, me, 
     assert "success" in devnet.cli("tx", "submit", path, "--wait").stdout
 
 
+def test_approvals_are_counted_merged_and_removed(devnet, client, me):
+    ann, ben, eve = (Signer.generate() for _ in range(3))
+    me.send([steps.set_account_keys(me, [{"key": one.public_key, "weight": 1} for one in (ann, ben)], 2)])
+    by_ann = client.account(ann, address=me).prepare([steps.transfer(devnet.other, client.native(1))])
+    [approval] = client.approvals(by_ann).accounts
+    assert (approval.weight, approval.threshold, approval.missing) == (1, 2, [ben.public_key]) and "1 of 2" in str(client.review(by_ann))
+    with pytest.raises(errors.InvalidInput, match="belongs to none"):
+        client.approve(by_ann, eve)
+    merged = client.approve(by_ann.remove_signature(ann), ben).merge(by_ann.sign(eve))
+    assert client.approvals(merged).foreign == [eve.public_key]
+    assert client.submit(merged.remove_signature(eve)).succeeded
+    with pytest.raises(errors.InvalidInput, match="void"):
+        client.approve(by_ann, ben)
+
+
 def test_events_resume_from_a_checkpoint_on_another_node(devnet, client, me, tmp_path):
     for number in range(4):
         me.transfer(devnet.other, client.native(1), memo=f"{number}")
@@ -160,7 +175,7 @@ def test_an_unreachable_node_is_skipped_or_reported(devnet, me):
     assert error.value.retry_safe and error.value.temporary and nobody in str(error.value)
 
 
-def test_a_time_out_is_unsafe_without_a_key_and_verification_follows_a_key_rotation(tmp_path):
+def test_a_time_out_is_unsafe_without_a_key_and_verification_follows_a_key_rotation(tmp_path, node_project):
     with Devnet(tmp_path, 4) as devnet, devnet.client(devnet.urls[:1], timeout=1) as hasty, devnet.client(devnet.urls[:3]) as client:
         with devnet.paused(2, 3), pytest.raises(errors.OutcomeUnknown) as unknown:
             hasty.account(devnet.other).transfer(devnet.admin, client.native(1))
@@ -186,6 +201,14 @@ def test_a_time_out_is_unsafe_without_a_key_and_verification_follows_a_key_rotat
                 pinned.account(devnet.admin).transfer(devnet.admin, client.native(1), idempotency_key="before the checkpoint")
         with devnet.client(trusted_checkpoint=f"1:{'ab' * 32}") as pinned, pytest.raises(errors.Unverified):
             pinned.balance(devnet.other, client.native)
+
+        # The second read of each reader starts from the validator sets that the first has verified.
+        script = f"""import {{ Reader }} from "quorate/reader";
+        for (const trustedCheckpoint of [undefined, "1:{set_hash}", "1:{'ab' * 32}"]) {{
+          const reader = new Reader("{devnet.urls[0]}", {{ genesis: {json.dumps(devnet.genesis.read_text())}, trustedCheckpoint }});
+          console.log(await reader.read("validators").then(() => reader.read("validators")).then(({{ value }}) => value.epoch, ({{ name }}) => name));
+        }}"""
+        assert run("node", "--input-type=module", input=script, cwd=node_project).stdout.split() == ["1", "1", "Unverified"]
 
         until(lambda: devnet.rest("/v1/status")["height"] >= receipt.height)
         for name, route in {"response": f"transactions/{receipt.id}?prove=true", "light": "light/0"}.items():

@@ -5,16 +5,17 @@ import { toHex } from "./bytes.js";
 import { type Checkpoint, FileCheckpoint } from "./checkpoints.js";
 import { Consent } from "./consent.js";
 import { Contract, type DeployOptions, deployment } from "./contract.js";
-import { Core, checkNames } from "./core.js";
+import { Core } from "./core.js";
 import { Driver } from "./driver.js";
 import { InvalidInput, Rejected, Unavailable, Unverified } from "./errors.js";
+import { checkNames } from "./options.js";
 import type { NodeOptions, TlsOptions } from "./platform.js";
 import { type GenesisSource, Proof, genesisHex } from "./proof.js";
 import { Receipt, TransactionEvent } from "./records.js";
 import { Signer } from "./signers.js";
 import type { CompilerOutput, SolidityArgument } from "./solidity.js";
 import { Statement, type StatementJson, type StatementOptions } from "./statement.js";
-import { Description, type TransactionFile } from "./transaction-file.js";
+import { type Approvals, Description, TransactionFile } from "./transaction-file.js";
 import { Address, type AddressLike, Amount, Asset, type AssetJson, assetId } from "./values.js";
 import { Vault, type VaultOptions } from "./vault.js";
 
@@ -176,7 +177,7 @@ export class Client {
     const { timeoutMs, ...node } = options;
     const settings = { url: node.url, timeout_ms: timeoutMs };
     this.#core.run("private_connect", { vault: settings });
-    return new Vault(new Driver(this.#core, [node]), settings);
+    return new Vault(new Driver(this.#core, [node], { isVault: true }), settings);
   }
 
   /** Signs a vault descriptor with the organisation's identity key, and returns the step that publishes it. */
@@ -244,9 +245,20 @@ export class Client {
     return new Proof((await this.#driver.run("proof", { method, params })) as string);
   }
 
-  /** Describes a transaction file for a signer, with the symbols, issuers and decimals that the chain has. */
+  /** Describes a transaction file for a signer, with the symbols and decimals that the chain has, and counts its approvals. */
   async review(file: TransactionFile): Promise<Description> {
     return new Description((await this.#driver.run("review", { file: toHex(file.data) })) as api.Description);
+  }
+
+  /** Checks a transaction file against the current nonce, keys and thresholds of its accounts. */
+  async approvals(file: TransactionFile): Promise<Approvals> {
+    return (await this.#driver.run("approvals", { file: toHex(file.data) })) as Approvals;
+  }
+
+  /** Returns a copy with one more signature, or throws `InvalidInput` if the file is void or the key cannot sign for it. */
+  async approve(file: TransactionFile, signer: Signer): Promise<TransactionFile> {
+    const signed = await this.#driver.run("approve", { file: toHex(file.data), signer: signer.publicKey }, [signer]);
+    return new TransactionFile((signed as { text: string }).text);
   }
 
   /**

@@ -1,10 +1,11 @@
 /** A contract with its ABI, which builds calls, reads, and decodes and proves what the contract did. */
 import type * as api from "./api.js";
 import { toHex } from "./bytes.js";
-import { checkNames, shared } from "./core.js";
+import { shared } from "./core.js";
 import { type Decoded, type DecodedLog, fromCore } from "./decoded.js";
 import type { Driver } from "./driver.js";
 import { type ErrorDetails, QuorateError } from "./errors.js";
+import { checkNames } from "./options.js";
 import { Proof, resultFromCore } from "./proof.js";
 import type { Committed } from "./records.js";
 import { type CompilerOutput, type SolidityArgument, type Variable, compilerText, toCore } from "./solidity.js";

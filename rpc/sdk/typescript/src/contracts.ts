@@ -1,7 +1,8 @@
 /** Deployment through the CREATE2 factory, and the hexadecimal arguments of contract calls. */
 import type { StepInput } from "./api.js";
 import { toHex } from "./bytes.js";
-import { checkNames, shared } from "./core.js";
+import { shared } from "./core.js";
+import { checkNames } from "./options.js";
 import { type AddressLike, makeStep } from "./values.js";
 
 /** A contract's init code with its constructor's arguments, and a salt of 32 bytes. The default salt is 0. */

@@ -28,6 +28,8 @@ interface Exports {
 
 const NO_BYTES = new Uint8Array();
 const NEWLINE = 10;
+/** The shared instance is replaced when its memory has grown beyond this size, because a memory cannot shrink. */
+const KEPT_BYTES = 32 * 1024 * 1024;
 let compiled: WebAssembly.Module | undefined;
 let sharedCore: Core | undefined;
 
@@ -72,7 +74,11 @@ export class Core {
     const input = new Uint8Array(memory.buffer, this.#input + 4, length);
     input.set(header);
     input.set(body, header.length);
-    exchange();
+    try {
+      exchange();
+    } finally {
+      if (this === sharedCore && memory.buffer.byteLength > KEPT_BYTES) sharedCore = undefined;
+    }
     // The call can grow the memory, which replaces its buffer.
     const place = new DataView(memory.buffer, this.#input);
     const output = new Uint8Array(memory.buffer, place.getUint32(0, true), place.getUint32(4, true));
@@ -97,11 +103,4 @@ export function resultOf(frame: Frame): unknown {
 /** Returns the instance for operations that keep no state. */
 export function shared(): Core {
   return (sharedCore ??= new Core());
-}
-
-/** Rejects a misspelt option, because an idempotency key that is silently ignored could lead to a second payment. */
-export function checkNames(options: object, known: readonly string[]): void {
-  if (typeof options !== "object") throw new InvalidInput(`expected an object with the fields ${known.join(", ")}`);
-  const unknown = Object.keys(options).find((name) => !known.includes(name));
-  if (unknown !== undefined) throw new InvalidInput(`there is no option ${JSON.stringify(unknown)}. The options are ${known.join(", ")}`);
 }

@@ -1,7 +1,7 @@
 /** Performs the core's effects: HTTP requests, pauses and signatures. */
 import { fromHex } from "./bytes.js";
 import { type Core, type Frame, resultOf } from "./core.js";
-import { type NodeOptions, platform } from "./platform.js";
+import { type NodeOptions, type HttpProxy, platform } from "./platform.js";
 import { keySignature } from "./signatures.js";
 import type { Signer } from "./signers.js";
 
@@ -10,12 +10,25 @@ function describe(error: unknown): string {
   return text.replace(/\p{Surrogate}/gu, "?");
 }
 
+/** Returns the proxy that the environment sets for a node. Private records pass a proxy only inside TLS. */
+function proxyFor(core: Core, url: string, isVault: boolean): HttpProxy | undefined {
+  const settings = Object.entries(platform.environment ?? {}).filter(([name]) => /_proxy$/i.test(name));
+  if (settings.every(([name]) => /^no_proxy$/i.test(name)) || (isVault && !url.startsWith("https://"))) return undefined;
+  const variables = { ...Object.fromEntries(settings), REQUEST_METHOD: platform.environment?.REQUEST_METHOD };
+  return (core.run("proxy", { url, variables }) as HttpProxy | null) ?? undefined;
+}
+
 /** Runs operations on one instance of the core. Any number of them can be under way at once. */
 export class Driver {
+  private readonly proxies: (HttpProxy | undefined)[];
+
   constructor(
     private readonly core: Core,
     private readonly nodes: NodeOptions[],
-  ) {}
+    { isVault = false } = {},
+  ) {
+    this.proxies = nodes.map((node) => proxyFor(core, node.url, isVault));
+  }
 
   /** Runs an operation to its end, and returns its result. `check` can cancel it after its arguments are read, before any effect. */
   async run(operation: string, args: object, signers: Signer[] = [], signal?: AbortSignal, check?: () => Promise<void>): Promise<unknown> {
@@ -42,7 +55,8 @@ export class Driver {
     if (http) {
       const { url, token, tls } = this.nodes[http.node];
       const headers = { "content-type": http.content_type, ...(token ? { authorization: `Bearer ${token.trim()}` } : {}) };
-      const [status, response] = await platform.post({ url: url.replace(/\/+$/, "") + http.path, headers, body, timeoutMs: http.timeout_ms, tls, signal });
+      const route = { url: url.replace(/\/+$/, "") + http.path, tls, proxy: this.proxies[http.node] };
+      const [status, response] = await platform.post({ ...route, headers, body, timeoutMs: http.timeout_ms, signal });
       return [{ status }, response];
     }
     if (sign) {

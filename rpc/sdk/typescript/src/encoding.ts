@@ -1,7 +1,8 @@
 /** Encodes and decodes transactions without a node. Most applications need only `Account.send`. */
 import type * as api from "./api.js";
 import { fromHex, toHex } from "./bytes.js";
-import { checkNames, shared } from "./core.js";
+import { shared } from "./core.js";
+import { checkNames } from "./options.js";
 import { keySignature } from "./signatures.js";
 import type { AddressLike } from "./values.js";
 

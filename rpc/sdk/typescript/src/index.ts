@@ -28,7 +28,7 @@ export { LocalSigner, Signer } from "./signers.js";
 export type { CompilerOutput, SolidityArgument, Variable } from "./solidity.js";
 export { type Movement, Statement, type StatementOptions } from "./statement.js";
 export * as steps from "./steps.js";
-export { Description, TransactionFile } from "./transaction-file.js";
+export { type Approval, type Approvals, Description, TransactionFile } from "./transaction-file.js";
 export { Address, type AddressLike, Amount, Asset, type AssetJson } from "./values.js";
 export { Collection, type PutOptions, type RecordListOptions, Vault, type VaultOptions } from "./vault.js";
 export { type Eip1193Provider, type Passkey, PasskeySigner, WalletSigner } from "./wallets.js";

@@ -24,12 +24,20 @@ export interface NodeOptions {
   tls?: TlsOptions;
 }
 
+/** An HTTP proxy, as the core selects it. */
+export interface HttpProxy {
+  host: string;
+  port: number;
+  authorization: string | null;
+}
+
 export interface Post {
   url: string;
   headers: Record<string, string>;
   body: Uint8Array;
   timeoutMs: number;
   tls?: TlsOptions;
+  proxy?: HttpProxy;
   signal?: AbortSignal;
 }
 
@@ -79,7 +87,15 @@ async function fetchPost({ url, headers, body, timeoutMs, signal }: Post): Promi
   return [response.status, new Uint8Array(await new Response(response.body?.pipeThrough(limit)).arrayBuffer())];
 }
 
-export const platform: { post: typeof fetchPost; files?: Files; keys?: Keys } = { post: fetchPost };
+export interface Platform {
+  post: typeof fetchPost;
+  /** The environment variables that select proxies. A browser applies its own settings. */
+  environment?: Record<string, string | undefined>;
+  files?: Files;
+  keys?: Keys;
+}
+
+export const platform: Platform = { post: fetchPost };
 
 export function files(): Files {
   if (!platform.files) throw new InvalidInput("files need Node.js. In a browser, pass the content instead of a path");

@@ -1,7 +1,8 @@
 /** Proofs that can be saved and verified offline. */
 import { decoder, toBytes, toHex } from "./bytes.js";
-import { checkNames, shared } from "./core.js";
+import { shared } from "./core.js";
 import { type DecodedLog, fromCore } from "./decoded.js";
+import { checkNames } from "./options.js";
 import { MIB, files } from "./platform.js";
 import { Disclosure, type DisclosureJson } from "./private-records.js";
 import { type CompilerOutput, type SolidityArgument, type Variable, compilerText, toCore } from "./solidity.js";

@@ -1,7 +1,8 @@
 /** Signers: keys in memory, in WebCrypto, in an HSM or behind an external command. */
 import { fromHex, randomBytes, toBytes, toHex } from "./bytes.js";
-import { Core, checkNames, shared } from "./core.js";
+import { Core, shared } from "./core.js";
 import { SignerFailed } from "./errors.js";
+import { checkNames } from "./options.js";
 import { type Pkcs11Key, type Sign, files, keys } from "./platform.js";
 import { type KeyKind, keyName, signingInput } from "./signatures.js";
 import { Address } from "./values.js";

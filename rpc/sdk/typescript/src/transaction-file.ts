@@ -27,6 +27,30 @@ export class Description {
   }
 }
 
+/** The signatures that one account has given to a transaction. */
+export interface Approval {
+  /** The address of the sender, the sponsor or the actor of a step, in hexadecimal. */
+  account: string;
+  /** The total weight of the account's keys that have a valid signature in the file. */
+  weight: number;
+  /** The weight that the account needs. */
+  threshold: number;
+  /** The account's keys that have signed. */
+  signed: string[];
+  /** The account's other keys. */
+  missing: string[];
+}
+
+/** The state of a transaction file on the chain. */
+export interface Approvals {
+  /** The accounts that must sign, starting with the sender. Before the chain's first block, a verifying client lists none. */
+  accounts: Approval[];
+  /** The reason why the file cannot be committed any more, if its nonce is used or it has expired. */
+  void: string | null;
+  /** The keys in the file that may not sign it. Nodes reject the transaction until their signatures are removed. */
+  foreign: string[];
+}
+
 /** A transaction with the signatures that it has collected so far. */
 export class TransactionFile {
   /** The content of the file. */
@@ -68,6 +92,17 @@ export class TransactionFile {
   attach(key: AddressLike, signature: Uint8Array): TransactionFile {
     const args = { file: toHex(this.data), signature: keySignature(new Address(key).hex, signature) };
     return new TransactionFile((shared().run("attach_signature", args) as { text: string }).text);
+  }
+
+  /** Returns a copy that also has the signatures of another copy of the same transaction. This needs no node. */
+  merge(other: TransactionFile): TransactionFile {
+    const args = { file: toHex(this.data), other: { file: toHex(other.data) } };
+    return new TransactionFile((shared().run("merge_transaction_files", args) as { text: string }).text);
+  }
+
+  /** Returns a copy without the signature of a key. Copies that others hold keep it, so this withdraws no approval. */
+  removeSignature(key: AddressLike): TransactionFile {
+    return new TransactionFile((shared().run("remove_signature", { file: toHex(this.data), key }) as { text: string }).text);
   }
 
   /** Returns the text of the file. */

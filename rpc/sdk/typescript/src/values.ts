@@ -1,8 +1,9 @@
 /** Addresses, assets and exact amounts, and their conversion into the fields of steps. */
 import type { StepInput } from "./api.js";
 import { toHex } from "./bytes.js";
-import { checkNames, shared } from "./core.js";
+import { shared } from "./core.js";
 import { InvalidInput } from "./errors.js";
+import { checkNames } from "./options.js";
 import type { KeyKind } from "./signatures.js";
 
 /** An address in any form, or an account or a signer that has one. */

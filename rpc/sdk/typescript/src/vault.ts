@@ -1,8 +1,8 @@
 /** The vault of your own organisation, and its collections of private records. */
 import type { Account } from "./account.js";
 import type * as api from "./api.js";
-import { checkNames } from "./core.js";
 import type { Driver } from "./driver.js";
+import { checkNames } from "./options.js";
 import type { NodeOptions } from "./platform.js";
 import { type Erasure, type Fields, type FieldsJson, PrivateRecord, type StoredRecord, UnexaminedRecord, fieldsJson } from "./private-records.js";
 import { Proof } from "./proof.js";

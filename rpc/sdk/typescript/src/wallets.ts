@@ -1,7 +1,8 @@
 /** Signers that a person controls: passkeys and Ethereum wallets. Both need protocol version 3. */
 import { fromHex, randomBytes, toBytes, toHex } from "./bytes.js";
-import { checkNames, shared } from "./core.js";
+import { shared } from "./core.js";
 import { SignerFailed } from "./errors.js";
+import { checkNames } from "./options.js";
 import { Assertion, keyName, signingInput } from "./signatures.js";
 import { Signer } from "./signers.js";
 

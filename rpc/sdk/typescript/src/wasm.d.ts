@@ -1,3 +1,3 @@
-/** The WebAssembly core in Base64. `embed-core.js` writes this module. */
+/** The WebAssembly core in Base64. `build.js` writes this module. */
 declare const base64: string;
 export default base64;

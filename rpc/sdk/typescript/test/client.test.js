@@ -140,3 +140,14 @@ test("the proof of a statement comes in parts if the node splits it", async (con
   endsEarly = true;
   await assert.rejects(new Client(`http://127.0.0.1:${proxy.address().port}`).statementProofs(me).next(), /ends before its period/);
 });
+
+test("approvals are counted, merged and removed", async () => {
+  const [me, other] = [await funded(), Signer.generate()];
+  await funded(other);
+  const file = await me.prepare([steps.transfer({ to: me, amount: unit("1"), actor: other })]);
+  assert.deepEqual((await client.approvals(file)).accounts.map(({ weight }) => weight), [1, 0]);
+  await assert.rejects(client.approve(file, Signer.generate()), InvalidInput);
+  const copy = await client.approve(file.removeSignature(me), other);
+  assert.deepEqual(copy.content.signers, [other.publicKey]);
+  assert.ok((await client.submit(copy.merge(file))).succeeded);
+});

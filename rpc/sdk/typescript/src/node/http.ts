@@ -1,63 +1,103 @@
-/** HTTP for Node.js. The dispatcher of undici is faster than `fetch` and `node:http`, and it takes TLS settings. */
-import { Agent, type buildConnector } from "undici";
-import { type Post, RESPONSE_BYTES, type TlsOptions } from "../platform.js";
+/** HTTP for Node.js, with TLS settings and proxies. No request is sent twice, because the first could have been executed. */
+import http from "node:http";
+import https from "node:https";
+import type { Socket } from "node:net";
+import type { Duplex } from "node:stream";
+import { type Post, type HttpProxy, RESPONSE_BYTES, type TlsOptions } from "../platform.js";
 
+/** A connection that has been idle for four seconds is closed, before a server or firewall drops it. */
+const POOL = { keepAlive: true, noDelay: true, timeout: 4000 };
+const TUNNEL_MS = 30_000;
 const NO_TLS_OPTIONS: TlsOptions = {};
-const agents = new WeakMap<TlsOptions, Agent>();
 
-function agentFor(tls: TlsOptions): Agent {
-  let agent = agents.get(tls);
+const plainAgent = new http.Agent(POOL);
+const tlsAgents = new WeakMap<TlsOptions, Map<string, https.Agent>>();
+
+function proxyHeaders({ authorization }: HttpProxy): Record<string, string> {
+  return authorization ? { "proxy-authorization": authorization } : {};
+}
+
+/** Has a proxy connect to `HOST:PORT`. */
+function openTunnel(proxy: HttpProxy, target: string): Promise<Socket> {
+  return new Promise((resolve, reject) => {
+    const headers = { host: target, ...proxyHeaders(proxy) };
+    const request = http.request({ host: proxy.host, port: proxy.port, method: "CONNECT", path: target, headers, agent: false });
+    const fail = (cause: string): void => reject(new Error(`the proxy ${proxy.host}:${proxy.port} ${cause}`));
+    const timer = setTimeout(() => request.destroy(new Error("it timed out")), TUNNEL_MS).unref();
+    // The request that needs the tunnel has its own timer, which keeps the process alive.
+    request.on("socket", (socket) => socket.unref());
+    request.on("close", () => clearTimeout(timer));
+    request.on("error", (error) => fail(`failed: ${error.message}`));
+    request.on("connect", ({ statusCode }, socket) => {
+      if (statusCode === 200) return resolve(socket);
+      socket.destroy();
+      fail(`refused the connection with the status ${statusCode}`);
+    });
+    request.end();
+  });
+}
+
+/** A pool of TLS connections, each of which is a tunnel through a proxy. */
+class TunnelAgent extends https.Agent {
+  constructor(
+    options: https.AgentOptions,
+    private readonly proxy: HttpProxy,
+  ) {
+    super(options);
+  }
+
+  override createConnection(options: https.RequestOptions, done: (error: Error | null, stream?: Duplex | null) => void): undefined {
+    const host = options.host?.includes(":") ? `[${options.host}]` : options.host;
+    openTunnel(this.proxy, `${host}:${options.port}`)
+      .then((socket) => super.createConnection({ ...options, socket } as https.RequestOptions))
+      .then((stream) => done(null, stream), done);
+  }
+}
+
+function tlsAgent(tls: TlsOptions, proxy?: HttpProxy): https.Agent {
+  const agents = tlsAgents.get(tls) ?? new Map<string, https.Agent>();
+  const route = JSON.stringify(proxy ?? null);
+  let agent = agents.get(route);
   if (!agent) {
-    agent = new Agent({ connect: { ...tls } as buildConnector.BuildOptions, headersTimeout: 0, bodyTimeout: 0 });
-    agents.set(tls, agent);
+    const options = { ...POOL, ...tls } as https.AgentOptions;
+    agent = proxy ? new TunnelAgent(options, proxy) : new https.Agent(options);
+    tlsAgents.set(tls, agents.set(route, agent));
   }
   return agent;
 }
 
-export function post({ url, headers, body, timeoutMs, tls, signal }: Post): Promise<[number, Uint8Array]> {
-  return new Promise((resolve, reject) => {
-    signal?.throwIfAborted();
-    const { origin, pathname } = new URL(url);
-    const agent = agentFor(tls ?? NO_TLS_OPTIONS);
-    const chunks: Buffer[] = [];
-    let [status, length] = [0, 0];
-    let failure: Error | undefined;
-    let abort: ((error: Error) => void) | undefined;
+function start({ url, headers, tls, proxy, signal }: Post): http.ClientRequest {
+  const options = { method: "POST", headers, signal };
+  if (url.startsWith("https:")) return https.request(url, { ...options, agent: tlsAgent(tls ?? NO_TLS_OPTIONS, proxy) });
+  if (!proxy) return http.request(url, { ...options, agent: plainAgent });
+  const { host, href } = new URL(url);
+  const forwarded = { ...headers, host, ...proxyHeaders(proxy) };
+  return http.request({ ...options, host: proxy.host, port: proxy.port, path: href, headers: forwarded, agent: plainAgent });
+}
 
-    const finish = (): void => {
-      clearTimeout(timer);
-      signal?.removeEventListener("abort", cancel);
-    };
+export function post(call: Post): Promise<[number, Uint8Array]> {
+  return new Promise((resolve, reject) => {
+    const request = start(call);
     const fail = (error: Error): void => {
-      if (failure) return;
-      failure = error;
-      finish();
+      clearTimeout(timer);
       reject(error);
-      abort?.(error);
+      request.destroy();
     };
-    const cancel = (): void => fail(new Error("the request was aborted"));
-    const timer = setTimeout(() => fail(new Error("the request timed out")), timeoutMs);
-    signal?.addEventListener("abort", cancel);
-    agent.dispatch(
-      { origin, path: pathname, method: "POST", headers, body },
-      {
-        // A request that has failed while it waited for a connection is not sent.
-        onConnect: (abortRequest) => (failure ? abortRequest(failure) : (abort = abortRequest)),
-        onError: fail,
-        onHeaders(code) {
-          status = code;
-          return true;
-        },
-        onData(chunk) {
-          if ((length += chunk.length) > RESPONSE_BYTES) fail(new Error("the response is too large"));
-          else chunks.push(chunk);
-          return true;
-        },
-        onComplete() {
-          finish();
-          resolve([status, Buffer.concat(chunks)]);
-        },
-      },
-    );
+    const timer = setTimeout(() => fail(new Error("the request timed out")), call.timeoutMs);
+    request.on("error", fail);
+    request.on("response", (response) => {
+      const chunks: Buffer[] = [];
+      let length = 0;
+      response.on("error", fail);
+      response.on("data", (chunk: Buffer) => {
+        if ((length += chunk.length) > RESPONSE_BYTES) fail(new Error("the response is too large"));
+        else chunks.push(chunk);
+      });
+      response.on("end", () => {
+        clearTimeout(timer);
+        resolve([response.statusCode ?? 0, Buffer.concat(chunks)]);
+      });
+    });
+    request.end(call.body);
   });
 }

@@ -1,6 +1,5 @@
 /** Passphrases, external signing commands and PKCS#11 tokens in Node.js. */
 import { spawn } from "node:child_process";
-import { createRequire } from "node:module";
 import { createInterface } from "node:readline/promises";
 import { Writable } from "node:stream";
 import { shared } from "../core.js";
@@ -88,7 +87,10 @@ function once(call: () => void): void {
 async function pkcs11({ module, token, label }: Pkcs11Key, isEcdsa: boolean, pin?: string): Promise<Sign> {
   let library: Library;
   try {
-    library = new (createRequire(import.meta.url)("pkcs11js") as { PKCS11: new () => Library }).PKCS11();
+    // The name is in a variable, so that bundlers leave this optional add-on alone.
+    const name = "pkcs11js";
+    const addOn = (await import(/* webpackIgnore: true */ name)) as { default: { PKCS11: new () => Library } };
+    library = new addOn.default.PKCS11();
   } catch {
     throw new SignerFailed("signing through PKCS#11 needs the package pkcs11js. Install it beside this one");
   }

@@ -1,0 +1,3 @@
+/** The explorer's WebAssembly verifier in Base64. `build.js` writes this module. */
+declare const base64: string;
+export default base64;
