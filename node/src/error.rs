@@ -11,7 +11,7 @@ pub(crate) fn error_json(error: &CliError) -> Value {
         CliError::Client(ClientError::Rpc(rpc)) => said(rpc),
         // This error already says that the outcome is unknown, and names the transaction.
         CliError::Unknown { source, .. }
-            if let ClientError::Rpc(rpc) = &**source
+            if let CliError::Client(ClientError::Rpc(rpc)) = &**source
                 && rpc.reason() == "commit_timeout" =>
         {
             said(rpc)

@@ -34,6 +34,9 @@ pub enum Error {
     /// A request to a node failed or got no response.
     #[error(transparent)]
     Client(#[from] ClientError),
+    /// The SDK has reported an error that did not come from the node or the connection.
+    #[error(transparent)]
+    Sdk(#[from] quorate_sdk::Error),
     /// An operation on a shared folder (a directory tree stored on the ledger) failed.
     #[error(transparent)]
     Folder(#[from] quorate_files::FileError),
@@ -62,7 +65,7 @@ pub enum Error {
         /// The transaction's nonce.
         nonce: quorate_types::Nonce,
         /// The error that prevented the command from learning the outcome.
-        source: Box<ClientError>,
+        source: Box<Self>,
     },
     /// The data directory could not be opened or used.
     #[error(transparent)]
@@ -141,6 +144,7 @@ impl Error {
                     || error.known() == Some("never")
                     || matches!(error.reason(), Some("nonce_taken" | "wrong_nonce"))
             }
+            Self::Sdk(error) => error.is_temporary(),
             error => matches!(error, Self::Unknown { .. }),
         }
     }

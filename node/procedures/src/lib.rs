@@ -27,6 +27,7 @@ pub mod private;
 pub mod proof;
 pub mod query;
 pub mod receipts;
+mod sdk;
 mod session;
 pub mod statement;
 mod trust;

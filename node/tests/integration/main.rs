@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, reason = "a test program")]
 
 mod cli;
+mod client_logic;
 mod input;
 mod interruption;
 mod notify;

@@ -1,42 +1,21 @@
-//! Warns before an account's first signature, which gives its organisation power over it.
-//!
-//! An organisation's admin can register any unused address, so the owner may never have chosen that organisation.
+//! Applies the SDK's rule of consent to an organisation, and lets the user answer.
 
-use crate::consent_rule::organisation_without_consent;
 use crate::error::Error;
 use crate::links::name;
+use crate::sdk::Sdk;
 use crate::session::{Session, User};
-use quorate_rpc_client::types::state::{Organisation, QueryState};
-use quorate_rpc_client::{Client, ClientError};
-use quorate_types::state::AccountStatus;
+use quorate_rpc_client::types::At;
+use quorate_rpc_client::types::state::Organisation;
+use quorate_sdk::Consent;
+use quorate_types::state::{AccountKey, AccountStatus};
 use quorate_types::text::shown;
-use quorate_types::{AccountId, Instruction, Nonce, OrganisationId, PublicKey, TransactionBody};
+use quorate_types::{AccountId, Instruction, Nonce, PublicKey, TransactionBody};
 
 /// The environment variable that answers in place of the user.
 const VARIABLE: &str = "QUORATE_CONSENT";
 
-/// The response to a signature that would give consent to an organisation.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Policy {
-    /// Ask a person at a terminal, and warn a script.
-    Ask,
-    /// Sign for this organisation, and refuse every other.
-    Only(OrganisationId),
-    Refuse,
-}
-
-impl Policy {
-    fn from_environment() -> Result<Self, Error> {
-        match &*std::env::var_os(VARIABLE).unwrap_or_default().to_string_lossy() {
-            "" => Ok(Self::Ask),
-            "refuse" => Ok(Self::Refuse),
-            id => id.parse().map(Self::Only).map_err(|_| {
-                Error::Usage(format!(
-                    "invalid value for {VARIABLE}: expected `refuse` or an organisation's id"
-                ))
-            }),
-        }
-    }
+fn policy() -> Result<Consent, Error> {
+    Ok(std::env::var_os(VARIABLE).unwrap_or_default().to_string_lossy().parse()?)
 }
 
 /// Asks, warns or fails if one of `accounts` would consent to its organisation when `signers` act for it. The environment
@@ -46,16 +25,29 @@ pub fn check_consent(
     accounts: impl IntoIterator<Item = AccountId>,
     signers: &[PublicKey],
 ) -> Result<(), Error> {
-    let (node, policy) = (&session.node, Policy::from_environment()?);
+    let (node, sdk, policy) = (&session.node, Sdk::new(session, None)?, policy()?);
     let question = format!("To answer in advance, set {VARIABLE} to the organisation's id. Continue?");
-    for account in accounts {
-        let warning = match awaiting_consent(node, account, signers) {
-            Ok(Some(organisation)) if policy != Policy::Only(organisation) => {
-                describe(node, account, organisation)
+    for id in accounts {
+        let acts = |keys: &[AccountKey], signer: &PublicKey| match keys {
+            [] => AccountId::from(*signer) == id,
+            keys => keys.iter().any(|listed| listed.key == *signer),
+        };
+        let warning = match node.account(id) {
+            Ok(account) if signers.iter().any(|signer| acts(&account.keys, signer)) => {
+                // An entry that cannot be read counts as no consent.
+                let awaiting = sdk
+                    .run(sdk.client.awaiting_consent(&account, At::Latest))
+                    .unwrap_or(account.organisation);
+                let Some(organisation) = awaiting.filter(|one| policy != Consent::Only(*one)) else {
+                    continue;
+                };
+                let found = node.ask(&Organisation::new(organisation));
+                let label = found.map(|found| format!(" ({})", shown(&found.value.name))).unwrap_or_default();
+                Consent::warning(name(id), format_args!("{organisation}{label}"))
             }
             Err(error) if error.reason() != Some("not_found") => format!(
                 "cannot check whether this transaction gives an organisation control of the account {}: {error}",
-                name(account)
+                name(id)
             ),
             _ => continue,
         };
@@ -78,14 +70,14 @@ pub(super) fn check_offline(
              registered it. To check that, add --online",
             name(account)
         );
-        user.warn(unless_forbidden(Policy::from_environment()?, &warning)?);
+        user.warn(unless_forbidden(policy()?, &warning)?);
     }
     Ok(())
 }
 
-fn unless_forbidden(policy: Policy, warning: &str) -> Result<&str, Error> {
+fn unless_forbidden(policy: Consent, warning: &str) -> Result<&str, Error> {
     let refusal = || Error::Usage(format!("nothing was sent, because {VARIABLE} forbids it: {warning}"));
-    (policy == Policy::Ask).then_some(warning).ok_or_else(refusal)
+    (policy == Consent::Warn).then_some(warning).ok_or_else(refusal)
 }
 
 /// Returns the accounts whose first signature a transaction could be. A sponsor's signature is no consent.
@@ -99,36 +91,6 @@ pub(super) fn consenting(body: &TransactionBody) -> impl Iterator<Item = Account
     };
     let sender = (body.nonce == Nonce::ZERO).then_some(body.account);
     sender.into_iter().chain(body.parties().into_iter().filter(stays_open))
-}
-
-/// Returns an account's organisation if the account has not consented to it yet, and one of `signers` acts for the account.
-fn awaiting_consent(
-    node: &Client,
-    id: AccountId,
-    signers: &[PublicKey],
-) -> Result<Option<OrganisationId>, ClientError> {
-    let account = node.account(id)?;
-    let acts = |signer: &PublicKey| match &account.keys[..] {
-        [] => AccountId::from(*signer) == id,
-        keys => keys.iter().any(|listed| listed.key == *signer),
-    };
-    if !signers.iter().any(acts) {
-        return Ok(None);
-    }
-    // An entry that cannot be read counts as no consent.
-    let entry = |call: QueryState| Ok(node.ask(&call).ok().and_then(|found| found.value.value));
-    organisation_without_consent(&account, entry)
-}
-
-fn describe(node: &Client, account: AccountId, organisation: OrganisationId) -> String {
-    let found = node.ask(&Organisation::new(organisation));
-    let label = found.map(|found| format!(" ({})", shown(&found.value.name))).unwrap_or_default();
-    format!(
-        "the account {} is registered for the organisation {organisation}{label}, and this transaction gives its consent. \
-         The organisation's admins can then replace the account's keys and take its funds. If you did not choose that \
-         organisation, read \"Consent to an organisation\" in docs/concepts/accounts.md",
-        name(account)
-    )
 }
 
 #[cfg(test)]

@@ -1,15 +1,13 @@
 //! Builds, signs and sends transactions.
 //!
 //! A [`Sender`] turns steps into a body, and sends it or prepares a [`file`](mod@file) for other signers. Anybody can then
-//! [`submit`] that file.
+//! [`submit`] that file. The SDK chooses nonces, retries and decides the outcome.
 
 pub mod attach;
 pub mod bytecode;
 mod checks;
 mod consent;
-mod delivery;
 pub mod file;
-mod idempotent;
 mod report;
 pub mod review;
 mod sender;
