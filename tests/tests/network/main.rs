@@ -24,6 +24,7 @@
 mod again;
 mod agreement;
 mod api;
+mod approvals;
 mod bases;
 mod bench;
 mod browser;

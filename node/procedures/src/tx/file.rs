@@ -3,6 +3,7 @@
 use super::consent;
 use crate::amounts::Units;
 use crate::error::{Error, bad};
+use crate::sdk::Sdk;
 use crate::session::{Session, User};
 use quorate_input::FileKind;
 use quorate_keys::OpenKey;
@@ -12,6 +13,7 @@ use quorate_platform::output::table;
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::description::Description;
 use quorate_rpc_client::types::transaction_file::{FileForm, TransactionFile};
+use quorate_sdk::{Approvals, merge_files};
 use quorate_types::codec::List;
 use quorate_types::crypto::Domain;
 use quorate_types::state::Account;
@@ -19,7 +21,7 @@ use quorate_types::transaction::KeyWitness;
 use quorate_types::{AccountId, Address, Instruction, PublicKey, Transaction, TransactionBody};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 /// Adds a signature by each key. An Ed25519 key in memory signs with randomness, so that two commands never
 /// create the same transaction. Other keys can be deterministic, so their transactions need an extra
@@ -74,36 +76,90 @@ pub fn read(path: &Path) -> Result<TransactionFile, Error> {
     form.try_into().map_err(|message: String| Error::in_file(path, message))
 }
 
-/// Creates the transaction file that signers pass around, with the symbols and decimals of its assets.
-pub fn create(path: &Path, file: &mut TransactionFile, units: &Units) -> Result<Description, Error> {
-    file.assets = units.labels(&file.body)?;
-    // An older file may have signatures that nobody else has.
-    write_out(path, file.to_json().as_bytes(), |_| false)?;
-    Ok(file.describe(Some(&file.assets)))
+/// The description of a transaction file for its signers.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Review {
+    /// The transaction's effects and risks.
+    pub description: Description,
+    /// The state of the signatures on the chain, if a node was asked.
+    pub approvals: Option<Approvals>,
 }
 
-/// Adds the signatures of `keys`, if there are any, and describes the transaction. With `online`, a node confirms the chain
-/// and the assets' decimals.
+/// Describes a file. With `online`, a node confirms the assets' decimals and checks the nonce, keys and thresholds.
+pub fn review(file: &TransactionFile, online: Option<&Session>) -> Result<Review, Error> {
+    let Some(session) = online else {
+        return Ok(Review { description: file.describe(None), approvals: None });
+    };
+    let sdk = Sdk::new(session, Some(file.chain))?;
+    let (description, approvals) =
+        (sdk.run(sdk.client.describe(file))?, sdk.run(sdk.client.approvals(file))?);
+    Ok(Review { description, approvals: Some(approvals) })
+}
+
+/// Creates the transaction file that signers pass around, with the symbols and decimals of its assets.
+pub fn create(
+    path: &Path,
+    file: &mut TransactionFile,
+    session: &Session,
+    units: &Units,
+) -> Result<Review, Error> {
+    file.assets = units.labels(&file.body)?;
+    let review = review(file, Some(session))?;
+    // An older file may have signatures that nobody else has.
+    write_out(path, file.to_json().as_bytes(), |_| false)?;
+    Ok(review)
+}
+
+/// Reviews a file, and adds the signatures of `keys`. With `online`, it refuses to sign a void file or with a wrong key.
 pub fn sign(
     file: &mut TransactionFile,
     keys: &[OpenKey],
     online: Option<&Session>,
     user: &dyn User,
-) -> Result<Description, Error> {
+) -> Result<Review, Error> {
     let signers: Vec<_> = keys.iter().map(OpenKey::public).collect();
-    let confirmed = if let Some(session) = online {
-        session.chain_id(Some(file.chain), "the file")?;
+    online.map(|session| session.chain_id(Some(file.chain), "the file")).transpose()?;
+    let mut review = review(file, online)?;
+    if let Some((session, approvals)) = online.zip(review.approvals.as_ref()) {
+        signers.iter().try_for_each(|key| approvals.check_signer(*key))?;
         consent::check_consent(session, consent::consenting(&file.body), &signers)?;
-        Some(Units::of(session)?.labels(&file.body)?)
     } else {
         consent::check_offline(&file.body, &signers, user)?;
-        None
-    };
+    }
     if !keys.is_empty() {
         file.check_signatures().map_err(Error::Usage)?;
         add_signatures(file, keys)?;
+        review.approvals.iter_mut().for_each(|approvals| approvals.recount(file));
     }
-    Ok(file.describe(confirmed.as_deref()))
+    Ok(review)
+}
+
+/// Adds the signatures of copies that were signed in parallel to the transaction file at `path`.
+pub fn merge(path: &Path, copies: &[PathBuf]) -> Result<TransactionFile, Error> {
+    let mut file = read(path)?;
+    file.check_signatures().map_err(|cause| Error::in_file(path, cause))?;
+    for copy in copies {
+        merge_files(&mut file, &read(copy)?).map_err(|error| Error::in_file(copy, error))?;
+    }
+    update(path, &file).map(|()| file)
+}
+
+/// Removes the signatures of `keys`, valid or not, from the transaction file at `path`.
+pub fn unsign(path: &Path, keys: impl IntoIterator<Item = PublicKey>) -> Result<TransactionFile, Error> {
+    let mut file = read(path)?;
+    let signers = file.keys();
+    for key in keys {
+        if !signers.contains(&key) {
+            return Err(Error::in_file(
+                path,
+                format!("{key} has not signed. `quorate tx sign FILE` lists the signers"),
+            ));
+        }
+        file.remove(key);
+    }
+    replace(path, file.to_json().as_bytes())?;
+    Ok(file)
 }
 
 /// Replaces the transaction file, unless its signatures are invalid or too many.
@@ -125,12 +181,8 @@ fn wallets(body: &TransactionBody) -> Vec<String> {
 }
 
 /// Returns a file's content, its signers and the next steps as text and as JSON, and reports its warnings to the user.
-pub fn describe(
-    path: &Path,
-    file: &TransactionFile,
-    description: &Description,
-    user: &dyn User,
-) -> (String, Value) {
+pub fn describe(path: &Path, file: &TransactionFile, review: &Review, user: &dyn User) -> (String, Value) {
+    let Review { description, approvals } = review;
     let (valid, invalid) = file.signers();
     let name = |key: &PublicKey| {
         AccountId(key.0).wallet_address().map_or_else(|| key.to_string(), Address::checksummed)
@@ -149,12 +201,16 @@ pub fn describe(
         json["not_signed_by"] = json!(invalid);
         next.clear();
     }
-    for warning in &description.warnings {
-        // `tx sign` has decoded the call, which the shared description cannot do.
-        let warning = warning.replace(
-            "Its effects are not described here",
-            "Its effects depend on the contract's code and state",
-        );
+    let mut warnings = description.warnings.clone();
+    if let Some(approvals) = approvals {
+        rows.extend(approvals.accounts.iter().map(|approval| ("approvals", approval.to_string())));
+        json["approvals"] = json!(approvals);
+        warnings.extend(approvals.warnings());
+        if approvals.void.is_some() {
+            next.clear();
+        }
+    }
+    for warning in warnings {
         user.progress(&format!("warning: {warning}"));
     }
     (table(&rows) + &next, json)

@@ -192,7 +192,16 @@ pub fn submit(session: &Session, file: &TransactionFile, wait: bool) -> Result<S
     check_consent(session, consenting(&file.body), &file.keys())?;
     let transaction = to_transaction(file.clone(), &session.node)?;
     let _notice = wait.then(|| announce_wait(session, transaction.id())).transpose()?;
-    outcome(session, &file.body, sdk.run(sdk.client.send_signed(&transaction, sending(None, wait))))
+    let mut verdict = sdk.run(sdk.client.send_signed(&transaction, sending(None, wait)));
+    if let Err(Error::Client(ClientError::Rpc(error))) = &mut verdict
+        && error.reason() == "unauthorised"
+        && let Ok(approvals) = sdk.run(sdk.client.approvals(file))
+    {
+        let counts = approvals.accounts.iter().map(|approval| format!("Approvals: {approval}."));
+        let findings: Vec<_> = counts.chain(approvals.warnings()).collect();
+        error.message = format!("{}. {}", error.message, findings.join(" "));
+    }
+    outcome(session, &file.body, verdict)
 }
 
 fn sending(nonce: Option<Nonce>, wait: bool) -> Sending {

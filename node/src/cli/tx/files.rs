@@ -9,17 +9,18 @@ use crate::cli::trust::Trust;
 use crate::error::CliError;
 use clap::Subcommand;
 use quorate_platform::output::Output;
-use quorate_procedures::tx::file::{describe, read, sign, update};
-use quorate_procedures::tx::{attach, review};
-use quorate_types::AccountId;
+use quorate_procedures::tx::attach;
+use quorate_procedures::tx::file::{describe, merge, read, review, sign, unsign, update};
+use quorate_procedures::tx::review::contract_steps;
+use quorate_types::{AccountId, PublicKey};
 use std::path::PathBuf;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum FileCommand {
-    /// Review a transaction file and add signatures to it, offline.
+    /// Review a transaction file and add signatures to it.
     ///
     /// The command describes each step, and warns if the transaction never expires. Unless you pass --online, it contacts
-    /// no node, so it cannot confirm the number of decimals that the file states for an asset.
+    /// no node, so it cannot confirm an asset's decimals, or notice a void file or a wrong key.
     Sign {
         /// The transaction file, as written by the --out option of another `quorate tx` command.
         file: PathBuf,
@@ -29,7 +30,8 @@ pub(crate) enum FileCommand {
         keys: Vec<PathBuf>,
         #[command(flatten)]
         unlocking: Unlocking,
-        /// Ask the node at --rpc for the chain id and for the decimals of the assets.
+        /// Check the chain id, decimals, nonce, keys and thresholds with the node at --rpc, and count the approvals. A void
+        /// file is not signed, and neither is any file with a key of another account.
         #[arg(long)]
         online: bool,
         #[command(flatten)]
@@ -63,23 +65,41 @@ pub(crate) enum FileCommand {
         #[arg(long, value_name = "FILE", conflicts_with = "signature")]
         assertion: Option<PathBuf>,
     },
+    /// Merge the signatures of copies of a file that were signed in parallel.
+    Merge {
+        /// The transaction file that receives the signatures.
+        file: PathBuf,
+        /// Copies with the same transaction. They are not changed.
+        #[arg(value_name = "COPY", required = true)]
+        copies: Vec<PathBuf>,
+    },
+    /// Remove a signature from a transaction file.
+    ///
+    /// This does not withdraw an approval, because other copies of the file keep the signature.
+    Unsign {
+        /// The transaction file.
+        file: PathBuf,
+        /// The key's name as `quorate tx sign` lists it, or a wallet's Ethereum address. Repeat the option for several.
+        #[arg(long, value_name = "KEY", required = true)]
+        signer: Vec<AccountId>,
+    },
 }
 
 pub(super) fn run(command: &FileCommand, output: Output) -> Result<(), CliError> {
-    let user = Terminal::new(output);
-    let (path, file, description) = match command {
+    let (user, mut reviewed) = (Terminal::new(output), None);
+    let (path, file) = match command {
         FileCommand::Sign { file: path, keys, unlocking, online, abis, node, trust } => {
             let mut file = read(path)?;
             let abi = abis.is_given().then(|| abis.read()).transpose()?;
-            for call in review::contract_steps(&file.body.instructions, abi.as_ref(), &abis.artifacts()) {
+            for call in contract_steps(&file.body.instructions, abi.as_ref(), &abis.artifacts()) {
                 output.progress(&call);
             }
             let session = online.then(|| trust.session(node)).transpose()?.map(|one| one.reporting(user));
-            let description = sign(&mut file, &open_keys(keys, unlocking)?, session.as_ref(), &user)?;
+            reviewed = Some(sign(&mut file, &open_keys(keys, unlocking)?, session.as_ref(), &user)?);
             if !keys.is_empty() {
                 update(path, &file)?;
             }
-            (path, file, description)
+            (path, file)
         }
         FileCommand::Message { file } => {
             let (text, json) = attach::message(&read(file)?);
@@ -94,11 +114,14 @@ pub(super) fn run(command: &FileCommand, output: Output) -> Result<(), CliError>
                 assertion.as_deref(),
             )?;
             update(path, &file)?;
-            let description = file.describe(None);
-            (path, file, description)
+            (path, file)
+        }
+        FileCommand::Merge { file, copies } => (file, merge(file, copies)?),
+        FileCommand::Unsign { file, signer } => {
+            (file, unsign(file, signer.iter().map(|id| PublicKey(id.0)))?)
         }
     };
-    let (text, json) = describe(path, &file, &description, &user);
+    let (text, json) = describe(path, &file, &reviewed.map_or_else(|| review(&file, None), Ok)?, &user);
     output.answer(&text, &json)?;
     file.check_signatures().map_err(CliError::Usage)
 }

@@ -145,8 +145,8 @@ fn make(
         return print(sender.send(&body, nonce, args.sending.wait), &session.node, &body, abi, output);
     };
     let mut file = sender.prepare(&body, nonce)?;
-    let description = file::create(path, &mut file, &units)?;
-    let (text, json) = file::describe(path, &file, &description, &*session.user);
+    let review = file::create(path, &mut file, &session, &units)?;
+    let (text, json) = file::describe(path, &file, &review, &*session.user);
     Ok(output.answer(&text, &json)?)
 }
 

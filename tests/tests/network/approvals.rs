@@ -1,0 +1,104 @@
+//! The review of a transaction file counts its approvals, and copies can be merged and repaired.
+
+use crate::command_checks::{command_line, rpc};
+use crate::devnet::Devnet;
+use crate::program::{assert_says, command, succeed, text};
+use quorate_sdk::{Client, TransactionFile, signer_from_file};
+use serde_json::Value;
+use std::fs;
+
+/// A chain with an account that needs the keys `@ann` and `@ben`, and two of its payments that Ann has signed.
+struct Treasury {
+    devnet: Devnet,
+    /// The name of the key `@eve`, which belongs to no account.
+    eve: String,
+}
+
+impl Treasury {
+    fn start() -> Self {
+        let devnet = Devnet::start(1);
+        let [ann, ben, eve] = ["ann", "ben", "eve"].map(|name| {
+            let created = succeed(&command_line(&devnet, &format!("keys account --json --out @{name}")));
+            serde_json::from_str::<Value>(&created).unwrap()["address"].as_str().unwrap().to_owned()
+        });
+        let admin = devnet.manifest().accounts[0].key_file.display().to_string();
+        let sponsor = devnet.wallets()[0].address();
+        let (treasury, sponsored) =
+            (Self { devnet, eve }, format!("--key @ann --sponsor {sponsor} --key {admin}"));
+        treasury.online(true, &format!("transfer --to {ann} --amount 500 --key {admin} --wait"));
+        treasury
+            .online(true, &format!("set-keys --with {ann} --with {ben} --threshold 2 {sponsored} --wait"));
+        for (name, amount) in [("one", 1), ("two", 2)] {
+            let shown = treasury.online(
+                true,
+                &format!("transfer --to {sponsor} --amount {amount} {sponsored} --out @{name}"),
+            );
+            assert_says(&shown, &["1 of 2", &format!("not yet signed by {ben}"), "1 of 1"]);
+        }
+        treasury
+    }
+
+    /// Runs `quorate tx`, checks whether it succeeds, and returns all its output.
+    fn offline(&self, succeeds: bool, line: &str) -> String {
+        let output = command().args(command_line(&self.devnet, &format!("tx {line}"))).output().unwrap();
+        assert_eq!(output.status.success(), succeeds, "{line}: {}", text(&output));
+        text(&output)
+    }
+
+    fn online(&self, succeeds: bool, line: &str) -> String {
+        self.offline(succeeds, &format!("{line} {}", rpc(&self.devnet, 0)))
+    }
+
+    fn file(&self, name: &str) -> TransactionFile {
+        TransactionFile::from_json(&fs::read_to_string(self.devnet.beside(name)).unwrap()).unwrap()
+    }
+}
+
+#[test]
+fn a_wrong_key_and_a_void_file_are_refused_online() {
+    let treasury = Treasury::start();
+    let (one, two) = (treasury.file("one"), treasury.file("two"));
+    assert_says(
+        &treasury.online(false, "sign @one --online --key @eve"),
+        &["belongs to none", &treasury.eve],
+    );
+    assert_eq!(treasury.file("one"), one);
+    assert_says(&treasury.online(false, "submit @one"), &["1 of 2"]);
+    assert_says(
+        &treasury.online(true, "sign @one --online --key @ben --genesis @net/genesis.json"),
+        &["2 of 2"],
+    );
+    treasury.online(true, "submit @one --wait");
+
+    assert_says(&treasury.online(true, "sign @two --online"), &["The file is void"]);
+    assert_says(&treasury.online(false, "sign @two --online --key @ben"), &["nothing was signed", "void"]);
+    assert_eq!(treasury.file("two"), two);
+
+    let client = Client::builder([treasury.devnet.manifest().validators.remove(0).rpc]).build().unwrap();
+    let ben = signer_from_file(treasury.devnet.beside("ben")).unwrap();
+    tokio::runtime::Runtime::new().unwrap().block_on(async {
+        let review = client.review(&two).await.unwrap();
+        assert_says(&review.lines.concat(), &["Approvals: 1 of 2"]);
+        assert_says(&review.warnings.concat(), &["The file is void"]);
+        assert_says(&client.approve(&mut two.clone(), &*ben).await.unwrap_err().to_string(), &["void"]);
+    });
+}
+
+#[test]
+fn copies_are_merged_and_a_wrong_signature_is_removed() {
+    let treasury = Treasury::start();
+    for signer in ["ben", "eve"] {
+        fs::copy(treasury.devnet.beside("one"), treasury.devnet.beside(&format!("by-{signer}"))).unwrap();
+        treasury.offline(true, &format!("sign @by-{signer} --key @{signer}"));
+    }
+    assert_says(&treasury.offline(false, "merge @two @by-ben"), &["different transactions"]);
+    treasury.offline(true, "merge @one @by-ben @by-eve");
+    let advice = format!("quorate tx unsign FILE --signer {}", treasury.eve);
+    assert_says(&treasury.online(true, "sign @one --online"), &["2 of 2", &advice]);
+    assert_says(&treasury.online(false, "submit @one --wait"), &[&advice]);
+
+    let unsign = format!("unsign @one --signer {}", treasury.eve);
+    treasury.offline(true, &unsign);
+    assert_says(&treasury.offline(false, &unsign), &["has not signed"]);
+    assert_says(&treasury.online(true, "submit @one --wait"), &["success"]);
+}
