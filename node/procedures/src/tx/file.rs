@@ -2,7 +2,7 @@
 
 use super::consent;
 use crate::amounts::Units;
-use crate::error::{Error, bad};
+use crate::error::Error;
 use crate::sdk::Sdk;
 use crate::session::{Session, User};
 use quorate_input::FileKind;
@@ -10,13 +10,10 @@ use quorate_keys::OpenKey;
 use quorate_platform::ErrorContext;
 use quorate_platform::files::{read_json, replace, write_out};
 use quorate_platform::output::table;
-use quorate_rpc_client::Client;
 use quorate_rpc_client::types::description::Description;
 use quorate_rpc_client::types::transaction_file::{FileForm, TransactionFile};
 use quorate_sdk::{Approvals, merge_files};
-use quorate_types::codec::List;
 use quorate_types::crypto::Domain;
-use quorate_types::state::Account;
 use quorate_types::transaction::KeyWitness;
 use quorate_types::{AccountId, Address, Instruction, PublicKey, Transaction, TransactionBody};
 use serde_json::{Value, json};
@@ -40,26 +37,21 @@ pub(super) fn add_signatures(file: &mut TransactionFile, keys: &[OpenKey]) -> Re
 }
 
 /// Returns the transaction without surplus signatures, because a relay could remove them and so change its id.
-pub fn to_transaction(mut file: TransactionFile, node: &Client) -> Result<Transaction, Error> {
-    let body = &file.body;
-    let mut accounts = Vec::new();
-    for id in
-        [body.account].into_iter().chain(body.parties()).chain(body.sponsor).filter(|_| file.keys().len() > 1)
-    {
-        // The node reports what is wrong with an account when it gets the transaction.
-        let Ok(found) = node.account(id) else {
-            accounts.clear();
-            break;
-        };
-        let keys = List::new(found.keys).map_err(bad("the account's keys"))?;
-        accounts.push((id, Account { keys, threshold: found.threshold, ..Account::default() }));
-    }
-    for key in file.keys() {
-        let rest = || file.keys().into_iter().filter(|other| *other != key);
+pub fn to_transaction(mut file: TransactionFile, session: &Session) -> Result<Transaction, Error> {
+    let sdk = Sdk::new(session, Some(file.chain))?;
+    // The node reports what is wrong with an account when it gets the transaction.
+    let approvals = (file.keys().len() > 1).then(|| sdk.run(sdk.client.approvals(&file)).ok());
+    if let Some(mut approvals) = approvals.flatten() {
         // A key that acts for none of the accounts gives its consent to a step.
-        let acts = accounts.iter().any(|(id, account)| account.acts(*id, key));
-        if acts && accounts.iter().all(|(id, account)| account.authorises(*id, rest())) {
-            file.remove(key);
+        let acting: BTreeSet<_> =
+            approvals.accounts.iter().flat_map(|approval| approval.signed.clone()).collect();
+        for key in acting {
+            let mut rest = file.clone();
+            rest.remove(key);
+            approvals.recount(&rest);
+            if approvals.accounts.iter().all(|approval| approval.weight >= approval.threshold.into()) {
+                file = rest;
+            }
         }
     }
     if file.keys().is_empty() {

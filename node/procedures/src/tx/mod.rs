@@ -14,5 +14,6 @@ mod sender;
 pub mod steps;
 
 pub use consent::check_consent;
-pub use report::Sent;
+pub use quorate_sdk::Sent;
+pub use report::describe;
 pub use sender::{Sender, commit, submit};

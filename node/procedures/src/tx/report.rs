@@ -1,74 +1,88 @@
-//! The outcome of a transaction, and its description as text and as JSON.
+//! Describes the outcome of a transaction as text and as JSON.
 
 use super::checks::failure_of;
 use crate::contract_output::{abi_at, log_json, log_text, logs_of, results_text};
 use crate::error::Error;
 use crate::receipts::private_event_row;
+use crate::session::Session;
 use quorate_abi::{Abi, Decoded};
 use quorate_platform::output::table;
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::block::{CommittedView, Outcome, ReceiptView};
 use quorate_rpc_client::types::contract_calls::{created_address, revert_data, revert_reason};
-use quorate_rpc_client::types::status::TxStatusView;
+use quorate_rpc_client::types::idempotency::IdempotencyKey;
 use quorate_rpc_client::types::traces::TraceTx;
+use quorate_sdk::{Receipt, Sent};
 use quorate_types::receipt::Event;
-use quorate_types::{Address, Instruction, Step, TransactionBody, TransactionId};
+use quorate_types::{Address, Instruction, Step, TransactionBody};
 use serde_json::{Value, json};
 
-/// What is known of a transaction that was sent.
-#[derive(Clone, Debug)]
-#[non_exhaustive]
-pub enum Sent {
-    /// A node has accepted the transaction, and its commit was not waited for.
-    Accepted(TransactionId),
-    /// The transaction is committed. Its receipt says whether it has succeeded.
-    Committed(Box<CommittedView>),
-    /// An earlier payment with the same idempotency key has succeeded, but the node no longer has its receipt.
-    MadeBefore(Box<TxStatusView>),
+/// Describes the result of sending `body` as text and as JSON. A transaction that was committed but has failed is described
+/// too, and its error is the third value. `abi` decodes its result and logs.
+pub fn describe(
+    session: &Session,
+    body: &TransactionBody,
+    sent: Result<Sent, Error>,
+    abi: Option<&Abi>,
+) -> Result<(String, Value, Option<Error>), Error> {
+    let (node, steps) = (&session.node, &body.instructions[..]);
+    let report_repetition = || {
+        let key = IdempotencyKey::of(body).map(|(key, _)| key.to_string()).unwrap_or_default();
+        session.user.progress(&format!("the payment {key:?} was made before, so it is not made again"));
+    };
+    let Receipt { committed, repeated, .. } = match sent {
+        Ok(Sent::Accepted(id)) => {
+            return Ok((id.to_string(), with_contracts(json!({ "id": id }), &created(steps)), None));
+        }
+        Err(Error::Sdk(ref error)) if let Some(status) = error.status() => {
+            report_repetition();
+            return Ok((status.message.clone(), json!(status), None));
+        }
+        sent => receipt(sent)?,
+    };
+    if repeated {
+        report_repetition();
+    }
+    let CommittedView { id, height, index, receipt, .. } = &committed;
+    let failed =
+        (receipt.status == Outcome::Failed).then(|| failure_of(node, body.account, steps, receipt, abi));
+    let mut rows = vec![("height", height.to_string()), ("index", index.to_string())];
+    for event in &receipt.events {
+        if let Event::AssetCreated { asset, .. } = event {
+            rows.push(("asset", asset.to_string()));
+        }
+        rows.extend(private_event_row(event));
+    }
+    let deployed = if failed.is_none() { created(steps) } else { Vec::new() };
+    rows.extend(deployed.iter().map(|address| ("contract", address.checksummed())));
+    rows.extend(contract_rows(receipt, abi));
+    let mut json = with_contracts(json!(committed), &deployed);
+    rows.extend(abi.and_then(|abi| add_decoded(&mut json, node, steps, &committed, abi)));
+    rows.push((
+        "receipt",
+        failed.as_ref().map_or_else(|| "success".to_owned(), |reason| format!("failed: {reason}")),
+    ));
+    let failure = failed.map(|reason| Error::ReceiptFailed { height: height.0, reason });
+    Ok((format!("{id}\n{}", table(&rows)), json, failure))
 }
 
-impl Sent {
-    /// Returns the outcome as text and as JSON, and an error if the transaction has failed. `abi` decodes its result and logs.
-    pub fn describe(
-        &self,
-        node: &Client,
-        body: &TransactionBody,
-        abi: Option<&Abi>,
-    ) -> (String, Value, Option<Error>) {
-        let (steps, mut failure) = (&body.instructions[..], None);
-        let mut contracts = created(steps);
-        let (text, mut json) = match self {
-            Self::Accepted(id) => (id.to_string(), json!({ "id": id })),
-            Self::MadeBefore(status) => return (status.message.clone(), json!(status), None),
-            Self::Committed(committed) => {
-                let CommittedView { id, height, index, receipt, .. } = &**committed;
-                let mut status = "success".to_owned();
-                if receipt.status == Outcome::Failed {
-                    let reason = failure_of(node, body.account, steps, receipt, abi);
-                    status = format!("failed: {reason}");
-                    failure = Some(Error::ReceiptFailed { height: height.0, reason });
-                    contracts.clear();
-                }
-                let mut rows = vec![("height", height.to_string()), ("index", index.to_string())];
-                for event in &receipt.events {
-                    if let Event::AssetCreated { asset, .. } = event {
-                        rows.push(("asset", asset.to_string()));
-                    }
-                    rows.extend(private_event_row(event));
-                }
-                rows.extend(contracts.iter().map(|address| ("contract", address.checksummed())));
-                rows.extend(contract_rows(receipt, abi));
-                let mut json = json!(committed);
-                rows.extend(abi.and_then(|abi| add_decoded(&mut json, node, steps, committed, abi)));
-                rows.push(("receipt", status));
-                (format!("{id}\n{}", table(&rows)), json)
-            }
-        };
-        if !contracts.is_empty() {
-            json["contracts"] = json!(contracts);
+/// Returns the receipt of a transaction that was waited for, even if it has failed.
+pub(super) fn receipt(sent: Result<Sent, Error>) -> Result<Receipt, Error> {
+    match sent {
+        Ok(Sent::Committed(receipt)) => Ok(*receipt),
+        Ok(_) => {
+            Err(Error::Usage("the node has the transaction, but has not reported its commit".to_owned()))
         }
-        (text, json, failure)
+        Err(Error::Sdk(ref error)) if let Some(receipt) = error.receipt() => Ok(receipt.clone()),
+        Err(error) => Err(error),
     }
+}
+
+fn with_contracts(mut json: Value, contracts: &[Address]) -> Value {
+    if !contracts.is_empty() {
+        json["contracts"] = json!(contracts);
+    }
+    json
 }
 
 /// Returns the addresses of the contracts that a transaction's steps (instructions) deploy if they succeed.

@@ -3,7 +3,7 @@
 use super::checks::{check_callee, check_grants, check_transfers, failure_of};
 use super::consent::{check_consent, consenting};
 use super::file::{add_signatures, to_transaction};
-use super::report::Sent;
+use super::report::receipt;
 use crate::error::{Error, bad};
 use crate::links::name;
 use crate::receipts::failure_with_advice;
@@ -15,7 +15,7 @@ use quorate_platform::ErrorContext;
 use quorate_rpc_client::ClientError;
 use quorate_rpc_client::types::block::{CommittedView, Outcome, ReceiptView};
 use quorate_rpc_client::types::idempotency::{IdempotencyKey, protect};
-use quorate_sdk::{Account, Sending, TransactionFile};
+use quorate_sdk::{Account, Sending, Sent, TransactionFile};
 use quorate_types::codec::List;
 use quorate_types::receipt::ExecutionError;
 use quorate_types::{
@@ -82,12 +82,12 @@ impl<'a> Sender<'a> {
     }
 
     /// Signs and sends a body. Unless `nonce` is given, it signs again if another transaction has taken the nonce first. A
-    /// body with an idempotency key is always waited for.
+    /// body with an idempotency key is always waited for. A transaction that was committed but has failed is an [`Error::Sdk`].
     pub fn send(&self, body: &TransactionBody, nonce: Option<Nonce>, wait: bool) -> Result<Sent, Error> {
         self.check(body)?;
         let mut notice = None;
         let mut sign = |complete| {
-            let transaction = to_transaction(self.sign(body, complete)?, &self.session.node)?;
+            let transaction = to_transaction(self.sign(body, complete)?, self.session)?;
             if wait || IdempotencyKey::of(body).is_some() {
                 notice.replace(announce_wait(self.session, transaction.id())?);
             }
@@ -96,7 +96,7 @@ impl<'a> Sender<'a> {
         let inspect = |simulated: &ReceiptView| self.inspect(body, simulated);
         let sent =
             self.account.send_with(body, sending(nonce, wait), inspect, |complete| ready(sign(complete)));
-        outcome(self.session, body, self.sdk.run(sent)).map_err(|error| self.explain(body, error))
+        self.sdk.run(sent).map_err(|error| self.explain(body, error))
     }
 
     /// Uses up a nonce with an empty transaction, and returns its id once it is committed.
@@ -105,13 +105,9 @@ impl<'a> Sender<'a> {
     }
 
     fn commit(&self, body: &TransactionBody, nonce: Option<Nonce>) -> Result<CommittedView, Error> {
-        let Sent::Committed(committed) = self.send(body, nonce, true)? else {
-            return Err(Error::Usage(
-                "the node has the transaction, but has not reported its commit".to_owned(),
-            ));
-        };
+        let committed = receipt(self.send(body, nonce, true))?.committed;
         if committed.receipt.status == Outcome::Success {
-            return Ok(*committed);
+            return Ok(committed);
         }
         let reason = committed.receipt.error.map(failure_with_advice).unwrap_or_default();
         Err(Error::ReceiptFailed { height: committed.height.0, reason })
@@ -190,7 +186,7 @@ pub fn submit(session: &Session, file: &TransactionFile, wait: bool) -> Result<S
     sdk.run(sdk.client.check_version(&file.body, file.keys()))?;
     // Wallets and offline signers have not been warned.
     check_consent(session, consenting(&file.body), &file.keys())?;
-    let transaction = to_transaction(file.clone(), &session.node)?;
+    let transaction = to_transaction(file.clone(), session)?;
     let _notice = wait.then(|| announce_wait(session, transaction.id())).transpose()?;
     let mut verdict = sdk.run(sdk.client.send_signed(&transaction, sending(None, wait)));
     if let Err(Error::Client(ClientError::Rpc(error))) = &mut verdict
@@ -201,40 +197,13 @@ pub fn submit(session: &Session, file: &TransactionFile, wait: bool) -> Result<S
         let findings: Vec<_> = counts.chain(approvals.warnings()).collect();
         error.message = format!("{}. {}", error.message, findings.join(" "));
     }
-    outcome(session, &file.body, verdict)
+    verdict
 }
 
 fn sending(nonce: Option<Nonce>, wait: bool) -> Sending {
     let mut sending = Sending::default();
     (sending.nonce, sending.no_wait, sending.fail_fast) = (nonce, !wait, true);
     sending
-}
-
-/// Converts the SDK's verdict, which reports a failed transaction and a payment without a receipt as errors.
-fn outcome(
-    session: &Session,
-    body: &TransactionBody,
-    verdict: Result<quorate_sdk::Sent, Error>,
-) -> Result<Sent, Error> {
-    let (sent, is_repeated) = match verdict {
-        Ok(quorate_sdk::Sent::Accepted(id)) => (Sent::Accepted(id), false),
-        Ok(quorate_sdk::Sent::Committed(receipt)) => {
-            (Sent::Committed(Box::new(receipt.committed)), receipt.repeated)
-        }
-        Ok(_) => return Err(Error::Usage("the SDK has reported an unknown outcome".to_owned())),
-        Err(Error::Sdk(error)) => match (error.receipt(), error.status()) {
-            (Some(receipt), _) => (Sent::Committed(Box::new(receipt.committed.clone())), false),
-            (_, Some(status)) => (Sent::MadeBefore(Box::new(status.clone())), true),
-            _ => return Err(error.into()),
-        },
-        Err(error) => return Err(error),
-    };
-    if let Some((key, _)) = IdempotencyKey::of(body).filter(|_| is_repeated) {
-        session
-            .user
-            .progress(&format!("the payment {:?} was made before, so it is not made again", key.to_string()));
-    }
-    Ok(sent)
 }
 
 /// Tells the user after one second what is being waited for, unless the result is dropped first.

@@ -27,7 +27,7 @@ use quorate_keys::OpenKey;
 use quorate_platform::files::check_out;
 use quorate_platform::output::Output;
 use quorate_procedures::Session;
-use quorate_procedures::tx::{Sender, Sent, file, review, steps, submit};
+use quorate_procedures::tx::{Sender, Sent, describe, file, review, steps, submit};
 use quorate_rpc_client::Client;
 use quorate_types::{AccountId, Height, Instruction, Nonce, Step, TransactionBody};
 use std::path::PathBuf;
@@ -101,7 +101,7 @@ pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), CliError> {
             // The logs and results of linked assets are decoded without --abi.
             let calls = file.body.instructions.iter().any(|step| step.instruction.gas_limit().is_some());
             let abi = (calls || abis.is_given()).then(|| abis.read()).transpose()?;
-            print(submit(&session, &file, sending.wait), &session.node, &file.body, abi.as_ref(), output)
+            print(submit(&session, &file, sending.wait), &session, &file.body, abi.as_ref(), output)
         }
         TxCommand::Status(args) => status::show(&args, output),
         TxCommand::SkipNonce(args) => status::skip_nonces(&args, output),
@@ -142,7 +142,7 @@ fn make(
     (body.valid_until, body.sponsor) = (Height(args.valid_until), args.sponsor);
     let nonce = args.nonce.map(Nonce);
     let Some(path) = &args.out else {
-        return print(sender.send(&body, nonce, args.sending.wait), &session.node, &body, abi, output);
+        return print(sender.send(&body, nonce, args.sending.wait), &session, &body, abi, output);
     };
     let mut file = sender.prepare(&body, nonce)?;
     let review = file::create(path, &mut file, &session, &units)?;
@@ -160,13 +160,13 @@ pub(super) fn send_alone(
     let session = Session::new(node.clone(), None).reporting(Terminal::new(output));
     let sender = Sender::new(&session, key.public().into(), std::slice::from_ref(key), None)?;
     let body = sender.body(vec![instruction.clone().into()], None)?;
-    print(sender.send(&body, None, true), node, &body, None, output)
+    print(sender.send(&body, None, true), &session, &body, None, output)
 }
 
 /// Prints the outcome of a transaction, and fails if the transaction did.
 fn print(
     sent: Result<Sent, CliError>,
-    node: &Client,
+    session: &Session,
     body: &TransactionBody,
     abi: Option<&Abi>,
     output: Output,
@@ -174,7 +174,7 @@ fn print(
     if let Err(CliError::Unknown { id, .. }) = &sent {
         output.text(&id.to_string())?;
     }
-    let (text, json, failure) = sent?.describe(node, body, abi);
+    let (text, json, failure) = describe(session, body, sent, abi)?;
     output.answer(&text, &json)?;
     failure.map_or(Ok(()), Err)
 }

@@ -56,11 +56,11 @@ pub(crate) struct SkipArgs {
 }
 
 pub(super) fn show(args: &StatusArgs, output: Output) -> Result<(), CliError> {
-    let node = args.node.client()?;
+    let session = Session::new(args.node.client()?, None);
     let (method, params) = match (args.id, &args.file, args.account.zip(args.idempotency_key.clone())) {
         (Some(id), ..) => (TxStatus::METHOD, json!(TxStatus { id, prove: false })),
         (_, Some(path), _) => {
-            let tx = hex::encode(file::to_transaction(file::read(path)?, &node)?.bytes());
+            let tx = hex::encode(file::to_transaction(file::read(path)?, &session)?.bytes());
             (SignedTxStatus::METHOD, json!(SignedTxStatus { tx, wait_ms: 0, prove: false }))
         }
         (.., Some((address, idempotency_key))) => (
@@ -69,7 +69,7 @@ pub(super) fn show(args: &StatusArgs, output: Output) -> Result<(), CliError> {
         ),
         _ => return Err(CliError::Usage("give a transaction id, --file or --idempotency-key".to_owned())),
     };
-    let answer: Value = node.call(method, &params)?;
+    let answer: Value = session.node.call(method, &params)?;
     let status = TxStatusView::deserialize(&answer).map_err(CliError::other)?;
     let word = |name: &str| answer[name].as_str().unwrap_or_default().to_owned();
     let mut rows = vec![("status", word("status")), ("reason", word("reason"))];
