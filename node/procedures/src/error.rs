@@ -12,6 +12,7 @@ use quorate_signer::SignerError;
 use quorate_supervisor::SupervisorError;
 use quorate_types::TransactionId;
 use quorate_types::codec::DecodeError;
+use serde_json::{Value, json};
 use std::path::PathBuf;
 
 /// The reason why a procedure failed. Its text gives the cause and the next step.
@@ -134,6 +135,32 @@ impl Error {
             ClientError::Rpc(said) => Self::Refused(said),
             error => error.into(),
         }
+    }
+
+    /// Returns the object that a command prints with `--json`.
+    pub fn to_json(&self) -> Value {
+        let said = |rpc: &RpcError| json!({ "message": rpc.message, "code": rpc.code, "reason": rpc.reason(), "data": rpc.data });
+        let more = match self {
+            Self::Client(ClientError::Rpc(rpc)) => said(rpc),
+            // This error already says that the outcome is unknown, and names the transaction.
+            Self::Unknown { source, .. }
+                if let Self::Client(ClientError::Rpc(rpc)) = &**source
+                    && rpc.reason() == "commit_timeout" =>
+            {
+                said(rpc)
+            }
+            Self::Unknown { id, .. } => {
+                json!({ "message": self.to_string(), "reason": "outcome_unknown", "id": id })
+            }
+            Self::Fork { evidence, .. } => {
+                json!({ "message": self.to_string(), "reason": "fork", "evidence": evidence.as_ref().map(|path| path.to_string_lossy()) })
+            }
+            Self::Refused(said) => {
+                json!({ "message": self.to_string(), "reason": "proves_nothing", "said": said })
+            }
+            _ => json!({ "message": self.to_string() }),
+        };
+        json!({ "error": more })
     }
 
     /// Checks whether the error is temporary, or leaves open that a transaction may still be committed.

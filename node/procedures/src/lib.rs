@@ -34,5 +34,5 @@ mod trust;
 pub mod tx;
 
 pub use error::{Error, bad};
-pub use session::{Session, User};
+pub use session::{Session, User, access};
 pub use trust::Trust;

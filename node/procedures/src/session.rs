@@ -2,10 +2,14 @@
 
 use crate::error::Error;
 use crate::trust::Trust;
+use quorate_input::{FileKind, pem};
+use quorate_platform::ErrorContext;
+use quorate_platform::files::read_bytes;
 use quorate_rpc_client::types::state::StateCall;
-use quorate_rpc_client::{Client, ClientError, VerifyingClient};
+use quorate_rpc_client::{Access, Client, ClientError, VerifyingClient};
 use quorate_types::ChainId;
 use quorate_types::proof::LightClient;
+use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 
 /// The person or program for whom a procedure runs. By default, messages are dropped and questions are refused.
@@ -109,4 +113,29 @@ impl Session {
             )))
         })
     }
+}
+
+/// Returns the credentials for a node: an API token, a PEM file of certificate authorities, and one with a client
+/// certificate and its key.
+pub fn access(token: Option<&str>, ca: Option<&Path>, identity: Option<&Path>) -> Result<Access, Error> {
+    let identity = identity.map(read_identity).transpose()?;
+    Ok(Access {
+        token: token.map(|token| token.trim().to_owned()),
+        ca: ca.map(read_certificates).transpose()?,
+        certificate: identity.map(|pem| (pem.clone(), pem)),
+    })
+}
+
+/// Reads a file of certificates. It is checked here because the client does not know the file's name.
+fn read_certificates(path: &Path) -> Result<Vec<u8>, Error> {
+    let file = read_bytes(path, FileKind::PEM)?;
+    pem::certificates(&file).map_err(|error| Error::in_file(path, error))?;
+    Ok(file)
+}
+
+/// Reads a file with certificates and their key.
+fn read_identity(path: &Path) -> Result<Vec<u8>, Error> {
+    let file = read_certificates(path)?;
+    pem::private_key(&file).map_err(|error| Error::in_file(path, error))?;
+    Ok(file)
 }

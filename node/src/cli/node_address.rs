@@ -2,12 +2,10 @@
 
 use crate::error::CliError;
 use clap::Args;
-use quorate_input::{FileKind, pem};
-use quorate_platform::ErrorContext;
-use quorate_platform::files::read_bytes;
+use quorate_procedures::access;
 use quorate_rpc_client::types::private::is_confidential_url;
 use quorate_rpc_client::{Access, Client};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 #[derive(Clone, Debug, Args)]
 pub(crate) struct NodeAddress {
@@ -57,25 +55,6 @@ impl NodeAddress {
 impl Credentials {
     /// Collects the API token and reads the TLS files that are needed to connect to the node.
     pub(crate) fn access(&self) -> Result<Access, CliError> {
-        let identity = self.tls_identity.as_deref().map(read_identity).transpose()?;
-        Ok(Access {
-            token: self.token.as_deref().map(|token| token.trim().to_owned()),
-            ca: self.tls_ca.as_deref().map(read_certificates).transpose()?,
-            certificate: identity.map(|pem| (pem.clone(), pem)),
-        })
+        access(self.token.as_deref(), self.tls_ca.as_deref(), self.tls_identity.as_deref())
     }
-}
-
-/// Reads a file of certificates. It is checked here because the client does not know the file's name.
-fn read_certificates(path: &Path) -> Result<Vec<u8>, CliError> {
-    let file = read_bytes(path, FileKind::PEM)?;
-    pem::certificates(&file).map_err(|error| CliError::in_file(path, error))?;
-    Ok(file)
-}
-
-/// Reads a file with certificates and their key.
-fn read_identity(path: &Path) -> Result<Vec<u8>, CliError> {
-    let file = read_certificates(path)?;
-    pem::private_key(&file).map_err(|error| CliError::in_file(path, error))?;
-    Ok(file)
 }

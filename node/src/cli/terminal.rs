@@ -1,6 +1,6 @@
 //! The user at the terminal, who sees progress and warnings and answers questions.
 
-use crate::error::{CliError, error_json};
+use crate::error::CliError;
 use quorate_platform::ErrorContext;
 use quorate_platform::output::Output;
 use quorate_procedures::User;
@@ -55,7 +55,7 @@ impl User for Terminal {
 /// Prints the error of a command, if it has failed, together with the warnings that were held back.
 pub(crate) fn conclude(error: Option<&CliError>, output: Output) {
     let warnings = std::mem::take(&mut *WARNINGS.lock().unwrap_or_else(PoisonError::into_inner));
-    let mut json = error.map(error_json).unwrap_or_default();
+    let mut json = error.map(CliError::to_json).unwrap_or_default();
     if !warnings.is_empty() {
         json["warnings"] = json!(warnings);
     }

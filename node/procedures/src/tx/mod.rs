@@ -15,5 +15,5 @@ pub mod steps;
 
 pub use consent::check_consent;
 pub use quorate_sdk::Sent;
-pub use report::describe;
+pub use report::{describe, status};
 pub use sender::{Sender, commit, submit};

@@ -8,13 +8,16 @@ use crate::session::Session;
 use quorate_abi::{Abi, Decoded};
 use quorate_platform::output::table;
 use quorate_rpc_client::Client;
+use quorate_rpc_client::types::Call;
 use quorate_rpc_client::types::block::{CommittedView, Outcome, ReceiptView};
 use quorate_rpc_client::types::contract_calls::{created_address, revert_data, revert_reason};
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
+use quorate_rpc_client::types::status::TxStatusView;
 use quorate_rpc_client::types::traces::TraceTx;
 use quorate_sdk::{Receipt, Sent};
 use quorate_types::receipt::Event;
 use quorate_types::{Address, Instruction, Step, TransactionBody};
+use serde::Deserialize;
 use serde_json::{Value, json};
 
 /// Describes the result of sending `body` as text and as JSON. A transaction that was committed but has failed is described
@@ -64,6 +67,20 @@ pub fn describe(
     ));
     let failure = failed.map(|reason| Error::ReceiptFailed { height: height.0, reason });
     Ok((format!("{id}\n{}", table(&rows)), json, failure))
+}
+
+/// Asks the node for the status of a transaction or payment, and returns its unverified response as text and as JSON.
+pub fn status<C: Call<Answer = TxStatusView>>(session: &Session, call: &C) -> Result<(String, Value), Error> {
+    let answer: Value = session.node.call(C::METHOD, &json!(call))?;
+    let status = TxStatusView::deserialize(&answer).map_err(Error::other)?;
+    let word = |name: &str| answer[name].as_str().unwrap_or_default().to_owned();
+    let mut rows = vec![("status", word("status")), ("reason", word("reason"))];
+    if let Some(transaction) = &status.transaction {
+        rows.push(("id", transaction.id.to_string()));
+        rows.extend([("account", transaction.account.bech32m()), ("nonce", transaction.nonce.to_string())]);
+    }
+    rows.push(("details", status.message));
+    Ok((table(&rows), answer))
 }
 
 /// Returns the receipt of a transaction that was waited for, even if it has failed.

@@ -6,12 +6,12 @@ use crate::error::CliError;
 use clap::{Args, Subcommand};
 use quorate_platform::ErrorContext;
 use quorate_procedures::bad;
-use quorate_procedures::links::name;
+use quorate_procedures::links::{link_account, link_asset};
 use quorate_procedures::tx::bytecode::{Hex, read_hex};
 use quorate_rpc_client::types::contract_calls::{ESTIMATED_GAS, deployment};
 use quorate_types::codec::Bytes;
-use quorate_types::contracts::{BASE_GAS, LinkKind, TRANSACTION_GAS_MAX};
-use quorate_types::{AccountId, Address, Amount, Digest, Instruction, Word};
+use quorate_types::contracts::{BASE_GAS, TRANSACTION_GAS_MAX};
+use quorate_types::{AccountId, Address, Amount, Instruction, Word};
 use std::path::PathBuf;
 
 #[derive(Debug, Subcommand)]
@@ -132,25 +132,9 @@ impl ContractCommand {
                     .map_err(|error| CliError::in_file(file, error))
             }
             Self::LinkAddress { asset: Some(asset), .. } => {
-                let id = asset.of_issuer(sender, "link", units)?;
-                if let Some(label) = units.label(id)?.filter(|label| label.issuer != sender) {
-                    return Err(CliError::Usage(format!(
-                        "only an asset's issuer can link it. The issuer is {}, but the sender is {}. Check --key",
-                        name(label.issuer),
-                        name(sender)
-                    )));
-                }
-                Ok(Instruction::LinkAddress { kind: LinkKind::Asset, id: Digest(id.0) })
+                link_asset(asset.of_issuer(sender, "link", units)?, sender, units)
             }
-            Self::LinkAddress { address, .. } => {
-                let account = address.unwrap_or(sender);
-                match account.wallet_address().map(Address::checksummed) {
-                    Some(own) => {
-                        Err(CliError::Usage(format!("{own} is an Ethereum address, so it needs no link")))
-                    }
-                    None => Ok(Instruction::LinkAddress { kind: LinkKind::Account, id: Digest(account.0) }),
-                }
-            }
+            Self::LinkAddress { address, .. } => link_account(address.unwrap_or(sender)),
         }
     }
 }

@@ -6,17 +6,13 @@ use crate::cli::node_address::NodeAddress;
 use crate::cli::terminal::Terminal;
 use crate::error::CliError;
 use clap::{ArgGroup, Args};
-use quorate_platform::output::{Output, table};
+use quorate_platform::output::Output;
 use quorate_procedures::Session;
-use quorate_procedures::tx::{Sender, file};
-use quorate_rpc_client::types::Call;
+use quorate_procedures::tx::{Sender, file, status};
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
-use quorate_rpc_client::types::status::{
-    PaymentStatus, PendingNonce, SignedTxStatus, TxStatus, TxStatusView,
-};
+use quorate_rpc_client::types::status::{PaymentStatus, PendingNonce, SignedTxStatus, TxStatus};
 use quorate_types::{AccountId, Nonce, TransactionId};
-use serde::Deserialize;
-use serde_json::{Value, json};
+use serde_json::json;
 use std::path::PathBuf;
 
 #[derive(Debug, Args)]
@@ -57,28 +53,18 @@ pub(crate) struct SkipArgs {
 
 pub(super) fn show(args: &StatusArgs, output: Output) -> Result<(), CliError> {
     let session = Session::new(args.node.client()?, None);
-    let (method, params) = match (args.id, &args.file, args.account.zip(args.idempotency_key.clone())) {
-        (Some(id), ..) => (TxStatus::METHOD, json!(TxStatus { id, prove: false })),
+    let (text, json) = match (args.id, &args.file, args.account.zip(args.idempotency_key.clone())) {
+        (Some(id), ..) => status(&session, &TxStatus { id, prove: false })?,
         (_, Some(path), _) => {
             let tx = hex::encode(file::to_transaction(file::read(path)?, &session)?.bytes());
-            (SignedTxStatus::METHOD, json!(SignedTxStatus { tx, wait_ms: 0, prove: false }))
+            status(&session, &SignedTxStatus { tx, wait_ms: 0, prove: false })?
         }
-        (.., Some((address, idempotency_key))) => (
-            PaymentStatus::METHOD,
-            json!(PaymentStatus { address, idempotency_key, min_height: None, prove: false }),
-        ),
+        (.., Some((address, idempotency_key))) => {
+            status(&session, &PaymentStatus { address, idempotency_key, min_height: None, prove: false })?
+        }
         _ => return Err(CliError::Usage("give a transaction id, --file or --idempotency-key".to_owned())),
     };
-    let answer: Value = session.node.call(method, &params)?;
-    let status = TxStatusView::deserialize(&answer).map_err(CliError::other)?;
-    let word = |name: &str| answer[name].as_str().unwrap_or_default().to_owned();
-    let mut rows = vec![("status", word("status")), ("reason", word("reason"))];
-    if let Some(transaction) = &status.transaction {
-        rows.push(("id", transaction.id.to_string()));
-        rows.extend([("account", transaction.account.bech32m()), ("nonce", transaction.nonce.to_string())]);
-    }
-    rows.push(("details", status.message));
-    Ok(output.answer(&table(&rows), &answer)?)
+    Ok(output.answer(&text, &json)?)
 }
 
 pub(super) fn skip_nonces(args: &SkipArgs, output: Output) -> Result<(), CliError> {
