@@ -77,9 +77,6 @@ pub enum Error {
     /// A command found damage in the ledger or in a shared folder.
     #[error("{0}")]
     LedgerDamaged(String),
-    /// The probe of a state store failed, or a proof could not be serialised.
-    #[error("the node stopped: {0}")]
-    Stopped(String),
     /// A transaction was committed, but failed.
     #[error("the transaction was committed at height {height}, but failed: {reason}")]
     ReceiptFailed {

@@ -18,7 +18,6 @@
 pub mod abi_files;
 pub mod account_keys;
 pub mod amounts;
-pub mod consent_rule;
 pub mod contract;
 pub mod contract_output;
 mod error;

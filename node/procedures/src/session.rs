@@ -80,11 +80,6 @@ impl Session {
         call(client).map(Some).map_err(|error| trust.refusal(error, client.trusted()))
     }
 
-    /// Returns a verifying client of its own, or `None` if the node is trusted.
-    pub fn verifying(&self) -> Result<Option<VerifyingClient>, Error> {
-        self.verified(|client| Ok(client.clone()))
-    }
-
     /// Returns the validator sets that have been verified so far, or `None` if the node is trusted.
     pub fn trusted(&self) -> Result<Option<LightClient>, Error> {
         self.verified(|client| Ok(client.trusted().clone()))

@@ -2,11 +2,12 @@
 
 use crate::error::Error;
 use quorate_genesis::Genesis;
+use quorate_platform::ErrorContext;
 use quorate_platform::files::write_out;
 use quorate_rpc_client::types::fork_in_words;
 use quorate_rpc_client::{ClientError, Saved, SavedFork, TrustFile};
 use quorate_types::proof::{Fork, LightClient, Pin, ProofError};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// The sources of the validator sets that a light client trusts.
 #[derive(Clone, Debug)]
@@ -24,6 +25,38 @@ impl Trust {
     /// Names the sources without reading them.
     pub const fn new(genesis: PathBuf, checkpoint: Option<Pin>, file: Option<PathBuf>) -> Self {
         Self { genesis, checkpoint, file }
+    }
+
+    /// Works like [`Self::new`] for the values of `--trust`, each of which is a checkpoint (`EPOCH:HASH`) or a trust file.
+    pub fn with_anchors(genesis: &Path, anchors: &[PathBuf]) -> Result<Self, Error> {
+        let (mut pin, mut file) = (None, None);
+        for given in anchors {
+            let text = given.to_string_lossy();
+            let twice = match text.parse::<Pin>() {
+                Ok(read) => pin.replace(read).is_some(),
+                // A mistyped checkpoint must not be taken for the name of a new trust file, which would
+                // protect against nothing.
+                Err(error) if resembles_pin(&text) && !given.exists() => {
+                    return Err(Error::Usage(format!(
+                        "--trust {text}: {error}. If you meant a file, put ./ before its name"
+                    )));
+                }
+                Err(_) => file.replace(given.clone()).is_some(),
+            };
+            if twice {
+                return Err(Error::Usage("--trust accepts at most one EPOCH:HASH and one FILE".to_owned()));
+            }
+        }
+        Ok(Self::new(genesis.to_owned(), pin, file))
+    }
+
+    /// Fails if the trust file does not exist, unless there is a checkpoint. For an offline command, a missing file would
+    /// protect against nothing, and its name may be mistyped.
+    pub fn check_kept(self) -> Result<Self, Error> {
+        if let (None, Some(path)) = (self.checkpoint, &self.file) {
+            path.metadata().map_err(Error::file("read", path))?;
+        }
+        Ok(self)
     }
 
     /// Reads the files, and returns the light client with its trust file.
@@ -73,5 +106,34 @@ impl Trust {
             Err(error) => format!("The evidence could not be saved: {error}"),
         };
         Ok(Error::Fork { message: format!("{finding}\n{next}"), evidence: written.ok().map(|()| path) })
+    }
+}
+
+/// Checks whether a text looks like a mistyped trusted checkpoint (`EPOCH:HASH`), such as a bare epoch, a
+/// bare hash, or both with a typo.
+fn resembles_pin(text: &str) -> bool {
+    let is_path = text.contains('/') || text.ends_with(".json");
+    let digits = text.chars().filter(char::is_ascii_hexdigit).count();
+    !is_path && (text.contains(':') || digits >= 48 || text.parse::<u64>().is_ok())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_slip_in_a_pin_is_not_taken_for_a_file() {
+        let given = |all: &[&str]| {
+            Trust::with_anchors(Path::new("genesis.json"), &all.iter().map(PathBuf::from).collect::<Vec<_>>())
+        };
+        let pin = format!("7:{}", "ab".repeat(32));
+        for file in ["known", "12:30.json", "./7:ab"] {
+            let trust = given(&[file, &pin]).unwrap();
+            assert_eq!((trust.checkpoint, trust.file), (pin.parse().ok(), Some(file.into())));
+        }
+        for slip in [&pin[..65], &pin[2..], "7", &pin.replace(':', ";"), &format!("{pin}.")] {
+            assert!(given(&[slip]).unwrap_err().to_string().contains("EPOCH:HASH"), "{slip}");
+        }
+        assert!(given(&[&pin, &pin]).is_err() && given(&["a", "b"]).is_err());
     }
 }

@@ -211,7 +211,9 @@ pub fn run() -> ExitCode {
         Command::Validator(command) => validator::run(&command, output),
         Command::Completions(args) => help::completions::run(&args, &command_tree(), output),
         Command::Man(args) => help::man::run(&args, command_tree(), output),
-        Command::ProbeStore { folder } => probe_store(&folder).map_err(CliError::Stopped),
+        Command::ProbeStore { folder } => {
+            probe_store(&folder).map_err(|cause| CliError::Usage(format!("the node stopped: {cause}")))
+        }
     };
     terminal::conclude(done.as_ref().err(), output);
     if done.is_ok() { ExitCode::SUCCESS } else { ExitCode::FAILURE }

@@ -118,8 +118,7 @@ const NUMBERS: [&str; 6] = ["height", "min_height", "max_age_ms", "page", "per_p
 fn verify(args: &VerifyArgs, output: Output) -> Result<(), CliError> {
     let text = read_file(&args.file)?;
     args.export.check(output)?;
-    args.anchors.check_kept()?;
-    let mut verifier = Verifier::new(&args.file, args.anchors.with(&args.genesis)?)?;
+    let mut verifier = Verifier::new(&args.file, args.anchors.with(&args.genesis)?.check_kept()?)?;
     let saved = verifier.parse(&text, &args.light)?;
     let is_statement = matches!(&saved, Saved::Proof(saved) if saved.method == StatementOf::METHOD);
     if args.export.is_requested() && !is_statement {

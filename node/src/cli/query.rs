@@ -15,15 +15,15 @@ use crate::error::CliError;
 use clap::Subcommand;
 use quorate_platform::output::Output;
 use quorate_procedures::Session;
-use quorate_procedures::consent_rule::organisation_without_consent;
 use quorate_procedures::links::AccountArg;
-use quorate_procedures::query::{address_at, bad_response, read, token_address, validator_names, validators};
+use quorate_procedures::query::{address_at, bad_response, token_address, validator_names, validators};
+use quorate_procedures::tx::awaiting_consent;
 use quorate_rpc_client::types::block::{Block, BlockView, TransactionAnswer, Tx, parse_id_or_hash};
 use quorate_rpc_client::types::contracts::{AnyAddress, ContractSettingsOf};
 use quorate_rpc_client::types::epochs::Epochs;
 use quorate_rpc_client::types::node::{NetInfo, StatusOf, UnconfirmedTxs};
 use quorate_rpc_client::types::search::{Cursor, TxSearch};
-use quorate_rpc_client::types::state::{Account, AccountView, Asset, ConsensusParams, Data, QueryState};
+use quorate_rpc_client::types::state::{Account, AccountView, Asset, ConsensusParams, Data};
 use quorate_rpc_client::types::status::{PendingNonce, TxState, TxStatus};
 use quorate_rpc_client::types::sync::{Search, SyncOf};
 use quorate_rpc_client::types::{At, Call};
@@ -279,11 +279,7 @@ fn show_asset(asset: &AssetArg, moment: &Moment, source: &Source, output: Output
 
 /// Returns a warning for an account that has an organisation, but had not consented to it at this height.
 fn consent_row(account: &AccountView, height: Height, session: &Session) -> Option<(&'static str, String)> {
-    let entry = |call: QueryState| {
-        let call = QueryState { height: At::Height(height), ..call };
-        read(session, call).map(|read| read.found.value.and_then(|entry| entry.value))
-    };
-    let finding = match organisation_without_consent(account, entry) {
+    let finding = match awaiting_consent(session, account, At::Height(height)) {
         Ok(None) => return None,
         Ok(Some(_)) => "the account has not consented to this organisation".to_owned(),
         Err(error) => format!("cannot check whether the account has consented to this organisation: {error}"),

@@ -48,7 +48,29 @@ impl User for Terminal {
     }
 
     fn confirm(&self, details: &str, question: &str) -> Result<(), CliError> {
-        confirm(details, question, self.yes, self.output)
+        let Self { output, yes } = *self;
+        let asks = !yes && io::stdin().is_terminal();
+        // A person who is asked must see the details even with --json.
+        let output = if asks { Output::new(false) } else { output };
+        output.progress(details);
+        if yes {
+            return Ok(());
+        }
+        if !asks {
+            return Err(CliError::Usage(
+            "nothing was signed, because there is no terminal on which to ask for confirmation. To confirm, pass --yes"
+                .to_owned(),
+        ));
+        }
+        output.progress(&format!("{question} Type yes to confirm:"));
+        let mut answer = String::new();
+        let read = io::stdin().lock().take(1024).read_line(&mut answer);
+        read.map_err(CliError::system("cannot read the confirmation"))?;
+        if answer.trim().eq_ignore_ascii_case("yes") {
+            Ok(())
+        } else {
+            Err(CliError::Usage("nothing was signed, because the answer was not yes".to_owned()))
+        }
     }
 }
 
@@ -61,31 +83,5 @@ pub(crate) fn conclude(error: Option<&CliError>, output: Output) {
     }
     if !json.is_null() {
         output.error(&error.map(CliError::to_string).unwrap_or_default(), &json);
-    }
-}
-
-/// Shows `details` and asks for confirmation on the terminal, unless the user has passed `--yes`.
-fn confirm(details: &str, question: &str, yes: bool, output: Output) -> Result<(), CliError> {
-    let asks = !yes && io::stdin().is_terminal();
-    // A person who is asked must see the details even with --json.
-    let output = if asks { Output::new(false) } else { output };
-    output.progress(details);
-    if yes {
-        return Ok(());
-    }
-    if !asks {
-        return Err(CliError::Usage(
-            "nothing was signed, because there is no terminal on which to ask for confirmation. To confirm, pass --yes"
-                .to_owned(),
-        ));
-    }
-    output.progress(&format!("{question} Type yes to confirm:"));
-    let mut answer = String::new();
-    let read = io::stdin().lock().take(1024).read_line(&mut answer);
-    read.map_err(CliError::system("cannot read the confirmation"))?;
-    if answer.trim().eq_ignore_ascii_case("yes") {
-        Ok(())
-    } else {
-        Err(CliError::Usage("nothing was signed, because the answer was not yes".to_owned()))
     }
 }

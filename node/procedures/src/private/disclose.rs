@@ -161,7 +161,7 @@ impl<'a> Draft<'a> {
         if saved.lacks_end_of().is_some() {
             return Err(bad_response("it lacks validator set changes"));
         }
-        write(path, &serde_json::to_string(&saved).map_err(|error| Error::Stopped(error.to_string()))?)?;
+        write(path, &serde_json::to_string(&saved).map_err(Error::other)?)?;
         Ok(opened)
     }
 }

@@ -56,7 +56,7 @@ fn new_part_path(path: &Path, number: usize) -> Result<PathBuf, Error> {
 /// Writes a proof file, and returns a message that explains how to verify it. It replaces only an earlier proof of the
 /// same query.
 fn save_to(path: &Path, saved: &SavedProof) -> Result<String, Error> {
-    let mut text = serde_json::to_string_pretty(saved).map_err(|error| Error::Stopped(error.to_string()))?;
+    let mut text = serde_json::to_string_pretty(saved).map_err(Error::other)?;
     // Indentation could take a long statement over the size limit of proof files.
     if saved.method == StatementOf::METHOD && text.len() > SAVED_BYTES_MAX {
         text = json!(saved).to_string();

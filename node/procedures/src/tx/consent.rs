@@ -5,17 +5,27 @@ use crate::links::name;
 use crate::sdk::Sdk;
 use crate::session::{Session, User};
 use quorate_rpc_client::types::At;
-use quorate_rpc_client::types::state::Organisation;
+use quorate_rpc_client::types::state::{AccountView, Organisation};
 use quorate_sdk::Consent;
 use quorate_types::state::{AccountKey, AccountStatus};
 use quorate_types::text::shown;
-use quorate_types::{AccountId, Instruction, Nonce, PublicKey, TransactionBody};
+use quorate_types::{AccountId, Instruction, Nonce, OrganisationId, PublicKey, TransactionBody};
 
 /// The environment variable that answers in place of the user.
 const VARIABLE: &str = "QUORATE_CONSENT";
 
 fn policy() -> Result<Consent, Error> {
     Ok(std::env::var_os(VARIABLE).unwrap_or_default().to_string_lossy().parse()?)
+}
+
+/// Returns an account's organisation if the account, as read at `height`, has not consented to it.
+pub fn awaiting_consent(
+    session: &Session,
+    account: &AccountView,
+    height: At,
+) -> Result<Option<OrganisationId>, Error> {
+    let sdk = Sdk::new(session, None)?;
+    sdk.run(sdk.client.awaiting_consent(account, height))
 }
 
 /// Asks, warns or fails if one of `accounts` would consent to its organisation when `signers` act for it. The environment
@@ -25,7 +35,7 @@ pub fn check_consent(
     accounts: impl IntoIterator<Item = AccountId>,
     signers: &[PublicKey],
 ) -> Result<(), Error> {
-    let (node, sdk, policy) = (&session.node, Sdk::new(session, None)?, policy()?);
+    let (node, policy) = (&session.node, policy()?);
     let question = format!("To answer in advance, set {VARIABLE} to the organisation's id. Continue?");
     for id in accounts {
         let acts = |keys: &[AccountKey], signer: &PublicKey| match keys {
@@ -35,9 +45,8 @@ pub fn check_consent(
         let warning = match node.account(id) {
             Ok(account) if signers.iter().any(|signer| acts(&account.keys, signer)) => {
                 // An entry that cannot be read counts as no consent.
-                let awaiting = sdk
-                    .run(sdk.client.awaiting_consent(&account, At::Latest))
-                    .unwrap_or(account.organisation);
+                let awaiting =
+                    awaiting_consent(session, &account, At::Latest).unwrap_or(account.organisation);
                 let Some(organisation) = awaiting.filter(|one| policy != Consent::Only(*one)) else {
                     continue;
                 };

@@ -13,7 +13,7 @@ pub mod review;
 mod sender;
 pub mod steps;
 
-pub use consent::check_consent;
+pub use consent::{awaiting_consent, check_consent};
 pub use quorate_sdk::Sent;
 pub use report::{describe, status};
 pub use sender::{Sender, commit, submit};
