@@ -3,6 +3,9 @@
 use std::io;
 use std::sync::Arc;
 
+/// The maximum length of the reason for a rejection. It quotes names that the server chooses, and is logged and saved.
+const REASON_CHARACTERS_MAX: usize = 1_000;
+
 /// The reason why a certificate is unusable or was rejected.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
@@ -12,14 +15,15 @@ impl CertificateError {
     /// Returns the reason why the server's certificate was rejected, if that has caused an error of a connection.
     pub fn behind(error: &io::Error) -> Option<Self> {
         let rustls::Error::InvalidCertificate(cause) = error.get_ref()?.downcast_ref()? else { return None };
-        Some(Self(match cause {
+        let reason = match cause {
             rustls::CertificateError::Other(other) if other.0.is::<Self>() => other.to_string(),
             rustls::CertificateError::Other(other) => {
                 format!("it is self-signed, or breaks another rule of the public authorities ({other})")
             }
             rustls::CertificateError::UnknownIssuer => "no public authority has signed it".to_owned(),
             cause => cause.to_string(),
-        }))
+        };
+        Some(Self(reason.chars().take(REASON_CHARACTERS_MAX).collect()))
     }
 }
 

@@ -191,6 +191,13 @@ fn a_chain_is_limited_in_length() {
 }
 
 #[test]
+fn a_server_cannot_make_the_reason_long() {
+    let server = issue(&"\u{1}".repeat(30_000), None, authority);
+    let reason = connect(&issue("root", None, authority), HOST, &[&server]).unwrap_err();
+    assert_eq!(reason.chars().count(), 1_000);
+}
+
+#[test]
 fn the_server_must_have_the_key_even_if_any_certificate_is_accepted() {
     // rustls does not parse a certificate with an unknown critical extension, like one of version 1.
     let server = issue(HOST, None, |parameters| {
