@@ -39,9 +39,11 @@ fn parse_address(octets: &[u8]) -> Option<IpAddr> {
     version_4.or_else(|_| <[u8; 16]>::try_from(octets).map(IpAddr::from)).ok()
 }
 
-/// Checks whether a name in a certificate is the host's. A leading `*.` stands for exactly one label.
+/// Checks whether a name in a certificate is the host's. A leading `*.` stands for exactly one label of a DNS
+/// name. Unlike in libpq, it never stands for a part of an IP address.
 fn covers(name: &str, host: &str) -> bool {
-    match (name.strip_prefix("*."), host.split_once('.')) {
+    let wildcard_domain = name.strip_prefix("*.").filter(|_| host.parse::<IpAddr>().is_err());
+    match (wildcard_domain, host.split_once('.')) {
         (Some(domain), Some((_, parent))) => !domain.is_empty() && domain.eq_ignore_ascii_case(parent),
         _ => name.eq_ignore_ascii_case(host),
     }

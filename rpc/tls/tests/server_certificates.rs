@@ -111,6 +111,7 @@ fn the_host_is_matched_as_in_libpq() {
         ("other", &["other.example", HOST], HOST, true),
         ("127.0.0.1", &[HOST], "127.0.0.1", true),
         ("127.0.0.1", &["127.0.0.2"], "127.0.0.1", false),
+        ("*.0.0.1", &[], "127.0.0.1", false),
         ("other", &["::1"], "::1", true),
     ] {
         let server = issue(common_name, None, |parameters| {
