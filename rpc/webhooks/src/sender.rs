@@ -43,7 +43,8 @@ impl Sender {
             .proxy(None)
             .user_agent(concat!("quorate/", env!("CARGO_PKG_VERSION")))
             .build();
-        let connector = ().chain(TcpConnector::default()).chain(TlsConnector(target.authorities.clone()));
+        let connector =
+            ().chain(TcpConnector::default()).chain(TlsConnector::new(target.authorities.clone()));
         let agent = Agent::with_parts(config, connector, CachingResolver::new(ADDRESSES_FRESH_FOR));
         Self { agent, uri: target.uri.clone(), secrets: target.secrets.clone() }
     }

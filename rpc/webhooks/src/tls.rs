@@ -3,7 +3,7 @@
 
 use quorate_tls::{Authorities, Check};
 use rustls::pki_types::ServerName;
-use rustls::{ClientConnection, DEFAULT_VERSIONS, StreamOwned};
+use rustls::{ClientConfig, ClientConnection, DEFAULT_VERSIONS, StreamOwned};
 use std::fmt;
 use std::io::{self, Read, Write};
 use std::sync::Arc;
@@ -14,7 +14,17 @@ use ureq::unversioned::transport::{
 
 /// A connector that encrypts the connections to `https` URLs.
 #[derive(Debug)]
-pub(crate) struct TlsConnector(pub(crate) Authorities);
+pub(crate) struct TlsConnector {
+    /// All connections share it, so that a new one can resume the session of the last.
+    config: Result<Arc<ClientConfig>, rustls::Error>,
+}
+
+impl TlsConnector {
+    pub(crate) fn new(authorities: Authorities) -> Self {
+        let builder = Check::SignerAndHost(authorities).client(DEFAULT_VERSIONS);
+        Self { config: builder.map(|builder| Arc::new(builder.with_no_client_auth())) }
+    }
+}
 
 impl<Plain: Transport> Connector<Plain> for TlsConnector {
     type Out = Either<Plain, TlsTransport>;
@@ -26,10 +36,9 @@ impl<Plain: Transport> Connector<Plain> for TlsConnector {
         }
         let host = details.uri.host().unwrap_or_default().trim_matches(['[', ']']);
         let host = ServerName::try_from(host.to_owned()).map_err(io::Error::other)?;
-        let config = Check::SignerAndHost(self.0.clone()).client(DEFAULT_VERSIONS)?.with_no_client_auth();
         let mut socket = TransportAdapter::new(plain.boxed(), Arc::clone(&details.current_time));
         socket.set_timeout(details.timeout);
-        let mut connection = ClientConnection::new(Arc::new(config), host)?;
+        let mut connection = ClientConnection::new(self.config.clone()?, host)?;
         connection.complete_io(&mut socket)?;
         let buffers =
             LazyBuffers::new(details.config.input_buffer_size(), details.config.output_buffer_size());

@@ -9,7 +9,7 @@ use quorate_webhooks::{
 };
 use rcgen::{BasicConstraints, CertificateParams, IsCa, KeyPair};
 use rustls::pki_types::PrivateKeyDer;
-use rustls::{ServerConfig, ServerConnection, StreamOwned};
+use rustls::{HandshakeKind, ServerConfig, ServerConnection, StreamOwned};
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::sync::Arc;
@@ -204,6 +204,29 @@ fn a_self_signed_certificate_is_accepted_only_if_it_is_the_authority_and_names_t
     {
         let failure = exchange_over_tls(server, authority).unwrap_err().to_string();
         assert!(failure.contains("TLS certificate was rejected"), "{failure}");
+    }
+}
+
+#[test]
+fn a_new_connection_resumes_the_tls_session() {
+    let (certificate, server) = self_signed("127.0.0.1");
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let mut settings = settings("books", &format!("https://{}/hook", listener.local_addr().unwrap()));
+    settings.ca = Some(certificate);
+    let sender = Sender::new(&Target::new(settings).unwrap());
+    let respond = || {
+        let connection = ServerConnection::new(Arc::clone(&server)).unwrap();
+        let mut stream = StreamOwned::new(connection, listener.accept().unwrap().0);
+        read_request(&mut stream).unwrap();
+        stream.write_all(b"HTTP/1.1 200 OK\r\nconnection: close\r\ncontent-length: 0\r\n\r\n").unwrap();
+        stream.conn.handshake_kind()
+    };
+    for expected in [HandshakeKind::Full, HandshakeKind::Resumed] {
+        std::thread::scope(|scope| {
+            let receiver = scope.spawn(respond);
+            assert_eq!(sender.send(&message()), Ok(200));
+            assert_eq!(receiver.join().unwrap(), Some(expected));
+        });
     }
 }
 
