@@ -186,9 +186,9 @@ impl Writer {
         match self.format {
             Format::Csv(csv) => csv.opening(statement),
             Format::Json => {
-                let mut fields = pages.with_assurance(json!(statement));
+                let mut fields = json!(statement);
                 fields.as_object_mut().and_then(|fields| fields.remove("movements"));
-                let text = plain_json(&fields);
+                let text = plain_json(&pages.with_assurance(fields));
                 format!("{},\"movements\":[", text.strip_suffix('}').unwrap_or(&text))
             }
             Format::Text => {

@@ -57,8 +57,8 @@ enum Line {
 /// The outcome of exporting one collection.
 #[derive(Default, Serialize)]
 pub struct Exported {
-    collection: CollectionId,
     file: String,
+    collection: CollectionId,
     records: u64,
     retained: u64,
     missing: Vec<UnexaminedRecord>,
