@@ -7,10 +7,9 @@ use crate::query::{ask, bad_response};
 use crate::session::Session;
 use quorate_platform::output::{plain_json, table};
 use quorate_rpc_client::Client;
-use quorate_rpc_client::types::Call;
 use quorate_rpc_client::types::movements::display_text;
 use quorate_rpc_client::types::statement::{Csv, Line, STATEMENT_PAGE_MAX, Statement, StatementOf};
-use quorate_types::text::shown;
+use quorate_rpc_client::types::{Call, display_symbol};
 use quorate_types::{Amount, TimestampMs};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -268,9 +267,31 @@ fn heading(statement: &Statement) -> String {
         if opening < closing { format!("{} to {closing}", opening.next()) } else { "none".to_owned() };
     table(&[
         ("account", name(statement.account)),
-        ("asset", format!("{} ({})", shown(&statement.symbol), statement.asset)),
+        ("asset", format!("{} ({})", display_symbol(&statement.symbol), statement.asset)),
         ("issuer", issuer_name(statement.issuer)),
         ("period", format!("{from} to {to}")),
         ("blocks", blocks),
     ])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_text_marks_a_look_alike_symbol() {
+        for (format, is_marked) in
+            [(Format::Text, true), (Format::Json, false), (Format::Csv(Csv::new(false)), false)]
+        {
+            let mut page = Statement::default();
+            page.symbol = "\u{415}UR".to_owned();
+            let mut written = Vec::new();
+            let emit = |text: &[u8]| {
+                written.extend_from_slice(text);
+                Ok(true)
+            };
+            StatementPages { page, unproven: None, next: None }.write(format, emit).unwrap();
+            assert_eq!(String::from_utf8(written).unwrap().contains("look-alike"), is_marked, "{format:?}");
+        }
+    }
 }

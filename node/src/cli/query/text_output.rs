@@ -6,6 +6,7 @@ use quorate_procedures::links::issuer_name;
 use quorate_procedures::receipts::{failure, private_event_row};
 use quorate_rpc_client::types::block::{BlockView, Outcome, TransactionAnswer};
 use quorate_rpc_client::types::contracts::{ContractSettingsView, EthereumAddressView};
+use quorate_rpc_client::types::display_symbol;
 use quorate_rpc_client::types::epochs::{EpochView, EpochsView};
 use quorate_rpc_client::types::node::{NetInfoView, Status, UnconfirmedView};
 use quorate_rpc_client::types::search::FoundTransactions;
@@ -177,7 +178,7 @@ pub(super) fn asset(asset: &AssetView, token: Option<EthereumAddressView>) -> St
     let rules = rules.map(|(is_set, rule)| format!("{}{rule}", if is_set { "" } else { "not " }));
     let mut rows = vec![
         ("asset", asset.id.to_string()),
-        ("symbol", asset.symbol.to_string()),
+        ("symbol", display_symbol(&asset.symbol)),
         ("issuer", issuer_name(asset.issuer)),
         ("supply", format!("{}, {most}", unit.count(asset.supply))),
         ("decimals", asset.decimals.to_string()),
