@@ -29,7 +29,7 @@
 //! | `metrics.rs` `probes.rs` | `/metrics`, `/livez`, `/readyz` |
 //! | `service.rs` | the interface for other JSON-RPC methods on their own port, such as Ethereum's |
 //! | `admin_server.rs` | the admin API for the operator |
-//! | `server.rs` `listener.rs` `middleware.rs` `tokens.rs` `live_tokens.rs` `permission.rs` `tls.rs` | sockets, limits, access control |
+//! | `server.rs` `middleware.rs` `tokens.rs` `live_tokens.rs` `permission.rs` `tls.rs` | sockets, limits, access control |
 //!
 //! The parameter and response types are in the crate `quorate-rpc-types`, which the client also uses.
 //! `docs/reference/api.md` lists the calls.
