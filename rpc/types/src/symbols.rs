@@ -45,7 +45,10 @@ fn is_imitation(character: char) -> bool {
     let text = character.to_string();
     let is_variant =
         text.nfkc().all(|plain| plain.is_ascii()) || skeleton(&text).all(|plain| plain.is_ascii());
-    let is_invisible = matches!(character, '\u{200c}' | '\u{200d}' | '\u{2800}' | '\u{fe00}'..='\u{fe0f}');
+    let is_invisible = matches!(
+        character,
+        '\u{200c}' | '\u{200d}' | '\u{2800}' | '\u{fe00}'..='\u{fe0f}' | '\u{fffc}' | '\u{1d159}'
+    );
     is_invisible || (is_variant && !(character.is_alphabetic() && character.identifier_allowed()))
 }
 
@@ -65,6 +68,7 @@ mod tests {
             "EUR ",
             "EUR\u{a0}",
             "EUR\u{fe0f}",
+            "EUR\u{1d159}",
             "Zu\u{308}rich",
             "\u{3a1}УБ",
             "金\u{2010}1",
