@@ -5,11 +5,11 @@ use crate::error::Error;
 use crate::links::{name, unlinked_asset};
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::contracts::{AnyAddress, EthereumAddress, EthereumAddressView};
+use quorate_rpc_client::types::display_symbol;
 use quorate_rpc_client::types::lists::ListAssets;
 use quorate_rpc_client::types::state::AssetView;
 use quorate_types::contracts::asset_address;
 use quorate_types::instruction::SYMBOL_BYTES_MAX;
-use quorate_types::text::shown;
 use quorate_types::{AccountId, Address, AssetId};
 use std::str::FromStr;
 
@@ -70,7 +70,7 @@ impl AssetArg {
         let page = client.ask(&call)?;
         let choice = |asset: &AssetView| {
             let issuer = asset.issuer.map_or_else(|| "the genesis document".to_owned(), AccountId::bech32m);
-            format!("  {}  {} issued by {issuer}", asset.id, shown(&asset.symbol))
+            format!("  {}  {} issued by {issuer}", asset.id, display_symbol(&asset.symbol))
         };
         match &page.items[..] {
             [asset] if page.next.is_none() => Ok(asset.id),
