@@ -118,7 +118,8 @@ def test_requests_follow_the_proxy_settings(
             {"variables": {"HTTP_PROXY": known}, "url": plain},
             {"variables": {"https_proxy": known}, "url": secure, "ca": ca},
             {"variables": {"ALL_PROXY": known, "NO_PROXY": "127.0.0.0/8"}, "url": plain},
-            {"variables": {"ALL_PROXY": f"socks5://{address}"}, "url": plain},
+            # A node on loopback would skip this proxy, but the SDKs do not recognise this spelling of its address.
+            {"variables": {"ALL_PROXY": f"socks5://{address}"}, "url": plain.replace("127.0.0.1", "127.1")},
             {"variables": {"ALL_PROXY": known}, "url": plain, "vault": True},
             {"variables": {"ALL_PROXY": known}, "url": secure, "ca": ca, "vault": True},
             {"variables": {"ALL_PROXY": known}, "url": f"https://localhost:{node.server_port}", "ca": ca},

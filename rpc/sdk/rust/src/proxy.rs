@@ -30,7 +30,7 @@ impl Proxy {
     /// Returns the proxy for a node's URL, or `None` for a direct connection. `variable` reads an environment variable.
     ///
     /// The variables are `https_proxy` or `http_proxy`, then `all_proxy`, and `no_proxy`. Each may be in upper case.
-    /// A node on loopback is never reached through a proxy on another machine.
+    /// A node on loopback is reached directly, unless the proxy is an `http` proxy on loopback.
     ///
     /// # Errors
     /// Fails if the variable that applies is malformed, or names another kind of proxy than `http`.
@@ -55,7 +55,8 @@ impl Proxy {
             return Ok(None);
         }
         let proxy = Url::parse(value.trim());
-        if node.is_loopback() && !proxy.as_ref().is_some_and(Url::is_loopback) {
+        let is_local = proxy.as_ref().is_some_and(|proxy| proxy.scheme == "http" && proxy.is_loopback());
+        if node.is_loopback() && !is_local {
             return Ok(None);
         }
         // The value is not repeated, because it can contain a password.
@@ -160,6 +161,8 @@ mod tests {
             ("https://node", "HTTP_PROXY=b:2", None),
             ("http://node", "HTTP_PROXY=b:2;REQUEST_METHOD=GET", None),
             ("http://127.0.0.1:26600", "ALL_PROXY=socks5://a:1", None),
+            ("http://127.0.0.1:26600", "ALL_PROXY=socks5://127.0.0.1:1080", None),
+            ("http://127.0.0.1:26600", "HTTP_PROXY=a:1", None),
             ("http://[::1]:26600", "HTTP_PROXY=localhost:2", Some(("localhost", 2))),
         ] {
             let proxy = select(url, variables).unwrap();
