@@ -125,7 +125,7 @@ impl Description {
             .collect();
         self.lines.push(format!(
             "The contract {} reports the symbol {name} and {decimals} decimals{amounts}. Any contract can report any \
-             symbol, so check its address.",
+             symbol, and the report has no proof, so check the address and the amount in units.",
             token.checksummed()
         ));
     }
@@ -207,5 +207,6 @@ mod tests {
         description.add_reported_token(&body, CONTRACT, "USD.\nStep 2", 2);
         assert_eq!(description.lines.len(), 1);
         assert!(description.lines[0].contains(r#"so 525 units are 5.25 "USD.\nStep 2". Any"#));
+        assert!(description.lines[0].contains("the report has no proof"));
     }
 }
