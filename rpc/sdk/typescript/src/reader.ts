@@ -83,7 +83,7 @@ export class Reader {
   readonly #options: ReaderOptions;
   /** The verified validator sets, and the last epoch among them. */
   #known = { sets: "", epoch: 0 };
-  /** The highest block that a read has shown. */
+  /** The highest block that a verified proof has shown. */
   #seen = 0;
 
   /** Creates a reader of the nodes with these URLs. It uses the first one until that fails. */
@@ -96,7 +96,7 @@ export class Reader {
 
   /**
    * Calls a method that has a proof, such as `account` or `tx`, and returns the verified response. It tries each node once.
-   * The latest state is never older than a block that an earlier read has shown.
+   * The latest state is never older than a block that an earlier read or proof file has shown.
    */
   async read<M extends keyof api.Methods>(method: M, params?: api.Methods[M]["params"]): Promise<ProvenResponse> {
     if (method === "statement" || method.startsWith("private_")) throw new InvalidInput(`a reader cannot call ${method}. Use Client`);
@@ -120,6 +120,7 @@ export class Reader {
     const epoch = Number.parseInt(verdict.trusted ?? "0");
     if (verdict.known && epoch > this.#known.epoch) this.#known = { sets: verdict.known, epoch };
     const { method, params, value, height, timestamp_ms } = verdict;
+    this.#seen = Math.max(this.#seen, height);
     return { method, params, value, height, timestamp_ms };
   }
 
@@ -132,13 +133,13 @@ export class Reader {
     const epoch = (result ?? error?.data)?.proof?.block?.header?.epoch;
     if (error && epoch === undefined) {
       const reason = error.data?.reason ?? "unknown";
+      if (reason === "not_found" && isState) throw new Unverified("the node reports that the item does not exist, but gives no proof");
       throw new (reason === "not_found" ? NotFound : Rejected)(String(error.message), { reason });
     }
     const light = await this.#changesUpTo(url, epoch ?? 0);
     const response = await this.verify(JSON.stringify({ quorate_proof: 1, method, params, result, error, light }));
     if (response.height < minHeight) throw new Unverified("the response is older than a block that was seen before");
     if (Date.now() - response.timestamp_ms > (given.max_age_ms ?? Infinity)) throw new Unverified("the response is older than max_age_ms allows");
-    this.#seen = Math.max(this.#seen, response.height);
     return response;
   }
 

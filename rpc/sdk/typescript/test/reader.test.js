@@ -45,6 +45,7 @@ test("a reader rejects a changed, foreign, old or empty response, and moves on t
     [same, (text) => text.replace('"amount":"7"', '"amount":"8"'), Unverified],
     [(params) => ({ ...params, address: payer.address.hex }), same, Unverified],
     [(params) => ({ ...params, min_height: undefined, height: receipt.height - 1 }), same, Unverified],
+    [same, () => JSON.stringify({ error: { message: "no such account", data: { reason: "not_found" } } }), Unverified],
     [same, () => "null", Unavailable],
   ]) {
     const lying = await liar(context, changeParams, changeResponse);
@@ -52,4 +53,12 @@ test("a reader rejects a changed, foreign, old or empty response, and moves on t
     await assert.rejects(new Reader(lying, { genesis }).read("account", params), error);
     assert.equal((await new Reader([lying, url], { genesis }).read("account", params)).value.balances[0].amount, "7");
   }
+});
+
+test("the latest state is never older than a proof file that the reader has verified", async (context) => {
+  const lying = await liar(context, (params) => ({ ...params, min_height: undefined, height: receipt.height - 1 }), (text) => text);
+  const reader = new Reader(lying, { genesis });
+  assert.equal((await reader.read("account", { address: payee })).value, null);
+  await reader.verify((await receipt.proof()).content);
+  await assert.rejects(reader.read("account", { address: payee }), Unverified);
 });
