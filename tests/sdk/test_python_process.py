@@ -114,6 +114,9 @@ def test_the_cache_is_used_only_if_it_is_intact_and_private(tmp_path: Path, monk
         file = _compiler._cache_file(bytes([number]))
         assert _compiler._load(engine, file) is None and _compiler._compile_into(file, engine, empty)
     assert _compiler._load(engine, file) and len(list(file.parent.iterdir())) == _compiler.CACHED_MODULES
+    file.chmod(0o666)
+    assert _compiler._load(engine, file) is None
+    file.chmod(0o644)
     file.write_bytes(file.read_bytes() + b"\0")
     assert _compiler._load(engine, file) is None
     file.parent.chmod(0o777)

@@ -60,6 +60,11 @@ def _bounded_threads() -> Iterator[None]:
         yield
 
 
+def _is_private(status: os.stat_result) -> bool:
+    """Checks that only the user and root can write to a file or directory. The cache holds machine code."""
+    return sys.platform == "win32" or (status.st_uid in (0, os.geteuid()) and not status.st_mode & 0o022)
+
+
 def _cache_file(wasm: bytes) -> Path | None:
     """Returns the file for the compiled module, or `None` if the user has no directory that others cannot write to."""
     directory = Path(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"), "quorate")
@@ -70,8 +75,7 @@ def _cache_file(wasm: bytes) -> Path | None:
         status = directory.lstat()
     except OSError:
         return None
-    # The file is machine code, so it must not come from another user.
-    if sys.platform != "win32" and (status.st_uid not in (0, os.geteuid()) or status.st_mode & 0o022):
+    if not _is_private(status):
         return None
     # A compiled module records Wasmtime's version, its settings and the processor's features, so an empty one identifies them.
     config = _config()
@@ -81,8 +85,11 @@ def _cache_file(wasm: bytes) -> Path | None:
 
 
 def _load(engine: wasmtime.Engine, file: Path) -> wasmtime.Module | None:
-    """Loads a cached module, unless it is missing or damaged."""
+    """Loads a cached module, unless it is missing, damaged or open to other users."""
     with contextlib.suppress(OSError, wasmtime.WasmtimeError), file.open("rb") as content:
+        # Whoever can write to a directory above could have replaced the one that was checked.
+        if not _is_private(os.fstat(content.fileno())):
+            return None
         checksum, code = content.read(32), content.read()
         if hashlib.sha256(code).digest() == checksum:
             return wasmtime.Module.deserialize(engine, code)
