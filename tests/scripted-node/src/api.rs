@@ -31,6 +31,10 @@ pub enum Script {
     ForgedConflict,
     /// The node commits the transaction, reports `nonce_taken`, and then claims to be too old to prove anything.
     FeignsAge,
+    /// The node reports no status of any transaction, as for a token that may only submit.
+    HidesStatus,
+    /// The node behaves like release 0.4, and finds no transaction by its id, as if it had lost a surplus signature.
+    OldAndOtherId,
     /// The node names another chain in every `status` response but the first.
     SwitchesChain,
 }
@@ -86,18 +90,23 @@ impl Api {
     fn answer(&mut self, method: &str, params: &Value) -> Answer {
         let given =
             || Transaction::from_bytes(&hex::decode(params["tx"].as_str().unwrap()).unwrap()).unwrap();
-        let is_old = matches!(self.script, Script::Old | Script::OldAndOvertaken | Script::FeignsAge);
+        let is_old = matches!(
+            self.script,
+            Script::Old | Script::OldAndOvertaken | Script::OldAndOtherId | Script::FeignsAge
+        );
         match method {
             "status" => Ok(self.node_status()),
             "account" => Ok(self.account()),
             "broadcast_tx_sync" | "broadcast_tx_commit" => self.submit(&given()),
             "tx" => {
                 let found = self.blocks.iter().find(|block| json!(block.transaction.id()) == params["id"]);
-                let block = found.filter(|_| self.script != Script::FeignsAge).ok_or("not_found")?.clone();
+                let is_hidden = matches!(self.script, Script::FeignsAge | Script::OldAndOtherId);
+                let block = found.filter(|_| !is_hidden).ok_or("not_found")?.clone();
                 Ok(json!(BlockAnswer { value: block.answer, proof: Some(block.proof) }))
             }
             _ if is_old => Err("unknown_method"),
             "pending_nonce" => Ok(json!(PendingNonceView::new(self.nonce(), &[], None, self.height()))),
+            "signed_tx_status" if self.script == Script::HidesStatus => Err("forbidden"),
             "signed_tx_status" => Ok(json!(self.status(&given()))),
             "payment_status" => {
                 let has_key = |block: &&Block| {

@@ -7,10 +7,10 @@ use crate::failure::{Failure, has_reason, is_nonce_conflict, is_of_node};
 use crate::transport::Transport;
 use crate::verdict::{Status, status};
 use quorate_rpc_types::RpcError;
-use quorate_rpc_types::block::TransactionAnswer;
+use quorate_rpc_types::block::{CommittedView, TransactionAnswer};
 use quorate_rpc_types::status::{StatusReason, TxState, TxStatusView};
 use quorate_rpc_types::submit::{BroadcastTxCommit, BroadcastTxSync};
-use quorate_types::Transaction;
+use quorate_types::{TimestampMs, Transaction};
 use std::time::Duration;
 
 /// The pause after all nodes have failed, unless a node's error specifies another delay.
@@ -186,9 +186,13 @@ impl Delivery {
         time_left: Duration,
     ) -> Result<Option<Status>, T::Error> {
         let is_awaited = self.wait != Wait::No;
+        let mut is_nonce_lost = false;
         match self.submit(transport, node, transaction).await {
-            Ok(()) if !is_awaited => return Ok(None),
-            Ok(()) => {}
+            Ok(_) if !is_awaited => return Ok(None),
+            Ok(Some(committed)) if !transport.is_verifying() => {
+                return Ok(Some(trust_commit(transport, node, transaction, committed).await));
+            }
+            Ok(_) => {}
             // A node that reports a nonce conflict could still keep the bytes, so only the status decides.
             Err(error) if error.rpc().is_some_and(is_nonce_conflict) => {
                 let is_own_copy = error.may_have_arrived();
@@ -199,6 +203,7 @@ impl Delivery {
                 if is_own_copy && !is_awaited {
                     return Ok(None);
                 }
+                is_nonce_lost = !is_own_copy && !has_reason(&error, "nonce_taken");
                 self.conflict = error.rpc().cloned();
             }
             Err(error) => {
@@ -220,20 +225,46 @@ impl Delivery {
             }
         }
         self.may_exist = true;
-        status(transport, node, transaction, PATIENCE.min(time_left)).await.map(Some)
+        match status(transport, node, transaction, PATIENCE.min(time_left)).await? {
+            // A node of release 0.4 names no winner. Only a submission makes it look for a copy that has lost a surplus
+            // signature, and so has another id.
+            Status::Never(view)
+                if view.reason == StatusReason::NonceUsed && view.replaced_by.is_none() && !is_nonce_lost =>
+            {
+                Err(T::Error::not_committed("Its nonce is used, possibly by a copy of it.".to_owned()))
+            }
+            status => Ok(Some(status)),
+        }
     }
 
+    /// Submits the transaction, and returns the node's unverified receipt if it has waited for the commit.
     async fn submit<T: Transport>(
         &mut self,
         transport: &mut T,
         node: usize,
         transaction: &Transaction,
-    ) -> Result<(), T::Error> {
+    ) -> Result<Option<CommittedView>, T::Error> {
         transport.submit_earlier(node, &mut self.may_exist)?;
         let tx = hex::encode(transaction.bytes());
         match self.wait {
-            Wait::AtNode => transport.call(node, BroadcastTxCommit { tx }).await.map(drop),
-            Wait::No | Wait::InTurn => transport.call(node, BroadcastTxSync { tx }).await.map(drop),
+            Wait::AtNode => transport.call(node, BroadcastTxCommit { tx }).await.map(Some),
+            Wait::No | Wait::InTurn => transport.call(node, BroadcastTxSync { tx }).await.map(|_| None),
         }
     }
+}
+
+/// Accepts a trusted node's receipt. The status only adds the block's time, which stays 0 if the node reports no
+/// status, for example to a token that may only submit.
+async fn trust_commit<T: Transport>(
+    transport: &mut T,
+    node: usize,
+    transaction: &Transaction,
+    committed: CommittedView,
+) -> Status {
+    if let Ok(status @ Status::Committed(_)) = status(transport, node, transaction, Duration::ZERO).await {
+        return status;
+    }
+    let answer =
+        TransactionAnswer { committed, timestamp_ms: TimestampMs(0), transaction: transaction.into() };
+    Status::Committed(Box::new(answer))
 }

@@ -20,7 +20,8 @@ pub struct Sending {
     /// [`Account::send_with`] sends is always awaited.
     pub no_wait: bool,
     /// Whether the first rejection ends the call even if it is temporary, as suits an interactive program. One node then
-    /// waits for the commit, and its `commit_timeout` ends the call too, so choose a longer request timeout.
+    /// waits for the commit, and its `commit_timeout` ends the call too, so choose a longer request timeout. A client
+    /// that trusts its node accepts its receipt even if it can read no status. The receipt's timestamp is then 0.
     pub fail_fast: bool,
 }
 

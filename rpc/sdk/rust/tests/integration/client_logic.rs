@@ -1,8 +1,8 @@
 //! Tests the SDK's nonces, retries and verdicts against a scripted node.
 
-use quorate_scripted_node::{Script, ScriptedNode, genesis, payer};
-use quorate_sdk::types::Height;
-use quorate_sdk::{Account, Client, Error, ErrorKind, Receipt, SendOptions, steps};
+use quorate_scripted_node::{FIRST_NONCE, Script, ScriptedNode, genesis, payer};
+use quorate_sdk::types::{Height, Nonce, Transaction};
+use quorate_sdk::{Account, Client, Error, ErrorKind, Receipt, SendOptions, Sending, Sent, steps};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -58,6 +58,30 @@ async fn only_a_client_that_trusts_its_node_signs_again_without_a_proof() {
     let trusting = Client::builder([&node.url]).build().unwrap().account(Arc::new(payer()));
     send(trusting, SendOptions::default()).await.unwrap();
     assert_eq!(node.paid_nonces(), [1]);
+}
+
+#[tokio::test]
+async fn an_accepted_payment_that_an_old_node_cannot_find_is_not_signed_again() {
+    let node = ScriptedNode::start(Script::OldAndOtherId);
+    let trusting = Client::builder([&node.url]).timeout(Duration::from_secs(1)).build().unwrap();
+    let error = send(trusting.account(Arc::new(payer())), SendOptions::default()).await.unwrap_err();
+    assert_eq!(error.kind(), ErrorKind::OutcomeUnknown, "{error}");
+    assert_eq!(node.paid_nonces(), [0]);
+}
+
+#[tokio::test]
+async fn the_receipt_of_a_trusted_node_needs_no_status() {
+    for script in [Script::HidesStatus, Script::OldAndOtherId] {
+        let node = ScriptedNode::start(script);
+        let client = Client::builder([&node.url]).build().unwrap();
+        let mut body = client.account(Arc::new(payer())).empty_body().await.unwrap();
+        body.nonce = Nonce(FIRST_NONCE);
+        let transaction = Transaction::sign(body, client.chain_id().await.unwrap(), &[&payer()]).unwrap();
+        let mut sending = Sending::default();
+        sending.fail_fast = true;
+        let sent = client.send_signed(&transaction, sending).await.unwrap();
+        assert!(matches!(sent, Sent::Committed(receipt) if receipt.committed.id == transaction.id()));
+    }
 }
 
 #[tokio::test]
