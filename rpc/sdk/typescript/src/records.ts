@@ -75,7 +75,10 @@ export class Committed {
 
   /** Every amount that the transaction moved, as statements list them. The list is empty if the transaction failed. */
   get movements(): AssetMovement[] {
-    const movements = shared().run("movements", { instructions: this.transaction.instructions, events: this.events }) as api.Movement[];
+    // Other steps and events can hold a number that JavaScript has rounded, such as a document's size, which the core rejects.
+    const instructions = this.transaction.instructions.filter((step) => step.type === "transfer");
+    const events = this.events.filter((event) => ["transferred", "minted", "burned", "contract_ran"].includes(event.type));
+    const movements = shared().run("movements", { instructions, events }) as api.Movement[];
     return movements.map((one) => ({
       sender: one.from ? new Address(one.from) : null,
       to: one.to ? new Address(one.to) : null,
