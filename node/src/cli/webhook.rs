@@ -50,6 +50,8 @@ pub(crate) enum WebhookCommand {
     /// The command sends the request itself, so the node need not run and the target's cursor does not move.
     Test(Named),
     /// Restart a stopped or failing target at once, or repeat or skip events.
+    ///
+    /// The command warns if the cursor is above the height that the node last saved.
     Resume {
         #[command(flatten)]
         target: Named,
@@ -104,8 +106,8 @@ pub(crate) struct AddArgs {
     /// A file with the secret (whsec_…), if the receiver already has one [default: a random secret].
     #[arg(long, value_name = "FILE")]
     secret_file: Option<PathBuf>,
-    /// A PEM file with the certificate authority that signed the receiver's certificate. Its content is copied
-    /// into webhooks.toml [default: the public web authorities].
+    /// A PEM file with the certificate authority that signed the receiver's certificate, or with the receiver's
+    /// self-signed certificate. Its content is copied into webhooks.toml [default: the public web authorities].
     #[arg(long, value_name = "FILE")]
     receiver_ca: Option<PathBuf>,
     /// Allow an unencrypted http:// URL for a receiver on another host.
@@ -241,12 +243,8 @@ fn add(args: &AddArgs, output: Output) -> Result<(), CliError> {
         all.push(settings);
         Ok::<_, CliError>(())
     })?;
-    let warning = args.since.and_then(|since| start_warning(&args.node, chain, since));
-    if let Some(warning) = &warning {
-        output.progress(&format!(
-            "warning: {warning}. To move the start, run `quorate webhook resume {name} --since CURSOR`"
-        ));
-    }
+    let warning = args.since.and_then(|since| start_warning(&args.node, home, chain, since));
+    print_start_warning(warning.as_deref(), name, output);
     let generated = args.secret_file.is_none().then(|| secret.reveal());
     let mut rows = vec![("webhook", name.clone())];
     rows.extend(generated.map(|secret| ("secret", secret.to_owned())));
@@ -255,22 +253,43 @@ fn add(args: &AddArgs, output: Output) -> Result<(), CliError> {
     Ok(output.answer(&table(&rows), &json)?)
 }
 
-/// Explains why webhook delivery cannot start at the chain position `since` now. Returns `None` if it can, or
-/// if no node of the chain responds.
+fn print_start_warning(warning: Option<&str>, name: &str, output: Output) {
+    if let Some(warning) = warning {
+        output.progress(&format!(
+            "warning: {warning}. To move the start, run `quorate webhook resume {name} --since CURSOR`"
+        ));
+    }
+}
+
+/// Returns a warning if the chain position `since` is above the node's height.
+fn ahead_warning(height: Height, since: Cursor) -> Option<String> {
+    (since.height > height).then(|| {
+        format!(
+            "the node last reported height {height}, so nothing is delivered until it has passed block {}. --since \
+             takes a block height, not a date",
+            since.height
+        )
+    })
+}
+
+/// Returns a warning if `since` is above the height that the node last saved with its webhook cursors.
+fn saved_height_warning(home: &Path, chain: ChainId, since: Cursor) -> Option<String> {
+    ahead_warning(SavedProgress::load(home, chain).ok()??.height, since)
+}
+
+/// Explains why webhook delivery cannot start at the chain position `since` now, or returns `None` if it can. If
+/// no node of the chain responds, only the height that is saved in `home` is checked.
 ///
 /// This is no error, because a restored node can be behind a valid cursor, and `--rpc` can name another node than `--home`.
-fn start_warning(node: &NodeAddress, chain: ChainId, since: Cursor) -> Option<String> {
-    let client = node.client().ok()?.within(NODE_WAIT).ok()?;
-    client.status().ok().filter(|status| status.chain_id == chain)?;
-    let sync = client.ask(&SyncOf {}).ok()?;
+fn start_warning(node: &NodeAddress, home: &Path, chain: ChainId, since: Cursor) -> Option<String> {
+    let ask = || {
+        let client = node.client().ok()?.within(NODE_WAIT).ok()?;
+        client.status().ok().filter(|status| status.chain_id == chain)?;
+        client.ask(&SyncOf {}).ok()
+    };
+    let Some(sync) = ask() else { return saved_height_warning(home, chain, since) };
     let needed = if since.index.is_some() { since.height.max(Height(1)) } else { since.height.next() };
-    if since.height > sync.height {
-        Some(format!(
-            "the node is at height {}, so nothing is delivered until it has passed block {}. --since takes a block \
-             height, not a date",
-            sync.height, since.height
-        ))
-    } else if needed < sync.first_block {
+    if needed < sync.first_block {
         Some(format!(
             "the node has no blocks before {}, so the webhook will stop with the status blocks_lost. The earliest \
              possible --since is {}",
@@ -278,7 +297,7 @@ fn start_warning(node: &NodeAddress, chain: ChainId, since: Cursor) -> Option<St
             sync.first_block.previous()
         ))
     } else {
-        None
+        ahead_warning(sync.height, since)
     }
 }
 
@@ -320,8 +339,10 @@ fn resume(named: &Named, since: Option<Cursor>, output: Output) -> Result<(), Cl
         settings.chain_id = Some(chain);
         settings.revision = now().0.max(settings.revision.saturating_add(1));
     })?;
+    let warning = saved_height_warning(&named.home, chain, since);
+    print_start_warning(warning.as_deref(), &named.name, output);
     let rows = [("continues", format!("after cursor {since}")), ("next", APPLIED.to_owned())];
-    Ok(output.answer(&table(&rows), &json!({ "name": named.name, "since": since }))?)
+    Ok(output.answer(&table(&rows), &json!({ "name": named.name, "since": since, "warning": warning }))?)
 }
 
 /// Returns the chain position (cursor) from which a webhook target can continue without skipping anything.
